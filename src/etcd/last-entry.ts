@@ -6,13 +6,14 @@ import { errorText } from '../runtime/error-text.ts';
 import { decodeProtobufFields } from './protobuf-fields.ts';
 import { WalDecoder } from './wal-decoder.ts';
 import { RECORD_TYPE, SEGMENT_NAME, type WalRecord } from './wal-record.ts';
+import { skimToLateEntry } from './wal-skim.ts';
 
 /** So much is in memory at once, or one entry where that is larger. */
 const CHUNK_BYTES = 256 * 1024;
 
 /**
  * Where the log in `dataDirectory` ends, committed or not; or one clause that says why that cannot be told. Reads the
- * newest segment, and older ones only as long as there was no entry. Works beside a running etcd.
+ * end of the newest segment, and older ones only as long as there was no entry. Works beside a running etcd.
  */
 export async function readLastEntry(dataDirectory: string, signal: AbortSignal): Promise<LogEnd> {
   const folder = join(dataDirectory, 'member', 'wal');
@@ -37,13 +38,16 @@ async function lastIn(
   isLast: boolean,
   signal: AbortSignal,
 ): Promise<LogEnd | undefined> {
+  const firstIndex = BigInt(`0x${SEGMENT_NAME.exec(name)?.[2]}`);
   let last: LastEntry | undefined;
   const decoder = new WalDecoder((record) => {
-    last = after(last, record);
+    last = after(last, record, firstIndex);
     return undefined;
   });
-  decoder.begin({ name, sizeBytes: (await stat(path)).size, isLast });
-  for await (const chunk of createReadStream(path, { highWaterMark: CHUNK_BYTES, signal })) {
+  const chunksFrom = (start: number) => createReadStream(path, { start, highWaterMark: CHUNK_BYTES, signal });
+  const position = await skimToLateEntry(chunksFrom(0));
+  decoder.begin({ name, sizeBytes: (await stat(path)).size, isLast }, position);
+  for await (const chunk of chunksFrom(position)) {
     const decoding = decoder.push(chunk);
     if (decoding !== 'more') {
       return decoding === 'over' ? last : { unreadable: decoding.damaged };
@@ -53,8 +57,15 @@ async function lastIn(
   return typeof end === 'object' ? { unreadable: end.damaged } : last;
 }
 
-/** An entry takes the place of those of its index and above; a snapshot counts where it goes beyond all of them. */
-function after(last: LastEntry | undefined, { type, data }: WalRecord): LastEntry | undefined {
+/**
+ * An entry takes the place of those of its index and above. A snapshot counts where it goes beyond all of them, also those of
+ * earlier segments, which end before `firstIndex`.
+ */
+function after(
+  last: LastEntry | undefined,
+  { type, data }: WalRecord,
+  firstIndex: bigint,
+): LastEntry | undefined {
   const fields = decodeProtobufFields(data);
   const numberAt = (field: number): bigint => {
     const value = fields?.get(field) ?? 0n;
@@ -64,5 +75,6 @@ function after(last: LastEntry | undefined, { type, data }: WalRecord): LastEntr
     return { term: numberAt(2), index: numberAt(3) };
   }
   const index = numberAt(1);
-  return type === RECORD_TYPE.snapshot && index > (last?.index ?? 0n) ? { term: numberAt(2), index } : last;
+  const isBeyond = last === undefined ? index > 0n && index >= firstIndex : index > last.index;
+  return type === RECORD_TYPE.snapshot && isBeyond ? { term: numberAt(2), index } : last;
 }

@@ -1,6 +1,13 @@
-import { FRAME_BYTES, isChecksumRight, RECORD_TYPE, readRecord, type WalRecord } from './wal-record.ts';
+import {
+  FRAME_BYTES,
+  isChecksumRight,
+  RECORD_TYPE,
+  readRecord,
+  SECTOR_BYTES,
+  type WalRecord,
+} from './wal-record.ts';
 
-/** One file of the log, which is read from its beginning. */
+/** One file of the log. */
 type WalSegment = {
   readonly name: string;
   readonly sizeBytes: number;
@@ -13,9 +20,6 @@ type TakeRecord = (record: WalRecord, previousCrc: number) => string | undefined
 
 /** Whether more bytes of the segment are wanted, or why the log cannot be read. */
 export type Decoding = 'more' | 'over' | { readonly damaged: string };
-
-/** A disk writes whole sectors, so one of zeros in the middle of a record was never written (`decoder.go`). */
-const SECTOR_BYTES = 512;
 
 /**
  * Takes the bytes of consecutive segments and gives their records, ending where etcd's own decoder does
@@ -33,6 +37,7 @@ export class WalDecoder {
   #wantedBytes = FRAME_BYTES;
   /** Where in the segment they begin. */
   #position = 0;
+  #beganAt = 0;
 
   constructor(take: TakeRecord) {
     this.#take = take;
@@ -43,11 +48,12 @@ export class WalDecoder {
     return this.#position;
   }
 
-  /** Begins with the next segment. */
-  begin(segment: WalSegment): void {
+  /** Begins with the next segment, or within it, at a record that is known to be whole. */
+  begin(segment: WalSegment, position = 0): void {
     this.#segment = segment;
     this.#keep(new Uint8Array(), FRAME_BYTES);
-    this.#position = 0;
+    this.#position = position;
+    this.#beganAt = position;
   }
 
   /** Takes the next bytes of the segment. */
@@ -100,7 +106,8 @@ export class WalDecoder {
     if (size > bytes.length - offset || reading.kind === 'short') {
       return { wanted: size };
     }
-    const isSuspect = this.#segment.isLast && this.#hasEmptySector(bytes.subarray(offset, offset + size));
+    const mayBeTorn = this.#segment.isLast && (this.#beganAt === 0 || this.#position > this.#beganAt);
+    const isSuspect = mayBeTorn && this.#hasEmptySector(bytes.subarray(offset, offset + size));
     if (reading.kind === 'garbled') {
       return isSuspect ? 'over' : this.#damaged('a record is garbled');
     }

@@ -26,6 +26,9 @@ type WalReading =
 /** Each record is preceded by its length field (etcd `decoder.go`, frameSizeBytes). */
 export const FRAME_BYTES = 8;
 
+/** A disk writes whole sectors, so one of zeros in the middle of a record was never written (`decoder.go`). */
+export const SECTOR_BYTES = 512;
+
 /** The lower 56 bits of the length field are the record's length. */
 const LENGTH_BITS = 56n;
 

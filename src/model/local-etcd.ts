@@ -47,3 +47,8 @@ export type LocalEtcd =
 export function isAlive(etcd: LocalEtcd): boolean {
   return etcd.kind === 'running' || etcd.kind === 'unresponsive' || (etcd.kind === 'starting' && etcd.alive);
 }
+
+/** The same text for as long as it is the same wait, start or run of etcd. */
+export function phaseOf(etcd: LocalEtcd): string {
+  return `${etcd.kind} ${'sinceMs' in etcd ? etcd.sinceMs : ''}`;
+}

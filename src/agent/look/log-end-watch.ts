@@ -1,5 +1,6 @@
 import { isLogEndWanted } from '../../decide/held-data.ts';
 import type { LogEnd } from '../../model/last-entry.ts';
+import { phaseOf } from '../../model/local-etcd.ts';
 import type { MemberView } from '../../model/member-view.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { VolumeStore } from '../../volume/volume-store.ts';
@@ -12,7 +13,7 @@ const READ_AGAIN_MS = 15_000;
 /** Reads where the log ends, where that matters, and not at every look. */
 export class LogEndWatch {
   readonly #deps: LogEndWatchDeps;
-  #found: { readonly end: LogEnd; readonly readAtMs: number } | undefined;
+  #found: { readonly end: LogEnd; readonly phase: string; readonly readAtMs: number } | undefined;
 
   constructor(deps: LogEndWatchDeps) {
     this.#deps = deps;
@@ -23,9 +24,10 @@ export class LogEndWatch {
       this.#found = undefined;
       return {};
     }
-    const nowMs = this.#deps.clock.nowMs();
-    if (this.#found === undefined || nowMs - this.#found.readAtMs >= READ_AGAIN_MS) {
-      this.#found = { end: await this.#deps.volume.readLastEntry(signal), readAtMs: nowMs };
+    const { clock, volume } = this.#deps;
+    const phase = phaseOf(view.etcd);
+    if (this.#found?.phase !== phase || clock.nowMs() - this.#found.readAtMs >= READ_AGAIN_MS) {
+      this.#found = { end: await volume.readLastEntry(signal), phase, readAtMs: clock.nowMs() };
     }
     return { logEnd: this.#found.end };
   }

@@ -1,6 +1,7 @@
 import { isLogToBeNoted } from '../../decide/log-note.ts';
 import { isLogInQuestion } from '../../decide/old-log.ts';
 import type { PeerHttp } from '../../etcd/peer-http.ts';
+import { phaseOf } from '../../model/local-etcd.ts';
 import type { LogTail } from '../../model/log-tail.ts';
 import type { MemberView } from '../../model/member-view.ts';
 import { peerUrlOf } from '../../model/naming.ts';
@@ -66,7 +67,7 @@ export class LogWatch {
   }
 
   #foundOf(view: MemberView): Found | undefined {
-    return this.#found?.phase === phaseOf(view) ? this.#found : undefined;
+    return this.#found?.phase === phaseOf(view.etcd) ? this.#found : undefined;
   }
 
   #read(view: MemberView, signal: AbortSignal): Promise<LogTail> {
@@ -75,11 +76,7 @@ export class LogWatch {
 
   #note(view: MemberView, log: LogTail, clusterMinor: number | null): Finding {
     const finding = { log, clusterMinor };
-    this.#found = { finding, phase: phaseOf(view), readAtMs: this.#deps.clock.nowMs() };
+    this.#found = { finding, phase: phaseOf(view.etcd), readAtMs: this.#deps.clock.nowMs() };
     return finding;
   }
-}
-
-function phaseOf({ etcd }: MemberView): string {
-  return `${etcd.kind} ${'sinceMs' in etcd ? etcd.sinceMs : ''}`;
 }

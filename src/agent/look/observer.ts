@@ -54,7 +54,7 @@ const BRIEF_MS = 300;
  * so starts for nothing. One that refuses answers at once; one that is silent costs each start this much.
  */
 const BRIEF_API_MS = 1_500;
-/** One view is never older than this, whatever hangs: every single question is shorter. */
+/** Others are asked for no longer than this, whatever hangs: every single question is shorter. */
 const VIEW_MS_MAX = 3_000;
 
 const UNASKED: Known<never> = unknown('the API was not asked');
@@ -88,7 +88,9 @@ export class Observer {
     const { rules, clock } = this.#deps;
     const local = await this.#lookInside(history, confirming, signal);
     const wants = rules.wantsOf({ ...local, voters: this.#last?.voters ?? local.voters }, confirming);
-    const view = await clock.bounded(VIEW_MS_MAX, signal, (whole) => this.#lookAround(local, wants, whole));
+    const around = await clock.bounded(VIEW_MS_MAX, signal, (whole) => this.#lookAround(local, wants, whole));
+    // A slow disk takes longer for this than others are waited for. What they said is outdated then, and asked again.
+    const view = { ...around, ...(await this.#logEnds.look(around, signal)) };
     this.#last = view;
     return view;
   }
@@ -114,8 +116,7 @@ export class Observer {
         )
       : [UNASKED, this.#formed];
     const known = { ...local, intent, record };
-    const view = await ask(BRIEF_MS, (scope) => this.#askOthers(known, wants, scope));
-    return { ...view, ...(await this.#logEnds.look(view, whole)) };
+    return ask(BRIEF_MS, (scope) => this.#askOthers(known, wants, scope));
   }
 
   async #askOthers(view: MemberView, wants: Wants, signal: AbortSignal): Promise<MemberView> {

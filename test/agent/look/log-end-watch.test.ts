@@ -23,5 +23,8 @@ describe('where the log ends', () => {
     assert.deepEqual(await watch.look(alone, t.signal), { logEnd: { term: 2n, index: 812n } });
     clock.advance(15_000);
     assert.deepEqual(await watch.look(alone, t.signal), { logEnd: { term: 2n, index: 813n } });
+    volume.putLog({ ...LOG, lastIndex: 814n });
+    const restarted = aMemberView({ etcd: { kind: 'starting', sinceMs: 1, alive: true, hasLeader: false } });
+    assert.deepEqual(await watch.look(restarted, t.signal), { logEnd: { term: 2n, index: 814n } });
   });
 });

@@ -4,6 +4,7 @@ import type { ClusterApi } from '../../../src/agent/kubernetes/cluster-api.ts';
 import { emptyHistory } from '../../../src/decide/remember.ts';
 import { formatFormationRecord } from '../../../src/model/formation-record.ts';
 import { dnsNameOf } from '../../../src/model/naming.ts';
+import { type Clock, systemClock } from '../../../src/runtime/clock.ts';
 import {
   aMarker,
   CLUSTER,
@@ -12,11 +13,14 @@ import {
   memberId,
   NAMES,
   NOW_MS,
+  recorded,
 } from '../../support/a-member-view.ts';
 import { anObservedAgent } from '../../support/an-observed-agent.ts';
 import { aFakeClusterApi } from '../../support/fake-cluster-api.ts';
 import { aFakeResolver } from '../../support/fake-resolver.ts';
+import { aFakeVolume } from '../../support/fake-volume-store.ts';
 
+const HOLD = { generation: 1, by: 'a recovery', members: [] };
 const HISTORY = emptyHistory(NOW_MS);
 const FORMED = formatFormationRecord(formed());
 const SERVED = aMarker({ released: true, logCleanFor: 6 });
@@ -265,6 +269,25 @@ describe('an observation', () => {
       siblings.map(({ ordinal }) => ordinal),
       [0, 2, 3],
     );
+  });
+
+  it('reads where the log ends for longer than it waits for others', async (t) => {
+    const volume = aFakeVolume();
+    volume.putMarker(SERVED);
+    volume.putData(CLUSTER, memberId(1));
+    const bounded: Clock['bounded'] = (_ms, _signal, work) => work(AbortSignal.abort());
+    const readLastEntry = async (signal: AbortSignal) => {
+      signal.throwIfAborted();
+      return { term: 2n, index: 812n };
+    };
+    const held = { ...recorded(formed()), value: { record: formed(), resourceVersion: '7', hold: HOLD } };
+    const { observer, gate } = aFollower(1, 3, {
+      clock: { ...systemClock, bounded },
+      volume: { ...volume.store, readLastEntry },
+      api: { ...aFakeClusterApi().api, readRecord: async () => held },
+    });
+    gate.ask();
+    assert.deepEqual((await observer.observe(HISTORY, false, t.signal)).logEnd, { term: 2n, index: 812n });
   });
 
   it('knows which cluster its Pod is of, where it was told', async (t) => {
