@@ -21,6 +21,7 @@ import { renewCertificates } from './reconcile/keep-certificates.ts';
 import type { Reconciled } from './reconcile/reconciled.ts';
 import { CONTINUE } from './reconcile/step.ts';
 import { LAST_STEP, takeDown } from './reconcile/take-down.ts';
+import { startOverAtMs } from './status/conditions/quorum-loss.ts';
 import { announcerOf, type ClusterReportDeps, report, reportAuthChanges } from './status/report-cluster.ts';
 
 export type ReconcileDeps = ObserveDeps &
@@ -99,6 +100,7 @@ async function reconcileSpec(
     untilMs(suspects.nextAtMs),
     strandedMembers(after).length > 0 ? NODES_AGAIN_MS : undefined,
     ...after.pods.map((pod) => untilMs(readinessDoubtedUntilMs(after, pod))),
+    untilMs(startOverAtMs(after)),
     untilMs(reconciled.size.againAtMs),
     untilMs('againAtMs' in reconciled.rollout ? reconciled.rollout.againAtMs : undefined),
     untilMs(carried.tls?.againAtMs),

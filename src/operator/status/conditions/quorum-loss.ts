@@ -43,6 +43,15 @@ export function quorumLost(observed: ObservedCluster): Finding {
     : answer('False', 'MembersStarting', 'The members are starting; none of them serves yet.');
 }
 
+/** When the first member that misses a quorum as it starts has waited too long; its agent reports nothing new then. */
+export function startOverAtMs(observed: ObservedCluster): number | undefined {
+  const ends = observed.pods
+    .flatMap((pod) => freshStatus(observed, pod) ?? [])
+    .filter((status) => missesQuorum(status.decision.reason) && isStarting(observed, status))
+    .map(({ decision }) => Date.parse(decision.since) + START_MS_MAX + 1);
+  return ends.length === 0 ? undefined : Math.min(...ends);
+}
+
 /** What ends the loss: a cluster scaled in so far that its quorum is gone has to be scaled out again by the user. */
 function remedyOf(observed: ObservedCluster): string {
   const voters = membershipOf(observed).members.filter(mayVote);

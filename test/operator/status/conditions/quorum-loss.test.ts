@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { targetOf } from '../../../../src/operator/restores/restore-target.ts';
-import { quorumLost } from '../../../../src/operator/status/conditions/quorum-loss.ts';
+import { quorumLost, startOverAtMs } from '../../../../src/operator/status/conditions/quorum-loss.ts';
 import { anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
 
 it('says of a lost quorum who is left and with what, the command for that, and how a recovery goes', () => {
@@ -22,6 +22,22 @@ it('says of a lost quorum who is left and with what, the command for that, and h
   const spec = { recovery: { generation: 2, from: 'Survivor' } } as const;
   assert.deepEqual(JSON.parse(patch), { spec });
   assert.match(quorumLost(lost.wanting(spec).observed).message, /get etcdrestore demo-recovery-g2 /);
+});
+
+it('names members that start and never find each other as soon as their time is over, and knows when that is', () => {
+  const whole = anObservedCluster(3);
+  const starting = [0, 1, 2].reduce(
+    (cluster, ordinal) =>
+      cluster
+        .gated(ordinal, 'QuorumLost')
+        .word(ordinal, { decision: { since: new Date(NOW_MS).toISOString() } }),
+    whole,
+  );
+  const waitMs = (startOverAtMs(starting.observed) ?? assert.fail('no time is named')) - NOW_MS;
+  assert.equal(starting.later(waitMs - 1).condition('QuorumLost'), 'False MembersStarting');
+  assert.equal(starting.later(waitMs).condition('QuorumLost'), 'True QuorumLost');
+  assert.equal(startOverAtMs(starting.later(waitMs).observed), undefined);
+  assert.equal(startOverAtMs(whole.observed), undefined);
 });
 
 describe('Pods that Kubernetes still calls ready, and whose agents have fallen silent', () => {
