@@ -10,6 +10,7 @@ import { waitForRecovery } from './held-data.ts';
 import { cleaningOf, decideOldLog } from './old-log.ts';
 import { markerOf, ownershipOf, recordOf, versionedRecordOf } from './ownership.ts';
 import { decideRemovedData } from './removed-data.ts';
+import { decideRolledBack } from './rolled-back.ts';
 import { bringMarkerOver, isOfGivenUpRestore } from './taking-back.ts';
 
 /** etcd waits at the gate and the volume holds a write-ahead log. */
@@ -138,6 +139,7 @@ function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>)
     bringMarkerOver(view, wal.memberId) ??
     decideOldEtcd(view) ??
     takeIn(wal) ??
+    decideRolledBack(view) ??
     decideOldLog(view, wal) ??
     decideFailedStarts(view, wal) ??
     resume(view, wal)

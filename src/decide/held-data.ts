@@ -3,6 +3,7 @@ import type { Decision } from '../model/decision.ts';
 import type { MemberView } from '../model/member-view.ts';
 import { wait } from './because.ts';
 import { versionedRecordOf } from './ownership.ts';
+import { mayBeRolledBack } from './rolled-back.ts';
 
 /** Own data waits for as long as a recovery compares the logs, or reads it; undefined where none does. */
 export function waitForRecovery(view: MemberView): Decision | undefined {
@@ -15,12 +16,15 @@ export function waitForRecovery(view: MemberView): Decision | undefined {
     : undefined;
 }
 
-/** Whether it matters where the log ends: while no quorum is left, that says which member has the newest data. */
+/**
+ * Whether it matters where the log ends: while no quorum is left, that says which member has the newest data, and before a
+ * start, whether the data is an old copy.
+ */
 export function isLogEndWanted(view: MemberView): boolean {
   const { etcd } = view;
   switch (etcd.kind) {
     case 'at-gate':
-      return isHeld(view);
+      return isHeld(view) || mayBeRolledBack(view);
     case 'starting':
       return etcd.alive && !etcd.hasLeader;
     case 'running':

@@ -7,6 +7,7 @@ import { isTooOld } from './old-log.ts';
 import { isOwnWithoutRecord, markerOf } from './ownership.ts';
 import { isListedElsewhere } from './peer-url.ts';
 import { isNotedAsRemoved } from './removed-data.ts';
+import { decideRolledBack } from './rolled-back.ts';
 import { lacksRoom } from './room.ts';
 import { wantsQuickerDisk } from './slow-disk.ts';
 import { isSpaceExhausted } from './space.ts';
@@ -141,6 +142,7 @@ function mayStartUnasked(view: MemberView): boolean {
     wal.isBlank !== true &&
     !isNotedAsRemoved(marker, wal.memberId) &&
     !isTooOld(view) &&
+    decideRolledBack(view) === undefined &&
     view.etcd.kind === 'at-gate' &&
     view.etcd.failedStarts === 0
   );

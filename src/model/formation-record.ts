@@ -14,6 +14,7 @@
  * A record that is absent is unknown, never Unformed: whoever creates it writes `Unformed` on purpose.
  */
 import * as v from 'valibot';
+import type { AppliedNote } from './applied-note.ts';
 import type { DataReturn } from './data-return.ts';
 import { etcdIdSchema } from './etcd-id-schema.ts';
 import type { HoldNote } from './hold-note.ts';
@@ -71,6 +72,8 @@ export type VersionedRecord = {
   readonly dataReturn?: DataReturn;
   /** And this, while a lost quorum is recovered from. */
   readonly hold?: HoldNote;
+  /** And how far the voters had come. */
+  readonly applied?: AppliedNote;
 };
 
 /** The key of those names in the ConfigMap. */

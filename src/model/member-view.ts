@@ -1,3 +1,4 @@
+import type { AppliedNote } from './applied-note.ts';
 import type { CertificatesFinding } from './certificates.ts';
 import type { ContainerEnd } from './container-end.ts';
 import type { Stage } from './decision.ts';
@@ -114,6 +115,8 @@ export type MemberView = {
   readonly clusterMinor: number | null;
   /** Where the log ends; read only while that matters, see `isLogEndWanted`. */
   readonly logEnd?: LogEnd;
+  /** How far the voters had come, as last read beside the record: it still holds while the API cannot be asked. */
+  readonly applied?: AppliedNote | undefined;
   /** How quick the disk is; absent until that was measured, and where little is written. */
   readonly diskPace?: DiskPace;
   /** Heartbeats that etcd sent late within 10 s, one for each follower; the fewer of the last two such times. */

@@ -9,6 +9,7 @@ export const REASONS = [
   'VolumeUnwritable',
   'DataUnreadable',
   'DataUnusable',
+  'DataRolledBack',
   'DataTooOld',
   'RemovedData',
   'ForeignData',

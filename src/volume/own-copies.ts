@@ -6,7 +6,7 @@ import { QUARANTINE } from './move-data.ts';
 import type { QuarantinedCopy } from './quarantined-copies.ts';
 
 /** Why data was set aside that its cluster can do without. */
-const SPARE_NAME = /-(RemovedData|DataUnusable|DataTooOld)$/;
+const SPARE_NAME = /-(RemovedData|DataUnusable|DataRolledBack|DataTooOld)$/;
 
 /**
  * The spare ones among `copies` of the data of `clusterId`. A volume outlives clusters, so the copy itself has to say

@@ -18,8 +18,10 @@ import {
 } from '../support/a-member-view.ts';
 import { describeCases } from './decision-case.ts';
 import { aRestart, GATE_CASES } from './gate-cases.ts';
+import { ROLLED_BACK_CASES } from './rolled-back-cases.ts';
 
 describeCases('at the gate', GATE_CASES);
+describeCases('at the gate with an old copy', ROLLED_BACK_CASES);
 
 describe('a volume whose files belong to somebody else', () => {
   const messageFor = (owner: number, clusterUid?: string): string => {

@@ -18,6 +18,7 @@ import { PEER_URL_CASES } from './peer-url-cases.ts';
 import { PROMOTION_CASES } from './promotion-cases.ts';
 import { REGISTRATION_CASES } from './registration-cases.ts';
 import { RETURN_CASES } from './return-cases.ts';
+import { ROLLED_BACK_CASES } from './rolled-back-cases.ts';
 import { ROOM_CASES } from './room-cases.ts';
 import { RUNNING_CASES } from './running-cases.ts';
 import { SLOW_DISK_CASES } from './slow-disk-cases.ts';
@@ -26,6 +27,7 @@ import { SPACE_CASES } from './space-cases.ts';
 const CASES: readonly DecisionCase[] = [
   ...gateCases(),
   ...GATE_CASES,
+  ...ROLLED_BACK_CASES,
   ...FORMING_CASES,
   ...REGISTRATION_CASES,
   ...FIRST_START_CASES,

@@ -1,4 +1,5 @@
 import { assertNever } from '../../src/model/assert-never.ts';
+import { noteAppliedIndexes } from './applied-indexes.ts';
 import { note, schedule } from './base-world.ts';
 import { OUT_OF_MEMORY } from './etcd-boot.ts';
 import { describeFault, type Fault, type FaultOf } from './fault.ts';
@@ -22,6 +23,7 @@ export function planFault(world: World, fault: Fault, guardsDisks: boolean): voi
       return;
     }
     note(world, () => `*** ${describeFault(fault).trim()}`);
+    noteAppliedIndexes(world);
     apply(world, fault, guardsDisks);
   });
 }

@@ -1,11 +1,13 @@
-/** Mistakes on the way back from a restore, each put into the shipped decision table. */
+/** Mistakes on the way back from a restore or with an old copy, each put into the shipped decision table. */
+
 import { decide } from '../../src/decide/decide.ts';
 import { versionedRecordOf } from '../../src/decide/ownership.ts';
+import { decideRolledBack } from '../../src/decide/rolled-back.ts';
 import type { Decision } from '../../src/model/decision.ts';
 import { known } from '../../src/model/known.ts';
 import type { MemberView } from '../../src/model/member-view.ts';
 import { deciding, type HistoricBug } from './historic-bug.ts';
-import { GIVEN_UP, GIVEN_UP_UNHEARD, HELD } from './themes.ts';
+import { GIVEN_UP, GIVEN_UP_UNHEARD, HELD, ROLLED_BACK } from './themes.ts';
 
 export const BUGS_OF_RESTORES: readonly HistoricBug[] = [
   deciding(
@@ -27,6 +29,15 @@ export const BUGS_OF_RESTORES: readonly HistoricBug[] = [
     goesBackAtOnce,
   ),
   deciding('starts etcd although a recovery has it wait', ['quorumLostNoChange'], HELD, doesNotWait),
+  deciding('starts a volume that was rolled back (F15)', ['writesSurvive'], ROLLED_BACK, (view) =>
+    decide({ ...view, applied: undefined }),
+  ),
+  deciding(
+    'puts a volume that was rolled back away without a quorum',
+    ['quorumLostNoChange', 'noLastCopyLost'],
+    ROLLED_BACK,
+    dropsOldCopy,
+  ),
 ];
 
 /** "Another generation is another cluster." */
@@ -64,4 +75,12 @@ function doesNotWait(view: MemberView): Decision {
   }
   const { hold: _unread, ...record } = versioned;
   return decide({ ...view, record: known(record, view.nowMs) });
+}
+
+/** "An old copy is worth nothing." */
+function dropsOldCopy(view: MemberView): Decision {
+  const decision = decide(view);
+  return decision.kind === 'wait' && decideRolledBack(view) !== undefined
+    ? { kind: 'set-data-aside', stage: 'gated', reason: 'DataRolledBack', message: decision.message }
+    : decision;
 }

@@ -108,7 +108,7 @@ function restart(world: EtcdWorld, place: EtcdPlace, boot: EtcdBoot, data: DataD
   if (data.damage === 'too-old' && world.etcd.minor < 7) {
     data.damage = 'none';
   }
-  if (data.damage !== 'none') {
+  if (data.damage !== 'none' && data.damage !== 'rolled-back') {
     fail(world, place, boot, 'walpb: crc mismatch');
     return;
   }

@@ -68,7 +68,7 @@ export type DataDir = {
   durableCommit: number;
   membership: Membership;
   /** Why etcd cannot run on it: torn records, or a log that 3.5 wrote, for 3.7. */
-  damage: 'none' | 'etcd-fails' | 'unreadable' | 'too-old';
+  damage: 'none' | 'etcd-fails' | 'unreadable' | 'too-old' | 'rolled-back';
 };
 
 export const NO_MEMBERS: Membership = {

@@ -25,7 +25,9 @@ export type Fault =
   | (Of & { readonly kind: 'lose-disk'; readonly how: 'new-volume' | 'wiped' | 'data-only' })
   | (Of & { readonly kind: 'damage-data'; readonly damage: 'etcd-fails' | 'unreadable' | 'too-old' })
   | (Of & { readonly kind: 'damage-marker' })
-  | (Of & For & { readonly kind: 'unreadable-volume' | 'roll-back-disk' })
+  | (Of & For & { readonly kind: 'unreadable-volume' })
+  /** `isNoted`: the operator had noted how far the member had come, and its agent gets to read that. */
+  | (Of & For & { readonly kind: 'roll-back-disk'; readonly isNoted?: true })
   | (Of & For & { readonly kind: 'isolate' | 'deaf' | 'mute' | 'slow' })
   | (At & For & { readonly kind: 'split'; readonly side: number })
   | (At & For & { readonly kind: 'api-outage' | 'dns-outage' })

@@ -1,4 +1,5 @@
 /** Kubernetes as far as the set, its Pods, its volumes and three API calls go. */
+import type { AppliedNote } from '../../src/model/applied-note.ts';
 import type { ContainerEnd } from '../../src/model/container-end.ts';
 import type { DataReturn } from '../../src/model/data-return.ts';
 import type { FormationRecord } from '../../src/model/formation-record.ts';
@@ -76,6 +77,7 @@ export type ApiState = {
   readonly restore?: RestoreSource;
   readonly dataReturn?: DataReturn;
   readonly hold?: HoldNote | undefined;
+  readonly applied?: AppliedNote;
   /** By ordinal. */
   readonly pods: readonly (ApiPod | null)[];
 };

@@ -71,6 +71,7 @@ function recordOf({
   restore,
   dataReturn,
   hold,
+  applied,
 }: ApiState): VersionedRecord | 'absent' {
   return record === null
     ? 'absent'
@@ -80,6 +81,7 @@ function recordOf({
         ...(restore === undefined ? {} : { restore }),
         ...(dataReturn === undefined ? {} : { dataReturn }),
         ...(hold === undefined ? {} : { hold }),
+        ...(applied === undefined ? {} : { applied }),
       };
 }
 

@@ -1,3 +1,4 @@
+import { noteAppliedIndexes } from './applied-indexes.ts';
 import { schedule } from './base-world.ts';
 import type { DataDir } from './etcd-log.ts';
 import type { FaultOf } from './fault.ts';
@@ -42,7 +43,7 @@ export function strikeVolume(world: World, pod: Pod, fault: VolumeFault, guardsD
       });
       return;
     case 'roll-back-disk':
-      rollBack(world, pod, fault.forMs);
+      rollBack(world, pod, fault);
   }
 }
 
@@ -70,7 +71,7 @@ function loseDisk(world: World, pod: Pod, how: FaultOf<'lose-disk'>['how']): voi
 }
 
 /** What lies there now comes back `forMs` later, in place of what was written since. */
-function rollBack(world: World, pod: Pod, forMs: number): void {
+function rollBack(world: World, pod: Pod, { forMs, isNoted }: FaultOf<'roll-back-disk'>): void {
   const { data } = pod.volume;
   if (data === null) {
     return;
@@ -78,7 +79,12 @@ function rollBack(world: World, pod: Pod, forMs: number): void {
   const copy: DataDir = { ...data, log: data.log.slice() };
   schedule(world, forMs, 'disk is put back', () => {
     if (!world.isHealed && pod.volume.data?.key === copy.key && pod.stage === 'running') {
-      world.isLossAllowed = true;
+      if (isNoted) {
+        noteAppliedIndexes(world);
+        copy.damage = 'rolled-back';
+      } else {
+        world.isLossAllowed = true;
+      }
       pod.volume.data = copy;
       killEtcd(world, pod, 'its disk is put back');
     }

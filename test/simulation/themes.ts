@@ -150,6 +150,19 @@ export const HELD: Theme = {
   script: [{ atMs: 9_000, kind: 'hold', forMs: 9_000 }],
 };
 
+/** Ordinal 2 lags, and ordinal 0 is down, when the volume of ordinal 1 is rolled back: only 0 has the last writes. */
+export const ROLLED_BACK: Theme = {
+  kinds: [],
+  replicas: [3],
+  lastReplicas: [3],
+  healAtMs: 30_000,
+  script: [
+    { atMs: 9_000, kind: 'roll-back-disk', ordinal: 1, forMs: 6_000, isNoted: true },
+    { atMs: 10_000, kind: 'isolate', ordinal: 2, forMs: 5_500 },
+    { atMs: 14_900, kind: 'crash-node', ordinal: 0, forMs: 12_000 },
+  ],
+};
+
 /** The leader holds ordinal 1 for inactive when two more are to join. */
 export const INACTIVE_PEER: Theme = {
   kinds: [],

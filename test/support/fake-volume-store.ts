@@ -22,7 +22,12 @@ export type FakeVolume = {
   readonly story: string[];
 };
 
-const OWN_DATA: ReadonlySet<string> = new Set(['RemovedData', 'DataUnusable', 'DataTooOld']);
+const OWN_DATA: ReadonlySet<string> = new Set([
+  'RemovedData',
+  'DataUnusable',
+  'DataRolledBack',
+  'DataTooOld',
+]);
 
 type Aside = {
   readonly reason: string;

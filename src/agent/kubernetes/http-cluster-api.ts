@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { APPLIED_KEY, appliedNoteIn } from '../../model/applied-note.ts';
 import { parseDataReturn, RETURN_KEY } from '../../model/data-return.ts';
 import { DEFRAG_ANNOTATION, freeRatioIn } from '../../model/defrag-start.ts';
 import {
@@ -43,6 +44,7 @@ const recordMapSchema = v.object({
       [RESTORE_KEY]: v.optional(v.string()),
       [RETURN_KEY]: v.optional(v.string()),
       [HOLD_KEY]: v.optional(v.string()),
+      [APPLIED_KEY]: v.optional(v.string()),
     }),
     {},
   ),
@@ -183,6 +185,7 @@ function readRecord(answer: HttpAnswer, nowMs: number): Known<VersionedRecord | 
       ...(restore === undefined ? {} : { restore }),
       ...(dataReturn === undefined ? {} : { dataReturn }),
       ...(hold === undefined ? {} : { hold }),
+      ...appliedNoteIn(data[APPLIED_KEY]),
     },
     nowMs,
   );

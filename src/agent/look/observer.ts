@@ -87,7 +87,11 @@ export class Observer {
   async observe(history: History, confirming: boolean, signal: AbortSignal): Promise<MemberView> {
     const { rules, clock } = this.#deps;
     const local = await this.#lookInside(history, confirming, signal);
-    const wants = rules.wantsOf({ ...local, voters: this.#last?.voters ?? local.voters }, confirming);
+    const { voters, logEnd } = this.#last ?? local;
+    const wants = rules.wantsOf(
+      { ...local, voters, ...(logEnd === undefined ? {} : { logEnd }) },
+      confirming,
+    );
     const around = await clock.bounded(VIEW_MS_MAX, signal, (whole) => this.#lookAround(local, wants, whole));
     // A slow disk takes longer for this than others are waited for. What they said is outdated then, and asked again.
     const view = { ...around, ...(await this.#logEnds.look(around, signal)) };
@@ -115,7 +119,7 @@ export class Observer {
           Promise.all([readIntent(this.#deps, scope), this.#readRecord(scope)]),
         )
       : [UNASKED, this.#formed];
-    const known = { ...local, intent, record };
+    const known = { ...local, intent, record, applied: this.#applied() };
     return ask(BRIEF_MS, (scope) => this.#askOthers(known, wants, scope));
   }
 
@@ -149,12 +153,17 @@ export class Observer {
       clusterMinor: null,
       intent: UNASKED,
       record: this.#formed,
+      applied: this.#applied(),
       voters: { kind: 'unasked' },
       ownName: 'unasked',
       siblings: [],
       voterStatuses: new Map(),
       history,
     };
+  }
+
+  #applied(): MemberView['applied'] {
+    return this.#formed.known ? this.#formed.value.applied : undefined;
   }
 
   /** While etcd runs only this agent writes to the volume's top, so what it read last still holds. etcd fills it. */

@@ -29,6 +29,7 @@ const GIVES_UP: ReadonlySet<string> = new Set<Reason>([
   'ForeignData',
   'DataDiscarded',
   'DataUnusable',
+  'DataRolledBack',
   'LostIdentity',
   'OrphanedMember',
   'LearnerNeverStarted',

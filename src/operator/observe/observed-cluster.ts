@@ -3,6 +3,7 @@ import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import type { PassThrough } from '../../api/kubernetes.ts';
 import type { SchemaFault } from '../../api/object-schema.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
+import type { AppliedNote } from '../../model/applied-note.ts';
 import type { DataReturn } from '../../model/data-return.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { FormationRecord } from '../../model/formation-record.ts';
@@ -138,6 +139,7 @@ export type ObservedRecord =
       readonly returned?: DataReturn;
       /** While members wait for a recovery; see `VersionedRecord`. */
       readonly hold?: HoldNote;
+      readonly applied?: AppliedNote;
     }
   | { readonly kind: 'absent' }
   | { readonly kind: 'unreadable'; readonly why: string };

@@ -4,6 +4,7 @@
  */
 import * as v from 'valibot';
 import { numberOf } from '../../api/quantity.ts';
+import { APPLIED_KEY, appliedNoteIn } from '../../model/applied-note.ts';
 import { type DataReturn, parseDataReturn, RETURN_KEY } from '../../model/data-return.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { FORM_WITHOUT_KEY, parseFormationRecord, parseFormWithout } from '../../model/formation-record.ts';
@@ -209,6 +210,7 @@ export function readRecord(object: unknown): ObservedRecord {
         ...restoreIn(notes[RESTORE_KEY]),
         ...returnIn(notes[RETURN_KEY]),
         ...holdIn(notes[HOLD_KEY]),
+        ...appliedNoteIn(notes[APPLIED_KEY]),
         ...(formWithout.length === 0 ? {} : { formWithout }),
       };
 }

@@ -22,6 +22,7 @@ import { guardClaims } from './guard-claims.ts';
 import { type AuthKept, type KeepAuthDeps, keepAuth } from './keep-auth.ts';
 import { type KeepCertificatesDeps, keepCertificates, type TlsKept } from './keep-certificates.ts';
 import { leaveLostNodes } from './leave-lost-nodes.ts';
+import { noteAppliedIndexes } from './note-applied-indexes.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
 import { rollOut } from './roll-out.ts';
 import { settleOldData } from './settle-old-data.ts';
@@ -96,7 +97,8 @@ export async function carryOut(
   }
   const context: ReconcileContext = { ...deps, observed, plan, blueprint };
   const ended = await runSteps(STEPS, context, signal);
-  // Does not depend on how the steps ended: etcd may serve in any case.
+  // Neither depends on how the steps ended: etcd may serve in any case.
+  const noted = await runSteps([noteAppliedIndexes], context, signal);
   const auth = await keepAuth(deps.auth, observed, version, signal);
-  return { tls, auth, ...ended };
+  return { tls, auth, ...(ended.end.kind === 'continue' ? noted : ended) };
 }

@@ -20,6 +20,9 @@ export type ReconcileContext = {
 };
 
 /** Hears, in a sentence, of what a step has done and what nobody could see afterwards; it becomes an Event. */
-export type Announce = (reason: 'WithoutBackup' | 'VolumeGivenUp', message: string) => void;
+export type Announce = (
+  reason: 'WithoutBackup' | 'VolumeGivenUp' | 'ClusterRolledBack',
+  message: string,
+) => void;
 
 export type ReconcileStep = Step<ReconcileContext>;

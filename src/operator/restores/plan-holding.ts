@@ -74,7 +74,9 @@ export function whyNeedless(
     const message = `${readyPods.join(', ')} may serve, which takes a quorum: of a node that is lost Kubernetes finds out within a minute. Nothing is changed before.`;
     return tell(observed, { phase: 'Pending', reason: 'MembersReady', message });
   }
-  const held = survivors.filter(({ isHeld }) => isHeld).map(({ name }) => name);
+  const held = survivors
+    .filter((each) => each.isHeld && each.rolledBackFrom === undefined)
+    .map(({ name }) => name);
   if (wanted === NEWEST && held.length >= quorum) {
     const message = `${held.join(', ')} are there with their data, and they are a quorum: they go on, and nothing is lost. To give that up, name one of them in survivor.`;
     return tell(observed, { phase: 'Failed', reason: 'QuorumLeft', message });

@@ -192,6 +192,14 @@ describe('the agent’s calls to the API', () => {
       restore: notes.restore,
       dataReturn: notes.return,
     });
+    const applied = { clusterId: 'c1', notedAt: '2026-01-02T03:04:05Z', indexes: { a1: '812' } };
+    for (const [text, more] of [
+      [JSON.stringify(applied), { applied }],
+      [JSON.stringify({ ...applied, indexes: { a1: '8e2' } }), {}],
+    ] as const) {
+      const noted = await read({ applied: text });
+      assert.deepEqual(noted.known && noted.value, { record: formed(), resourceVersion: '7', ...more });
+    }
     for (const [key, why] of [
       ['restore', /what to restore does not parse/],
       ['return', /whose data counts again does not parse/],

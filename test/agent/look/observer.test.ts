@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ClusterApi } from '../../../src/agent/kubernetes/cluster-api.ts';
 import { emptyHistory } from '../../../src/decide/remember.ts';
+import { decideRolledBack } from '../../../src/decide/rolled-back.ts';
 import { formatFormationRecord } from '../../../src/model/formation-record.ts';
+import { known, unknown } from '../../../src/model/known.ts';
 import { dnsNameOf } from '../../../src/model/naming.ts';
 import { type Clock, systemClock } from '../../../src/runtime/clock.ts';
 import {
@@ -13,7 +15,6 @@ import {
   memberId,
   NAMES,
   NOW_MS,
-  recorded,
 } from '../../support/a-member-view.ts';
 import { anObservedAgent } from '../../support/an-observed-agent.ts';
 import { aFakeClusterApi } from '../../support/fake-cluster-api.ts';
@@ -280,7 +281,7 @@ describe('an observation', () => {
       signal.throwIfAborted();
       return { term: 2n, index: 812n };
     };
-    const held = { ...recorded(formed()), value: { record: formed(), resourceVersion: '7', hold: HOLD } };
+    const held = known({ record: formed(), resourceVersion: '7', hold: HOLD }, NOW_MS);
     const { observer, gate } = aFollower(1, 3, {
       clock: { ...systemClock, bounded },
       volume: { ...volume.store, readLastEntry },
@@ -288,6 +289,19 @@ describe('an observation', () => {
     });
     gate.ask();
     assert.deepEqual((await observer.observe(HISTORY, false, t.signal)).logEnd, { term: 2n, index: 812n });
+  });
+
+  it('keeps a volume that was rolled back from starting, also once the API is away, and asks at length', async (t) => {
+    const applied = { clusterId: CLUSTER, notedAt: '', indexes: { [memberId(1)]: '812' } };
+    const answers = [known({ record: formed(), resourceVersion: '7', applied }, NOW_MS)];
+    const readRecord = async () => answers.pop() ?? unknown('it is away');
+    const { observer, gate } = aFollower(1, 3, { api: { ...aFakeClusterApi().api, readRecord } });
+    gate.ask();
+    const brief = await observer.observe(HISTORY, false, t.signal);
+    const later = await observer.observe(HISTORY, false, t.signal);
+    assert.deepEqual([brief.ownName, later.ownName], ['unasked', 'published']);
+    assert.equal(later.record.known, false);
+    assert.notEqual(decideRolledBack(later), undefined);
   });
 
   it('knows which cluster its Pod is of, where it was told', async (t) => {

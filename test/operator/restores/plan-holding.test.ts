@@ -150,6 +150,9 @@ describe('a recovery from a lost quorum', () => {
         'Failed',
         'QuorumLeft',
       ]);
+      const rolledBack = survivors.map((each, at) => (at < 2 ? { ...each, rolledBackFrom: 900n } : each));
+      const plan = planRestore(observed({ ...step, cluster: { ...cluster, survivors: rolledBack } }));
+      assert.ok(plan.kind !== 'report' || plan.status.phase !== 'Failed', 'old copies are no quorum');
     }
   });
 

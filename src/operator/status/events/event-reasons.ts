@@ -42,6 +42,10 @@ export const EVENT_REASONS = {
     type: 'Warning',
     meaning: 'A local volume was lost with its node, so that its member gets another one.',
   },
+  ClusterRolledBack: {
+    type: 'Warning',
+    meaning: 'The volumes of all members were rolled back to the same entry, and they go on from there.',
+  },
   WithoutBackup: {
     type: 'Warning',
     meaning: 'A backup that was to be made first was not; what waited for it went on.',

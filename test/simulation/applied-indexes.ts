@@ -1,0 +1,20 @@
+/** The operator's part against volumes that are rolled back: it notes how far the voters that serve have come. */
+import { changeApi } from './kube-api.ts';
+import type { World } from './world.ts';
+
+/** Notes that now, where there is a cluster and an API. */
+export function noteAppliedIndexes(world: World): void {
+  const { api, pods, isApiDown } = world.kube;
+  if (api.record?.phase !== 'Formed' || isApiDown) {
+    return;
+  }
+  const { clusterId } = api.record;
+  const indexes = api.applied?.clusterId === clusterId ? { ...api.applied.indexes } : {};
+  for (const { etcd } of pods) {
+    const dir = etcd.kind === 'serving' && etcd.proc.dir.clusterId === clusterId ? etcd.proc.dir : undefined;
+    if (dir?.membership.voterIds.includes(dir.memberId) === true && dir.membership.voterIds.length > 1) {
+      indexes[dir.memberId] = String(dir.log[dir.commit - 1]?.index ?? 0);
+    }
+  }
+  changeApi(world, { applied: { clusterId, notedAt: '', indexes }, recordVersion: api.recordVersion + 1 });
+}
