@@ -29,6 +29,7 @@ const WITHOUT_CERTIFICATES: ReadonlySet<string> = new Set<ConditionReason>([
   'SecretsForbidden',
   'CertificatesDelayed',
   'SecretMissing',
+  'CertificateUnusable',
   'IssuerUnavailable',
   'IssuerPending',
 ]);

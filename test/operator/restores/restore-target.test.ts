@@ -68,8 +68,10 @@ describe('the certificates of a cluster that gets the data of a restore', () => 
 
   it('are awaited until the operator has been at a new cluster, and while it says that they are missing', () => {
     assert.equal(targetOf(fresh.observed).whyNoCertificates, 'They are not issued yet.');
-    const told = fresh.remembering({ conditions: [pending] });
-    assert.equal(targetOf(told.observed).whyNoCertificates, pending.message);
+    for (const reason of [pending.reason, 'CertificateUnusable']) {
+      const told = fresh.remembering({ conditions: [{ ...pending, reason }] });
+      assert.equal(targetOf(told.observed).whyNoCertificates, pending.message);
+    }
     assert.equal(targetOf(fresh.written().observed).whyNoCertificates, undefined);
   });
 
