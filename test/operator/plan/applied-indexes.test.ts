@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { AppliedNote } from '../../../src/model/applied-note.ts';
 import { NOTE_MS_MIN, planAppliedNote } from '../../../src/operator/plan/applied-indexes.ts';
 import { quorumLost } from '../../../src/operator/status/conditions/quorum-loss.ts';
-import { CLUSTER, FOREIGN_CLUSTER, formed, unformed } from '../../support/a-member-view.ts';
+import { CLUSTER, FOREIGN_CLUSTER, formed, memberId, unformed } from '../../support/a-member-view.ts';
 import {
   type AnObservedCluster,
   anObservedCluster,
@@ -70,7 +70,7 @@ describe('what the voters have applied is noted', () => {
     assert.equal(planOf(noted(NOTE_MS_MIN).recorded(unformed())), 'none');
     const earlier = noted(NOTE_MS_MIN, { clusterId: FOREIGN_CLUSTER }).withoutPod(1);
     assert.deepEqual(planOf(earlier), { note: { a0: '900', a2: '900' } });
-    const stranger = { clusterId: FOREIGN_CLUSTER, memberId: 'a1', generation: 1, maxLearners: 8 };
+    const stranger = { clusterId: FOREIGN_CLUSTER, memberId: memberId(1), generation: 1, maxLearners: 8 };
     assert.deepEqual(planOf(noted(NOTE_MS_MIN).word(1, { data: stranger })), {
       note: { ...all.note, a1: '800' },
     });
