@@ -77,7 +77,14 @@ e2eTest(
     assert.match(data.message, /demo-2/);
     await view.until('the phase is Failed', () => cluster.status().phase === 'Failed');
     const calls = destructiveLines(cluster);
-    await assertNothingHappens(ground, cluster.space, QUIET_MS, touchesMembers);
+    // The operator notes how far the one that is left has come once its Pod is not ready; the record is compared below.
+    const isNote = ({ kind, change }: Seen): boolean => kind === 'ConfigMap' && change === 'changed';
+    await assertNothingHappens(
+      ground,
+      cluster.space,
+      QUIET_MS,
+      (seen) => touchesMembers(seen) && !isNote(seen),
+    );
     assert.deepEqual(destructiveLines(cluster), calls, 'what agents did to members and data');
     assert.deepEqual(calls, [], 'what agents did to members and data');
     assert.deepEqual(await facts(cluster), before, 'record, member list and volume of the one that is left');
