@@ -254,6 +254,9 @@ describe('a volume', () => {
     const { watched } = startOperator(t, ground);
     const cluster = await createCluster(ground, namespace, 'demo', { size: 3 });
     await cluster.right();
+    const path = pathIn(cluster, CONFIG_MAP, 'demo-formation');
+    const record = async () => valueAt((await ground.client().send('GET', path)).body, 'data.record');
+    const recorded = await record();
     const before = watched.calls.length;
     for (const pod of ['demo-1', 'demo-2']) {
       await removeWithVolume(cluster, pod);
@@ -263,8 +266,11 @@ describe('a volume', () => {
     const writes = watched.calls
       .slice(before)
       .filter((call) => call.namespace === namespace && isWrite(call))
-      .filter(({ verb, kind }) => verb !== 'applyStatus' && kind !== 'Event');
+      .filter(({ verb, kind }) => verb !== 'applyStatus' && kind !== 'Event')
+      // How far the members had come is noted beside the record.
+      .filter(({ verb, name }) => verb !== 'update' || name !== 'demo-formation');
     assert.deepEqual(writes, []);
+    assert.equal(await record(), recorded);
   });
 });
 
