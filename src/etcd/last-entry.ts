@@ -5,7 +5,7 @@ import type { LastEntry, LogEnd } from '../model/last-entry.ts';
 import { errorText } from '../runtime/error-text.ts';
 import { decodeProtobufFields } from './protobuf-fields.ts';
 import { WalDecoder } from './wal-decoder.ts';
-import { RECORD_TYPE, SEGMENT_NAME, type WalRecord } from './wal-record.ts';
+import { firstIndexOf, RECORD_TYPE, SEGMENT_NAME, type WalRecord } from './wal-record.ts';
 import { skimToLateEntry } from './wal-skim.ts';
 
 /** So much is in memory at once, or one entry where that is larger. */
@@ -38,7 +38,7 @@ async function lastIn(
   isLast: boolean,
   signal: AbortSignal,
 ): Promise<LogEnd | undefined> {
-  const firstIndex = BigInt(`0x${SEGMENT_NAME.exec(name)?.[2]}`);
+  const firstIndex = firstIndexOf(name);
   let last: LastEntry | undefined;
   const decoder = new WalDecoder((record) => {
     last = after(last, record, firstIndex);

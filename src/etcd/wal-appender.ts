@@ -8,7 +8,7 @@ import { crc32c } from './crc32c.ts';
 import { decodeProtobufFields } from './protobuf-fields.ts';
 import { encodeMessage } from './protobuf-writer.ts';
 import { WalDecoder } from './wal-decoder.ts';
-import { FRAME_BYTES, RECORD_TYPE, SEGMENT_NAME, type WalRecord } from './wal-record.ts';
+import { FRAME_BYTES, firstIndexOf, RECORD_TYPE, SEGMENT_NAME, type WalRecord } from './wal-record.ts';
 
 /** etcd begins another segment behind 64 MiB; only an entry that is larger goes beyond. */
 const SEGMENT_BYTES_MAX = 1_024 ** 3;
@@ -120,7 +120,7 @@ async function findEnd(file: FileHandle, name: string): Promise<WalEnd> {
   const bytes = Buffer.alloc(size);
   await file.read(bytes, 0, size, 0);
   // The index in the name is that of the first entry, which may not be there yet.
-  const nextIndex = BigInt(`0x${SEGMENT_NAME.exec(name)?.[2] ?? '0'}`);
+  const nextIndex = firstIndexOf(name);
   const before = nextIndex === 0n ? 0n : nextIndex - 1n;
   let end: Omit<WalEnd, 'offset'> = { crc: 0, index: before, term: 0n, vote: 0n };
   const decoder = new WalDecoder((record) => {

@@ -4,6 +4,11 @@ import { decodeProtobufFields } from './protobuf-fields.ts';
 /** A segment of the log; the second number is the index that its first entry has, in hexadecimal. */
 export const SEGMENT_NAME = /^([0-9a-f]{16})-([0-9a-f]{16})\.wal$/;
 
+/** The index that the first entry of the segment called `name` has. */
+export function firstIndexOf(name: string): bigint {
+  return BigInt(`0x${SEGMENT_NAME.exec(name)?.[2] ?? '0'}`);
+}
+
 /** `walpb.Record.type` (etcd 3.5 to 3.7, `wal.go`). */
 export const RECORD_TYPE = { metadata: 1, entry: 2, state: 3, crc: 4, snapshot: 5 } as const;
 
