@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { readAgentConfig } from '../../src/agent/config.ts';
+import fc from '../support/fast-check.ts';
 
 const COMPLETE = {
   QUORATE_CLUSTER: 'demo',

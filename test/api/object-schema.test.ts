@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { ETCD_BACKUP_SCHEMA } from '../../src/api/etcd-backup-schema.ts';
 import { ETCD_CLUSTER_SCHEMA } from '../../src/api/etcd-cluster-schema.ts';
 import { ETCD_RESTORE_SCHEMA } from '../../src/api/etcd-restore-schema.ts';
 import type { KindName } from '../../src/api/kind-rules.ts';
 import { fittingFields, type ObjectSchema, schemaFault } from '../../src/api/object-schema.ts';
+import fc from '../support/fast-check.ts';
 import { anyOf, installedSchema } from '../support/schema-arbitrary.ts';
 import { withAnyPart } from '../support/wrong-types.ts';
 import { BACKUP_CASES } from './backup-cases.ts';

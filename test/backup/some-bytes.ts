@@ -1,5 +1,6 @@
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { ByteStream } from '../../src/backup/format/byte-stream.ts';
+import { seededBytes } from '../support/test-seed.ts';
 
 /** `bytes` in chunks of a size that divides nothing. */
 export async function* inChunks(
@@ -22,7 +23,7 @@ export async function allOf(stream: ByteStream): Promise<Buffer> {
 /** Half of it compresses, as keys and values do; with the hash behind it that etcd sends. */
 export function aSnapshot(databaseBytes = 300_000): Buffer {
   const half = Math.floor(databaseBytes / 2);
-  const database = Buffer.concat([randomBytes(half), Buffer.alloc(databaseBytes - half, 'key and value ')]);
+  const database = Buffer.concat([seededBytes(half), Buffer.alloc(databaseBytes - half, 'key and value ')]);
   return Buffer.concat([database, createHash('sha256').update(database).digest()]);
 }
 

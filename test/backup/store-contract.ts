@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { it, type TestContext } from 'node:test';
 import type { BackupStore } from '../../src/backup/store/backup-store.ts';
+import { seededBytes } from '../support/test-seed.ts';
 import { allOf, inChunks } from './some-bytes.ts';
 
 const NEVER = new AbortController().signal;
@@ -14,7 +14,7 @@ export function itIsAStore(open: (t: TestContext) => Promise<BackupStore>): void
   it('gives back what was stored, small and in many parts', async (t) => {
     const store = await open(t);
     for (const length of [0, 10, 12_000_000]) {
-      const bytes = randomBytes(length);
+      const bytes = seededBytes(length);
       await store.write(`a/${length}.db`, inChunks(bytes, 60_000), NEVER);
       assert.ok(bytes.equals(await allOf(await store.read(`a/${length}.db`, NEVER))), `${length} bytes`);
     }
@@ -41,9 +41,9 @@ export function itIsAStore(open: (t: TestContext) => Promise<BackupStore>): void
     const store = await open(t);
     for (const length of [10, 12_000_000]) {
       const name = `${length}.db`;
-      const first = randomBytes(length);
+      const first = seededBytes(length);
       await store.write(name, inChunks(first, 60_000), NEVER);
-      const again = store.write(name, inChunks(randomBytes(length), 60_000), NEVER);
+      const again = store.write(name, inChunks(seededBytes(length), 60_000), NEVER);
       await assert.rejects(again, { code: 'STORE_OBJECT_EXISTS' });
       assert.ok(first.equals(await allOf(await store.read(name, NEVER))));
     }
@@ -53,7 +53,7 @@ export function itIsAStore(open: (t: TestContext) => Promise<BackupStore>): void
   it('shows nothing of what was not written to its end', async (t) => {
     const store = await open(t);
     async function* broken(): AsyncGenerator<Uint8Array, void, undefined> {
-      yield* inChunks(randomBytes(12_000_000), 60_000);
+      yield* inChunks(seededBytes(12_000_000), 60_000);
       throw new Error('the member is gone');
     }
     await assert.rejects(store.write('part.db', broken(), NEVER), /the member is gone/);

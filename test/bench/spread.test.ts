@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { spreadOf } from '../../src/bench/spread.ts';
+import fc from '../support/fast-check.ts';
 
 test('nothing measured has no spread', () => {
   assert.equal(spreadOf([]), null);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { wholeNumber } from '../../src/cli/option-values.ts';
+import fc from '../support/fast-check.ts';
 
 test('takes whole numbers in their range, written as people write them', () => {
   const read = wholeNumber(0, 9);

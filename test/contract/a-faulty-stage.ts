@@ -1,5 +1,5 @@
 /** One real member, and one real S3 server behind a proxy that can do it harm. */
-import { randomBytes } from 'node:crypto';
+
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,6 +15,7 @@ import { startEtcd } from '../support/etcd-process.ts';
 import { type Fault, type SeenRequest, startFaultyProxy } from '../support/faulty-http-proxy.ts';
 import { etcdutlOf, installedHasher } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
+import { seededBytes } from '../support/test-seed.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { apisOf, type Clients, NAMED, openClients } from './a-stored-cluster.ts';
 import { startS3Server } from './s3-server.ts';
@@ -55,7 +56,7 @@ export async function startFaultyStage(t: TestContext): Promise<FaultyStage> {
   const etcd = await startEtcd({ version: VERSION, address: addresses.of(0), dataDirectory, signal: SIGNAL });
   const clients = openClients();
   for (let key = 0; key < VALUES; key++) {
-    await clients.of(etcd.clientUrl).put(`key/${key}`).value(randomBytes(VALUE_BYTES));
+    await clients.of(etcd.clientUrl).put(`key/${key}`).value(seededBytes(VALUE_BYTES));
   }
   const tools = { etcdutl: await etcdutlOf(VERSION, SIGNAL), hasher: await installedHasher(SIGNAL) };
   t.after(async () => {

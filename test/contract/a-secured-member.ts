@@ -30,6 +30,7 @@ import { aFakeEtcd } from '../support/fake-etcd.ts';
 import { aFakeGate } from '../support/fake-gate.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { noCertificates } from '../support/no-certificates.ts';
+import { seededRandom } from '../support/test-seed.ts';
 
 const NAMESPACE = 'shop';
 
@@ -84,7 +85,7 @@ export async function issuedSecrets(
     writer: nobodyApplies,
     issuer: lazyIssuer,
     nowMs: Date.now,
-    random: Math.random,
+    random: seededRandom,
   });
   const { names } = aBlueprint({}, {}, { namespace: NAMESPACE });
   const labels = { ...selectorLabelsOf(names.cluster), 'app.kubernetes.io/managed-by': 'quorate' };

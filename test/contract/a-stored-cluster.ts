@@ -1,6 +1,6 @@
 /** A real cluster in a store: a snapshot, and in several segments what was changed after it. */
+
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { recordCluster } from '../../src/backup/archive/record-cluster.ts';
 import type { BackupKey } from '../../src/backup/format/key.ts';
 import type { BackupManifest } from '../../src/backup/format/manifest.ts';
@@ -11,6 +11,7 @@ import { createEtcd3MaintenanceApi } from '../../src/etcd/etcd3-maintenance-api.
 import { createEtcd3MemberApi } from '../../src/etcd/etcd3-member-api.ts';
 import { createEtcd3SnapshotApi } from '../../src/etcd/etcd3-snapshot-api.ts';
 import type { HashKv } from '../../src/etcd/member-api.ts';
+import { seededBytes } from '../support/test-seed.ts';
 
 export const NAMED = { namespace: 'team', name: 'demo' };
 
@@ -54,7 +55,7 @@ export async function storeCluster(
   const write = async (): Promise<bigint> => {
     let revision = 0n;
     for (let key = 0; key < KEYS; key++) {
-      const { header } = await client.put(`key/${key}`).value(randomBytes(VALUE_BYTES));
+      const { header } = await client.put(`key/${key}`).value(seededBytes(VALUE_BYTES));
       revision = BigInt(header.revision);
     }
     return revision;

@@ -1,4 +1,5 @@
 /** A hundred stored backups of real etcd, each damaged in another way: all are refused, and none leaves anything behind. */
+
 import assert from 'node:assert/strict';
 import {
   cpSync,
@@ -25,12 +26,13 @@ import { versionOf } from '../support/a-render-input.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd, installedHasher } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
+import { TEST_SEED } from '../support/test-seed.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { NAMED, openClients, storeCluster } from './a-stored-cluster.ts';
 import { DAMAGES, type Damage, filesIn, type StoredFiles } from './damages.ts';
 
 /** Another one draws other places. */
-const SEED = Number(process.env['QUORATE_DAMAGE_SEED'] ?? 1);
+const SEED = Number(process.env['QUORATE_DAMAGE_SEED'] ?? TEST_SEED);
 const SIGNAL = AbortSignal.timeout(240_000);
 const VERSION = TRIED_ETCD_VERSIONS.at(-1) ?? '';
 const FORMS = {

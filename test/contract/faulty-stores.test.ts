@@ -1,4 +1,5 @@
 /** Backups and restores over a real S3 server whose connections break, and that answers badly or not at all. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { S3Client } from '@aws-sdk/client-s3';
@@ -9,9 +10,10 @@ import { StoreError, type StoreErrorCode } from '../../src/backup/store/store-er
 import type { S3Settings } from '../../src/backup/store/store-settings.ts';
 import { createPrng, type Prng } from '../simulation/prng.ts';
 import type { Fault, SeenRequest } from '../support/faulty-http-proxy.ts';
+import { TEST_SEED } from '../support/test-seed.ts';
 import { type FaultyStage, STAGE_BYTES, startFaultyStage } from './a-faulty-stage.ts';
 
-const SEED = Number(process.env['QUORATE_FAULT_SEED'] ?? 1);
+const SEED = Number(process.env['QUORATE_FAULT_SEED'] ?? TEST_SEED);
 const SIGNAL = AbortSignal.timeout(240_000);
 const CUTS = 8;
 /** A backup of two parts: their upload takes four, reading it back one, and the manifest two. */

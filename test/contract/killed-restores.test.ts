@@ -1,4 +1,5 @@
 /** Whoever restores is killed at any instant: there is right data or none, and the next one ends with right data. */
+
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -15,11 +16,12 @@ import { createPrng, type Prng } from '../simulation/prng.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd, installedHasher } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
+import { TEST_SEED } from '../support/test-seed.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { openClients, storeCluster } from './a-stored-cluster.ts';
 import { BEGUN, type BuildOrder, type TakeOrder } from './restoring-process.ts';
 
-const SEED = Number(process.env['QUORATE_KILL_SEED'] ?? 1);
+const SEED = Number(process.env['QUORATE_KILL_SEED'] ?? TEST_SEED);
 /** Of each of the two; `make soak` kills each 50 times. */
 const KILLS = Number(process.env['QUORATE_KILLS'] ?? 5);
 /** Of those that follow a killed one. */

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { decide } from '../../src/decide/decide.ts';
 import { remember } from '../../src/decide/remember.ts';
 import { type Wants, wantsOf } from '../../src/decide/wants.ts';
@@ -37,6 +36,7 @@ import {
   STARTING,
   unformed,
 } from '../support/a-member-view.ts';
+import fc from '../support/fast-check.ts';
 
 const AWAY = unknown('connection refused');
 const ordinal = fc.integer({ min: 0, max: 4 });

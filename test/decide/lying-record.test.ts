@@ -1,7 +1,6 @@
 /** The record is the one thing in Kubernetes that an agent's token may write: what a record that lies can do. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { decide } from '../../src/decide/decide.ts';
 import {
   AT_GATE,
@@ -14,6 +13,7 @@ import {
   UID,
 } from '../support/a-member-view.ts';
 import { aRecord } from '../support/arbitraries.ts';
+import fc from '../support/fast-check.ts';
 
 const self = aSelf({ clusterUid: UID });
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { decide } from '../../src/decide/decide.ts';
 import { wantsOf } from '../../src/decide/wants.ts';
+import fc from '../support/fast-check.ts';
 import { describeCases } from './decision-case.ts';
 import { aViewWithRoom, ROOM_CASES } from './room-cases.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { decode, encode } from 'dns-packet';
-import fc from 'fast-check';
 import { canonicalName } from '../../src/dns/canonical-name.ts';
+import fc from '../support/fast-check.ts';
 
 it('spells a name in lower case, without the dot at its end', () => {
   assert.equal(canonicalName('Demo-0.Peer.svc.'), 'demo-0.peer.svc');

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { isIPv4 } from 'node:net';
 import { describe, it } from 'node:test';
 import { type Answer, decode, encode, RECURSION_DESIRED } from 'dns-packet';
-import fc from 'fast-check';
 import {
   encodeQuery,
   isReplyTo,
@@ -10,6 +9,7 @@ import {
   readAddresses,
   UDP_ANSWER_BYTES,
 } from '../../src/dns/dns-message.ts';
+import fc from '../support/fast-check.ts';
 import { type Contents, responseTo } from '../support/scripted-name-server.ts';
 
 const NAME = 'demo-0.demo-peer.default.svc.cluster.local';

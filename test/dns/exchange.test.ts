@@ -3,11 +3,11 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { describe, it } from 'node:test';
 import type { Answer } from 'dns-packet';
-import fc from 'fast-check';
 import { dnsPacketResolver } from '../../src/dns/dns-packet-resolver.ts';
 import { ANSWER_BYTES_MAX, withLength } from '../../src/dns/exchange.ts';
 import type { NameServer } from '../../src/dns/resolv-conf.ts';
 import type { Resolver } from '../../src/dns/resolver.ts';
+import fc from '../support/fast-check.ts';
 import { responseTo, type Script, scriptedNameServer } from '../support/scripted-name-server.ts';
 
 const NAME = 'demo-0.demo-peer.default.svc.cluster.local';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { formatServer, NAME_SERVERS_MAX, parseResolvConf, parseServers } from '../../src/dns/resolv-conf.ts';
+import fc from '../support/fast-check.ts';
 
 describe('parseResolvConf', () => {
   it('reads what kubelet writes into a Pod', () => {

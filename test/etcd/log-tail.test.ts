@@ -3,12 +3,12 @@ import { mkdir, mkdtemp, readdir, rm, truncate, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import fc from 'fast-check';
 import { createEtcd3Clients } from '../../src/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../src/etcd/etcd3-maintenance-api.ts';
 import { readLogTail } from '../../src/etcd/log-tail.ts';
 import type { LogTail } from '../../src/model/log-tail.ts';
 import { startEtcd } from '../support/etcd-process.ts';
+import fc from '../support/fast-check.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { encodePut, encodeSegment, encodeV2Request, type LogRecord } from '../support/wal-segment.ts';
 

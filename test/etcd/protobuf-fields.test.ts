@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { decodeProtobufFields } from '../../src/etcd/protobuf-fields.ts';
+import fc from '../support/fast-check.ts';
 
 test('reads integers and byte strings, and steps over fixed-width fields', () => {
   const bytes = [0x08, 0x96, 0x01, 0x12, 2, 7, 8, 0x1d, 1, 2, 3, 4, 0x21, 1, 2, 3, 4, 5, 6, 7, 8, 0x28, 9];

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { ReplayScan } from '../../src/etcd/replay-scan.ts';
 import { WalDecoder } from '../../src/etcd/wal-decoder.ts';
 import type { LogTail } from '../../src/model/log-tail.ts';
+import fc from '../support/fast-check.ts';
 import {
   encodeFields,
   encodePut,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { type Decoding, WalDecoder } from '../../src/etcd/wal-decoder.ts';
 import type { WalRecord } from '../../src/etcd/wal-record.ts';
+import fc from '../support/fast-check.ts';
 import { encodePut, encodeSegment, type LogRecord } from '../support/wal-segment.ts';
 
 const SECTOR_BYTES = 512;

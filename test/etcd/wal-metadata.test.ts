@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
 import { decodeWalMetadata } from '../../src/etcd/wal-metadata.ts';
 import { etcdIdOfInteger } from '../../src/model/member.ts';
+import fc from '../support/fast-check.ts';
 import { encodeSegmentHead } from '../support/wal-segment.ts';
 
 const memberId = 0x8e9e05c52164694dn;

@@ -3,13 +3,13 @@ import { mkdir, mkdtemp, open, readdir, rm, symlink, writeFile } from 'node:fs/p
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
 import { VolumeUnreadableError } from '../../src/etcd/volume-unreadable-error.ts';
 import { readWal } from '../../src/etcd/wal.ts';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import { etcdIdOfDecimal } from '../../src/model/member.ts';
 import type { Wal } from '../../src/model/volume.ts';
 import { startEtcd } from '../support/etcd-process.ts';
+import fc from '../support/fast-check.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { encodeSegment, encodeSegmentHead } from '../support/wal-segment.ts';
 

@@ -1,4 +1,5 @@
 /** What stores the changes of a schedule, on a real API server: made, taken away, and heard in the status. */
+
 import assert from 'node:assert/strict';
 import { after, before, describe, it, type TestContext } from 'node:test';
 import { ETCD_BACKUP } from '../../src/api/own-kinds.ts';
@@ -21,6 +22,7 @@ import {
   START_TIMEOUT_MS,
   startServerWithKinds,
 } from '../support/real-api-server-kinds.ts';
+import { seededRandom } from '../support/test-seed.ts';
 import { credentialsOf } from './kube-client-kit.ts';
 import { create, pathOf } from './own-objects.ts';
 
@@ -105,7 +107,7 @@ describe('a schedule with continuous', () => {
           storageClassName: undefined,
         }),
         clock: systemClock,
-        random: Math.random,
+        random: seededRandom,
         schedules,
         onNews: () => {},
       },

@@ -10,6 +10,7 @@ import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
 import { createHttpTransport } from '../../src/kube/http-transport.ts';
 import { pause } from '../../src/runtime/abort.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
+import { seededRandom } from '../support/test-seed.ts';
 import { aRealServer, credentialsOf } from './kube-client-kit.ts';
 
 const real = aRealServer();
@@ -39,7 +40,7 @@ async function aCandidate(t: TestContext, namespace: string, identity: string): 
       name: 'quorate-operator',
       identity,
       clock: systemClock,
-      random: Math.random,
+      random: seededRandom,
       pause,
       times: TIMES,
     },

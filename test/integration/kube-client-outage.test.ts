@@ -6,6 +6,7 @@ import type { Change, Kept } from '../../src/controller/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../src/controller/cache/reflector.ts';
 import type { LiveObject } from '../../src/kube/kube-object.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
+import { seededRandom } from '../support/test-seed.ts';
 import { aConfigMap, aRealServer, backingEtcdOf, CONFIG_MAP, type ObjectApi } from './kube-client-kit.ts';
 
 const real = aRealServer();
@@ -37,7 +38,7 @@ function follow(t: TestContext, api: ObjectApi, namespace: string): Followed {
       wake();
     },
     clock: systemClock,
-    random: Math.random,
+    random: seededRandom,
   });
   const stop = new AbortController();
   const ended = reflector.run(stop.signal);
@@ -86,9 +87,9 @@ async function listed(t: TestContext, api: ObjectApi, namespace: string): Promis
 async function churn(api: ObjectApi, namespace: string, signal: AbortSignal): Promise<number> {
   let done = 0;
   for (let round = 0; !signal.aborted; round++) {
-    const name = `map-${Math.floor(Math.random() * 12)}`;
+    const name = `map-${Math.floor(seededRandom() * 12)}`;
     const outcome =
-      Math.random() < 0.4
+      seededRandom() < 0.4
         ? await api.remove(CONFIG_MAP, { namespace, name }, {}, signal)
         : await api.apply(CONFIG_MAP, aConfigMap(namespace, name, { round: String(round) }), signal);
     done += outcome.kind === 'done' ? 1 : 0;

@@ -9,6 +9,7 @@ import type { Outcome } from '../../src/kube/outcome.ts';
 import { POD, type ResourceType } from '../../src/kube/resource-type.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { itKeepsRecords } from '../controller/election/record-keeper-contract.ts';
+import { seededRandom } from '../support/test-seed.ts';
 import { aConfigMap, aRealServer, CONFIG_MAP, credentialsOf, NAMESPACE } from './kube-client-kit.ts';
 
 const STATEFUL_SET: ResourceType = { apiVersion: 'apps/v1', kind: 'StatefulSet', plural: 'statefulsets' };
@@ -211,7 +212,7 @@ describe('Events on a real API server', () => {
       events: api,
       source: { component: 'quorate-operator', instance: 'pod-1' },
       clock: systemClock,
-      random: Math.random,
+      random: seededRandom,
       onNews: (each) => {
         news.push(each);
         wake.resolve();

@@ -1,4 +1,5 @@
 /** Operators at work on a real API server, with everything below it played. */
+
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, type TestContext } from 'node:test';
@@ -30,6 +31,7 @@ import {
 } from '../support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 import { installKinds, START_TIMEOUT_MS } from '../support/real-api-server-kinds.ts';
+import { seededRandom } from '../support/test-seed.ts';
 import { type ObjectApi, type WatchedApi, watchApi } from '../support/watched-object-api.ts';
 import { API } from './own-objects.ts';
 
@@ -150,7 +152,7 @@ export function startOperator(
       instance: `operator-${randomBytes(3).toString('hex')}`,
       metrics: createOperatorMetrics(() => 0),
       clock: systemClock,
-      random: Math.random,
+      random: seededRandom,
       logger: log.logger,
       onReady: () => ready.resolve(),
     },

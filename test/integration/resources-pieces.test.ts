@@ -1,7 +1,6 @@
 /** What a piece of a Pod's spec makes of ours, beside what a real API server makes of it by a strategic merge patch. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import fc from 'fast-check';
 import * as v from 'valibot';
 import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
 import type { PassThrough } from '../../src/api/kubernetes.ts';
@@ -11,6 +10,7 @@ import { statefulSet } from '../../src/resources/stateful-set.ts';
 import { aBlueprint, aWish } from '../resources/a-blueprint.ts';
 import { apply, pathOfObject } from '../resources/apply-object.ts';
 import { PIECES } from '../resources/pod-pieces.ts';
+import fc from '../support/fast-check.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 import { START_TIMEOUT_MS } from '../support/real-api-server-kinds.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { createLineCutter } from '../../src/kube/line-cutter.ts';
+import fc from '../support/fast-check.ts';
 
 describe('createLineCutter', () => {
   it('gives back every line, wherever the chunks are cut', () => {

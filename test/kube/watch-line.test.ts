@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { parseWatchLine } from '../../src/kube/watch-line.ts';
+import fc from '../support/fast-check.ts';
 import { aLiveObject, aStatus } from '../support/scripted-api-server.ts';
 
 const line = (type: string, object: unknown): string => JSON.stringify({ type, object });

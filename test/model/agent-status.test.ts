@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { type AgentStatus, parseAgentStatus } from '../../src/model/agent-status.ts';
 import { STAGES } from '../../src/model/decision.ts';
 import { anAgentStatus } from '../support/an-agent-status.ts';
+import fc from '../support/fast-check.ts';
 
 describe('the status of an agent', () => {
   it('is read back as another agent wrote it', () => {

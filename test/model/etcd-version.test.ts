@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import {
   DEFAULT_ETCD_VERSION,
   formatEtcdVersion,
@@ -10,6 +9,7 @@ import {
   SUPPORTED_MINORS,
   TESTED_ETCD_VERSIONS,
 } from '../../src/model/etcd-version.ts';
+import fc from '../support/fast-check.ts';
 
 describe('an etcd version', () => {
   it('is read back as it was written, with a v before it or not', () => {

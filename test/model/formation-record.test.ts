@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { formatFormationRecord, parseFormationRecord, tokenOf } from '../../src/model/formation-record.ts';
 import { formed, forming, unformed } from '../support/a-member-view.ts';
 import { almost, anyJson, aRecord, isIn } from '../support/arbitraries.ts';
+import fc from '../support/fast-check.ts';
 
 describe('a formation record', () => {
   it('is read back as it was written', () => {

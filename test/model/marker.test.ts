@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { formatMarker, type Marker, type MarkerIntent, parseMarker } from '../../src/model/marker.ts';
 import { aMarker, memberId } from '../support/a-member-view.ts';
 import { almost, anEtcdId, anyJson, isIn } from '../support/arbitraries.ts';
+import fc from '../support/fast-check.ts';
 
 const intent: fc.Arbitrary<MarkerIntent> = fc.oneof(
   fc.constant<MarkerIntent>({ kind: 'none' }),

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import {
   decimalOf,
   etcdIdOfDecimal,
@@ -13,6 +12,7 @@ import {
 } from '../../src/model/member.ts';
 import { aMember, anUnstartedLearner } from '../support/a-member-view.ts';
 import { anEtcdId } from '../support/arbitraries.ts';
+import fc from '../support/fast-check.ts';
 
 describe('an etcd ID', () => {
   it('is the same from hexadecimal, decimal and integer, over all 64 bits', () => {

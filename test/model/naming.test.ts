@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import {
   clientUrlOf,
   dnsNameOf,
@@ -13,6 +12,7 @@ import {
   peerUrlOf,
 } from '../../src/model/naming.ts';
 import { NAMES } from '../support/a-member-view.ts';
+import fc from '../support/fast-check.ts';
 
 const ON_ONE_MACHINE = { ...NAMES, hostTemplate: '127.80.0.1{ordinal}' };
 const ordinals = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => ordinal);

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { DEFAULT_ETCD_OPTIONS, type EtcdOptions } from '../../src/model/etcd-options.ts';
 import {
   LOG_BYTES_MIN,
@@ -12,6 +11,7 @@ import {
   USABLE_SHARE,
   VOLUME_BYTES_MIN,
 } from '../../src/model/space-budget.ts';
+import fc from '../support/fast-check.ts';
 
 const MEBIBYTE = 1024 ** 2;
 const GIBIBYTE = 1024 ** 3;

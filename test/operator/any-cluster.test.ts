@@ -1,7 +1,6 @@
 /** Whatever the API server lets pass, the operator has an answer to: it builds, or it says why not. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import type { ObservedCluster, TypedCluster } from '../../src/operator/observe/observed-cluster.ts';
 import { readCluster } from '../../src/operator/observe/read-cluster.ts';
 import { planCluster } from '../../src/operator/plan/cluster-plan.ts';
@@ -15,6 +14,7 @@ import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { aWish, someSettings } from '../resources/a-blueprint.ts';
 import { anySpec } from '../resources/any-spec.ts';
 import { aNewCluster, anObservedCluster, SETTINGS } from '../support/an-observed-cluster.ts';
+import fc from '../support/fast-check.ts';
 import { anyOf, installedSchema } from '../support/schema-arbitrary.ts';
 import { withAnyPart } from '../support/wrong-types.ts';
 

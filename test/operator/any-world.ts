@@ -1,6 +1,5 @@
 /** Clusters in any state that a reconcile may find them in, beside a namesake in another namespace. */
 
-import fc from 'fast-check';
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../src/api/annotations.ts';
 import type { LiveObject, ObjectMeta } from '../../src/kube/kube-object.ts';
 import { POD, type ResourceType } from '../../src/kube/resource-type.ts';
@@ -18,6 +17,7 @@ import { TLS_ANNOTATION } from '../../src/resources/tls-mode.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../src/resources/volumes-to-delete.ts';
 import { anySpec } from '../resources/any-spec.ts';
 import { blocked, formed, unformed } from '../support/a-member-view.ts';
+import fc from '../support/fast-check.ts';
 import { anyOf, installedSchema } from '../support/schema-arbitrary.ts';
 import { withAnyPart } from '../support/wrong-types.ts';
 

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { createPublicKey, X509Certificate } from 'node:crypto';
 import { before, describe, it } from 'node:test';
-import fc from 'fast-check';
 import type { KeyPair } from '../../src/pki/certificate.ts';
 import { certificatesIn, isKeyOf, isSignedBy, readCertificate } from '../../src/pki/read-certificate.ts';
 import { readTlsFolder } from '../../src/pki/tls-folder.ts';
 import { issueCa, issueLeaf } from '../../src/pki/x509-issuer.ts';
+import fc from '../support/fast-check.ts';
 import { aMountedSecret, tlsFilesOf } from '../support/mounted-secret.ts';
 
 const DAY_MS = 86_400_000;

@@ -1,8 +1,9 @@
 /** Specs as the API server lets them pass, for properties. */
-import fc from 'fast-check';
+
 import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
 import type { ClusterSource } from '../../src/resources/blueprint.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
+import fc from '../support/fast-check.ts';
 import { someSettings } from './a-blueprint.ts';
 
 const aWord = fc.stringMatching(/^[a-z][a-z0-9]{0,8}$/);

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
 import type { KubeObject } from '../../src/kube/kube-object.ts';
 import { parseFormationRecord } from '../../src/model/formation-record.ts';
@@ -13,6 +12,7 @@ import { selectorLabelsOf, selectorTextOf } from '../../src/resources/labels.ts'
 import { claimNameOf } from '../../src/resources/names.ts';
 import { clientService, peerService } from '../../src/resources/services.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
+import fc from '../support/fast-check.ts';
 import { aBlueprint, aWish, FULL_SPEC } from './a-blueprint.ts';
 import { anyIdentity, anySettings, anySpec } from './any-spec.ts';
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
 import type { PassThrough } from '../../src/api/kubernetes.ts';
 import { agentRoleBinding } from '../../src/resources/agent-role.ts';
@@ -8,6 +7,7 @@ import { blueprintOf } from '../../src/resources/blueprint.ts';
 import { POD_MERGE_KEYS } from '../../src/resources/pod-merge-keys.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
 import { strategicMerge } from '../../src/resources/strategic-merge.ts';
+import fc from '../support/fast-check.ts';
 import { withAnyPart } from '../support/wrong-types.ts';
 import { aBlueprint, aSource, someSettings, TLS } from './a-blueprint.ts';
 import { PIECES, REFUSED_PIECES } from './pod-pieces.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { backOffDelayMs } from '../../src/runtime/back-off.ts';
+import fc from '../support/fast-check.ts';
 
 describe('backOffDelayMs', () => {
   it('doubles up to its cap', () => {

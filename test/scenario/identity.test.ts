@@ -1,4 +1,5 @@
 /** Failure catalogue, group B: whose data a volume holds, and what may be done with it. */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,6 +11,7 @@ import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
 import { splitLines } from '../../src/playground/local/line-splitter.ts';
 import { makeGate } from '../../src/playground/local/make-gate.ts';
 import { agentCommand } from '../../src/playground/local/pod-commands.ts';
+import { randomAddressSeed } from '../support/loopback-address.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { aCluster, makeFolder, type Scenario, temporaryFolder } from './support/a-cluster.ts';
 import { aWriter } from './support/acknowledged-writer.ts';
@@ -230,7 +232,7 @@ test('F17, F43: after a scale-in and hibernation the last member comes back, and
 });
 
 test('F18: a new cluster on the volumes of an old one of its name starts nothing until a human adopts them', async (t) => {
-  const seed = Math.floor(Math.random() * 2 ** 32);
+  const seed = randomAddressSeed();
   const scenario = await aCluster(t, { size: 3, seed });
   const { journal } = scenario;
   const before = idsByName(await untilWhole(scenario, 3));

@@ -1,4 +1,5 @@
 /** Data that was there before the cluster: of one that was deleted, or of a plain etcd. A human decides. */
+
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,6 +15,7 @@ import { type Marker, parseMarker } from '../../src/model/marker.ts';
 import { peerUrlOf } from '../../src/model/naming.ts';
 import type { ApiFault } from '../../src/playground/local/api-fault.ts';
 import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
+import { randomAddressSeed } from '../support/loopback-address.ts';
 import { aCluster, makeFolder, type Scenario } from './support/a-cluster.ts';
 import { aPlainEtcd, assertPlainKeys } from './support/a-plain-etcd.ts';
 import { aWriter, type Writer } from './support/acknowledged-writer.ts';
@@ -159,7 +161,7 @@ type Remade = {
 
 /** A cluster of three that was deleted with everything Kubernetes knew of it, and made again on its volumes. */
 async function aRemadeCluster(t: TestContext, apiFault: ApiFault = { kind: 'none' }): Promise<Remade> {
-  const seed = Math.floor(Math.random() * 2 ** 32);
+  const seed = randomAddressSeed();
   const scenario = await aCluster(t, { size: 3, seed });
   const { journal } = scenario;
   const before = idsByName(await untilWhole(scenario, 3));

@@ -2,8 +2,10 @@
  * The shipped agent in a simulated world: SIM_STEPS steps (2·10⁶ unless said otherwise) from seed
  * SIM_SEED on, every invariant of design §5 judged at every step. Replay: see replay.ts.
  */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { TEST_SEED } from '../support/test-seed.ts';
 import { describePlan } from './describe-plan.ts';
 import { planOf } from './plan.ts';
 import type { Outcome } from './run-plan.ts';
@@ -11,7 +13,7 @@ import { shrinkPlan } from './shrink.ts';
 import { SIMULATORS, Simulator } from './simulator.ts';
 
 const STEPS_MIN = Number(process.env['SIM_STEPS'] ?? 2_000_000);
-const FIRST_SEED = Number(process.env['SIM_SEED'] ?? 1);
+const FIRST_SEED = Number(process.env['SIM_SEED'] ?? TEST_SEED);
 /** A fifth of what was seen on a machine busy with seven times as much as it can do. */
 const STEPS_PER_MS_MIN = 2;
 /** A schedule that fails is shrunk, too. */
@@ -54,7 +56,15 @@ async function runWorlds(): Promise<readonly Ran[]> {
     }
   };
   await Promise.all(Array.from({ length: SIMULATORS }, runNext));
-  return ran.toSorted((a, b) => a.seed - b.seed);
+  // The workers may have started a few worlds more than needed. Drop those, so that timing does not decide the result.
+  let steps = 0;
+  return ran
+    .toSorted((a, b) => a.seed - b.seed)
+    .filter(({ outcome }) => {
+      const isNeeded = steps < STEPS_MIN;
+      steps += outcome.steps;
+      return isNeeded;
+    });
 }
 
 function sumOf(ran: readonly Ran[], count: (outcome: Outcome) => number): number {

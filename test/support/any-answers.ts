@@ -1,7 +1,7 @@
 /** An API server that answers anything, and notes what it was asked. */
 import { once } from 'node:events';
-import fc from 'fast-check';
 import type { ApiAnswer, ApiRequest, ApiTransport } from '../../src/kube/api-transport.ts';
+import fc from './fast-check.ts';
 import { resourceInPath } from './resource-in-path.ts';
 
 /** What becomes of a request; `new`: nothing is there yet, and everything can be made. */

@@ -1,8 +1,9 @@
 /** What properties are held against. */
-import fc from 'fast-check';
+
 import type { FormationRecord } from '../../src/model/formation-record.ts';
 import { type EtcdId, etcdIdOfHex, etcdIdOfInteger } from '../../src/model/member.ts';
 import { id } from './a-member-view.ts';
+import fc from './fast-check.ts';
 
 /** Any etcd ID, those beyond the integers of a double included. */
 export const anEtcdId: fc.Arbitrary<EtcdId> = fc

@@ -4,6 +4,7 @@ import { parseMarker } from '../../src/model/marker.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import type { DiscardedCopy, MarkerFinding, Volume, Wal } from '../../src/model/volume.ts';
 import { type VolumeStore, VolumeUnwritableError } from '../../src/volume/volume-store.ts';
+import { seededRandom } from './test-seed.ts';
 
 /** A volume in memory. It obeys the contract of `VolumeStore` as the real one does. */
 export type FakeVolume = {
@@ -95,7 +96,7 @@ export function aFakeVolume(): FakeVolume {
       }
       names += 1;
       const volumeId =
-        marker.kind === 'present' ? marker.marker.volumeId : `volume-${names}-${Math.random()}`;
+        marker.kind === 'present' ? marker.marker.volumeId : `volume-${names}-${seededRandom()}`;
       marker = { kind: 'present', marker: { volumeId, ...fields } };
       story.push(fields.released ? 'marker released' : 'marker');
       return marker.marker;

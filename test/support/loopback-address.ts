@@ -56,3 +56,8 @@ async function close(server: Server): Promise<void> {
   server.close();
   await once(server, 'close');
 }
+
+/** Returns a seed that selects a local cluster's addresses. It is random so that concurrent runs do not collide. */
+export function randomAddressSeed(): number {
+  return Math.floor(Math.random() * 2 ** 32);
+}

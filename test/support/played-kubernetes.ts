@@ -4,6 +4,7 @@
  * Everything is driven by watches, and nothing takes any time but that of the API server, so that it is good for
  * five members and for three thousand.
  */
+
 import { once } from 'node:events';
 import type { Kept } from '../../src/controller/cache/object-store.ts';
 import { createWorkQueue, type WorkQueue } from '../../src/controller/queue/work-queue.ts';
@@ -23,6 +24,7 @@ import type { Held, PlayedFact, PlayedStage } from './played-stage.ts';
 import { createPlayedViews } from './played-views.ts';
 import { createPlayedVoices, type PlayedVoice } from './played-voices.ts';
 import { createRealApiClient } from './real-api-server-client.ts';
+import { seededRandom } from './test-seed.ts';
 
 export type PlayedKubernetes = AsyncDisposable & {
   /** What happened since the beginning. */
@@ -83,7 +85,7 @@ export async function playKubernetes(options: PlayedOptions): Promise<PlayedKube
   const queue: WorkQueue = createWorkQueue({
     workers: options.workers ?? WORKERS,
     clock: systemClock,
-    random: Math.random,
+    random: seededRandom,
     work: async (key) => {
       const set = sets.get(key) ?? new PlayedSet(stage, key);
       sets.set(key, set);

@@ -1,4 +1,5 @@
 /** What the played controllers see of the API server, by watches, as the real ones do. */
+
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
 import { ETCD_CLUSTER } from '../../src/api/own-kinds.ts';
@@ -13,6 +14,7 @@ import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/operator/objects/kind
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { claimNameOf, objectNamesOf } from '../../src/resources/names.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
+import { seededRandom } from './test-seed.ts';
 
 const metadataSchema = v.looseObject({
   name: v.string(),
@@ -119,7 +121,7 @@ export function createPlayedViews({ reader, onChange, onOwnerGone }: PlayedViews
       },
       onChange: (change) => onChange(('now' in change ? change.now : change.old).value.cluster),
       clock: systemClock,
-      random: Math.random,
+      random: seededRandom,
     });
   const sets = follow(STATEFUL_SET, readSet);
   const pods = follow(POD, readPod);
@@ -135,7 +137,7 @@ export function createPlayedViews({ reader, onChange, onOwnerGone }: PlayedViews
       }
     },
     clock: systemClock,
-    random: Math.random,
+    random: seededRandom,
   });
   return {
     run: async (signal) => {

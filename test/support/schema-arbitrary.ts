@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
 import { parse } from 'yaml';
+import fc from './fast-check.ts';
 
 /** Of the OpenAPI schema of a CRD, what our own schemas use. */
 export type Schema = {

@@ -1,5 +1,5 @@
 /** Values with a part of another type than it was: what only an API server without a schema lets pass. */
-import fc from 'fast-check';
+import fc from './fast-check.ts';
 
 const CHARACTERS_MAX = 20;
 

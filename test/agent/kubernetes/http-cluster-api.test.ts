@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import type { IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
-import fc from 'fast-check';
 import type { ApiAccess } from '../../../src/agent/kubernetes/api-calls.ts';
 import type { ClusterApi } from '../../../src/agent/kubernetes/cluster-api.ts';
 import { createHttpClusterApi } from '../../../src/agent/kubernetes/http-cluster-api.ts';
@@ -10,6 +9,7 @@ import { formatFormationRecord, parseFormationRecord } from '../../../src/model/
 import { createHttpClient, type HttpAnswer, type HttpClient } from '../../../src/runtime/http-client.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 import { formed, forming, RESTORE, unformed } from '../../support/a-member-view.ts';
+import fc from '../../support/fast-check.ts';
 import { serveHttp } from '../../support/http-origin.ts';
 
 function apiOver(

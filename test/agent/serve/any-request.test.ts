@@ -5,13 +5,13 @@ import { Agent, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
-import fc from 'fast-check';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
 import { StatusBoard } from '../../../src/agent/serve/status-board.ts';
 import { createStatusServer } from '../../../src/agent/serve/status-server.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 import { aSelf } from '../../support/a-member-view.ts';
 import { captureLog } from '../../support/captured-log.ts';
+import fc from '../../support/fast-check.ts';
 
 /** A few hundred requests over one connection take half a second. */
 const RUNS = { numRuns: 300 } as const;

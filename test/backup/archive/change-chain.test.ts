@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { chainOf } from '../../../src/backup/archive/change-chain.ts';
+import fc from '../../support/fast-check.ts';
 
 const REVISION_MAX = 30;
 

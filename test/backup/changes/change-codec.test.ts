@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import type { Change } from '../../../src/backup/changes/change.ts';
 import {
   ChangesUnreadableError,
@@ -9,6 +8,7 @@ import {
   encodeHeader,
 } from '../../../src/backup/changes/change-codec.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
+import fc from '../../support/fast-check.ts';
 import { inChunks } from '../some-bytes.ts';
 
 const ID = 'cdf818194e3a8c32' as EtcdId;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { decrypted, encrypted } from '../../../src/backup/format/encryption.ts';
+import { seededBytes } from '../../support/test-seed.ts';
 import { allOf, flipped, inChunks } from '../some-bytes.ts';
 
-const KEY = randomBytes(32);
+const KEY = seededBytes(32);
 const SEGMENT_BYTES = 65_536;
 /** Plain bytes of the first segment, which also holds what stands ahead, and of each that follows. */
 const FIRST_BYTES = SEGMENT_BYTES - 40 - 16;
@@ -25,7 +25,7 @@ const open = (sealed: Uint8Array, key: Uint8Array = KEY): Promise<Buffer> =>
 describe('encryption', () => {
   it('gives back what it was given, whatever its length', async () => {
     for (const length of [0, 1, FIRST_BYTES, FIRST_BYTES + 1, FIRST_BYTES + NEXT_BYTES, 3 * SEGMENT_BYTES]) {
-      const plain = randomBytes(length);
+      const plain = seededBytes(length);
       assert.deepEqual(await open(await seal(plain)), plain, `${length} bytes`);
     }
   });
@@ -36,19 +36,19 @@ describe('encryption', () => {
   });
 
   it('never seals one thing twice alike', async () => {
-    const plain = randomBytes(100);
+    const plain = seededBytes(100);
     assert.notDeepEqual(await seal(plain), await seal(plain));
   });
 
   it('refuses every change, wherever it is', async () => {
-    const sealed = await seal(randomBytes(2 * SEGMENT_BYTES));
+    const sealed = await seal(seededBytes(2 * SEGMENT_BYTES));
     for (const at of [0, 1, 33, 39, 40, 500, SEGMENT_BYTES - 1, SEGMENT_BYTES, sealed.length - 1]) {
       await assert.rejects(open(flipped(sealed, at)), { code: 'BACKUP_UNDECIPHERABLE' }, `byte ${at}`);
     }
   });
 
   it('refuses what was cut off, also between two segments, and segments in another order', async () => {
-    const sealed = await seal(randomBytes(3 * SEGMENT_BYTES));
+    const sealed = await seal(seededBytes(3 * SEGMENT_BYTES));
     const second = sealed.subarray(SEGMENT_BYTES, 2 * SEGMENT_BYTES);
     const third = sealed.subarray(2 * SEGMENT_BYTES, 3 * SEGMENT_BYTES);
     const swapped = Buffer.concat([
@@ -64,6 +64,6 @@ describe('encryption', () => {
   });
 
   it('says so when the key is another one', async () => {
-    await assert.rejects(open(await seal(randomBytes(100)), randomBytes(32)), /not the key/);
+    await assert.rejects(open(await seal(seededBytes(100)), seededBytes(32)), /not the key/);
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { expiredBackups, type RetentionPolicy } from '../../../src/backup/retention/expired-backups.ts';
+import fc from '../../support/fast-check.ts';
 
 const NOW_MS = Date.parse('2026-03-31T12:30:00Z');
 const HOUR_MS = 3_600_000;

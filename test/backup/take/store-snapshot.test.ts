@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -9,6 +8,7 @@ import { readSnapshot } from '../../../src/backup/restore/read-snapshot.ts';
 import { createFolderStore } from '../../../src/backup/store/folder-store.ts';
 import { type SnapshotOrigin, storeSnapshot } from '../../../src/backup/take/store-snapshot.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
+import { seededBytes } from '../../support/test-seed.ts';
 import { aStoreFolder } from '../a-store-folder.ts';
 import { allOf, aSnapshot, flipped, inChunks } from '../some-bytes.ts';
 
@@ -26,7 +26,7 @@ const ORIGIN: SnapshotOrigin = {
 };
 
 const aKey = (): BackupKey => {
-  const key = parseBackupKey(randomBytes(32).toString('base64'));
+  const key = parseBackupKey(seededBytes(32).toString('base64'));
   assert.ok('bytes' in key);
   return key;
 };

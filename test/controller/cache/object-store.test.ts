@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { type Change, keyOf, ObjectStore } from '../../../src/controller/cache/object-store.ts';
 import { isLiveObject, type LiveObject } from '../../../src/kube/kube-object.ts';
+import fc from '../../support/fast-check.ts';
 import { aLiveObject } from '../../support/scripted-api-server.ts';
 
 function live(name: string, resourceVersion: number, uid?: string): LiveObject {

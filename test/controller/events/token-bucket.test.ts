@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { type Bucket, takeToken } from '../../../src/controller/events/token-bucket.ts';
+import fc from '../../support/fast-check.ts';
 
 const RULE = { tokens: 3, refillMs: 100 };
 

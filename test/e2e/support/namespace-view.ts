@@ -1,4 +1,5 @@
 /** Everything of one namespace as the API server tells it, and a way to wait for what it has not told yet. */
+
 import type { EtcdCluster } from '../../../src/api/etcd-cluster.ts';
 import { ETCD_CLUSTER } from '../../../src/api/own-kinds.ts';
 import { createReflector, type Reflector } from '../../../src/controller/cache/reflector.ts';
@@ -9,6 +10,7 @@ import { type FormationRecord, parseFormationRecord } from '../../../src/model/f
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../../src/operator/objects/kinds.ts';
 import { readCluster } from '../../../src/operator/observe/read-cluster.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
+import { seededRandom } from '../../support/test-seed.ts';
 import { describeView } from './describe-view.ts';
 import { type EventView, eventView } from './event-view.ts';
 import { type PodView, podView } from './pod-view.ts';
@@ -139,7 +141,7 @@ function followType(
       note({ atMs: Date.now(), kind: type.kind, name, change: change.kind, object });
     },
     clock: systemClock,
-    random: Math.random,
+    random: seededRandom,
   });
 }
 

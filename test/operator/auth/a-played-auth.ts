@@ -1,7 +1,7 @@
-import fc from 'fast-check';
 import type { AuthSpec } from '../../../src/api/security-spec.ts';
 import { type Access, type Permission, ROOT } from '../../../src/model/etcd-auth.ts';
 import { FakeAuthStore } from '../../support/fake-auth-store.ts';
+import fc from '../../support/fast-check.ts';
 
 const USERS = ['app', 'ops', 'mallory'];
 const ROLES = ['reader', 'writer', 'old'];

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import type { AuthSpec } from '../../../src/api/security-spec.ts';
 import { type AuthChange, ROOT } from '../../../src/model/etcd-auth.ts';
 import {
@@ -16,6 +15,7 @@ import {
 } from '../../../src/operator/auth/wanted-auth.ts';
 import { textOf } from '../../support/fake-auth-api.ts';
 import { FakeAuthStore, type FakeUser } from '../../support/fake-auth-store.ts';
+import fc from '../../support/fast-check.ts';
 import { anAuthSpec, aStore } from './a-played-auth.ts';
 
 const PASSWORD = 'declared';

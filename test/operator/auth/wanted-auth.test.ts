@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { wantedAuth } from '../../../src/operator/auth/wanted-auth.ts';
+import fc from '../../support/fast-check.ts';
 
 const NOBODY: ReadonlySet<string> = new Set();
 

@@ -1,4 +1,5 @@
 /** A cluster as far as its certificates go, with Secrets in memory. */
+
 import { createHash } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import type { TlsSpec } from '../../../src/api/security-spec.ts';
@@ -14,6 +15,7 @@ import { objectNamesOf } from '../../../src/resources/names.ts';
 import { ownerReferenceOf } from '../../../src/resources/object-metadata.ts';
 import { fakeRecords } from '../../controller/election/fake-records.ts';
 import { anAgentStatus } from '../../support/an-agent-status.ts';
+import { seededRandom } from '../../support/test-seed.ts';
 
 export const START_MS = Date.parse('2026-05-01T12:00:00Z');
 export const DAY_MS = 86_400_000;
@@ -53,7 +55,7 @@ export function aCertifiedCluster(
   let clusterDomain = 'cluster.local';
   const issuer = { ca: issueCa, leaf: issueLeaf };
   const anOperator = () =>
-    new CertificateKeeper({ secrets: records, writer, issuer, nowMs: () => nowMs, random: Math.random });
+    new CertificateKeeper({ secrets: records, writer, issuer, nowMs: () => nowMs, random: seededRandom });
   let keeper = anOperator();
   const textOf = (name: string, key: string): string => {
     const secret = records.get(name);

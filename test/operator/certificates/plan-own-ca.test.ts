@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import {
   type CaFacts,
   type OwnCaView,
@@ -9,6 +8,7 @@ import {
   type StoredCa,
 } from '../../../src/operator/certificates/plan-own-ca.ts';
 import { CLIENTS_MS } from '../../../src/operator/certificates/rotation.ts';
+import fc from '../../support/fast-check.ts';
 
 const YEAR_MS = 365 * 86_400_000;
 const NOW_MS = 10 * YEAR_MS;

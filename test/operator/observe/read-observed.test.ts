@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { formatFormationRecord } from '../../../src/model/formation-record.ts';
 import {
   readClaim,
@@ -12,6 +11,7 @@ import { KEPT_BY_ARGO_CD } from '../../../src/resources/claim-template.ts';
 import { PLAIN } from '../../../src/resources/tls-mode.ts';
 import { formed } from '../../support/a-member-view.ts';
 import { version } from '../../support/an-observed-cluster.ts';
+import fc from '../../support/fast-check.ts';
 
 const PARTS = { cluster: 'demo', claims: 'data-demo', etcdContainer: 'etcd' };
 const RUNNING = { running: { startedAt: '2026-01-02T03:04:05Z' } };

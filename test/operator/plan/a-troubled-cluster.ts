@@ -1,5 +1,5 @@
-import fc from 'fast-check';
 import { type AnObservedCluster, anObservedCluster, version } from '../../support/an-observed-cluster.ts';
+import fc from '../../support/fast-check.ts';
 
 /** What can be wrong with one Pod, or all right. */
 const STATES: Readonly<Record<string, (cluster: AnObservedCluster, ordinal: number) => AnObservedCluster>> = {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { planCluster } from '../../../src/operator/plan/cluster-plan.ts';
 import {
   type AnObservedCluster,
@@ -8,6 +7,7 @@ import {
   anObservedCluster,
   version,
 } from '../../support/an-observed-cluster.ts';
+import fc from '../../support/fast-check.ts';
 import { aTroubledCluster } from './a-troubled-cluster.ts';
 
 /** Everything that could be changed is wanted otherwise. */

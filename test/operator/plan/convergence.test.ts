@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import fc from '../../support/fast-check.ts';
 import { ASmallWorld, type Edit } from './a-small-world.ts';
 
 const IMAGES = ['3.5.35', '3.6.15', '3.6.16', '3.7.3'];

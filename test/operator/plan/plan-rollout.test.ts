@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import type { Condition } from '../../../src/api/kubernetes.ts';
 import { isHealthyVoter } from '../../../src/operator/members/member-health.ts';
 import { gapsOf } from '../../../src/operator/members/wholeness.ts';
@@ -11,6 +10,7 @@ import {
   aRow,
   NOW_MS,
 } from '../../support/an-observed-cluster.ts';
+import fc from '../../support/fast-check.ts';
 import { aTroubledCluster } from './a-troubled-cluster.ts';
 
 const MISNAMED = 'http://demo-0.demo-peer.default.svc.corp.internal:2380';

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { isHealthyVoter } from '../../../src/operator/members/member-health.ts';
 import { planSize } from '../../../src/operator/plan/plan-size.ts';
 import { forming, unformed as unformedRecord } from '../../support/a-member-view.ts';
@@ -12,6 +11,7 @@ import {
   NOW_MS,
   version,
 } from '../../support/an-observed-cluster.ts';
+import fc from '../../support/fast-check.ts';
 import { aTroubledCluster } from './a-troubled-cluster.ts';
 
 type Case = readonly [behaviour: string, observed: AnObservedCluster, expected: string];

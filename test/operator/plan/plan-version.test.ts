@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { formatEtcdVersion } from '../../../src/model/etcd-version.ts';
 import { isVersionRolling, planVersion } from '../../../src/operator/plan/plan-version.ts';
 import { versionStep } from '../../../src/operator/plan/version-step.ts';
@@ -12,6 +11,7 @@ import {
   aRow,
   version,
 } from '../../support/an-observed-cluster.ts';
+import fc from '../../support/fast-check.ts';
 import { aTroubledCluster } from './a-troubled-cluster.ts';
 
 type Case = readonly [behaviour: string, observed: AnObservedCluster, expected: string];

@@ -1,4 +1,5 @@
 /** What status says of certificates while nothing of a cluster is changed. */
+
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { EtcdClusterSpec } from '../../../src/api/etcd-cluster.ts';
@@ -9,6 +10,7 @@ import { findingsOf } from '../../../src/operator/status/conditions/findings.ts'
 import { issueCa, issueLeaf } from '../../../src/pki/x509-issuer.ts';
 import { fakeRecords } from '../../controller/election/fake-records.ts';
 import { anObservedCluster, version } from '../../support/an-observed-cluster.ts';
+import { seededRandom } from '../../support/test-seed.ts';
 
 const KEY = 'default/demo';
 const DAY_MS = 86_400_000;
@@ -24,7 +26,7 @@ async function anOperator(t: TestContext) {
   const common = { secrets: records, issuer: { ca: issueCa, leaf: issueLeaf }, nowMs: () => nowMs };
   const writer = { apply: async () => ({ kind: 'not-found', message: 'no such kind' }) as const };
   const deps = {
-    certificates: new CertificateKeeper({ ...common, writer, random: Math.random }),
+    certificates: new CertificateKeeper({ ...common, writer, random: seededRandom }),
     identities: new OperatorIdentities(common),
     clusterDomain: 'cluster.local',
     secretsAccess: undefined,

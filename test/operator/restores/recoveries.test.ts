@@ -1,10 +1,10 @@
 /** People declare recoveries, perhaps two at once, while nodes come and go and the operator may end after any step. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { NEWEST } from '../../../src/operator/members/survivors.ts';
 import type { ObservedRestore, RestorePlan } from '../../../src/operator/restores/observed-restore.ts';
 import { planRestore } from '../../../src/operator/restores/plan-restore.ts';
+import fc from '../../support/fast-check.ts';
 import { RecoveredCluster } from './recovered-cluster.ts';
 
 const ORDINALS = [0, 1, 2, 3, 4] as const;

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { blocked, forming, unformed } from '../../support/a-member-view.ts';
 import {
   AnObservedCluster,
@@ -9,6 +8,7 @@ import {
   aRow,
   version,
 } from '../../support/an-observed-cluster.ts';
+import fc from '../../support/fast-check.ts';
 import { aTroubledCluster } from '../plan/a-troubled-cluster.ts';
 
 type Case = readonly [situation: string, observed: AnObservedCluster, phase: string, message: RegExp];

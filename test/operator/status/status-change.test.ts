@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import type { EtcdClusterStatus, MemberStatus } from '../../../src/api/cluster-status.ts';
 import {
   FIGURES_MS_MIN,
@@ -9,6 +8,7 @@ import {
   TEXT_MS_MIN,
 } from '../../../src/operator/status/status-change.ts';
 import { anObservedCluster, NOW_MS } from '../../support/an-observed-cluster.ts';
+import fc from '../../support/fast-check.ts';
 import { aTroubledCluster } from '../plan/a-troubled-cluster.ts';
 
 const fresh = anObservedCluster().status;

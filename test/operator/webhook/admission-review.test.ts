@@ -1,7 +1,6 @@
 /** The cases of every rule, as reviews; and whatever else may come in their place. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { KIND_RULES, type KindName } from '../../../src/api/kind-rules.ts';
 import {
   answerTo,
@@ -14,6 +13,7 @@ import { CLUSTER_CASES, CLUSTER_CHANGES } from '../../api/cluster-cases.ts';
 import { REQUEST_CASES } from '../../api/request-cases.ts';
 import { RESTORE_CASES, RESTORE_CHANGES } from '../../api/restore-cases.ts';
 import type { RuleCase, TransitionCase } from '../../api/rule-case.ts';
+import fc from '../../support/fast-check.ts';
 import { valueAt } from '../../support/real-api-server-client.ts';
 import { aReview } from './a-review.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { NumberRanges } from '../../../src/playground/demo/number-ranges.ts';
+import fc from '../../support/fast-check.ts';
 
 test('holds exactly the numbers added', () => {
   fc.assert(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { parseSteps } from '../../../src/playground/demo/parse-steps.ts';
+import fc from '../../support/fast-check.ts';
 
 function invalidIn(text: string): string {
   const parsed = parseSteps(text);

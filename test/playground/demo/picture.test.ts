@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { renderPicture } from '../../../src/playground/demo/picture.ts';
 import type { PictureMember, PictureState } from '../../../src/playground/demo/picture-state.ts';
 import { ansiPaint, noPaint } from '../../../src/terminal/paint.ts';
+import fc from '../../support/fast-check.ts';
 
 function member(ordinal: number, change: Partial<PictureMember> = {}): PictureMember {
   return {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { createRandom } from '../../../src/playground/demo/random.ts';
+import fc from '../../support/fast-check.ts';
 
 test('gives the same numbers for the same seed, all of them below the end', () => {
   fc.assert(

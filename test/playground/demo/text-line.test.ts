@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { fit, fitRight, type Line, paintLine, widthOf } from '../../../src/playground/demo/text-line.ts';
 import { ansiPaint, noPaint, paintFor } from '../../../src/terminal/paint.ts';
+import fc from '../../support/fast-check.ts';
 
 test('fits text by padding or by cutting it with an ellipsis', () => {
   assert.equal(fit('abc', 5), 'abc  ');

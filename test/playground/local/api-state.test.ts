@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { apiEventsBetween } from '../../../src/playground/local/api-events.ts';
 import { formatApiState, parseApiState } from '../../../src/playground/local/api-file.ts';
 import {
@@ -15,6 +14,7 @@ import {
   reportPod,
   scaleStatefulSet,
 } from '../../../src/playground/local/api-state.ts';
+import fc from '../../support/fast-check.ts';
 
 const NOW = Date.UTC(2026, 0, 1);
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { hostOf, ORDINAL_MAX, ordinalOfPeerUrl, peerUrlOf } from '../../../src/model/naming.ts';
 import {
   addressBlockOf,
@@ -12,6 +11,7 @@ import {
   serviceAddressOf,
 } from '../../../src/playground/local/cluster-layout.ts';
 import { urlHostOf } from '../../../src/runtime/ip-address.ts';
+import fc from '../../support/fast-check.ts';
 
 const seeds = fc.nat({ max: 2 ** 32 - 1 });
 

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AUTHORITATIVE_ANSWER, decode, type OptAnswer, RECURSION_DESIRED } from 'dns-packet';
-import fc from 'fast-check';
 import { answerQuery, type DnsFault, QUERY_BYTES_MAX } from '../../../src/playground/local/dns-answer.ts';
 import {
   aLocalZone,
@@ -13,6 +12,7 @@ import {
   rcodeOf,
   SERVICE,
 } from '../../support/ask-zone.ts';
+import fc from '../../support/fast-check.ts';
 
 it('refuses names outside its zones, and other classes than IN', () => {
   for (const name of ['example.com', 'local', '.', 'notcluster.local', 'xin-addr.arpa']) {

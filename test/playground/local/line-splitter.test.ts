@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { parseAgentLine } from '../../../src/playground/local/agent-line.ts';
 import { LINE_CHARS_MAX, splitLines } from '../../../src/playground/local/line-splitter.ts';
+import fc from '../../support/fast-check.ts';
 
 function linesOf(chunks: readonly Buffer[]): readonly string[] {
   const lines: string[] = [];

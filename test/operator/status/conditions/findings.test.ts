@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { worstMessage } from '../../../../src/operator/status/conditions/conditions.ts';
 import { formed, unformed } from '../../../support/a-member-view.ts';
 import {
@@ -11,6 +10,7 @@ import {
   NOW_MS,
   version,
 } from '../../../support/an-observed-cluster.ts';
+import fc from '../../../support/fast-check.ts';
 import { aTroubledCluster } from '../../plan/a-troubled-cluster.ts';
 
 type Case = readonly [situation: string, observed: AnObservedCluster, expected: string];

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { REASONS } from '../../../../src/model/reason.ts';
 import { clusterEvents } from '../../../../src/operator/status/events/cluster-events.ts';
 import { EVENT_REASONS } from '../../../../src/operator/status/events/event-reasons.ts';
@@ -14,6 +13,7 @@ import {
   NOW_MS,
   version,
 } from '../../../support/an-observed-cluster.ts';
+import fc from '../../../support/fast-check.ts';
 import { aTroubledCluster } from '../../plan/a-troubled-cluster.ts';
 
 const whole = anObservedCluster(3);
