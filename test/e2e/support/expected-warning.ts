@@ -1,6 +1,7 @@
+/** Decides which Warning Events fail an end-to-end test. */
 import type { EventView } from './event-view.ts';
 
-/** A Warning that a test expects; what is absent is not looked at. */
+/** Matches Warning Events. An omitted field matches any value. */
 export type WarningPattern = {
   /** Such as `EtcdCluster/demo`, or the kind alone. */
   readonly about?: string;
@@ -8,38 +9,53 @@ export type WarningPattern = {
   readonly message?: RegExp;
 };
 
-const CACHE_LATE = /failed to sync (configmap|secret) cache: timed out/;
-
-/**
- * Warnings of Kubernetes' own that mean nothing: its probes know no gate, so that they fail while etcd waits there
- * and while a member that is told to stop hands over, and one that matters restarts a container, which is looked at
- * by itself; a busy kubelet reads a Secret or ConfigMap at its second attempt, for a mount or for a variable.
- */
-export const USUAL_WARNINGS: readonly WarningPattern[] = [
-  { about: 'Pod', reason: 'Unhealthy', message: /^(Startup|Readiness|Liveness) probe failed/ },
-  { about: 'Pod', reason: 'FailedMount', message: CACHE_LATE },
-  { about: 'Pod', reason: 'Failed', message: CACHE_LATE },
-  // The API server lets a kubelet read a claim as soon as it has heard that the Pod is there.
-  { about: 'Pod', reason: 'FailedMount', message: /no relationship found between node/ },
-  // The scheduler has chosen a node, and the kubelet still reads the claim as it was before.
-  { about: 'Pod', reason: 'FailedMount', message: /error processing PVC .*: PVC is not bound/ },
-  // The scheduler has heard of a new Pod and not yet of its claim, or still of the claim before.
-  {
-    about: 'Pod',
-    reason: 'FailedScheduling',
-    message: /error getting PVC|persistentvolumeclaim "[^"]*"\.? (not found|is being deleted)/,
-  },
-  // The provisioner and the StatefulSet controller write a new claim at the same time; the provisioner tries again.
-  { about: 'PersistentVolumeClaim', reason: 'ProvisioningFailed', message: /the object has been modified/ },
-  // A Pod and its claim were deleted together: the new Pod is made only after the old claim is gone.
-  { about: 'StatefulSet', reason: 'FailedCreate', message: /^create Pod .* is being deleted$/ },
-  // A Service was deleted and made anew before its controller had heard that its slice went with the first one.
-  { about: 'Service', reason: 'FailedToUpdateEndpointSlices', message: /EndpointSlice .* not found$/ },
-  // The API server looks for addresses that are used and not recorded, and may do so between the two.
-  { about: 'Service', reason: 'ClusterIPNotAllocated' },
+/** Reasons of Kubernetes Warnings that point to a defect in an object that quorate wrote, or in a container. */
+const FAULT_REASONS = [
+  // A controller cannot use one of our objects.
+  ...['FailedCreate', 'FailedValidation', 'OwnerRefInvalidNamespace'],
+  ...['InvalidSchedule', 'UnparseableSchedule', 'UnknownTimeZone', 'UnsupportedSchedule'],
+  ...['CalculateExpectedPodCountFailed', 'UnmanagedPods'],
+  // A Pod refers to something that is missing or invalid.
+  ...['Failed', 'FailedMount', 'InspectFailed', 'ErrImageNeverPull', 'FailedToRetrieveImagePullSecret'],
+  'InvalidEnvironmentVariableNames',
+  // A container, a hook or a Job failed, or a Pod exceeded its limits.
+  ...['BackOff', 'FailedPostStartHook', 'FailedPreStopHook', 'Evicted'],
+  ...['BackoffLimitExceeded', 'DeadlineExceeded', 'PodFailurePolicy'],
 ];
 
-/** Warnings among `events` that none of `patterns` speaks of. */
+const CACHE_LATE = /failed to sync (configmap|secret) cache: timed out/;
+
+/** Warnings with one of those reasons that are caused by a race inside Kubernetes, which retries. */
+const KUBERNETES_RACES: readonly WarningPattern[] = [
+  // A busy kubelet reads a Secret or ConfigMap at its second attempt, for a mount or for a variable.
+  { about: 'Pod', reason: 'FailedMount', message: CACHE_LATE },
+  { about: 'Pod', reason: 'Failed', message: CACHE_LATE },
+  // The node authorizer has not seen the new Pod yet.
+  { about: 'Pod', reason: 'FailedMount', message: /no relationship found between node/ },
+  // The kubelet has not seen that the PVC is bound yet.
+  { about: 'Pod', reason: 'FailedMount', message: /error processing PVC .*: PVC is not bound/ },
+  // A Pod and its PVC were deleted together. The new Pod is created after the old PVC is gone.
+  { about: 'StatefulSet', reason: 'FailedCreate', message: /^create Pod .* is being deleted$/ },
+];
+
+export type SortedWarnings = {
+  /** Warnings from quorate, and Kubernetes Warnings that show a fault in quorate. */
+  readonly failing: readonly EventView[];
+  /** Other Kubernetes Warnings, such as failed probes on a busy machine. Tests print these. */
+  readonly other: readonly EventView[];
+};
+
+/** Sorts the Warnings among `events` that none of the `expected` patterns matches. */
+export function sortWarnings(
+  events: readonly EventView[],
+  expected: readonly WarningPattern[],
+): SortedWarnings {
+  const unexpected = unexpectedWarnings(events, expected);
+  const failing = unexpected.filter((event) => isFromQuorate(event) || showsFault(event));
+  return { failing, other: unexpected.filter((event) => !failing.includes(event)) };
+}
+
+/** Returns the Warnings among `events` that none of `patterns` matches. */
 export function unexpectedWarnings(
   events: readonly EventView[],
   patterns: readonly WarningPattern[],
@@ -47,6 +63,14 @@ export function unexpectedWarnings(
   return events.filter(
     (event) => event.type !== 'Normal' && !patterns.some((pattern) => isOf(event, pattern)),
   );
+}
+
+function isFromQuorate({ source, about }: EventView): boolean {
+  return source.startsWith('quorate') || /^Etcd(Cluster|Backup|Restore)\//.test(about);
+}
+
+function showsFault(event: EventView): boolean {
+  return FAULT_REASONS.includes(event.reason) && !KUBERNETES_RACES.some((race) => isOf(event, race));
 }
 
 function isOf({ about, reason, message }: EventView, pattern: WarningPattern): boolean {

@@ -8,7 +8,7 @@
  *  5. there is one cluster ID: of all members, of the status, and of the formation record;
  *  6. all members have the same hash at one revision;
  *  7. no container was restarted but those the test has struck, and etcds with a known excuse, which is told;
- *  8. no Warning was told that the test does not expect;
+ *  8. there is no unexpected Warning from quorate, and no Kubernetes Warning that shows a fault in quorate;
  *  9. nothing lies in quarantine that the test does not expect;
  * 10. no agent and no operator logged an error or was refused anything, and the operator has not ended by itself.
  */
@@ -20,7 +20,7 @@ import { gatewayOf } from './etcd-ask.ts';
 import type { EtcdHash } from './etcd-gateway.ts';
 import { eventLines } from './event-view.ts';
 import { excusedWarnings, excuseFor } from './excused-restarts.ts';
-import { USUAL_WARNINGS, unexpectedWarnings, type WarningPattern } from './expected-warning.ts';
+import { sortWarnings, type WarningPattern } from './expected-warning.ts';
 import type { Wanted } from './settled.ts';
 
 export type Expected = Wanted & {
@@ -149,11 +149,11 @@ function assertRestarts(cluster: TestCluster, { restarts = {}, restartedNodes = 
 function assertWarnings({ ground, space }: TestCluster, { warnings = [] }: Expected): void {
   const events = space.view.events();
   const excused = excusedWarnings(space.logs.lines('etcd'));
-  const odd = unexpectedWarnings(events, [...USUAL_WARNINGS, ...excused, ...warnings]);
-  assert.deepEqual(eventLines(odd).split('\n').slice(0, -1), [], 'Warnings that nobody expects');
-  const usual = events.filter(({ type }) => type === 'Warning').length;
-  if (usual > 0) {
-    ground.note(`${usual} Warnings, all of them expected`);
+  const { failing, other } = sortWarnings(events, [...excused, ...warnings]);
+  assert.deepEqual(eventLines(failing).split('\n').slice(0, -1), [], 'unexpected Warning Events');
+  for (const [reason, [first, ...more]] of Map.groupBy(other, (event) => event.reason)) {
+    const times = more.length === 0 ? '' : ` (and ${more.length} more)`;
+    ground.note(`Kubernetes Warning ${reason}${times}: ${first?.about}: ${first?.message}`);
   }
 }
 

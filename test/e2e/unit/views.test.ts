@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { EtcdCluster } from '../../../src/api/etcd-cluster.ts';
 import { describeView } from '../support/describe-view.ts';
 import { eventLines, eventView } from '../support/event-view.ts';
-import { USUAL_WARNINGS, unexpectedWarnings } from '../support/expected-warning.ts';
+import { unexpectedWarnings } from '../support/expected-warning.ts';
 import { nodeCommand } from '../support/nodes.ts';
 import { podView } from '../support/pod-view.ts';
 import { whyNotSettled } from '../support/settled.ts';
@@ -75,7 +75,7 @@ describe('events', () => {
   it('are unexpected unless about, reason and message are as somebody said', () => {
     const reasons = (...patterns: Parameters<typeof unexpectedWarnings>[1]): readonly string[] =>
       unexpectedWarnings([old, young], patterns).map(({ reason }) => reason);
-    assert.deepEqual(reasons(...USUAL_WARNINGS), ['BackOff', 'QuorumLost']);
+    assert.deepEqual(reasons(), ['BackOff', 'QuorumLost']);
     assert.deepEqual(reasons({ reason: 'BackOff' }, { about: 'EtcdCluster', reason: 'QuorumLost' }), []);
     assert.deepEqual(reasons({ about: 'Pod/b', reason: 'BackOff' }), ['BackOff', 'QuorumLost']);
     assert.deepEqual(reasons({ reason: 'QuorumLost', message: /somebody/ }), ['BackOff', 'QuorumLost']);
