@@ -1,9 +1,10 @@
 /**
  * Writes all that a release has into one folder, the same bytes from the same commit, whoever runs it:
  *
- *     node scripts/build-release.ts --version=1.2.3 [--folder=FOLDER] [--url=ADDRESS]
+ *     node scripts/build-release.ts --version=1.2.3 [--folder=FOLDER] [--url=ADDRESS] [--repository=NAME]
  *
- * `--url`: where that folder will be served. `make release` asks for it.
+ * `--url`: where that folder will be served. `--repository`: the image repository that the chart and
+ * install.yaml refer to. `make release` runs this script.
  */
 import { rmSync } from 'node:fs';
 import { mkdir, mkdtemp, rename } from 'node:fs/promises';
@@ -13,7 +14,7 @@ import { settleAttributes } from './image/settle-attributes.ts';
 import { releaseRefusal } from './release/refusals.ts';
 import type { Release } from './release/release.ts';
 import { runTool } from './release/run-tool.ts';
-import { stageSources } from './release/stage-sources.ts';
+import { setImageRepository, stageSources } from './release/stage-sources.ts';
 import { writeBill } from './release/write-bill.ts';
 import { writeChart } from './release/write-chart.ts';
 import { writeChecksums } from './release/write-checksums.ts';
@@ -29,13 +30,14 @@ const { values } = parseArgs({
   options: {
     version: { type: 'string', default: '' },
     folder: { type: 'string', default: '' },
+    repository: { type: 'string', default: '' },
     url: { type: 'string', default: '' },
   },
 });
-const { version } = values;
+const { version, repository } = values;
 const folder = resolve(values.folder || join(root, 'dist', 'release', version));
 
-const refusal = await releaseRefusal({ version, folder, root });
+const refusal = await releaseRefusal({ version, repository, folder, root });
 if (refusal !== undefined) {
   process.stderr.write(`${refusal}\n`);
   process.exit(2);
@@ -103,6 +105,9 @@ async function buildParts(release: Release): Promise<void> {
   await mkdir(scratch);
   tell('the sources');
   await stageSources(root, release.root, version);
+  if (repository !== '') {
+    await setImageRepository(release.root, repository);
+  }
   tell('the image');
   await writeImage(release);
   tell('package, chart, manifests and plugin');

@@ -2,7 +2,12 @@ import { existsSync } from 'node:fs';
 import { runTool } from './run-tool.ts';
 import { versionRefusal } from './version.ts';
 
-export type Wish = { readonly version: string; readonly folder: string; readonly root: string };
+export type Wish = {
+  readonly version: string;
+  readonly repository?: string;
+  readonly folder: string;
+  readonly root: string;
+};
 
 /** What has to be installed, how to see that it is the right one, and where it comes from. */
 const TOOLS: readonly { readonly name: string; readonly says: RegExp; readonly remedy: string }[] = [
@@ -14,14 +19,29 @@ const TOOLS: readonly { readonly name: string; readonly says: RegExp; readonly r
 ];
 
 /** Why nothing is released, in one sentence with a remedy; undefined when everything is fine. */
-export async function releaseRefusal({ version, folder, root }: Wish): Promise<string | undefined> {
+export async function releaseRefusal({
+  version,
+  repository = '',
+  folder,
+  root,
+}: Wish): Promise<string | undefined> {
   return (
     versionRefusal(version) ??
+    repositoryRefusal(repository) ??
     folderRefusal(folder) ??
     (await toolRefusal(root)) ??
     machineRefusal() ??
     (await changesRefusal(root))
   );
+}
+
+/** An optional registry with a port, then lowercase path components. A tag or a digest is not allowed. */
+const REPOSITORY = /^([a-z0-9.-]+(:\d+)?\/)?[a-z0-9][a-z0-9._-]*(\/[a-z0-9][a-z0-9._-]*)*$/;
+
+function repositoryRefusal(repository: string): string | undefined {
+  return repository === '' || REPOSITORY.test(repository)
+    ? undefined
+    : `"${repository}" is not an image repository. Use lowercase letters and no tag, as in REPOSITORY=registry.example/quorate.`;
 }
 
 function folderRefusal(folder: string): string | undefined {

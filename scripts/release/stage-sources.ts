@@ -38,6 +38,13 @@ async function setVersion(root: string, version: string): Promise<void> {
   );
 }
 
+/** Makes `repository` the chart's default image repository. install.yaml is rendered from the chart. */
+export async function setImageRepository(root: string, repository: string): Promise<void> {
+  await rewrite(join(root, CHART, 'values.yaml'), (text) =>
+    text.replace(/(?<=^ {2}repository: )quorate$/m, () => JSON.stringify(repository)),
+  );
+}
+
 async function rewrite(path: string, change: (text: string) => string): Promise<void> {
   await writeFile(path, change(await readFile(path, 'utf8')));
 }

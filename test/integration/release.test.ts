@@ -172,6 +172,20 @@ describe('what is in a release', () => {
     assert.equal(deployment.spec.template.spec.containers[0].image, `quorate:${VERSION}`);
   });
 
+  it('refers to the image repository that REPOSITORY names, in install.yaml and in the chart', async (t) => {
+    const repository = 'registry.example:5000/team/quorate';
+    const folder = join(place, 'published-release');
+    const settings = [`VERSION=${VERSION}`, `DIR=${folder}`, `REPOSITORY=${repository}`];
+    await run('make', ['release', ...settings], cloneTo('published'));
+    const helm = await aHelm(t);
+    const rendered = await helm(['template', 'quorate', join(folder, `etcd-operator-${VERSION}.tgz`)]);
+    for (const text of [rendered, readFileSync(join(folder, 'install.yaml'), 'utf8')]) {
+      const objects = parseAllDocuments(text).map((each) => each.toJS());
+      const deployment = objects.find(({ kind }) => kind === 'Deployment');
+      assert.equal(deployment.spec.template.spec.containers[0].image, `${repository}:${VERSION}`);
+    }
+  });
+
   it('is the same operator for kubectl, and the CRDs by themselves', () => {
     const kindsIn = (name: string): readonly string[] =>
       parseAllDocuments(readFileSync(join(release, name), 'utf8')).map((each) => String(each.get('kind')));

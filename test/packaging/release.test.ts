@@ -55,6 +55,14 @@ describe('a release', () => {
     assert.match((await changesRefusal(root)) ?? '', /, and a and 1 more changed since: /);
   });
 
+  it('rejects an image repository with a tag, a digest or uppercase letters', async (t) => {
+    const folder = join(aFolder(t), 'release');
+    for (const repository of ['registry.example/quorate:1', 'quorate@sha256:00', 'Org/quorate', 'a b']) {
+      const refusal = await releaseRefusal({ version: '1.2.3', repository, root: ROOT, folder });
+      assert.match(refusal ?? '', /is not an image repository/, repository);
+    }
+  });
+
   it('replaces nothing', async (t) => {
     const folder = aFolder(t);
     const refusal = await releaseRefusal({ version: '1.2.3', root: ROOT, folder });
