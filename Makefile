@@ -7,6 +7,7 @@ VERSION := $(shell sed -n 's/^  "version": "\(.*\)",$$/\1/p' package.json)
 IMAGE ?= quorate:$(VERSION)
 KIND_CLUSTER ?= quorate
 KUBECTL ?= kubectl
+RUN_GROUPS := $(NODE) scripts/run-test-groups.ts
 SOURCES := $(shell find src -name '*.ts' 2>/dev/null)
 
 .PHONY: help
@@ -20,7 +21,8 @@ demo: bundle ## Install what is missing and run the tour on a local cluster
 	@./bin/quorate demo $(ARGS)
 
 .PHONY: test
-test: check test-unit test-contract test-simulation test-scenario ## Types, lint, and every suite that needs no Kubernetes; half an hour on two cores
+test: bundle etcd ## The part of the CI gate that needs no Kubernetes; under 20 minutes on two cores
+	@$(RUN_GROUPS) core
 
 .PHONY: deps
 deps: node_modules/.installed ## Install Node 24 and the packages of the lock file
@@ -59,8 +61,13 @@ sbom: deps ## What is shipped of others: dist/sbom.cdx.json (CycloneDX) and dist
 	@$(NODE) scripts/build-sbom.ts
 
 .PHONY: release
-release: deps ## All that a release has, in dist/release/VERSION; VERSION=1.2.3, DIR=FOLDER, URL=ADDRESS where it will be served
-	@$(NODE) scripts/build-release.ts --version='$(if $(filter command,$(origin VERSION)),$(VERSION))' --folder='$(DIR)' --url='$(URL)'
+release: deps ## All that a release has, in dist/release/VERSION; VERSION=1.2.3, DIR=FOLDER, URL=ADDRESS where it will be served, REPOSITORY=NAME of the image
+	@$(NODE) scripts/build-release.ts --version='$(if $(filter command,$(origin VERSION)),$(VERSION))' --folder='$(DIR)' --url='$(URL)' --repository='$(REPOSITORY)'
+
+.PHONY: publish-image
+publish-image: ## Push the image of a release with skopeo; VERSION=1.2.3 REPOSITORY=NAME, DIR=FOLDER of the release
+	@[ -n '$(REPOSITORY)' ] || { echo 'No repository was named. Run: make publish-image VERSION=1.2.3 REPOSITORY=registry.example/quorate' >&2; exit 2; }
+	skopeo copy --all --preserve-digests 'oci-archive:$(or $(DIR),dist/release/$(VERSION))/quorate-$(VERSION)-image.tar' 'docker://$(REPOSITORY):$(VERSION)'
 
 .PHONY: release-base
 release-base: deps ## Pin what Debian has now of what the released image stands on; commit what changes
@@ -84,6 +91,10 @@ check: deps ## Types, lint, format and import rules
 lint-manifests: deps ## kubeconform and kube-score over every manifest; needs Go
 	@$(NODE) scripts/lint-manifests.ts
 
+.PHONY: lint-workflows
+lint-workflows: deps ## Check the GitHub workflows with actionlint; needs Go
+	@$(NODE) scripts/lint-workflows.ts
+
 .PHONY: audit
 audit: deps ## Ask npm for known holes in what is shipped; needs the network
 	@npm audit --omit dev
@@ -95,6 +106,22 @@ format: deps ## Rewrite the sources in the house format
 .PHONY: etcd
 etcd: bundle ## Find, build or download the etcd versions the tests run
 	@./bin/quorate etcd install all
+
+.PHONY: test-kubernetes
+test-kubernetes: bundle etcd ## The rest of the CI gate: integration tests, and e2e tests if KUBECONFIG is set
+	@$(RUN_GROUPS) kubernetes --allow-not-run
+
+.PHONY: test-shard
+test-shard: bundle etcd ## Run shards: NAME=SHARD or NAME='SHARD SHARD'; test-list prints the names
+	@$(RUN_GROUPS) $(if $(filter command,$(origin NAME)),$(NAME))
+
+.PHONY: test-all
+test-all: bundle etcd ## The gate and all shards; e2e tests only if KUBECONFIG is set
+	@$(RUN_GROUPS) --all --allow-not-run
+
+.PHONY: test-list
+test-list: deps ## List the test groups; NAME=GROUP lists the files of a group
+	@$(RUN_GROUPS) --list $(if $(filter command,$(origin NAME)),$(NAME))
 
 .PHONY: test-fast
 test-fast: check bundle etcd ## The inner loop, under a minute
@@ -113,7 +140,7 @@ test-simulation: deps ## The simulator: two million steps, and every historic bu
 	$(NODE) scripts/run-tests.ts simulation
 
 .PHONY: test-integration
-test-integration: deps ## The API objects and the operator's client against a real kube-apiserver
+test-integration: bundle etcd ## The API objects and the operator's client against a real kube-apiserver
 	$(NODE) scripts/run-tests.ts integration
 
 .PHONY: test-scenario
@@ -126,10 +153,7 @@ test-e2e: bundle etcd manifests ## Everything on a real cluster: KUBECONFIG, QUO
 
 .PHONY: test-on-call
 test-on-call: bundle etcd manifests ## A dozen troubles on a real cluster, with a real Prometheus: does the alert fire, and does its remedy work? 40 minutes
-	$(NODE) scripts/run-tests.ts e2e test/e2e/on-call/troubles.test.ts
-
-.PHONY: test-all
-test-all: test test-integration lint-manifests $(if $(KUBECONFIG),test-e2e) ## All of it; end to end, too, where KUBECONFIG names a cluster
+	$(NODE) scripts/run-tests.ts e2e test/e2e/on-call/*.test.ts
 
 .PHONY: test-setup
 test-setup: deps etcd ## Build or download what the tests run: etcd, kube-apiserver, Helm, linters
@@ -147,7 +171,7 @@ soak: bundle etcd ## Ten million steps of the simulator, killed restores, 100 re
 	@$(if $(SEED),,QUORATE_KILLS=50 $(NODE) scripts/run-tests.ts contract test/contract/killed-restores.test.ts)
 	@$(if $(SEED),,QUORATE_RECOVERIES=34 $(NODE) scripts/run-tests.ts contract test/contract/survivors.test.ts)
 	@$(if $(SEED),,QUORATE_SOAK=1 $(NODE) scripts/run-tests.ts scenario test/scenario/late-heartbeats.test.ts)
-	@$(if $(SEED),HISTORY_SEED=$(SEED),HISTORY_RUNS=60) $(NODE) scripts/run-tests.ts scenario test/scenario/histories.test.ts
+	@$(if $(SEED),HISTORY_SEED=$(SEED),HISTORY_SEED=$$(($$(date +%s) % 1000000)) HISTORY_RUNS=60) $(NODE) scripts/run-tests.ts scenario test/scenario/histories.test.ts
 
 .PHONY: bench
 bench: bundle ## Measure against bare etcd driven by hand (for contributors, about 13 minutes)
@@ -175,6 +199,10 @@ TAKING_OVER := --server-side --force-conflicts
 kind-create: ## Create a kind cluster; KIND_CLUSTER=NAME
 	@command -v kind >/dev/null || { echo 'kind is not installed (kind.sigs.k8s.io); any other cluster that KUBECONFIG names will do as well.' >&2; exit 1; }
 	kind create cluster --name $(KIND_CLUSTER)
+
+.PHONY: with-kind
+with-kind: ## Run a test target on a temporary kind cluster with three workers; TARGET='test-shard NAME=…'
+	@scripts/e2e/with-kind $(MAKE) $(or $(TARGET),test-kubernetes)
 
 .PHONY: install
 install: ## Install CRDs and operator; IMAGE=NAME:TAG must be known to the nodes

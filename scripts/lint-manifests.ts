@@ -3,10 +3,11 @@
  * is allowed and yet unwise. Exits with 1 when something is found that no exception excuses, or when an exception
  * excuses nothing.
  */
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { KUBERNETES_VERSION, writeSchemas } from './lint/kube-schemas.ts';
+import { writeSchemas } from './lint/kube-schemas.ts';
 import { kubeScore, unexcused } from './lint/kube-score.ts';
 import { KUBE_SCORE_EXCEPTIONS, type KubeScoreException } from './lint/kube-score-exceptions.ts';
 import { kubeconform } from './lint/kubeconform.ts';
@@ -15,6 +16,7 @@ import { type ManifestSource, typeOf } from './lint/manifest-source.ts';
 import { readSources } from './lint/read-sources.ts';
 import { ensureGoTool } from './tools/ensure-go-tool.ts';
 import { HELM, KUBE_SCORE, KUBECONFORM } from './tools/go-tools.ts';
+import { KUBERNETES_VERSION } from './tools/kubernetes-binaries.ts';
 
 const root = join(import.meta.dirname, '..');
 const schemas = await mkdtemp(join(tmpdir(), 'kube-schemas-'));

@@ -1,16 +1,17 @@
 /**
- * Runs one suite of the tests: `unit`, `contract`, `simulation`, `integration`, `scenario` or `e2e`; `fast` is
- * `unit` without the coverage gate. `e2e` needs a Kubernetes cluster and a set-up, which is `e2e/run-e2e.ts`.
+ * Runs one test suite, or some of its files:
+ *
+ *     node scripts/run-tests.ts SUITE [TEST FILE]… [--only REGEXP]
+ *
+ * `fast` is `unit` without the coverage check. `e2e` needs a Kubernetes cluster, which `e2e/run-e2e.ts` sets up.
  */
 import { spawnSync } from 'node:child_process';
-import { globSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { inTurn } from './in-turn.ts';
+import { join, relative, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { filesOfSuite, SUITES } from './test-suites.ts';
+import { prepareTools } from './tools/test-tools.ts';
 
 const root = join(import.meta.dirname, '..');
-const SUITES = ['contract', 'simulation', 'integration', 'scenario', 'e2e'] as const;
-/** Unit tests of what another suite stands on. */
-const UNIT_TESTS_ELSEWHERE = ['e2e/unit'];
 /** For two cores. Contract tests mostly wait for etcd; scenarios start many processes. */
 const FILES_AT_ONCE: Readonly<Record<string, number>> = { contract: 3 };
 const FILES_AT_ONCE_DEFAULT = 2;
@@ -27,39 +28,36 @@ const COVERAGE = [
   '--test-coverage-functions=90',
 ];
 
-const [suite = 'unit', ...rest] = process.argv.slice(2);
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { only: { type: 'string' } } });
+const [suite = 'unit', ...named] = positionals;
 if (suite === 'e2e') {
-  const setUp = join(root, 'scripts', 'e2e', 'run-e2e.ts');
-  process.exit(spawnSync(process.execPath, [setUp, ...rest], { cwd: root, stdio: 'inherit' }).status ?? 1);
+  // A signal to the process group also reaches the child. Wait until the child has cleaned up the cluster.
+  process.on('SIGTERM', () => undefined).on('SIGINT', () => undefined);
+  run([join(root, 'scripts', 'e2e', 'run-e2e.ts'), ...process.argv.slice(3)], {});
 }
-const files = rest.length > 0 ? rest : inTurn(filesOf(suite));
+const files =
+  named.length > 0
+    ? named.map((path) => relative(root, resolve(path)))
+    : filesOfSuite(suite === 'fast' ? 'unit' : suite);
 if (files.length === 0) {
-  process.stderr.write(`no tests for "${suite}"; write unit, ${SUITES.join(', ')}\n`);
+  process.stderr.write(`There is no test suite "${suite}". Use one of: fast, ${SUITES.join(', ')}.\n`);
   process.exit(2);
 }
-const { status } = spawnSync(process.execPath, [...flagsOf(suite), ...files], {
-  cwd: root,
-  stdio: 'inherit',
-});
-process.exit(status ?? 1);
+run([...flagsOf(suite), ...files], await prepareTools(files));
 
-function filesOf(name: string): string[] {
-  const isUnit = name === 'unit' || name === 'fast';
-  const folders = readdirSync(join(root, 'test'))
-    .filter((folder) => (isUnit ? !SUITES.some((each) => each === folder) : folder === name))
-    .concat(isUnit ? UNIT_TESTS_ELSEWHERE : []);
-  return folders.flatMap((folder) => globSync(`test/${folder}/**/*.test.ts`, { cwd: root })).toSorted();
+function run(args: readonly string[], environment: Readonly<Record<string, string>>): never {
+  const env = { ...process.env, ...environment };
+  process.exit(spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit', env }).status ?? 1);
 }
 
 function flagsOf(name: string): string[] {
-  const reporter = join(root, 'scripts', 'test-reporter.ts');
-  const flags = [
+  return [
     '--test',
-    `--import=${join(root, 'scripts', 'left-out-when-late.ts')}`,
-    `--test-reporter=${reporter}`,
+    `--test-reporter=${join(root, 'scripts', 'test-reporter.ts')}`,
     '--test-reporter-destination=stdout',
     `--test-timeout=${TEST_TIMEOUT_MS}`,
     `--test-concurrency=${FILES_AT_ONCE[name] ?? FILES_AT_ONCE_DEFAULT}`,
+    ...(values.only === undefined ? [] : [`--test-name-pattern=/${values.only}/`]),
+    ...(name === 'unit' ? COVERAGE : []),
   ];
-  return name === 'unit' ? [...flags, ...COVERAGE] : flags;
 }

@@ -13,7 +13,7 @@ import {
   totalLine,
   verdictOf,
 } from './test-outcome.ts';
-import { keepTime } from './test-times.ts';
+import { recordTest } from './test-records.ts';
 
 type Tally = {
   readonly total: TestCount;
@@ -70,7 +70,7 @@ function countOutcome(event: TestOutcome, tally: Tally): string {
   if (isFileWithoutTests(event)) {
     return '';
   }
-  keepTime(event);
+  recordTest(event);
   if (data.details.type !== 'suite') {
     const verdict = verdictOf(event);
     countOf(tally, data.file ?? '')[verdict] += 1;

@@ -1,5 +1,5 @@
 /** Least privilege, proved by a run: what operator and agents were granted is what they used. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { parseAllDocuments } from 'yaml';
 import { callsInAuditLog } from '../rights/audit-log.ts';
 import { grantedIn, permissionsIn } from '../rights/granted.ts';
@@ -28,8 +28,22 @@ export function endRightsCheck(
     throw new Error(`QUORATE_E2E_AUDIT_LOG names no file: ${auditLog}; is the API server told to write one?`);
   }
   const log = readFileSync(auditLog).subarray(fromByte).toString('utf8');
+  // A test group keeps this part of the log for `scripts/check-unused-permissions.ts`.
+  const copy = process.env['QUORATE_E2E_AUDIT_COPY'];
+  if (copy !== undefined) {
+    appendFileSync(copy, log.slice(0, log.lastIndexOf('\n') + 1));
+  }
+  return judgeAuditLog([log], deployment, isWhole);
+}
+
+/** Compares the calls in `logs` with the granted permissions. Unused ones count only if `isWhole`. */
+export function judgeAuditLog(
+  logs: readonly string[],
+  deployment: DeploymentPlace | undefined,
+  isWhole: boolean,
+): RightsVerdict {
   return judgeRun({
-    calls: callsInAuditLog(log),
+    calls: logs.flatMap((log) => callsInAuditLog(log)),
     isTests: (namespace) => namespace.startsWith(TEST_PREFIX),
     operator: deployment === undefined ? undefined : operatorRights(deployment),
     isWhole,

@@ -2,7 +2,7 @@
 import { appendFileSync } from 'node:fs';
 import type { TestEvent } from 'node:test/reporters';
 import { failureText, isFileWithoutTests, type TestOutcome, totalLine, verdictOf } from '../test-outcome.ts';
-import { keepTime } from '../test-times.ts';
+import { recordTest } from '../test-records.ts';
 
 export default async function* report(source: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   const count = { passed: 0, failed: 0, skipped: 0 };
@@ -11,7 +11,7 @@ export default async function* report(source: AsyncIterable<TestEvent>): AsyncGe
       count[verdictOf(event)] += 1;
       const line = lineOf(event);
       keepFailure(event, line);
-      keepTime(event);
+      recordTest(event);
       yield line;
     } else if (event.type === 'test:diagnostic' && event.data.file !== undefined) {
       yield `    ${event.data.message}\n`;

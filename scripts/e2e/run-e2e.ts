@@ -8,12 +8,13 @@
  */
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { inTurn } from '../in-turn.ts';
-import { isTimeUp } from '../is-time-up.ts';
+import { filesOfSuite } from '../test-suites.ts';
+import { prepareTools } from '../tools/test-tools.ts';
 import { beginRightsCheck, endRightsCheck, type RightsCheck } from './check-rights.ts';
 import { clearNamespaces } from './clear-namespaces.ts';
 import { type E2eSettings, readSettings } from './e2e-settings.ts';
@@ -32,6 +33,21 @@ const settings = readSettings(process.env, existsSync(MANIFEST));
 if ('problems' in settings) {
   process.stderr.write(`${settings.problems.map((problem) => `e2e: ${problem}`).join('\n')}\n`);
   process.exit(2);
+}
+// The on-call tests wait for real alerts, so they run only if they are named.
+const files =
+  positionals.length > 0
+    ? positionals.map((path) => relative(root, resolve(path)))
+    : filesOfSuite('e2e').filter((file) => !file.startsWith('test/e2e/on-call/'));
+const unknown = files.filter((file) => !filesOfSuite('e2e').includes(file));
+if (unknown.length > 0) {
+  process.stderr.write(`e2e: not an end-to-end test file: ${unknown.join(', ')}\n`);
+  process.exit(2);
+}
+const tools = await prepareTools(files);
+const interrupt = new AbortController();
+for (const name of ['SIGINT', 'SIGTERM']) {
+  process.on(name, () => interrupt.abort());
 }
 process.exit(await runAll(settings));
 
@@ -79,7 +95,7 @@ function areRightsRight(rights: RightsCheck | undefined, { deployment }: Install
   if (rights === undefined) {
     return true;
   }
-  const isWhole = positionals.length === 0 && values.only === undefined && !isTimeUp();
+  const isWhole = positionals.length === 0 && values.only === undefined;
   const { summary, problems } = endRightsCheck(rights, deployment, isWhole);
   for (const line of [...summary, ...problems.map((problem) => `NOT RIGHT: ${problem}`)]) {
     say(`rights: ${line}`);
@@ -130,28 +146,16 @@ type Environment = { readonly QUORATE_E2E_RUN: string; readonly QUORATE_E2E_FAIL
  * take nodes away by themselves, one at a time.
  */
 async function runFiles(settings: E2eSettings, environment: Environment): Promise<number> {
-  const named = positionals.map((path) => relative(root, resolve(path)));
-  const files = (pattern: string): readonly string[] =>
-    inTurn(
-      globSync(pattern, { cwd: root })
-        .filter((path) => named.length === 0 || named.includes(path))
-        .toSorted(),
-    );
-  const beside = async (): Promise<readonly number[]> =>
-    Promise.all([
-      runTests(files('test/e2e/*.test.ts'), settings.filesAtOnce, environment),
-      runTests(files('test/e2e/waiting/*.test.ts'), settings.filesAtOnce, environment),
-    ]);
-  const alone = async (): Promise<readonly number[]> => [
-    await runTests(files('test/e2e/exclusive/*.test.ts'), 1, environment),
-    // Whoever wants to wait for alerts says so.
-    await runTests(named.length === 0 ? [] : files('test/e2e/on-call/*.test.ts'), 1, environment),
+  const filesIn = (directory: string): readonly string[] =>
+    files.filter((file) => dirname(file) === join('test', 'e2e', directory));
+  const codes = [
+    ...(await Promise.all([
+      runTests(filesIn('.'), settings.filesAtOnce, environment),
+      runTests(filesIn('waiting'), settings.filesAtOnce, environment),
+    ])),
+    await runTests(filesIn('exclusive'), 1, environment),
+    await runTests(filesIn('on-call'), 1, environment),
   ];
-  const codes: number[] = [];
-  // Whatever comes last may be left out.
-  for (const run of inTurn([beside, alone])) {
-    codes.push(...(await run()));
-  }
   return codes.find((code) => code !== 0) ?? 0;
 }
 
@@ -160,12 +164,14 @@ async function runTests(
   filesAtOnce: number,
   environment: Environment,
 ): Promise<number> {
+  if (interrupt.signal.aborted) {
+    return 1;
+  }
   if (files.length === 0) {
     return 0;
   }
   const flags = [
     '--test',
-    `--import=${join(root, 'scripts', 'left-out-when-late.ts')}`,
     `--test-reporter=${join(root, 'scripts', 'e2e', 'e2e-reporter.ts')}`,
     '--test-reporter-destination=stdout',
     `--test-timeout=${FILE_MS_MAX}`,
@@ -175,18 +181,13 @@ async function runTests(
   const child = spawn(process.execPath, [...flags, ...files], {
     cwd: root,
     stdio: 'inherit',
-    env: { ...process.env, ...environment },
+    env: { ...process.env, ...tools, ...environment },
   });
-  // The terminal tells the whole group; whoever signals only us means the tests, too.
-  const passOn = (signal: NodeJS.Signals): void => void child.kill(signal);
-  process.on('SIGINT', passOn);
-  process.on('SIGTERM', passOn);
-  const { promise, resolve: ended } = Promise.withResolvers<number>();
-  child.once('exit', (code) => ended(code ?? 1));
-  const code = await promise;
-  process.off('SIGINT', passOn);
-  process.off('SIGTERM', passOn);
-  return code;
+  const stop = (): void => void child.kill();
+  interrupt.signal.addEventListener('abort', stop);
+  const [code] = await once(child, 'exit');
+  interrupt.signal.removeEventListener('abort', stop);
+  return code ?? 1;
 }
 
 function whereOperatorIs({ deployment }: RunFacts): string {

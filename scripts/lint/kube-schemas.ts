@@ -1,4 +1,5 @@
 /** Schemas for kubeconform, from the OpenAPI documents in Kubernetes' own Go module and from our CRDs. */
+
 import { execFile } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -6,9 +7,8 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import * as v from 'valibot';
 import { parse } from 'yaml';
+import { KUBERNETES_VERSION } from '../tools/kubernetes-binaries.ts';
 
-/** The Kubernetes that objects are compared with: the one the tests run. */
-export const KUBERNETES_VERSION = 'v1.34.4';
 /** The module has 40 MB. */
 const DOWNLOAD_TIMEOUT_MS = 10 * 60_000;
 

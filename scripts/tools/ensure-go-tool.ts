@@ -4,6 +4,7 @@ import { runCommand } from '../../src/runtime/run-command.ts';
 import { cacheDirectoryOf } from './cache-directory.ts';
 import { folderHash } from './folder-hash.ts';
 import type { GoTool, OwnGoTool } from './go-tools.ts';
+import { assertPrepared } from './prepared-tools.ts';
 
 /** Helm takes two minutes on two cores; one slow core that also downloads its modules may take ten times that. */
 const BUILD_TIMEOUT_MS = 20 * 60_000;
@@ -51,6 +52,7 @@ type Build = {
 const LEAN = ['-trimpath', '-ldflags=-s -w'];
 
 async function ensureBuilt(build: Build, environment: Environment, signal: AbortSignal): Promise<string> {
+  assertPrepared(build.name, environment);
   const cache = join(cacheDirectoryOf(environment), 'quorate', 'tools');
   const place = join(cache, `${build.name}@${build.version}`);
   const program = join(place, build.name);

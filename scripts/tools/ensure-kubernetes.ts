@@ -1,30 +1,63 @@
 /**
- * Puts the programs of Kubernetes that tests run where they look for them; builds those that are missing from
- * Kubernetes' Go module:
+ * Installs the Kubernetes binaries that the integration tests run. It takes them from conda-forge if micromamba is
+ * on the PATH, and otherwise builds them from the Kubernetes Go module:
  *
  *     node scripts/tools/ensure-kubernetes.ts
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
 import * as v from 'valibot';
-import { cacheDirectoryOf } from './cache-directory.ts';
+import { kubernetesBinDirectory, kubernetesVersion } from './kubernetes-binaries.ts';
 
-/** What the tests run, unless `KUBE_VERSION` names another. */
-const VERSION = process.env['KUBE_VERSION'] ?? 'v1.34.4';
+const VERSION = kubernetesVersion();
 const PROGRAMS = ['kube-apiserver', 'kubectl'] as const;
+const DOWNLOAD_MS_MAX = 10 * 60_000;
 
-const folder = join(cacheDirectoryOf(process.env), 'quorate-kube', VERSION);
+const folder = dirname(kubernetesBinDirectory());
 const missing = PROGRAMS.filter((name) => !existsSync(join(folder, 'bin', name)));
 if (missing.length > 0) {
-  build(missing);
+  mkdirSync(join(folder, 'bin'), { recursive: true });
+  if (!installPrebuilt(missing)) {
+    build(missing);
+  }
+}
+
+/** Returns false if micromamba is not installed or cannot get this version. */
+function installPrebuilt(programs: readonly string[]): boolean {
+  using staging = mkdtempDisposableSync(join(folder, '.staging-'));
+  const prefix = join(staging.path, 'conda');
+  const packages = ['server', 'client'].map((part) => `kubernetes-${part}=${VERSION.slice(1)}`);
+  const args = ['create', '--quiet', '--yes', '--prefix', prefix, '--channel', 'conda-forge', ...packages];
+  const { status, stderr, error } = spawnSync('micromamba', args, {
+    encoding: 'utf8',
+    timeout: DOWNLOAD_MS_MAX,
+  });
+  if (status !== 0) {
+    process.stderr.write(
+      `No prebuilt Kubernetes ${VERSION}: ${error?.message ?? stderr.trim().slice(-500)}\n`,
+    );
+    return false;
+  }
+  for (const name of programs) {
+    renameSync(join(prefix, 'bin', name), join(folder, 'bin', name));
+  }
+  return true;
 }
 
 function build(programs: readonly string[]): void {
   process.stderr.write(
     `Building ${programs.join(' and ')} ${VERSION} from Go modules; ten minutes on two cores …\n`,
   );
-  mkdirSync(join(folder, 'bin'), { recursive: true });
   const staging = mkdtempSync(join(folder, '.staging-'));
   try {
     writeFileSync(join(staging, 'go.mod'), moduleFile());

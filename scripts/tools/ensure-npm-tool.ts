@@ -3,6 +3,7 @@ import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runCommand } from '../../src/runtime/run-command.ts';
 import { cacheDirectoryOf } from './cache-directory.ts';
+import { assertPrepared } from './prepared-tools.ts';
 
 /** A program that comes as an npm package, which would bring the checkout more than all of its own packages. */
 export type NpmTool = { readonly name: string; readonly version: string; readonly program: string };
@@ -14,6 +15,7 @@ const INSTALL_MS_MAX = 10 * 60_000;
 
 /** Path of the tool's script: from the cache, or installed into it. @throws Error with npm's last words */
 export async function ensureNpmTool({ name, version, program }: NpmTool): Promise<string> {
+  assertPrepared(name, process.env);
   const cache = join(cacheDirectoryOf(process.env), 'quorate', 'tools');
   const place = join(cache, `${name}@${version}`);
   if (!existsSync(place)) {

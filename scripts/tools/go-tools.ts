@@ -35,6 +35,13 @@ export const KUBE_SCORE: GoTool = {
   version: 'v1.20.0',
 };
 
+/** Checks the GitHub workflows. */
+export const ACTIONLINT: GoTool = {
+  name: 'actionlint',
+  package: 'github.com/rhysd/actionlint/cmd/actionlint',
+  version: 'v1.7.12',
+};
+
 const PROMETHEUS_VERSION = 'v0.316.0';
 
 /** Tries alerts on series. It needs nothing of what finds targets in a dozen clouds. */

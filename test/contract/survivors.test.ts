@@ -1,4 +1,5 @@
 /** All members of a cluster are killed under writes, and one of them is all that is left: nothing that it had is lost. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -12,6 +13,7 @@ import { loneEtcd } from '../../src/backup/restore/spawn-private-etcd.ts';
 import { createEtcd3Clients, type Etcd3Clients } from '../../src/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../src/etcd/etcd3-maintenance-api.ts';
 import { readLastEntry } from '../../src/etcd/last-entry.ts';
+import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import { isNewer } from '../../src/model/last-entry.ts';
 import { type EtcdProcess, startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd } from '../support/installed-etcd.ts';
@@ -33,12 +35,10 @@ for (const version of TRIED_ETCD_VERSIONS) {
 }
 
 /** Later minors leave the others out before they have dialled anybody, as a rule. */
-const DIALLING_VERSION = TRIED_ETCD_VERSIONS.find((version) => version.startsWith('3.5.'));
+const DIALLING_VERSION = TESTED_ETCD_VERSIONS[0];
 
-test('an etcd on the data of a lost cluster dials its old members by way of a proxy, where nobody is', {
-  skip: DIALLING_VERSION === undefined,
-}, async (t) => {
-  const version = DIALLING_VERSION ?? '';
+test('an etcd on the data of a lost cluster dials its old members by way of a proxy, where nobody is', async (t) => {
+  const version = DIALLING_VERSION;
   const folder = mkdtempSync(join(tmpdir(), 'quorate-survivor-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   await using addresses = await claimLoopbackAddresses();

@@ -1,20 +1,20 @@
 /** `make install` on a real API server, which has no controllers: nobody rolls the operator out. */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it, type TestContext } from 'node:test';
+import { kubernetesBinDirectory } from '../../scripts/tools/kubernetes-binaries.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 import { START_TIMEOUT_MS } from '../support/real-api-server-kinds.ts';
 import { kubeconfigFor } from './operator-config.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const CACHE = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
-const KUBECTL = join(CACHE, 'quorate-kube', process.env['KUBE_VERSION'] ?? 'v1.34.4', 'bin', 'kubectl');
+const KUBECTL = join(kubernetesBinDirectory(), 'kubectl');
 const DEPLOYMENT = '/apis/apps/v1/namespaces/quorate-system/deployments/quorate-operator';
 const IMAGE = 'registry.example/quorate:0.1.0';
 

@@ -1,12 +1,14 @@
 /** The manifests without an operator on a real API server, by the very commands they name. */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
+import { kubernetesBinDirectory } from '../../scripts/tools/kubernetes-binaries.ts';
 import { decide } from '../../src/decide/decide.ts';
 import { parseFormationRecord } from '../../src/model/formation-record.ts';
 import { aMemberView, aSelf, emptyVolume, NAMES, recorded, unformed } from '../support/a-member-view.ts';
@@ -14,8 +16,7 @@ import { type RealApiServer, startRealApiServer } from '../support/real-api-serv
 import { createRealApiClient, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 import { START_TIMEOUT_MS } from '../support/real-api-server-kinds.ts';
 
-const CACHE = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
-const KUBECTL = join(CACHE, 'quorate-kube', process.env['KUBE_VERSION'] ?? 'v1.34.4', 'bin', 'kubectl');
+const KUBECTL = join(kubernetesBinDirectory(), 'kubectl');
 const MANIFESTS = join(import.meta.dirname, '..', '..', 'manifests', 'standalone');
 const TEMPLATE = join(MANIFESTS, 'formation.gotemplate');
 const RECORD = '/api/v1/namespaces/alone/configmaps/etcd-formation';

@@ -1,19 +1,19 @@
 /** The commands of the runbooks, and of the alerts themselves, as somebody types them at night. */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { it } from 'node:test';
 import { ALERTS } from '../../scripts/monitoring/alerts.ts';
+import { kubernetesBinDirectory } from '../../scripts/tools/kubernetes-binaries.ts';
 import { kubeconfigFor } from './operator-config.ts';
 import { anOperatorGround, createCluster, startOperator, untilObject } from './operator-kit.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const CACHE = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
-const KUBECTL = join(CACHE, 'quorate-kube', process.env['KUBE_VERSION'] ?? 'v1.34.4', 'bin');
+const KUBECTL = kubernetesBinDirectory();
 
 /** No kubelet runs here, and neither the Prometheus operator, cert-manager nor the metrics server. */
 const NEED_OTHERS = /^kubectl (exec|logs|top)\b|podmonitors|certificates/;

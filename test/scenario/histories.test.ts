@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import { createRandom } from '../../src/playground/demo/random.ts';
-import { checkHistory, NO_CHECKER } from './histories/check-history.ts';
+import { checkHistory } from './histories/check-history.ts';
 import { startClients } from './histories/clients.ts';
 import { startCuttableNetwork } from './histories/cuttable-network.ts';
 import { askLastWords } from './histories/last-words.ts';
@@ -20,20 +20,17 @@ import { aWriter } from './support/acknowledged-writer.ts';
 import { assertSound } from './support/universal-oracle.ts';
 import { confirmedList, untilWhole } from './support/until-whole.ts';
 
-/** Of faults that were withstood before: a single run is to find what a change broke, and `make soak` what is new. */
-const KNOWN_SEEDS = [203, 204, 206, 208];
+/** This seed selects etcd 3.6. The shards and `make soak` use other seeds. */
+const DEFAULT_SEED = 208;
 const RUNS = Number(process.env['HISTORY_RUNS'] ?? 1);
-const FIRST_SEED = Number(process.env['HISTORY_SEED'] ?? drawSeed());
+const FIRST_SEED = Number(process.env['HISTORY_SEED'] ?? DEFAULT_SEED);
 const RUN_MS = 60_000;
 const SIZE_AT_FIRST = 3;
-if (NO_CHECKER !== false) {
-  process.stdout.write(`LEFT OUT: whether what clients see can have happened, since ${NO_CHECKER}\n`);
-}
 
 for (let seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
   const version = TESTED_ETCD_VERSIONS[seed % TESTED_ETCD_VERSIONS.length] ?? '';
   const title = `what clients see can have happened in one order (etcd ${version}, faults of seed ${seed})`;
-  test(title, { skip: NO_CHECKER }, async (t) => {
+  test(title, async (t) => {
     process.stdout.write(`etcd ${version}, faults of seed ${seed}; the same again: make soak SEED=${seed}\n`);
     const storms: Storm[] = [];
     try {
@@ -47,11 +44,6 @@ for (let seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
       throw error;
     }
   });
-}
-
-function drawSeed(): number {
-  const drawn = Date.now() % 1_000_000;
-  return RUNS > 1 ? drawn : (KNOWN_SEEDS[drawn % KNOWN_SEEDS.length] ?? drawn);
 }
 
 /** Adds each storm to `storms` before it breaks loose. */

@@ -1,18 +1,18 @@
 /** A real kube-apiserver on a real etcd, private to one test file: no controllers, no scheduler, no kubelet. */
+
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { access, constants, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
+import { kubernetesBinDirectory, kubernetesVersion } from '../../scripts/tools/kubernetes-binaries.ts';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
 import { type EtcdProcess, startEtcd } from './etcd-process.ts';
 import { claimLoopbackAddresses } from './loopback-address.ts';
 import { createRealApiClient } from './real-api-server-client.ts';
 
-/** The Kubernetes whose kube-apiserver is used unless `KUBE_VERSION` names another. */
-const KUBERNETES_VERSION = 'v1.34.4';
 const PORT = 6443;
 /** It is ready after 3 s on an idle machine and 35 s on one that is busy with other tests. */
 const READY_TIMEOUT_MS = 240_000;
@@ -101,15 +101,14 @@ export async function startRealApiServer(
 }
 
 async function findProgram(environment: NodeJS.ProcessEnv): Promise<string> {
-  const cache = environment['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
-  const version = environment['KUBE_VERSION'] ?? KUBERNETES_VERSION;
-  const program = join(cache, 'quorate-kube', version, 'bin', 'kube-apiserver');
+  const version = kubernetesVersion(environment);
+  const program = join(kubernetesBinDirectory(environment), 'kube-apiserver');
   try {
     await access(program, constants.X_OK);
     return program;
   } catch (cause) {
     throw new Error(
-      `the integration tests need Kubernetes' own API server: put kube-apiserver ${version} at ${program}`,
+      `the integration tests need Kubernetes' own API server: run make test-setup, or put kube-apiserver ${version} at ${program}`,
       { cause },
     );
   }

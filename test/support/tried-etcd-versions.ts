@@ -1,6 +1,6 @@
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 
-/** One minor, such as `3.6`, for a run that has no time for all of them. */
+/** One minor, such as `3.6`, for a test group that runs only that minor. */
 const wanted = process.env['QUORATE_TEST_ETCD'];
 
 /** The versions that this run tries what is repeated for each. */

@@ -1,25 +1,25 @@
 /** Whoever has clusters of an earlier release puts this one over it, and may go back. */
+
 import assert from 'node:assert/strict';
+import { FORMAT_1_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
 import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
 import { startWriter } from '../support/a-writer.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { earlierRelease, installRelease, todaysRelease, whyNotBuilt } from '../support/earlier-release.ts';
+import { earlierRelease, installRelease, todaysRelease } from '../support/earlier-release.ts';
 import { assertEqualHashes, assertMembers } from '../support/oracle.ts';
 import { replacePods } from '../support/replace-pods.ts';
 import { withAuth } from '../support/security-mode.ts';
 import { type Replacement, watchReplacements } from '../support/watch-replacements.ts';
 
-/** What it stored is format 1 of everything. */
-const FORMAT_1 = '604ccd6';
 const SIZE = 3;
 /** Six members, one after the other, on two cores. */
 const ROLL_MS_MAX = 400_000;
 
 e2eTest(
   'clusters of the first format go over to this release member by member, and back, while clients write',
-  { minutes: 25, skip: whyNotBuilt(FORMAT_1) },
+  { minutes: 25, skip: whyNotBuilt(FORMAT_1_COMMIT) },
   async (ground) => {
-    const [before, today] = [await earlierRelease(ground, FORMAT_1), todaysRelease(ground)];
+    const [before, today] = [await earlierRelease(ground, FORMAT_1_COMMIT), todaysRelease(ground)];
     try {
       await installRelease(ground, before);
       const clusters = [

@@ -5,8 +5,8 @@ import { put } from '../support/a-backup.ts';
 import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
 import type { Ground, Space } from '../support/ground.ts';
 import { seconds } from '../support/seconds.ts';
+import type { Terminal } from '../support/terminal.ts';
 import type { Prometheus } from './prometheus.ts';
-import type { Terminal } from './terminal.ts';
 import type { Trouble } from './troubles.ts';
 
 /**

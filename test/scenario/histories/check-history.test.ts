@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { temporaryFolder } from '../support/a-cluster.ts';
-import { checkHistory, NO_CHECKER } from './check-history.ts';
+import { checkHistory } from './check-history.ts';
 import type { Answer, Operation, Request } from './operation.ts';
 
 const key = 'k';
@@ -78,7 +78,7 @@ const CASES: Readonly<
   },
 };
 
-describe('the check of histories', { skip: NO_CHECKER }, () => {
+describe('the check of histories', () => {
   for (const [name, { can, steps }] of Object.entries(CASES)) {
     it(`says that this ${can ? 'can' : 'cannot'} have happened: ${name}`, async (t) => {
       const history = steps.map(([request, answer], index): Operation => {

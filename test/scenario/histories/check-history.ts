@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureOwnGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
@@ -10,10 +9,6 @@ import type { Operation } from './operation.ts';
 const CHECK_SECONDS_MAX = 60;
 /** It ends by itself; this is for a machine that stands still. */
 const TIMEOUT_MS = 2 * CHECK_SECONDS_MAX * 1_000;
-
-/** Why there can be no verdict; false when there can. */
-export const NO_CHECKER: string | false =
-  spawnSync('go', ['version']).error === undefined ? false : 'there is no go on the PATH';
 
 export type Verdict = { readonly isLinearizable: boolean; readonly explanation: string };
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Ground } from '../support/ground.ts';
-import { createKubectl } from '../support/kubectl.ts';
+import type { Ground } from './ground.ts';
+import { createKubectl } from './kubectl.ts';
 
 /** Bundled with the image. */
 const PLUGIN = join(import.meta.dirname, '..', '..', '..', 'dist', 'bin', 'kubectl-etcd.cjs');

@@ -1,0 +1,131 @@
+/** Runs the steps of a test group one after another, within the group's time limit. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { RECORDS_FILE, readRecords, type TestRecord } from '../test-records.ts';
+import { prepareTools } from '../tools/test-tools.ts';
+import { AUDIT_COPY } from './results-directory.ts';
+import {
+  filesOfStep,
+  missingRequirement,
+  type Step,
+  type TestGroup,
+  timeoutMinutesOf,
+} from './test-group.ts';
+
+export type StepResult = {
+  readonly step: Step;
+  readonly seconds: number;
+  readonly records: readonly TestRecord[];
+  /** Each problem fails the group. */
+  readonly problems: readonly string[];
+  /** Set if this machine lacks something that the step needs. */
+  readonly notRunBecause?: string;
+};
+
+export type GroupRun = {
+  readonly environment: NodeJS.ProcessEnv;
+  /** The group's results directory, which is emptied first. */
+  readonly directory: string;
+  /** Aborts when the user interrupts the run. */
+  readonly signal: AbortSignal;
+  readonly onStep: (step: Step) => void;
+};
+
+const root = join(import.meta.dirname, '..', '..');
+/** After SIGTERM, the e2e runner needs this long to remove its namespaces and the operator. */
+const CLEANUP_MS_MAX = 3 * 60_000;
+
+export async function runGroup(group: TestGroup, run: GroupRun): Promise<readonly StepResult[]> {
+  rmSync(run.directory, { recursive: true, force: true });
+  mkdirSync(run.directory, { recursive: true });
+  const runnable = group.steps.filter((step) => missingRequirement(step, run.environment) === undefined);
+  await prepareTools(runnable.flatMap(filesOfStep));
+  const minutes = timeoutMinutesOf(group);
+  const signal = AbortSignal.any([run.signal, AbortSignal.timeout(Math.ceil(minutes * 60_000))]);
+  const results: StepResult[] = [];
+  for (const [index, step] of group.steps.entries()) {
+    const notRunBecause = missingRequirement(step, run.environment);
+    if (notRunBecause !== undefined) {
+      results.push({ step, seconds: 0, records: [], problems: [], notRunBecause });
+      continue;
+    }
+    const result = await runStep(step, index, { ...run, signal });
+    const cause = run.signal.aborted
+      ? 'the run was interrupted'
+      : `${group.name} exceeded ${minutes} minutes`;
+    results.push(signal.aborted ? { ...result, problems: [`did not finish, because ${cause}`] } : result);
+  }
+  return results;
+}
+
+async function runStep(step: Step, index: number, run: GroupRun): Promise<StepResult> {
+  if (run.signal.aborted) {
+    return { step, seconds: 0, records: [], problems: [] };
+  }
+  run.onStep(step);
+  const recordsFile = join(run.directory, `step-${index + 1}.jsonl`);
+  const environment = {
+    ...run.environment,
+    ...('env' in step ? step.env : {}),
+    [RECORDS_FILE]: recordsFile,
+    QUORATE_E2E_AUDIT_COPY: join(run.directory, AUDIT_COPY),
+  };
+  const startedMs = performance.now();
+  const code = await runCommand(commandOf(step), environment, run.signal);
+  const records = readRecords(recordsFile);
+  const unmatched = ('titles' in step ? (step.titles ?? []) : []).filter(
+    (title) => !records.some(({ name }) => name.includes(title)),
+  );
+  const problems = [
+    ...(code === 0 ? [] : [`exited with code ${code}`]),
+    ...unmatched.map((title) => `no test has the title "${title}"; update test/test-groups.ts`),
+  ];
+  return { step, seconds: (performance.now() - startedMs) / 1_000, records, problems };
+}
+
+function commandOf(step: Step): readonly string[] {
+  if ('command' in step) {
+    return step.command;
+  }
+  const patterns = step.titles?.map((title) => title.replaceAll(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
+  const only = patterns === undefined ? [] : [`--only=${patterns.join('|')}`];
+  return [process.execPath, 'scripts/run-tests.ts', step.suite, ...filesOfStep(step), ...only];
+}
+
+/** Runs the command in its own process group, so that `signal` also stops the processes that it started. */
+async function runCommand(
+  [program = '', ...args]: readonly string[],
+  env: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<number> {
+  const child = spawn(program, args, {
+    cwd: root,
+    env,
+    stdio: ['ignore', 'inherit', 'inherit'],
+    detached: true,
+  });
+  const kill = (name: NodeJS.Signals): void => {
+    try {
+      if (child.pid !== undefined) {
+        process.kill(-child.pid, name);
+      }
+    } catch {
+      // All processes of the group have exited (ESRCH).
+    }
+  };
+  const stop = (): void => {
+    kill('SIGTERM');
+    setTimeout(() => kill('SIGKILL'), CLEANUP_MS_MAX).unref();
+  };
+  signal.addEventListener('abort', stop);
+  try {
+    const [code] = await once(child, 'exit');
+    return code ?? 1;
+  } finally {
+    signal.removeEventListener('abort', stop);
+    // A process that a test left behind must not slow down the next step.
+    kill('SIGKILL');
+  }
+}

@@ -1,0 +1,39 @@
+/** Records the result of each test as a line of JSON, for the summary of a test group. */
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import { type TestOutcome, verdictOf } from './test-outcome.ts';
+
+/** The reporters append to the file that this variable names. */
+export const RECORDS_FILE = 'QUORATE_TEST_RECORDS';
+
+export type TestRecord = {
+  /** The test file that was run. A shared module may have registered the test. */
+  readonly file: string;
+  readonly name: string;
+  readonly verdict: ReturnType<typeof verdictOf>;
+  readonly seconds: number;
+  readonly skipReason?: string;
+};
+
+export function recordTest(event: TestOutcome): void {
+  const { data } = event;
+  const path = process.env[RECORDS_FILE];
+  // A suite only groups its tests, unless it is skipped and hides them.
+  if (path === undefined || (data.details.type === 'suite' && data.skip === undefined)) {
+    return;
+  }
+  const file = 'entryFile' in data && typeof data.entryFile === 'string' ? data.entryFile : data.file;
+  const record: TestRecord = {
+    file: relative(process.cwd(), file ?? ''),
+    name: data.name.replaceAll(/\s+/g, ' '),
+    verdict: verdictOf(event),
+    seconds: data.details.duration_ms / 1_000,
+    ...(typeof data.skip === 'string' ? { skipReason: data.skip } : {}),
+  };
+  appendFileSync(path, `${JSON.stringify(record)}\n`);
+}
+
+export function readRecords(path: string): readonly TestRecord[] {
+  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
+  return lines.map((line): TestRecord => JSON.parse(line));
+}

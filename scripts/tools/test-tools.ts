@@ -1,0 +1,75 @@
+/** Lists the tools that each test file runs, and builds or installs them before the tests start. */
+import { execFileSync } from 'node:child_process';
+import { join, matchesGlob } from 'node:path';
+import {
+  ensureEarlierRelease,
+  FORMAT_1_COMMIT,
+  releaseToolName,
+  whyNotBuilt,
+} from './ensure-earlier-release.ts';
+import { ensureGoTool, ensureOwnGoTool } from './ensure-go-tool.ts';
+import { AZURITE, ensureNpmTool } from './ensure-npm-tool.ts';
+import { FAKE_GCS, type GoTool, HELM, LINEARIZABILITY, PROMETHEUS, PROMTOOL, VERSITYGW } from './go-tools.ts';
+import { PREPARED_TOOLS } from './prepared-tools.ts';
+
+/** Older patch releases that behave differently from the tested ones when a member's URLs change. */
+export const OLD_ETCD_VERSIONS = ['3.5.21', '3.6.8'];
+
+type TestTool = {
+  readonly name: string;
+  /** A glob of the test files that need the tool. */
+  readonly files: string;
+  readonly ensure: () => unknown;
+};
+
+const root = join(import.meta.dirname, '..', '..');
+
+const TOOLS: readonly TestTool[] = [
+  goTool(VERSITYGW, 'test/{contract/*,e2e/*,e2e/!(unit)/*}'),
+  goTool(FAKE_GCS, 'test/contract/gcs-store.test.ts'),
+  goTool(HELM, 'test/integration/*'),
+  goTool(PROMTOOL, 'test/integration/{alerts,pod-monitor}.test.ts'),
+  goTool(PROMETHEUS, 'test/e2e/on-call/*'),
+  { name: AZURITE.name, files: 'test/contract/azure-store.test.ts', ensure: () => ensureNpmTool(AZURITE) },
+  {
+    name: LINEARIZABILITY.name,
+    files: 'test/scenario/{histories.test.ts,histories/*}',
+    ensure: () => ensureOwnGoTool(LINEARIZABILITY),
+  },
+  {
+    name: 'kubernetes',
+    files: 'test/integration/*',
+    ensure: () => run(process.execPath, ['scripts/tools/ensure-kubernetes.ts']),
+  },
+  {
+    name: 'old-etcd',
+    files: 'test/contract/old-etcd-patches.test.ts',
+    ensure: () => run(join(root, 'bin', 'quorate'), ['etcd', 'install', ...OLD_ETCD_VERSIONS]),
+  },
+  {
+    name: releaseToolName(FORMAT_1_COMMIT),
+    files: 'test/e2e/exclusive/earlier-release.test.ts',
+    // In a shallow clone the test is skipped, and reports the reason.
+    ensure: () => whyNotBuilt(FORMAT_1_COMMIT) ?? ensureEarlierRelease(FORMAT_1_COMMIT),
+  },
+];
+
+/**
+ * Builds the missing tools of `files` (paths from the repository root), one at a time.
+ * Returns the environment variable that allows the tests to use exactly these tools.
+ */
+export async function prepareTools(files: readonly string[]): Promise<Record<string, string>> {
+  const tools = TOOLS.filter((tool) => files.some((file) => matchesGlob(file, tool.files)));
+  for (const tool of tools) {
+    await tool.ensure();
+  }
+  return { [PREPARED_TOOLS]: tools.map(({ name }) => name).join(',') };
+}
+
+function goTool(tool: GoTool, files: string): TestTool {
+  return { name: tool.name, files, ensure: () => ensureGoTool(tool) };
+}
+
+function run(program: string, args: readonly string[]): void {
+  execFileSync(program, args, { cwd: root, stdio: ['ignore', 'ignore', 'inherit'] });
+}

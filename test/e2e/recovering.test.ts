@@ -1,0 +1,47 @@
+/** Recovery from quorum loss with the kubectl plugin. This test needs no control over the nodes. */
+import assert from 'node:assert/strict';
+import { keysOf, put } from './support/a-backup.ts';
+import { applyCluster } from './support/a-cluster.ts';
+import { startWriter } from './support/a-writer.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { assertSound } from './support/oracle.ts';
+import { replacePods } from './support/replace-pods.ts';
+import { openTerminal } from './support/terminal.ts';
+
+e2eTest(
+  'kubectl etcd recover restores the quorum with every key after two of three volumes are lost',
+  { minutes: 10 },
+  async (ground) => {
+    const cluster = await applyCluster(ground, { spec: { size: 3 } });
+    await cluster.untilSettled({ size: 3 });
+    const keys = Object.fromEntries(Array.from({ length: 10 }, (_, index) => [`kept/${index}`, 'yes']));
+    for (const [key, value] of Object.entries(keys)) {
+      await put(cluster, key, value);
+    }
+    const { clusterID } = cluster.status();
+    const { namespace, view } = cluster.space;
+
+    await replacePods(cluster, ['demo-1', 'demo-2'], { claims: true });
+    await view.until('the status reports the lost quorum and the lost data', () =>
+      ['QuorumLost', 'DataLost'].every((lost) =>
+        cluster.status().conditions?.some(({ type, status }) => type === lost && status === 'True'),
+      ),
+    );
+    const terminal = openTerminal(ground, ground.folder);
+    assert.match(await terminal.why(namespace, 'demo'), /kubectl etcd .*recover demo/);
+    assert.match(await terminal.type(`kubectl etcd -n ${namespace} recover demo`, 'demo'), /Completed/);
+
+    await cluster.untilSettled({ size: 3 });
+    assert.notEqual(cluster.status().clusterID, clusterID);
+    assert.deepEqual(await keysOf(cluster, 'kept/'), keys);
+    const writer = await startWriter(cluster);
+    await writer.untilMore(20);
+    const reasons = ['QuorumLost', 'DataLost', 'ClusterFailed', 'MemberNeedsHuman', 'MemberGivesUp'];
+    await assertSound(cluster, {
+      size: 3,
+      writer,
+      quarantined: ['demo-0'],
+      warnings: reasons.map((reason) => ({ about: 'EtcdCluster/demo', reason })),
+    });
+  },
+);

@@ -1,0 +1,190 @@
+/**
+ * The fixed lists of what the CI gate and each shard run. `test/architecture/test-groups.test.ts` fails if a test file
+ * is in no group.
+ */
+import type { Step, TestGroup, Variables } from '../scripts/test-groups/test-group.ts';
+
+const etcd = (minor: string): Variables => ({ QUORATE_TEST_ETCD: minor });
+/** `auth` is TLS with etcd authentication. */
+const AUTH = { QUORATE_E2E_SECURITY: 'auth' };
+const PLAIN = { QUORATE_E2E_SECURITY: 'plain' };
+
+const CORE_SCENARIOS = [
+  ...['forming', 'joining', 'leaving', 'identity', 'restoring', 'rolled-back', 'demo'],
+  ...['histories', 'histories/check-history'],
+];
+
+const OTHER_SCENARIOS = [
+  ...['address-families', 'bad-input', 'bench', 'demo-over-ipv6', 'differing-data', 'failing-starts'],
+  ...[
+    'installation',
+    'kill-points',
+    'late-data',
+    'local-cluster-commands',
+    'monitoring',
+    'names',
+    'old-data',
+  ],
+  ...[
+    'outages',
+    'resizing',
+    'scaling',
+    'scaling-in-at-risk',
+    'slow-disk',
+    'space',
+    'startup-probe',
+    'upgrading',
+  ],
+];
+
+/** These scenario files have tests that are repeated for each etcd minor. */
+const VERSIONED_SCENARIOS = [
+  ...['address-families', 'differing-data', 'forming', 'identity', 'joining', 'leaving', 'names', 'resizing'],
+  ...['rolled-back', 'scaling-in-at-risk', 'space'],
+];
+
+function smokeTest(minor: string): Step {
+  return {
+    suite: 'scenario',
+    files: ['identity', 'leaving'],
+    titles: ['F12: a wiped member never votes under its old ID', 'F42: all Pods deleted at once come back'],
+    env: etcd(minor),
+  };
+}
+
+/** `make test` runs the first group and `make test-kubernetes` the second. */
+export const GATE: readonly TestGroup[] = [
+  {
+    name: 'core',
+    description: 'gate: types, lint, unit, contract, simulation and core scenarios',
+    budgetMinutes: 20,
+    steps: [
+      { command: ['make', '--no-print-directory', 'check'] },
+      { suite: 'unit' },
+      { suite: 'contract', except: ['old-etcd-patches'], env: etcd('3.6') },
+      { suite: 'simulation' },
+      { suite: 'scenario', files: CORE_SCENARIOS, env: etcd('3.6') },
+      smokeTest('3.5'),
+      smokeTest('3.7'),
+    ],
+  },
+  {
+    name: 'kubernetes',
+    description: 'gate: integration tests, and the main e2e tests with TLS and authentication',
+    budgetMinutes: 25,
+    steps: [
+      { suite: 'integration', except: ['release'] },
+      {
+        suite: 'e2e',
+        files: ['creating', 'scaling', 'rolling', 'volumes', 'backups', 'recovering'],
+        titles: [
+          'a cluster of 3 that is applied becomes available',
+          'kubectl scale etcdcluster grows and shrinks a cluster',
+          'etcd goes from v3.5.35 to v3.6.16',
+          'the Pod of the leader is deleted with its volume',
+          'a backup that is applied is stored',
+          'a cluster gets back what it had',
+          'kubectl etcd recover restores the quorum',
+        ],
+        env: AUTH,
+      },
+      { suite: 'e2e', files: ['exclusive/earlier-release'], env: AUTH },
+    ],
+  },
+];
+
+function shard(name: string, description: string, ...steps: readonly Step[]): TestGroup {
+  return { name, description, budgetMinutes: 30, steps };
+}
+
+function minorShard(minor: string): TestGroup {
+  return shard(
+    `etcd-${minor}`,
+    `contract tests and scenarios with etcd ${minor}`,
+    { suite: 'contract', except: ['old-etcd-patches'], env: etcd(minor) },
+    { suite: 'scenario', files: VERSIONED_SCENARIOS, env: etcd(minor) },
+  );
+}
+
+function e2eShard(name: string, description: string, files: readonly string[], env = AUTH): TestGroup {
+  return shard(name, description, { suite: 'e2e', files, env });
+}
+
+/** Only the `random` shard differs from run to run. Its output shows the seed of each step. */
+const SEED = String(1 + (Date.now() % 1_000_000));
+
+export const SHARDS: readonly TestGroup[] = [
+  shard('scenarios', 'the scenarios that are not in the gate, with etcd 3.6', {
+    suite: 'scenario',
+    files: OTHER_SCENARIOS,
+    env: etcd('3.6'),
+  }),
+  minorShard('3.5'),
+  minorShard('3.7'),
+  shard(
+    'slow',
+    'a leader with late heartbeats, histories under known faults, and old etcd patch releases',
+    { suite: 'contract', files: ['old-etcd-patches'] },
+    {
+      suite: 'scenario',
+      files: ['late-heartbeats', 'histories'],
+      env: { QUORATE_SOAK: '1', HISTORY_SEED: '203', HISTORY_RUNS: '4' },
+    },
+  ),
+  shard(
+    'random',
+    'property tests, the simulator, damaged backups and histories with a new seed',
+    { suite: 'unit', env: { QUORATE_TEST_SEED: SEED } },
+    { suite: 'simulation', files: ['simulation'], env: { SIM_SEED: SEED, SIM_STEPS: '10000000' } },
+    {
+      suite: 'contract',
+      files: ['damaged-backups', 'faulty-stores', 'killed-restores'],
+      env: { ...etcd('3.6'), QUORATE_TEST_SEED: SEED },
+    },
+    { suite: 'scenario', files: ['histories'], env: { HISTORY_SEED: SEED, HISTORY_RUNS: '3' } },
+  ),
+  shard(
+    'release',
+    'the release build, and the linters of manifests and workflows',
+    { command: ['make', '--no-print-directory', 'lint-manifests', 'lint-workflows'] },
+    { suite: 'integration', files: ['release'] },
+  ),
+  e2eShard('e2e-lifecycle', 'creating, scaling, rolling updates and killed processes', [
+    'creating',
+    'scaling',
+    'rolling',
+    'processes',
+  ]),
+  e2eShard('e2e-data', 'volumes, backups, restores and adoption', [
+    ...['volumes', 'growing', 'rolled-back', 'adopting', 'backups', 'recovering'],
+    ...['waiting/lost-namespace', 'waiting/scheduled-backups'],
+  ]),
+  e2eShard('e2e-configuration', 'TLS, authentication, invalid input, and a cluster without an operator', [
+    ...['tls', 'auth', 'withheld-secrets', 'bad-input', 'beside', 'standalone'],
+    ...['waiting/changing-users', 'waiting/expired-certificates', 'waiting/replacing-ca'],
+    ...['waiting/turning-tls', 'waiting/unusable-certificates'],
+  ]),
+  e2eShard('e2e-outages', 'lost nodes and a restarted API server', [
+    'exclusive/nodes',
+    'exclusive/lost-quorum',
+    'exclusive/api-server',
+  ]),
+  e2eShard('e2e-maintenance', 'operator restarts, ordinary sidecars, defragmentation and full volumes', [
+    'exclusive/operator',
+    'exclusive/ordinary-sidecar',
+    'exclusive/defragmenting',
+    'exclusive/filling',
+  ]),
+  e2eShard(
+    'e2e-plain',
+    "the files of the gate's main e2e tests, without TLS",
+    ['creating', 'scaling', 'rolling', 'volumes', 'backups', 'recovering'],
+    PLAIN,
+  ),
+  e2eShard('on-call', 'each alert fires in Prometheus, and its remedy works', ['on-call/troubles'], PLAIN),
+  e2eShard('on-call-operator', 'the same for an operator that is down', ['on-call/operator-down'], PLAIN),
+  shard('rbac', 'every RBAC permission was used by an e2e test; run it after all e2e groups', {
+    command: ['node_modules/.bin/node', 'scripts/check-unused-permissions.ts'],
+    needsAuditLog: true,
+  }),
+];
