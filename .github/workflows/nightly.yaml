@@ -1,0 +1,53 @@
+# Runs the shards of test/test-groups.ts. The shards on-call, on-call-operator and rbac are not listed: they need a
+# route from the host to the Pods and an audit log, which this kind cluster does not provide.
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  local:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [scenarios, etcd-3.5, etcd-3.7, slow, random]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/setup
+      - run: make test-shard NAME=${{ matrix.shard }}
+
+  release:
+    runs-on: ubuntu-24.04
+    container: node:24-bookworm # The release takes its base files from Debian 12.
+    timeout-minutes: 75
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/setup
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: make audit test-shard NAME=release
+
+  kind:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [e2e-lifecycle, e2e-data, e2e-configuration, e2e-outages, e2e-maintenance, e2e-plain]
+    env:
+      QUORATE_E2E_ARTEFACTS: /tmp/e2e-artifacts
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/setup
+      - run: make with-kind TARGET='test-shard NAME=${{ matrix.shard }}'
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.shard }}
+          path: /tmp/e2e-artifacts
