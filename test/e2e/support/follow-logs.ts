@@ -95,7 +95,8 @@ async function copyPrevious(
 }
 
 async function copy(chunks: AsyncIterable<Uint8Array>, path: string): Promise<void> {
-  const file = createWriteStream(path);
+  // A container can start while the folder of a finished test is being removed.
+  const file = createWriteStream(path).on('error', () => undefined);
   try {
     for await (const chunk of chunks) {
       file.write(chunk);
