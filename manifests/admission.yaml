@@ -1,6 +1,6 @@
 # What the API server refuses of quorate's kinds that no schema can say; for Kubernetes 1.30 and newer.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:96cef310004de524e2d8fcb3bb26ff2de3f5a105363267ef533074f7fe4df36e
+# Sources: sha256:af878371e256566d384607963eedead404a0d381775b1199eb5f94c7ac10b54b
 #
 #   kubectl apply --server-side -f admission.yaml
 ---
@@ -263,6 +263,63 @@ spec:
       reason: Invalid
 ---
 apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: quorate-operator-authors
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/version: 0.1.0
+spec:
+  # Generated from src/api by `make manifests`; do not edit.
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - etcd.etcd.io
+        apiVersions:
+          - "*"
+        resources:
+          - etcdbackups
+          - etcdrestores
+        operations:
+          - CREATE
+          - UPDATE
+  matchConditions:
+    - name: not-leaving
+      expression: oldObject == null || !has(oldObject.metadata.deletionTimestamp)
+  variables:
+    - name: isRestore
+      expression: request.kind.kind == 'EtcdRestore' && oldObject == null
+    - name: isReplace
+      expression: has(object.spec.restoreType) && object.spec.restoreType == 'Replace'
+    - name: isRun
+      expression: "!has(object.spec.schedule) && has(object.metadata.annotations) && 'etcd.etcd.io/job' in
+        object.metadata.annotations"
+    - name: isUnchanged
+      expression: oldObject != null && object.spec == oldObject.spec && !(!has(oldObject.spec.schedule) &&
+        has(oldObject.metadata.annotations) && 'etcd.etcd.io/job' in oldObject.metadata.annotations)
+  validations:
+    - expression: "!variables.isRestore || variables.isReplace ||
+        authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace).check('create').\
+        allowed()"
+      message: a restore of type New creates an EtcdCluster, so you need the permission to create etcdclusters in
+        this namespace
+      reason: Forbidden
+    - expression: "!variables.isRestore || !variables.isReplace ||
+        authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace).name(object.spec\
+        .clusterName).check('patch').allowed()"
+      message: a restore of type Replace changes an EtcdCluster, so you need the permission to patch that EtcdCluster
+      reason: Forbidden
+    - expression: request.kind.kind != 'EtcdBackup' || variables.isRun || variables.isUnchanged ||
+        authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace).name(object.spec.clusterName).check('patch').allowed()
+        || authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed()
+      message: a backup exports all keys of a cluster, so you need the permission to patch that EtcdCluster, or to
+        create Pods in this namespace
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: quorate-operator-requests
@@ -292,3 +349,16 @@ spec:
     name: quorate-operator-limits
     namespace: quorate-system
     parameterNotFoundAction: Allow
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: quorate-operator-authors
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/version: 0.1.0
+spec:
+  policyName: quorate-operator-authors
+  validationActions: [Deny]

@@ -1,6 +1,6 @@
 # The operator of quorate, and the kinds it serves. On Kubernetes 1.30 and newer, apply admission.yaml, too.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:96cef310004de524e2d8fcb3bb26ff2de3f5a105363267ef533074f7fe4df36e
+# Sources: sha256:af878371e256566d384607963eedead404a0d381775b1199eb5f94c7ac10b54b
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -1717,6 +1717,12 @@ spec:
                       type: integer
                       format: int32
                       minimum: 2
+                    attempt:
+                      description: "A recovery runs at most once. Raise this number to try again after a recovery failed or was
+                        cancelled; `status.quorumLoss.nextRecovery` has the values to use. When absent: 1."
+                      type: integer
+                      format: int32
+                      minimum: 1
                     from:
                       description: "Where the new generation's data comes from: a member that is left, a backup, or a point in time
                         of a `continuous` one. `Snapshot` is another word for `Backup`."
@@ -1968,6 +1974,91 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+                quorumLoss:
+                  description: Details of a lost quorum. Present while the condition QuorumLost is `True` or `Unknown`.
+                  type: object
+                  required:
+                    - cause
+                  properties:
+                    cause:
+                      description: Why the quorum is lost.
+                      type: string
+                      enum:
+                        - MembersUnreachable
+                        - VolumesLost
+                        - VolumesRolledBack
+                        - ScaledDown
+                        - DataCopied
+                    lostMembers:
+                      description: Voting members that do not respond or have no data.
+                      type: array
+                      items:
+                        description: A voting member that cannot contribute to a quorum.
+                        type: object
+                        required:
+                          - name
+                          - message
+                        properties:
+                          name:
+                            description: Name of the Pod and of the member.
+                            type: string
+                          message:
+                            description: Why the member is lost.
+                            type: string
+                          node:
+                            description: The node of its Pod.
+                            type: string
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                    survivors:
+                      description: Members that respond and have data.
+                      type: array
+                      items:
+                        description: A member that still has data.
+                        type: object
+                        required:
+                          - name
+                        properties:
+                          name:
+                            description: Name of the Pod and of the member.
+                            type: string
+                          raftTerm:
+                            description: The term of the last entry in its raft log.
+                            type: string
+                          raftIndex:
+                            description: The index of the last entry in its raft log.
+                            type: string
+                          rolledBackFrom:
+                            description: The index that it had applied, if its volume was rolled back.
+                            type: string
+                          error:
+                            description: Why its raft log cannot be read.
+                            type: string
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                    canRecoverFromSurvivor:
+                      description: "Whether a recovery with `from: Survivor` is possible."
+                      type: boolean
+                    restore:
+                      description: Name of the EtcdRestore of a recovery that is running or about to start.
+                      type: string
+                    nextRecovery:
+                      description: The values of `spec.recovery` that start a recovery. Absent while a recovery is running.
+                      type: object
+                      required:
+                        - generation
+                        - attempt
+                      properties:
+                        generation:
+                          description: The value for `spec.recovery.generation`.
+                          type: integer
+                          format: int32
+                        attempt:
+                          description: The value for `spec.recovery.attempt`.
+                          type: integer
+                          format: int32
                 message:
                   description: The message of the worst condition, for one line of `kubectl get -o wide`.
                   type: string
@@ -2248,8 +2339,8 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: Brings the data of a backup into a cluster, as a new generation. It runs once and cannot be
-            changed.
+          description: "Brings the data of a backup into a cluster, as a new generation. It cannot be changed, and it
+            runs at most once: to repeat it, create another one under a new name."
           type: object
           required:
             - spec
@@ -2284,7 +2375,9 @@ spec:
                     - storageType
                   properties:
                     path:
-                      description: Name of the stored backup, below the path of the store; with `pointInTime` the prefix of several.
+                      description: "The stored backup: as `status.storagePath` of its EtcdBackup shows it, or relative to the path
+                        of the store. A folder, such as `NAMESPACE/CLUSTER/`, selects its newest backup. With
+                        `pointInTime`, it must be a folder."
                       type: string
                       minLength: 1
                       maxLength: 1024
@@ -2473,6 +2566,17 @@ spec:
                   type: string
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                   maxLength: 52
+                clusterID:
+                  description: "Replaces the data only if the cluster has this ID, as `status.clusterID` of the EtcdCluster
+                    shows it. Every restore changes the ID, so set this field in manifests that you keep in
+                    Git. Only with `restoreType: Replace`."
+                  type: string
+                  pattern: ^[0-9a-fA-F]{1,16}$
+                  maxLength: 16
+                requireQuorumLoss:
+                  description: "Fails without any change if the cluster has a quorum. `survivor` implies this. Only with
+                    `restoreType: Replace`. When absent: false."
+                  type: boolean
                 restoreType:
                   description: "`Replace` gives an existing cluster the backup's data; `New` makes a cluster of it."
                   type: string
@@ -3532,6 +3636,13 @@ spec:
                           type: integer
                           format: int32
                           minimum: 2
+                        attempt:
+                          description: "A recovery runs at most once. Raise this number to try again after a recovery failed or was
+                            cancelled; `status.quorumLoss.nextRecovery` has the values to use. When absent:
+                            1."
+                          type: integer
+                          format: int32
+                          minimum: 1
                         from:
                           description: "Where the new generation's data comes from: a member that is left, a backup, or a point in time
                             of a `continuous` one. `Snapshot` is another word for `Backup`."
@@ -3618,7 +3729,7 @@ spec:
                   type: boolean
                   default: true
                 dryRun:
-                  description: Makes and checks the data, says what would be lost, and changes nothing else.
+                  description: Prepares the data, runs all checks, and reports what would be lost. The cluster keeps its data.
                   type: boolean
                   default: false
                 skipHashCheck:
@@ -3707,6 +3818,10 @@ spec:
                     clusterTemplate, or use New"
                 - rule: "!has(self.dryRun) || !self.dryRun || (has(self.restoreType) && self.restoreType == 'Replace')"
                   message: "dryRun is for restoreType Replace; New touches nothing that is there: remove dryRun, or use Replace"
+                - rule: "!(has(self.clusterID) || has(self.requireQuorumLoss)) || (has(self.restoreType) && self.restoreType ==
+                    'Replace')"
+                  message: "clusterID and requireQuorumLoss apply to an existing cluster: remove them, or use restoreType
+                    Replace"
                 - rule: (!has(self.dataDir) || self.dataDir == '') && (!has(self.walDir) || self.walDir == '')
                   message: "dataDir and walDir cannot be chosen, since the agent lays out its volume itself: remove them"
                 - rule: self == oldSelf
@@ -3726,6 +3841,40 @@ spec:
                     - Joining
                     - Completed
                     - Failed
+                state:
+                  description: The state of a running restore. Before `Joining`, deleting the EtcdRestore rolls it back.
+                  type: string
+                  enum:
+                    - Fencing
+                    - Preparing
+                    - BackingUp
+                    - Blocked
+                    - Seeding
+                    - Joining
+                    - RollingBack
+                clusterID:
+                  description: The cluster ID that this restore produced, in hexadecimal. It is set when the restore is
+                    committed.
+                  type: string
+                job:
+                  description: The last report of the restore's Job.
+                  type: object
+                  required:
+                    - reason
+                    - message
+                  properties:
+                    reason:
+                      description: What the Job is doing, or the code of its error.
+                      type: string
+                    message:
+                      description: The same in a sentence.
+                      type: string
+                    isError:
+                      description: Whether the last attempt failed.
+                      type: boolean
+                    isPermanent:
+                      description: Whether no retry can cure the error.
+                      type: boolean
                 conditions:
                   description: What holds and what does not.
                   type: array
@@ -3792,6 +3941,20 @@ spec:
                     member:
                       description: Name of the member whose volume takes it, where that is not just the first one.
                       type: string
+                    podUID:
+                      description: UID of the Pod that serves the data.
+                      type: string
+                    clusterID:
+                      description: The cluster ID of the data, in hexadecimal.
+                      type: string
+                    revision:
+                      description: The revision of the source.
+                      type: integer
+                      format: int64
+                    startRevision:
+                      description: The first revision that clients see.
+                      type: integer
+                      format: int64
                 restoredCluster:
                   description: Name of the cluster that now has the data.
                   type: string
@@ -3808,7 +3971,7 @@ spec:
                   type: string
                   format: date-time
                 completionTime:
-                  description: When all members had joined.
+                  description: When it completed.
                   type: string
                   format: date-time
                 observedGeneration:
@@ -3964,10 +4127,10 @@ rules:
   - apiGroups: [etcd.etcd.io]
     resources: [etcdbackups]
     verbs: [create, get, delete]
-  # A restore may make a cluster.
+  # A restore may create a cluster, and deletes that cluster again if it fails before the cluster gets any Pod.
   - apiGroups: [etcd.etcd.io]
     resources: [etcdclusters]
-    verbs: [create]
+    verbs: [create, delete]
   # It holds the object of a restore until the cluster has one data or the other, and makes one where a spec declares a recovery.
   - apiGroups: [etcd.etcd.io]
     resources: [etcdrestores]

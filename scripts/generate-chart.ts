@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
-import { limitsPolicy, type PolicySpec, requestPolicy } from './chart/admission-policy.ts';
+import { authorsPolicy, limitsPolicy, type PolicySpec, requestPolicy } from './chart/admission-policy.ts';
 import { readValuesSchema } from './chart/values-schema.ts';
 import { valuesTable, valuesText } from './chart/values-text.ts';
 import { dashboard } from './monitoring/dashboard.ts';
@@ -57,7 +57,7 @@ since their Lease has one name.
 \`files/operator-rules.yaml\` lists every verb, and a test compares them with what the operator does: no wildcard, no
 Secret but in namespaces that have let it in, no \`escalate\` and no \`bind\`. With \`admission.webhook.enabled\` it also reads and updates one Secret, reads one
 ConfigMap of its own namespace, and patches its own ValidatingWebhookConfiguration, all by name. It reads, makes and
-changes the objects of clusters, and deletes StatefulSets, NetworkPolicies and outdated Pods. It deletes the volumes of
+changes the objects of clusters, and deletes StatefulSets, NetworkPolicies, outdated Pods, and the empty EtcdCluster of a failed restore. It deletes the volumes of
 members that were scaled away and have left, where a cluster asks for that (\`retentionPolicy.whenScaled\`), and local volumes on nodes
 that somebody has declared lost; to know those, it sees Nodes and PersistentVolumes where it serves all namespaces. No others. What
 it grants to the agents of a cluster it has to be allowed itself: to get StatefulSets and Pods, and to get and update
@@ -84,6 +84,7 @@ export function renderChart(root: string): ReadonlyMap<string, string> {
     [`${CHART}/values.yaml`, valuesText(entries)],
     [`${CHART}/README.md`, `${README_HEAD}${valuesTable(entries)}`],
     [`${CHART}/files/policy-requests.yaml`, policyText(requestPolicy())],
+    [`${CHART}/files/policy-authors.yaml`, policyText(authorsPolicy())],
     [`${CHART}/files/policy-limits.yaml`, policyText(limitsPolicy())],
     [`${CHART}/files/alerts.yaml`, ruleFile()],
     [`${CHART}/files/dashboard.json`, dashboard()],

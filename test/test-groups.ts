@@ -62,7 +62,7 @@ export const GATE: readonly TestGroup[] = [
       { command: ['make', '--no-print-directory', 'check'] },
       { suite: 'unit' },
       { suite: 'contract', except: ['old-etcd-patches'], env: etcd('3.6') },
-      { suite: 'simulation' },
+      { suite: 'simulation', except: ['operator/million-steps'] },
       { suite: 'scenario', files: CORE_SCENARIOS, env: etcd('3.6') },
       smokeTest('3.5'),
       smokeTest('3.7'),
@@ -159,6 +159,21 @@ export const SHARDS: readonly TestGroup[] = [
     ...['volumes', 'growing', 'rolled-back', 'adopting', 'backups', 'recovering'],
     ...['waiting/lost-namespace', 'waiting/scheduled-backups'],
   ]),
+  e2eShard('e2e-restores', 'interrupted and repeated restores, and a copied namespace', [
+    'interrupted-restores',
+    'repeated-restores',
+    'copied-namespace',
+  ]),
+  e2eShard(
+    'e2e-restore-kills',
+    'restores and recoveries with a Pod killed in a random state',
+    ['exclusive/restore-kills'],
+    PLAIN,
+  ),
+  shard('restore-simulation', 'a million steps of the simulated operator', {
+    suite: 'simulation',
+    files: ['operator/million-steps'],
+  }),
   e2eShard('e2e-configuration', 'TLS, authentication, invalid input, and a cluster without an operator', [
     ...['tls', 'auth', 'withheld-secrets', 'bad-input', 'beside', 'standalone'],
     ...['waiting/changing-users', 'waiting/expired-certificates', 'waiting/replacing-ca'],
@@ -169,12 +184,17 @@ export const SHARDS: readonly TestGroup[] = [
     'exclusive/lost-quorum',
     'exclusive/api-server',
   ]),
-  e2eShard('e2e-maintenance', 'operator restarts, ordinary sidecars, defragmentation and full volumes', [
-    'exclusive/operator',
-    'exclusive/ordinary-sidecar',
-    'exclusive/defragmenting',
-    'exclusive/filling',
-  ]),
+  e2eShard(
+    'e2e-maintenance',
+    'operator restarts and upgrades, ordinary sidecars, defragmentation and full volumes',
+    [
+      'exclusive/operator',
+      'exclusive/format-1-restores',
+      'exclusive/ordinary-sidecar',
+      'exclusive/defragmenting',
+      'exclusive/filling',
+    ],
+  ),
   e2eShard(
     'e2e-plain',
     "the files of the gate's main e2e tests, without TLS",

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [scenarios, etcd-3.5, etcd-3.7, slow, random]
+        shard: [scenarios, etcd-3.5, etcd-3.7, slow, random, restore-simulation]
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/setup
@@ -39,7 +39,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [e2e-lifecycle, e2e-data, e2e-configuration, e2e-outages, e2e-maintenance, e2e-plain]
+        shard: [e2e-lifecycle, e2e-data, e2e-restores, e2e-restore-kills, e2e-configuration, e2e-outages, e2e-maintenance, e2e-plain]
     env:
       QUORATE_E2E_ARTEFACTS: /tmp/e2e-artifacts
     steps:

@@ -45,8 +45,8 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: Brings the data of a backup into a cluster, as a new generation. It runs once and cannot be
-            changed.
+          description: "Brings the data of a backup into a cluster, as a new generation. It cannot be changed, and it
+            runs at most once: to repeat it, create another one under a new name."
           type: object
           required:
             - spec
@@ -81,7 +81,9 @@ spec:
                     - storageType
                   properties:
                     path:
-                      description: Name of the stored backup, below the path of the store; with `pointInTime` the prefix of several.
+                      description: "The stored backup: as `status.storagePath` of its EtcdBackup shows it, or relative to the path
+                        of the store. A folder, such as `NAMESPACE/CLUSTER/`, selects its newest backup. With
+                        `pointInTime`, it must be a folder."
                       type: string
                       minLength: 1
                       maxLength: 1024
@@ -270,6 +272,17 @@ spec:
                   type: string
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                   maxLength: 52
+                clusterID:
+                  description: "Replaces the data only if the cluster has this ID, as `status.clusterID` of the EtcdCluster
+                    shows it. Every restore changes the ID, so set this field in manifests that you keep in
+                    Git. Only with `restoreType: Replace`."
+                  type: string
+                  pattern: ^[0-9a-fA-F]{1,16}$
+                  maxLength: 16
+                requireQuorumLoss:
+                  description: "Fails without any change if the cluster has a quorum. `survivor` implies this. Only with
+                    `restoreType: Replace`. When absent: false."
+                  type: boolean
                 restoreType:
                   description: "`Replace` gives an existing cluster the backup's data; `New` makes a cluster of it."
                   type: string
@@ -1329,6 +1342,13 @@ spec:
                           type: integer
                           format: int32
                           minimum: 2
+                        attempt:
+                          description: "A recovery runs at most once. Raise this number to try again after a recovery failed or was
+                            cancelled; `status.quorumLoss.nextRecovery` has the values to use. When absent:
+                            1."
+                          type: integer
+                          format: int32
+                          minimum: 1
                         from:
                           description: "Where the new generation's data comes from: a member that is left, a backup, or a point in time
                             of a `continuous` one. `Snapshot` is another word for `Backup`."
@@ -1415,7 +1435,7 @@ spec:
                   type: boolean
                   default: true
                 dryRun:
-                  description: Makes and checks the data, says what would be lost, and changes nothing else.
+                  description: Prepares the data, runs all checks, and reports what would be lost. The cluster keeps its data.
                   type: boolean
                   default: false
                 skipHashCheck:
@@ -1504,6 +1524,10 @@ spec:
                     clusterTemplate, or use New"
                 - rule: "!has(self.dryRun) || !self.dryRun || (has(self.restoreType) && self.restoreType == 'Replace')"
                   message: "dryRun is for restoreType Replace; New touches nothing that is there: remove dryRun, or use Replace"
+                - rule: "!(has(self.clusterID) || has(self.requireQuorumLoss)) || (has(self.restoreType) && self.restoreType ==
+                    'Replace')"
+                  message: "clusterID and requireQuorumLoss apply to an existing cluster: remove them, or use restoreType
+                    Replace"
                 - rule: (!has(self.dataDir) || self.dataDir == '') && (!has(self.walDir) || self.walDir == '')
                   message: "dataDir and walDir cannot be chosen, since the agent lays out its volume itself: remove them"
                 - rule: self == oldSelf
@@ -1523,6 +1547,40 @@ spec:
                     - Joining
                     - Completed
                     - Failed
+                state:
+                  description: The state of a running restore. Before `Joining`, deleting the EtcdRestore rolls it back.
+                  type: string
+                  enum:
+                    - Fencing
+                    - Preparing
+                    - BackingUp
+                    - Blocked
+                    - Seeding
+                    - Joining
+                    - RollingBack
+                clusterID:
+                  description: The cluster ID that this restore produced, in hexadecimal. It is set when the restore is
+                    committed.
+                  type: string
+                job:
+                  description: The last report of the restore's Job.
+                  type: object
+                  required:
+                    - reason
+                    - message
+                  properties:
+                    reason:
+                      description: What the Job is doing, or the code of its error.
+                      type: string
+                    message:
+                      description: The same in a sentence.
+                      type: string
+                    isError:
+                      description: Whether the last attempt failed.
+                      type: boolean
+                    isPermanent:
+                      description: Whether no retry can cure the error.
+                      type: boolean
                 conditions:
                   description: What holds and what does not.
                   type: array
@@ -1589,6 +1647,20 @@ spec:
                     member:
                       description: Name of the member whose volume takes it, where that is not just the first one.
                       type: string
+                    podUID:
+                      description: UID of the Pod that serves the data.
+                      type: string
+                    clusterID:
+                      description: The cluster ID of the data, in hexadecimal.
+                      type: string
+                    revision:
+                      description: The revision of the source.
+                      type: integer
+                      format: int64
+                    startRevision:
+                      description: The first revision that clients see.
+                      type: integer
+                      format: int64
                 restoredCluster:
                   description: Name of the cluster that now has the data.
                   type: string
@@ -1605,7 +1677,7 @@ spec:
                   type: string
                   format: date-time
                 completionTime:
-                  description: When all members had joined.
+                  description: When it completed.
                   type: string
                   format: date-time
                 observedGeneration:

@@ -1,6 +1,6 @@
 # What the Prometheus operator needs: whom to scrape, and when to alert. docs/runbooks explains each alert.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:96cef310004de524e2d8fcb3bb26ff2de3f5a105363267ef533074f7fe4df36e
+# Sources: sha256:af878371e256566d384607963eedead404a0d381775b1199eb5f94c7ac10b54b
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

@@ -1,8 +1,10 @@
 /** What a ValidatingAdmissionPolicy (Kubernetes 1.30) says of our kinds: all that a schema cannot. */
+
 import { ifGiven } from '../../src/api/cel.ts';
 import { LIMITS, SIZE_DEFAULT } from '../../src/api/cluster-request-rules.ts';
 import { KIND_RULES } from '../../src/api/kind-rules.ts';
 import { celVolumeSize } from '../../src/api/storage-rules.ts';
+import { JOB_ANNOTATION } from '../../src/resources/backup/backup-order.ts';
 
 /** The `spec` of a policy, as far as it is made of the rules. */
 export type PolicySpec = {
@@ -22,7 +24,11 @@ type ResourceRule = {
   readonly operations: readonly ('CREATE' | 'UPDATE' | 'DELETE')[];
 };
 
-type Validation = { readonly expression: string; readonly message: string; readonly reason: 'Invalid' };
+type Validation = {
+  readonly expression: string;
+  readonly message: string;
+  readonly reason: 'Invalid' | 'Forbidden';
+};
 
 /** Nothing may keep the finalizers of an object from going. */
 const NOT_LEAVING = {
@@ -82,6 +88,58 @@ export function limitsPolicy(): PolicySpec {
       .filter(({ isAboutLimits }) => isAboutLimits)
       .map(({ policyCel, message }) => ({ expression: policyCel, message, reason: 'Invalid' })),
   };
+}
+
+/**
+ * The operator acts on these objects with its own permissions. Their authors must be allowed to do the same directly:
+ * a user who can write an EtcdCluster, or create Pods, can already mount any Secret and read the cluster's data.
+ */
+export function authorsPolicy(): PolicySpec {
+  const clusters = "authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace)";
+  const mayPatch = `${clusters}.name(object.spec.clusterName).check('patch').allowed()`;
+  const mayCreatePods =
+    "authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed()";
+  const forbidden = (expression: string, message: string): Validation => ({
+    expression,
+    message,
+    reason: 'Forbidden',
+  });
+  return {
+    failurePolicy: 'Fail',
+    matchConstraints: { resourceRules: [matching(['etcdbackups', 'etcdrestores'], ['CREATE', 'UPDATE'])] },
+    matchConditions: [NOT_LEAVING],
+    variables: [
+      { name: 'isRestore', expression: "request.kind.kind == 'EtcdRestore' && oldObject == null" },
+      {
+        name: 'isReplace',
+        expression: "has(object.spec.restoreType) && object.spec.restoreType == 'Replace'",
+      },
+      // A schedule's Job records each of its runs as an EtcdBackup, for which the operator starts nothing.
+      { name: 'isRun', expression: isRun('object') },
+      {
+        name: 'isUnchanged',
+        expression: `oldObject != null && object.spec == oldObject.spec && !(${isRun('oldObject')})`,
+      },
+    ],
+    validations: [
+      forbidden(
+        `!variables.isRestore || variables.isReplace || ${clusters}.check('create').allowed()`,
+        'a restore of type New creates an EtcdCluster, so you need the permission to create etcdclusters in this namespace',
+      ),
+      forbidden(
+        `!variables.isRestore || !variables.isReplace || ${mayPatch}`,
+        'a restore of type Replace changes an EtcdCluster, so you need the permission to patch that EtcdCluster',
+      ),
+      forbidden(
+        `request.kind.kind != 'EtcdBackup' || variables.isRun || variables.isUnchanged || ${mayPatch} || ${mayCreatePods}`,
+        'a backup exports all keys of a cluster, so you need the permission to patch that EtcdCluster, or to create Pods in this namespace',
+      ),
+    ],
+  };
+}
+
+function isRun(root: 'object' | 'oldObject'): string {
+  return `!has(${root}.spec.schedule) && has(${root}.metadata.annotations) && '${JOB_ANNOTATION}' in ${root}.metadata.annotations`;
 }
 
 function matching(

@@ -9,6 +9,8 @@ import { assertPrepared } from './prepared-tools.ts';
 
 /** This commit defines format 1 of objects, the formation record, the marker, volumes and Secrets. */
 export const FORMAT_1_COMMIT = '604ccd6';
+/** This commit defines format 1 of backups, change segments and restore records. */
+export const RESTORE_FORMAT_1_COMMIT = 'c71bb81';
 
 const root = join(import.meta.dirname, '..', '..');
 /** The build includes the installation of the commit's npm packages. */

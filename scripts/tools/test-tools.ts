@@ -4,6 +4,7 @@ import { join, matchesGlob } from 'node:path';
 import {
   ensureEarlierRelease,
   FORMAT_1_COMMIT,
+  RESTORE_FORMAT_1_COMMIT,
   releaseToolName,
   whyNotBuilt,
 } from './ensure-earlier-release.ts';
@@ -46,12 +47,8 @@ const TOOLS: readonly TestTool[] = [
     files: 'test/contract/old-etcd-patches.test.ts',
     ensure: () => run(join(root, 'bin', 'quorate'), ['etcd', 'install', ...OLD_ETCD_VERSIONS]),
   },
-  {
-    name: releaseToolName(FORMAT_1_COMMIT),
-    files: 'test/e2e/exclusive/earlier-release.test.ts',
-    // In a shallow clone the test is skipped, and reports the reason.
-    ensure: () => whyNotBuilt(FORMAT_1_COMMIT) ?? ensureEarlierRelease(FORMAT_1_COMMIT),
-  },
+  earlierRelease(FORMAT_1_COMMIT, 'test/e2e/exclusive/earlier-release.test.ts'),
+  earlierRelease(RESTORE_FORMAT_1_COMMIT, 'test/e2e/exclusive/format-1-restores.test.ts'),
 ];
 
 /**
@@ -68,6 +65,15 @@ export async function prepareTools(files: readonly string[]): Promise<Record<str
 
 function goTool(tool: GoTool, files: string): TestTool {
   return { name: tool.name, files, ensure: () => ensureGoTool(tool) };
+}
+
+/** In a shallow clone the test is skipped, and reports the reason. */
+function earlierRelease(commit: string, files: string): TestTool {
+  return {
+    name: releaseToolName(commit),
+    files,
+    ensure: () => whyNotBuilt(commit) ?? ensureEarlierRelease(commit),
+  };
 }
 
 function run(program: string, args: readonly string[]): void {

@@ -47,6 +47,8 @@ export type AgentConfig = {
   readonly apiCaFile: string | undefined;
   readonly recordConfigMap: string;
   readonly graceSeconds: number;
+  /** See `Self`. */
+  readonly canStopEtcd: boolean;
   /** How long the container runtime takes to notice that a process has ended, in ms; 0 where there is none. */
   readonly runtimeLagMs: number;
   readonly logLevel: LogLevel;
@@ -114,6 +116,7 @@ const environmentSchema = v.object({
   QUORATE_API_URL: v.optional(v.pipe(v.string(), v.url('must be a URL'))),
   QUORATE_API_TOKEN_FILE: v.optional(required),
   QUORATE_API_CA_FILE: v.optional(required),
+  QUORATE_STOP_ETCD: v.optional(v.picklist(['true', 'false'], 'must be true or false'), 'false'),
   QUORATE_GRACE_SECONDS: v.optional(seconds, '30'),
   // On a busy node of two cores, 100 ms to 200 ms.
   QUORATE_RUNTIME_LAG_MS: v.optional(milliseconds, '500'),
@@ -184,6 +187,7 @@ function assemble(variables: Variables, derived: Derived): AgentConfig {
     apiCaFile: variables.QUORATE_API_CA_FILE,
     recordConfigMap: `${variables.QUORATE_CLUSTER}-formation`,
     graceSeconds: variables.QUORATE_GRACE_SECONDS,
+    canStopEtcd: variables.QUORATE_STOP_ETCD === 'true',
     runtimeLagMs: variables.QUORATE_RUNTIME_LAG_MS,
     logLevel: variables.QUORATE_LOG_LEVEL,
   };

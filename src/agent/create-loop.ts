@@ -46,15 +46,25 @@ export type Loop = {
   readonly run: () => Promise<void>;
   /** The preStop hook. */
   readonly hook: SingleFlight<Awaited<ReturnType<typeof leave>>>;
+  /** Makes the loop read the formation record. The operator requests this when a restore needs etcd stopped. */
+  readonly recheck: () => void;
   /** Whether clients may be sent to etcd. It is asked anew: what the loop saw last may be of the process before. */
   readonly hasStarted: (asked: AbortSignal) => Promise<boolean>;
 };
 
 /** Who the agent of `config` is. */
-export function selfOf({ names, ordinal, podUid, etcdVersion, etcdOptions }: AgentConfig): Self {
+export function selfOf({ names, ordinal, podUid, etcdVersion, etcdOptions, canStopEtcd }: AgentConfig): Self {
   const quotaBytes = etcdOptions.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT;
   const comparesHashes = etcdOptions.corruptionChecks !== 'AfterCompaction';
-  return { names, ordinal, podUid, etcdVersion, quotaBytes, comparesHashes };
+  return {
+    names,
+    ordinal,
+    podUid,
+    etcdVersion,
+    quotaBytes,
+    comparesHashes,
+    ...(canStopEtcd ? { canStopEtcd } : {}),
+  };
 }
 
 /** The loop of the agent of `config`, which ends with `signal`. `rules` are the shipped ones but in the simulator. */
@@ -117,5 +127,5 @@ export function createLoop(
   });
   const hasStarted = async (asked: AbortSignal): Promise<boolean> =>
     mayTakeClients(await ports.maintenance.status(clientUrl, asked), cycle.isDefragDue);
-  return { run: () => cycle.run(signal), hook, hasStarted };
+  return { run: () => cycle.run(signal), hook, hasStarted, recheck: () => observer.requestRecheck() };
 }

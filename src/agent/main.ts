@@ -1,6 +1,8 @@
 /** Wires one agent out of its configuration and runs it until it is told to stop. */
+
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { placeForRecovery } from '../decide/held-data.ts';
 import { GateUnusableError } from '../etcd/etcd-gate.ts';
 import { NamedPipeGate } from '../etcd/named-pipe-gate.ts';
 import { unreadSettings } from '../etcd/unread-settings.ts';
@@ -8,7 +10,6 @@ import { clientUrlOf, SCHEMES } from '../model/naming.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { errorText } from '../runtime/error-text.ts';
 import { createLogger, type Logger } from '../runtime/logger.ts';
-import { dataDirectoryOf } from '../volume/move-data.ts';
 import { createAgentMetrics } from './agent-metrics.ts';
 import { MemberCertificates } from './certificates/member-certificates.ts';
 import type { AgentConfig } from './config.ts';
@@ -43,6 +44,7 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
     clientUrl: clientUrlOf(names, ordinal),
     onWritten: (durationMs) => metrics.noteRequest('write', durationMs),
   });
+  const heldData = new HeldData();
   const loop = createLoop(
     config,
     {
@@ -56,25 +58,16 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
       takenPort: () => takenPort(listenAddress, takenPorts),
       onDecision: (view, decision, sinceMs) => {
         board.show(view, decision, sinceMs);
+        const place = placeForRecovery(view, decision);
+        heldData.offer(place && join(config.volume, place));
         void writes.note(view, decision, signal);
         void pages.refresh();
       },
     },
     signal,
   );
-  const { registry } = metrics;
-  const { hasStarted, hook } = loop;
-  const pages = pagesOf({
-    ...ports,
-    config,
-    logger,
-    certificates,
-    hasStarted,
-    board,
-    registry,
-    signal,
-    leave: hook.run,
-  });
+  const parts = { ...ports, ...loop, config, logger, certificates, board, heldData, signal };
+  const pages = pagesOf({ ...parts, registry: metrics.registry, leave: loop.hook.run });
   for (const sentence of unreadSettings(config.etcdVersion, { ...config.etcdOptions, ...config.tls })) {
     logger.warn(sentence);
   }
@@ -108,7 +101,7 @@ async function openGate(
 
 type PagesParts = Pick<
   StatusServerDeps,
-  'board' | 'registry' | 'logger' | 'signal' | 'leave' | 'hasStarted'
+  'board' | 'registry' | 'logger' | 'signal' | 'leave' | 'hasStarted' | 'recheck' | 'heldData'
 > &
   Pick<Ports, 'members' | 'peers' | 'addresses'> & {
     readonly config: AgentConfig;
@@ -120,11 +113,9 @@ function pagesOf(parts: PagesParts): Pages {
   const { names, ordinal, tls } = config;
   const schemes = tls.folders.peer === undefined ? [names.peerScheme] : SCHEMES;
   const reach = { peers, addresses, names, schemes };
-  const isHeld = (): boolean => parts.board.status.decision.reason === 'HeldForRecovery';
   return new Pages({
     ...parts,
     ...config,
-    heldData: new HeldData(dataDirectoryOf(config.volume), isHeld),
     identity: () => certificates.materialOf('agent'),
     isReady: (asked) => readinessOf(parts.board.status, members, clientUrlOf(names, ordinal), asked),
     canReach: (other, asked) => canReach(reach, parts.board.status.etcd.clusterId, other, asked),

@@ -1,4 +1,5 @@
 /** Opens everything through which an agent reaches the world; the only place that names the adapters. */
+
 import { readFile } from 'node:fs/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { whyNoRoom } from '../decide/room-to-restore.ts';
@@ -29,6 +30,7 @@ import { type AddressBook, createAddressBook, type KnownName } from './look/addr
 import { type AgentHttp, createAgentHttp } from './look/agent-http.ts';
 import type { PerformDeps } from './perform.ts';
 import { fetchRestored } from './restore/fetch-restored.ts';
+import { stopEtcd } from './restore/stop-etcd.ts';
 
 /** Each costs a handshake, which takes more of the processor than all the requests of a look. */
 const API_CONNECTIONS_MAX = 2;
@@ -45,6 +47,7 @@ export type Ports = {
   readonly etcdPace: EtcdPaceApi;
   readonly volume: VolumeStore;
   readonly fetchRestored: PerformDeps['fetchRestored'];
+  readonly stopEtcd: PerformDeps['stopEtcd'];
   readonly close: () => Promise<void>;
 };
 
@@ -98,6 +101,7 @@ export async function openPorts(
         },
         given,
       ),
+    stopEtcd: () => stopEtcd(config.gate),
     close: async () => {
       dialled.end();
       // gRPC hears of it now: a client that still connects when it is closed lingers for a second.

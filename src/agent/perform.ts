@@ -29,6 +29,7 @@ export type PerformDeps = ChangeVolumeDeps & {
   readonly clock: Clock;
   readonly config: AgentConfig;
   readonly gate: EtcdGate;
+  readonly stopEtcd: () => Promise<void>;
   readonly members: MemberApi;
   readonly membershipCalls: MembershipCalls;
   readonly maintenance: MaintenanceApi;
@@ -92,6 +93,9 @@ async function carryOut(
     case 'take-restored-data':
     case 'prune-quarantine':
       return changeVolume(deps, decision, signal);
+    case 'stop-etcd':
+      await deps.stopEtcd();
+      return { kind: 'done' };
     case 'claim-seed':
     case 'block-formation':
     case 'seal':

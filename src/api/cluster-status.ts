@@ -39,6 +39,8 @@ export interface EtcdClusterStatus {
    * @listMapKey type
    */
   readonly conditions?: readonly Condition[];
+  /** Details of a lost quorum. Present while the condition QuorumLost is `True` or `Unknown`. */
+  readonly quorumLoss?: QuorumLossStatus;
   /** The message of the worst condition, for one line of `kubectl get -o wide`. */
   readonly message?: string;
   /** The lowest version any member runs. */
@@ -134,4 +136,64 @@ export interface MemberStatus {
    * @dateTime
    */
   readonly observedAt?: string;
+}
+
+/** Details of a lost quorum. */
+export interface QuorumLossStatus {
+  /** Why the quorum is lost. */
+  readonly cause: 'MembersUnreachable' | 'VolumesLost' | 'VolumesRolledBack' | 'ScaledDown' | 'DataCopied';
+  /**
+   * Voting members that do not respond or have no data.
+   * @listMapKey name
+   */
+  readonly lostMembers?: readonly LostMember[];
+  /**
+   * Members that respond and have data.
+   * @listMapKey name
+   */
+  readonly survivors?: readonly SurvivingMember[];
+  /** Whether a recovery with `from: Survivor` is possible. */
+  readonly canRecoverFromSurvivor?: boolean;
+  /** Name of the EtcdRestore of a recovery that is running or about to start. */
+  readonly restore?: string;
+  /** The values of `spec.recovery` that start a recovery. Absent while a recovery is running. */
+  readonly nextRecovery?: NextRecovery;
+}
+
+/** A voting member that cannot contribute to a quorum. */
+export interface LostMember {
+  /** Name of the Pod and of the member. */
+  readonly name: string;
+  /** Why the member is lost. */
+  readonly message: string;
+  /** The node of its Pod. */
+  readonly node?: string;
+}
+
+/** A member that still has data. */
+export interface SurvivingMember {
+  /** Name of the Pod and of the member. */
+  readonly name: string;
+  /** The term of the last entry in its raft log. */
+  readonly raftTerm?: string;
+  /** The index of the last entry in its raft log. */
+  readonly raftIndex?: string;
+  /** The index that it had applied, if its volume was rolled back. */
+  readonly rolledBackFrom?: string;
+  /** Why its raft log cannot be read. */
+  readonly error?: string;
+}
+
+/** The values of `spec.recovery` that start a recovery. */
+export interface NextRecovery {
+  /**
+   * The value for `spec.recovery.generation`.
+   * @format int32
+   */
+  readonly generation: number;
+  /**
+   * The value for `spec.recovery.attempt`.
+   * @format int32
+   */
+  readonly attempt: number;
 }

@@ -264,6 +264,14 @@ export interface RecoverySpec {
    */
   readonly generation: number;
   /**
+   * A recovery runs at most once. Raise this number to try again after a recovery failed or was cancelled;
+   * `status.quorumLoss.nextRecovery` has the values to use.
+   * @format int32
+   * @minimum 1
+   * @assumed 1
+   */
+  readonly attempt?: number;
+  /**
    * Where the new generation's data comes from: a member that is left, a backup, or a point in time of a `continuous` one.
    * `Snapshot` is another word for `Backup`.
    */

@@ -5,7 +5,8 @@ import type { Condition, ObjectMeta, ResourceRequirements, SubdomainName } from 
 import type { PointInTime } from './times.ts';
 
 /**
- * Brings the data of a backup into a cluster, as a new generation. It runs once and cannot be changed.
+ * Brings the data of a backup into a cluster, as a new generation. It cannot be changed, and it runs at most once:
+ * to repeat it, create another one under a new name.
  * @kind etcdrestores etcdrestore
  * @column Phase string .status.phase
  * @column Backup string .spec.backupName
@@ -45,6 +46,18 @@ export interface EtcdRestoreSpec {
   /** Name of the EtcdCluster that is replaced, or made. */
   readonly clusterName: ClusterName;
   /**
+   * Replaces the data only if the cluster has this ID, as `status.clusterID` of the EtcdCluster shows it. Every restore
+   * changes the ID, so set this field in manifests that you keep in Git. Only with `restoreType: Replace`.
+   * @pattern ^[0-9a-fA-F]{1,16}$
+   * @maxLength 16
+   */
+  readonly clusterID?: string;
+  /**
+   * Fails without any change if the cluster has a quorum. `survivor` implies this. Only with `restoreType: Replace`.
+   * @assumed false
+   */
+  readonly requireQuorumLoss?: boolean;
+  /**
    * `Replace` gives an existing cluster the backup's data; `New` makes a cluster of it.
    * @default "New"
    */
@@ -59,7 +72,7 @@ export interface EtcdRestoreSpec {
    */
   readonly bumpRevision?: boolean;
   /**
-   * Makes and checks the data, says what would be lost, and changes nothing else.
+   * Prepares the data, runs all checks, and reports what would be lost. The cluster keeps its data.
    * @default false
    */
   readonly dryRun?: boolean;
@@ -88,7 +101,8 @@ export interface EtcdRestoreSpec {
 /** Where a backup without an object is stored. */
 export interface RestoreSource extends BackupStore {
   /**
-   * Name of the stored backup, below the path of the store; with `pointInTime` the prefix of several.
+   * The stored backup: as `status.storagePath` of its EtcdBackup shows it, or relative to the path of the store. A folder,
+   * such as `NAMESPACE/CLUSTER/`, selects its newest backup. With `pointInTime`, it must be a folder.
    * @minLength 1
    * @maxLength 1024
    */
@@ -120,12 +134,44 @@ export interface RestoredData {
   readonly bytes?: number;
   /** Name of the member whose volume takes it, where that is not just the first one. */
   readonly member?: string;
+  /** UID of the Pod that serves the data. */
+  readonly podUID?: string;
+  /** The cluster ID of the data, in hexadecimal. */
+  readonly clusterID?: string;
+  /**
+   * The revision of the source.
+   * @format int64
+   */
+  readonly revision?: number;
+  /**
+   * The first revision that clients see.
+   * @format int64
+   */
+  readonly startRevision?: number;
+}
+
+/** The last report of the Job that prepares the data. */
+export interface RestoreJobReport {
+  /** What the Job is doing, or the code of its error. */
+  readonly reason: string;
+  /** The same in a sentence. */
+  readonly message: string;
+  /** Whether the last attempt failed. */
+  readonly isError?: boolean;
+  /** Whether no retry can cure the error. */
+  readonly isPermanent?: boolean;
 }
 
 /** How a restore went. */
 export interface EtcdRestoreStatus {
   /** Where the restore stands. */
   readonly phase?: RestorePhase;
+  /** The state of a running restore. Before `Joining`, deleting the EtcdRestore rolls it back. */
+  readonly state?: 'Fencing' | 'Preparing' | 'BackingUp' | 'Blocked' | 'Seeding' | 'Joining' | 'RollingBack';
+  /** The cluster ID that this restore produced, in hexadecimal. It is set when the restore is committed. */
+  readonly clusterID?: string;
+  /** The last report of the restore's Job. */
+  readonly job?: RestoreJobReport;
   /**
    * What holds and what does not.
    * @listMapKey type
@@ -151,7 +197,7 @@ export interface EtcdRestoreStatus {
    */
   readonly startTime?: string;
   /**
-   * When all members had joined.
+   * When it completed.
    * @dateTime
    */
   readonly completionTime?: string;

@@ -56,6 +56,15 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
       'dryRun is for restoreType Replace; New touches nothing that is there: remove dryRun, or use Replace',
   },
   {
+    name: 'preconditions-of-a-replacement',
+    field: 'spec',
+    cel: "!(has(self.clusterID) || has(self.requireQuorumLoss)) || (has(self.restoreType) && self.restoreType == 'Replace')",
+    isKept: ({ spec }) =>
+      (spec.clusterID ?? spec.requireQuorumLoss) === undefined || spec.restoreType === 'Replace',
+    message:
+      'clusterID and requireQuorumLoss apply to an existing cluster: remove them, or use restoreType Replace',
+  },
+  {
     name: 'folders-are-the-agents',
     field: 'spec',
     cel: "(!has(self.dataDir) || self.dataDir == '') && (!has(self.walDir) || self.walDir == '')",

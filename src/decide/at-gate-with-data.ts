@@ -4,12 +4,14 @@ import type { MemberView } from '../model/member-view.ts';
 import type { Wal } from '../model/volume.ts';
 import { wait } from './because.ts';
 import { decideBlankLog } from './blank-log.ts';
+import { waitAsCopy } from './copied-data.ts';
 import { defragAtStart, startsWithoutHashes } from './defrag-at-start.ts';
 import { decideFailedStarts, decideOldEtcd } from './failed-starts.ts';
 import { waitForRecovery } from './held-data.ts';
 import { cleaningOf, decideOldLog } from './old-log.ts';
 import { markerOf, ownershipOf, recordOf, versionedRecordOf } from './ownership.ts';
 import { decideRemovedData } from './removed-data.ts';
+import { commitRestoredData } from './restore-steps.ts';
 import { decideRolledBack } from './rolled-back.ts';
 import { bringMarkerOver, isOfGivenUpRestore } from './taking-back.ts';
 
@@ -137,11 +139,13 @@ function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>)
   return (
     waitForRecovery(view) ??
     bringMarkerOver(view, wal.memberId) ??
+    waitAsCopy(view) ??
     decideOldEtcd(view) ??
     takeIn(wal) ??
     decideRolledBack(view) ??
     decideOldLog(view, wal) ??
     decideFailedStarts(view, wal) ??
+    commitRestoredData(view, wal) ??
     resume(view, wal)
   );
 }

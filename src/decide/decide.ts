@@ -20,6 +20,7 @@
  * The first row that matches wins. Unknown is never read as absent: where a fact is missing, the row
  * says `wait` and why. Rules and their sources: docs/SPEC.md.
  */
+
 import type { Decision } from '../model/decision.ts';
 import type { FormationRecord } from '../model/formation-record.ts';
 import type { LocalEtcd } from '../model/local-etcd.ts';
@@ -31,12 +32,17 @@ import { decideJoining } from './at-gate-joining.ts';
 import { decideUnreadableData, decideWithData } from './at-gate-with-data.ts';
 import { stayOut, wait } from './because.ts';
 import { markerOf, sawItFormed } from './ownership.ts';
+import { stopForRestore } from './restore-steps.ts';
 import { decideRunning } from './running.ts';
 import { decideTakingBack } from './taking-back.ts';
 
 /** The next decision for the agent whose view this is. */
 export function decide(view: MemberView): Decision {
   const { volume, etcd } = view;
+  const stop = stopForRestore(view);
+  if (stop !== undefined) {
+    return stop;
+  }
   if (etcd.kind === 'running') {
     return decideRunning(view, etcd);
   }

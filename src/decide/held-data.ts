@@ -1,7 +1,9 @@
 /** What a member does whose cluster has lost its quorum: it tells where its log ends, and waits if it is asked to. */
+
 import type { Decision } from '../model/decision.ts';
 import type { MemberView } from '../model/member-view.ts';
 import { wait } from './because.ts';
+import { originOfCopy } from './copied-data.ts';
 import { versionedRecordOf } from './ownership.ts';
 import { mayBeRolledBack } from './rolled-back.ts';
 
@@ -24,7 +26,7 @@ export function isLogEndWanted(view: MemberView): boolean {
   const { etcd } = view;
   switch (etcd.kind) {
     case 'at-gate':
-      return isHeld(view) || mayBeRolledBack(view);
+      return isHeld(view) || mayBeRolledBack(view) || originOfCopy(view) !== undefined;
     case 'starting':
       return etcd.alive && !etcd.hasLeader;
     case 'running':
@@ -34,7 +36,21 @@ export function isLogEndWanted(view: MemberView): boolean {
   }
 }
 
-function isHeld(view: Pick<MemberView, 'record'>): boolean {
+/** Returns the data directory, relative to the volume, that the Job of a recovery may read now. */
+export function placeForRecovery(view: MemberView, { reason }: Decision): string | undefined {
+  if (reason === 'HeldForRecovery') {
+    return 'data';
+  }
+  // If the Job's Pod is lost after the cutover, its successor reads the survivor's quarantined copy.
+  const { record, restore } = versionedRecordOf(view) ?? {};
+  const isSurvivor = restore?.seed === view.self.ordinal && restore.generation === record?.generation;
+  const copies =
+    isSurvivor && record.phase !== 'Formed' && view.volume.kind === 'readable' ? view.volume.discarded : [];
+  const copy = copies?.findLast(({ generation }) => generation === record?.generation);
+  return copy === undefined ? undefined : `${copy.place}/data`;
+}
+
+export function isHeld(view: Pick<MemberView, 'record'>): boolean {
   const { record, hold } = versionedRecordOf(view) ?? {};
   return record?.phase === 'Formed' && hold?.generation === record.generation;
 }

@@ -93,6 +93,7 @@ async function readStatus(ask: Ask, deadlineMs: number, signal: AbortSignal): Pr
       raftTerm: BigInt(wire.raftTerm),
       raftIndex: BigInt(wire.raftIndex),
       raftAppliedIndex: BigInt(wire.raftAppliedIndex),
+      revision: BigInt(wire.header.revision),
       dbSizeBytes: Number(wire.dbSize),
       dbSizeInUseBytes: Number(wire.dbSizeInUse),
       errors: wire.errors,

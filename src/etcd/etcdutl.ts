@@ -1,7 +1,9 @@
 /** etcd's own tool for its files, as a child process. Each minor brings its own. */
+
 import { rm } from 'node:fs/promises';
 import * as v from 'valibot';
 import type { EtcdVersion } from '../model/etcd-version.ts';
+import { startRevisionOf } from '../model/revision-bump.ts';
 import { type CommandResult, runCommand } from '../runtime/run-command.ts';
 import type { HashKv } from './member-api.ts';
 
@@ -21,6 +23,10 @@ export type SnapshotRestore = {
    * place of missing what was written since the backup.
    */
   readonly bumpsRevision: boolean;
+  /** The highest revision that the target cluster has had. The raised revision is above it. */
+  readonly revisionFloor?: number;
+  /** The revision of the snapshot. Without it, the revision is raised by the whole floor. */
+  readonly revision?: bigint;
   /** For a copied database, which has no hash at its end. */
   readonly skipsHashCheck: boolean;
 };
@@ -29,9 +35,6 @@ export type SnapshotRestore = {
 class EtcdutlError extends Error {
   readonly code = 'SNAPSHOT_UNUSABLE';
 }
-
-/** More than a cluster can write in a day at full speed, and far from the end of 63 bits. */
-const REVISIONS_ADDED = 1_000_000_000;
 
 /** 538 MB take 2 s on an idle machine (measured); 8 GiB on a slow disk take minutes. */
 const TIMEOUT_MS = 30 * 60_000;
@@ -45,11 +48,13 @@ export async function restoreSnapshot(
 ): Promise<void> {
   const { file, dataDirectory, memberName, peerUrl, absentVoterUrl, token } = wish;
   const absent = absentVoterUrl === undefined ? '' : `,absent=${absentVoterUrl}`;
+  const revision = Number(wish.revision ?? 0);
+  const added = startRevisionOf(revision, wish.revisionFloor ?? 0) - revision;
   const args = [
     ...['snapshot', 'restore', file, '--data-dir', dataDirectory, '--name', memberName],
     ...['--initial-cluster', `${memberName}=${peerUrl}${absent}`, '--initial-advertise-peer-urls', peerUrl],
     ...['--initial-cluster-token', token],
-    ...(wish.bumpsRevision ? ['--bump-revision', String(REVISIONS_ADDED), '--mark-compacted'] : []),
+    ...(wish.bumpsRevision ? ['--bump-revision', String(added), '--mark-compacted'] : []),
     ...(wish.skipsHashCheck ? ['--skip-hash-check'] : []),
   ];
   try {

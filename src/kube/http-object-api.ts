@@ -89,6 +89,8 @@ export function createHttpObjectApi(
     apply: (type, object, signal, owner) => apply(type, object, nameOf(object), signal, owner),
     applyStatus: (type, object, signal, owner) =>
       apply(type, object, { ...nameOf(object), subresource: 'status' }, signal, owner),
+    removeFinalizer: async (type, object, finalizer, signal) =>
+      failedTestAsConflict(await ask(finalizerRemoval(type, object, finalizer), signal)),
     remove: async (type, name, how, signal) => {
       const request = requestOf({ method: 'DELETE', path: pathOf(type, name), body: deleteOptions(how) });
       return outcomeOf(await transport.exchange(request, signal), () => 'accepted');
@@ -111,6 +113,35 @@ export function createHttpObjectApi(
 }
 
 type Call = Pick<ApiRequest, 'method' | 'path'> & { readonly body?: string; readonly contentType?: string };
+
+function finalizerRemoval(
+  type: ResourceType,
+  { namespace, name, uid, finalizers }: Parameters<ObjectWriter['removeFinalizer']>[1],
+  finalizer: string,
+): Call {
+  const path = `/metadata/finalizers/${finalizers.indexOf(finalizer)}`;
+  const patch = [
+    { op: 'test', path: '/metadata/uid', value: uid },
+    { op: 'test', path, value: finalizer },
+    { op: 'remove', path },
+  ];
+  const contentType = 'application/json-patch+json';
+  return {
+    method: 'PATCH',
+    contentType,
+    path: pathOf(type, { namespace, name }),
+    body: JSON.stringify(patch),
+  };
+}
+
+/** The API server answers a failed `test` with 422 and this message. Admission policies use 422 with their own. */
+function failedTestAsConflict(outcome: Outcome<LiveObject>): Outcome<LiveObject> {
+  return outcome.kind === 'refused' &&
+    outcome.status === 422 &&
+    outcome.message.startsWith('the server rejected our request')
+    ? { kind: 'conflict', reason: 'Conflict', message: 'the finalizers have changed' }
+    : outcome;
+}
 
 function requestOf(call: Call): ApiRequest {
   const contentType = call.body === undefined ? {} : { contentType: 'application/json' };

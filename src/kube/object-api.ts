@@ -90,6 +90,16 @@ export type ObjectWriter = {
     signal: AbortSignal,
     owner?: string,
   ): Promise<Outcome<LiveObject>>;
+  /**
+   * Removes one finalizer, whichever field manager owns it. Server-side apply could not remove a finalizer from an
+   * object that a backup tool re-created. `conflict` means that `object` is out of date.
+   */
+  removeFinalizer(
+    type: ResourceType,
+    object: ObjectName & { readonly uid: string; readonly finalizers: readonly string[] },
+    finalizer: string,
+    signal: AbortSignal,
+  ): Promise<Outcome<LiveObject>>;
   /** Asks for removal; finalizers may keep the object for a while. */
   remove(
     type: ResourceType,

@@ -47,3 +47,6 @@ export function resourcePath(type: ResourceType, place: ResourcePlace): string {
 export function pluralInPath(path: string): string | undefined {
   return /^\/(?:api|apis\/[^/]+)\/[^/]+(?:\/namespaces\/[^/]+)?\/([a-z]+)(?:[/?]|$)/.exec(path)?.[1];
 }
+
+/** Used as client-go's leader election uses it (client-go 0.35: resourcelock/leaselock.go). */
+export const LEASE: ResourceType = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', plural: 'leases' };

@@ -27,6 +27,8 @@ const etcdSchema = v.object({
   raftTerm: v.string(),
   raftIndex: v.string(),
   raftAppliedIndex: v.string(),
+  /** The key-value revision. Absent in older agents. */
+  revision: v.exactOptional(v.string()),
   dbSizeBytes: v.number(),
   /** What of that holds data, and the size at which etcd refuses writes. Absent in older agents. */
   dbSizeInUseBytes: v.exactOptional(v.number()),
@@ -106,6 +108,10 @@ const agentStatusSchema = v.object({
   ),
   /** Whether this agent can give its member the data of a restore; absent in agents that cannot. */
   canRestore: v.exactOptional(v.boolean()),
+  /** Whether this agent can stop etcd without a deletion of the Pod. */
+  canStopEtcd: v.exactOptional(v.boolean()),
+  /** Whether the data was copied from a Pod of another namespace or cluster. */
+  isCopy: v.exactOptional(v.boolean()),
   /** The certificates in the Pod; empty where nothing is encrypted. Digests are SHA-256 of files, as hex. */
   certificates: v.optional(v.array(certificateSchema), []),
   /** The member list as last seen, however old; empty when it never was. */

@@ -56,6 +56,8 @@ export type Decision = Because &
     | { readonly kind: 'prune-quarantine'; readonly keep: number }
     /** The seed of a restored cluster, whose volume is empty. */
     | { readonly kind: 'take-restored-data'; readonly source: RestoreSource }
+    /** Stops etcd without deleting the Pod, so that it waits at the gate again. */
+    | { readonly kind: 'stop-etcd' }
     // On the formation record, by compare-and-swap
     | { readonly kind: 'claim-seed'; readonly record: FormationRecord; readonly resourceVersion: string }
     | { readonly kind: 'block-formation'; readonly record: FormationRecord; readonly resourceVersion: string }

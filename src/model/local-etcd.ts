@@ -12,6 +12,8 @@ export type EtcdStatus = {
   /** Last index this member knows committed. */
   readonly raftIndex: bigint;
   readonly raftAppliedIndex: bigint;
+  /** The key-value revision. Absent if the status was read from the metrics port. */
+  readonly revision?: bigint;
   readonly dbSizeBytes: number;
   readonly dbSizeInUseBytes: number;
   /** Alarms and errors in etcd's words, such as `NOSPACE`. */

@@ -28,6 +28,8 @@ export type Self = {
   readonly clusterUid?: string;
   /** What a human types, before the names, to have the cluster formed without members; undefined: `kubectl`. */
   readonly formCommand?: string;
+  /** Set if the agent shares its process namespace with etcd, and stops etcd for a restore. */
+  readonly canStopEtcd?: true;
   /** The etcd that runs beside this agent. */
   readonly etcdVersion: EtcdVersion;
   /** The backend quota that is wanted of etcd, in bytes; what it gets, `quotaOn` says. */

@@ -49,6 +49,8 @@ export const REASONS = [
   // Resuming
   'OwnData',
   'HeldForRecovery',
+  'StoppingForRestore',
+  'DataCopied',
   // Joining
   'ScaledAway',
   'PeersUnreachable',

@@ -58,6 +58,8 @@ export type Volume =
       readonly kind: 'readable';
       readonly marker: MarkerFinding;
       readonly wal: Wal;
+      /** The peer URL of each member that the database lists. Absent if there is no readable database. */
+      readonly peers?: ReadonlyMap<EtcdId, string>;
       /**
        * How many spare copies of the data of the marker's cluster lie in quarantine. Foreign data is not counted: it
        * may be the last copy of somebody else's cluster, or of an earlier one on this volume, so it is never pruned.

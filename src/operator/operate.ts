@@ -26,7 +26,7 @@ import type { OperatorMetrics } from './operator-metrics.ts';
 import { AppliedObjects } from './reconcile/applied-objects.ts';
 import type { SecretsAccess } from './reconcile/certificate-problem.ts';
 import { type ReconcileDeps, reconcileCluster } from './reconcile-cluster.ts';
-import { keepRestores } from './restores/keep-restores.ts';
+import { createRestoreController } from './restores/controller.ts';
 
 type OperateDeps = {
   readonly api: ObjectReader & ObjectWriter & RecordKeeper;
@@ -65,7 +65,10 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
     random,
     onNews: (news) => noteQueue(deps, news),
   });
-  const onChange = (cluster: string): void => void queue.add(cluster);
+  const onChange = (cluster: string): void => {
+    queue.add(cluster);
+    restores.enqueue(cluster);
+  };
   const onNews = (type: ResourceType, news: FollowNews): void => noteFollow(deps.logger, type, news);
   const views = createClusterViews({ reader: api, namespaces, clock, random, onChange, onNews });
   const source = { component: COMPONENT, instance: deps.instance };
@@ -81,6 +84,11 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
   };
   const observe = (key: string) => observeCluster(reconcile, key);
   const clusterOf = (key: string) => clusterToBackUp(observe(key), deps.settings);
+  const restores = createRestoreController({
+    ...{ ...common, records: api, observe },
+    signalAgent: (cluster, podUid, scope) => reconcile.agents.signal(cluster, podUid, scope),
+    onQueueNews: (news) => logQueue(deps.logger, news),
+  });
   await Promise.all([
     views.run(signal),
     events.run(signal),
@@ -89,7 +97,7 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
       await queue.run(signal);
     }),
     onceSynced(() => keepBackups({ ...common, clusterOf, schedules: reconcile.schedules }, signal)),
-    onceSynced(() => keepRestores({ ...common, records: api, observe }, signal)),
+    onceSynced(() => restores.run(signal)),
   ]);
 }
 
@@ -136,6 +144,10 @@ function reconcileDepsOf(
 
 function noteQueue({ logger, metrics }: OperateDeps, news: QueueNews): void {
   metrics.noteQueue(news);
+  logQueue(logger, news);
+}
+
+function logQueue(logger: Logger, news: QueueNews): void {
   switch (news.kind) {
     case 'finished':
       if (news.error !== undefined) {

@@ -7,6 +7,7 @@ import { blueprintOf } from '../resources/blueprint.ts';
 import type { ResourceSettings } from '../resources/resource-settings.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { readinessDoubtedUntilMs } from './members/member-health.ts';
+import { startOverAtMs } from './members/quorum-state.ts';
 import type { AgentWatch } from './observe/agent-watch.ts';
 import { splitKey } from './observe/cluster-views.ts';
 import { followAgents } from './observe/follow-agents.ts';
@@ -21,7 +22,6 @@ import { renewCertificates } from './reconcile/keep-certificates.ts';
 import type { Reconciled } from './reconcile/reconciled.ts';
 import { CONTINUE } from './reconcile/step.ts';
 import { LAST_STEP, takeDown } from './reconcile/take-down.ts';
-import { startOverAtMs } from './status/conditions/quorum-loss.ts';
 import { announcerOf, type ClusterReportDeps, report, reportAuthChanges } from './status/report-cluster.ts';
 
 export type ReconcileDeps = ObserveDeps &

@@ -2,7 +2,7 @@ import type { EnvironmentVariable } from '../api/kubernetes.ts';
 import { formatEtcdVersion } from '../model/etcd-version.ts';
 import type { Blueprint } from './blueprint.ts';
 import { API_ACCESS_PATH, GATE_PATH, VOLUME_PATH } from './paths.ts';
-import { gracePeriodSecondsOf } from './pod-lifetime.ts';
+import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-lifetime.ts';
 import { PORTS } from './ports.ts';
 import { tlsEnvironmentOf } from './tls.ts';
 import { toldVolumeBytes } from './volume-bytes.ts';
@@ -32,6 +32,7 @@ export function agentEnvironment(blueprint: Blueprint): readonly EnvironmentVari
     value('QUORATE_VOLUME', VOLUME_PATH),
     ...(volumeBytes === undefined ? [] : [value('QUORATE_VOLUME_BYTES', volumeBytes)]),
     value('QUORATE_GATE', GATE_PATH),
+    ...(stopsEtcdInPlace(blueprint) ? [value('QUORATE_STOP_ETCD', 'true')] : []),
     value('QUORATE_ETCD_VERSION', formatEtcdVersion(version)),
     // Not read from the ConfigMap: an agent that restarts must not see new options before it is its member's turn.
     value('QUORATE_ETCD_OPTIONS', blueprint.options),

@@ -7,3 +7,12 @@ const GRACE_SECONDS_DEFAULT = 60;
 export function gracePeriodSecondsOf(spec: EtcdClusterSpec): number {
   return spec.podTemplate?.terminationGracePeriodSeconds ?? GRACE_SECONDS_DEFAULT;
 }
+
+/**
+ * Ephemeral data is deleted with its Pod, so for a restore the agent must stop etcd inside the running Pod. That needs a
+ * shared process namespace, which the owner of the cluster can decline.
+ */
+export function stopsEtcdInPlace({ spec }: { readonly spec: EtcdClusterSpec }): boolean {
+  const shared = spec.podTemplate?.spec?.['shareProcessNamespace'];
+  return spec.storage?.medium === 'Ephemeral' && (shared === undefined || shared === true);
+}

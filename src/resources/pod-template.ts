@@ -6,7 +6,7 @@ import { ETCD_CONTAINER, etcdContainer } from './etcd-container.ts';
 import { labelsOf } from './labels.ts';
 import { affinityOf, topologySpreadOf } from './placement.ts';
 import { brokenGuard } from './pod-guards.ts';
-import { gracePeriodSecondsOf } from './pod-lifetime.ts';
+import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-lifetime.ts';
 import { POD_MERGE_KEYS } from './pod-merge-keys.ts';
 import { POD_SECURITY } from './pod-security.ts';
 import { patchFault, strategicMerge } from './strategic-merge.ts';
@@ -25,6 +25,7 @@ type PodSpec = {
   readonly enableServiceLinks: false;
   readonly terminationGracePeriodSeconds: number;
   readonly securityContext: PassThrough;
+  readonly shareProcessNamespace?: true;
   readonly initContainers: readonly Container[];
   readonly containers: readonly Container[];
   readonly volumes: readonly Volume[];
@@ -87,6 +88,7 @@ function ownTemplate(blueprint: Blueprint): PodTemplate {
       enableServiceLinks: false,
       terminationGracePeriodSeconds: gracePeriodSecondsOf(spec),
       securityContext: { ...POD_SECURITY, ...securityContext },
+      ...(stopsEtcdInPlace(blueprint) ? { shareProcessNamespace: true } : {}),
       ...containersOf(blueprint),
       volumes: volumesOf(blueprint),
       ...placementOf(blueprint),

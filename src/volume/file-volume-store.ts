@@ -4,10 +4,11 @@ import { access, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readLastEntry } from '../etcd/last-entry.ts';
 import { readLogTail } from '../etcd/log-tail.ts';
+import { readStoredPeers } from '../etcd/stored-cluster.ts';
 import { readWal } from '../etcd/wal.ts';
 import { formatMarker, MARKER_FILE, type Marker } from '../model/marker.ts';
 import type { EtcdId } from '../model/member.ts';
-import type { MarkerFinding, Volume, VolumeSpace } from '../model/volume.ts';
+import type { MarkerFinding, Volume, VolumeSpace, Wal } from '../model/volume.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { errorCode, errorText } from '../runtime/error-text.ts';
 import { findOwner } from './find-owner.ts';
@@ -75,11 +76,31 @@ async function readVolume(
     const prunable = ownCopiesIn(aside, clusterIn(marker)).length;
     const discarded = discardedIn(aside);
     const kept = discarded.length === 0 ? {} : { discarded };
-    return { kind: 'readable', marker, wal, prunable, ...kept, space: await measure() };
+    return {
+      kind: 'readable',
+      marker,
+      wal,
+      prunable,
+      ...kept,
+      ...(await peersOf(root, wal)),
+      space: await measure(),
+    };
   } catch (error) {
     const denial = await findOwner(root, error);
     return { kind: 'unreadable', why: errorText(error), ...(denial === undefined ? {} : { denial }) };
   }
+}
+
+/** etcd judges a damaged database itself, and reports that better, so an error is not a finding here. */
+async function peersOf(root: string, wal: Wal): Promise<{ readonly peers?: ReadonlyMap<EtcdId, string> }> {
+  if (wal.kind !== 'present') {
+    return {};
+  }
+  const directory = wal.place === undefined ? dataDirectoryOf(root) : join(root, wal.place);
+  return readStoredPeers(directory).then(
+    (peers) => ({ peers }),
+    () => ({}),
+  );
 }
 
 /** An agent puts data nowhere but into `data/`, so only a volume without its marker is looked through. */

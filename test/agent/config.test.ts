@@ -65,6 +65,7 @@ describe('the agent’s configuration', () => {
         apiCaFile: undefined,
         recordConfigMap: 'demo-formation',
         graceSeconds: 30,
+        canStopEtcd: false,
         runtimeLagMs: 500,
         logLevel: 'info',
       },

@@ -50,6 +50,7 @@ function anAgent() {
   const log = captureLog();
   const compared: (readonly string[])[] = [];
   const fetched: string[] = [];
+  const stopped: string[] = [];
   const deps: PerformDeps = {
     rules: RULES,
     clock,
@@ -65,6 +66,7 @@ function anAgent() {
       fetched.push(source.url);
       return { kind: 'fetched', place: 'restored' };
     },
+    stopEtcd: async () => void stopped.push('etcd'),
     certificates: noCertificates(),
     logger: log.logger,
   };
@@ -73,7 +75,7 @@ function anAgent() {
     decision: Decision,
     view: MemberView = aMemberView(),
   ): Promise<Performed> => perform(deps, view, decision, t.signal);
-  return { deps, clock, gate, etcd, cluster, volume, log, act, compared, fetched };
+  return { deps, clock, gate, etcd, cluster, volume, log, act, compared, stopped, fetched };
 }
 
 function readable(marker: Marker): Extract<Volume, { kind: 'readable' }> {
@@ -373,6 +375,7 @@ const SWAP = { record: forming(), resourceVersion: '1' };
 const CHANGING: Readonly<Record<Exclude<Decision['kind'], 'wait' | 'stay-out' | 'settled'>, object>> = {
   'write-marker': { marker: MARKER },
   'set-data-aside': {},
+  'stop-etcd': {},
   'take-in-data': { memberId: memberId(1), place: 'default.etcd' },
   'take-back-data': { memberId: memberId(1), place: 'quarantine/1-DataDiscarded' },
   'take-restored-data': { source: RESTORE },
@@ -399,13 +402,20 @@ const CHANGING: Readonly<Record<Exclude<Decision['kind'], 'wait' | 'stay-out' | 
 describe('on a view that is old, since the process stood still (F66)', () => {
   for (const [kind, fields] of Object.entries(CHANGING)) {
     it(`${kind} is not done`, async (t) => {
-      const { clock, gate, etcd, cluster, volume, act, compared } = anAgent();
+      const { clock, gate, etcd, cluster, volume, act, compared, stopped } = anAgent();
       gate.ask();
       volume.putMarker(aMarker());
       clock.advance(60_000);
       const decision = { ...BECAUSE, ...fields, kind } as Decision;
       assert.deepEqual(await act(t, decision), { kind: 'outdated', ageMs: 60_000 });
-      const done = [...gate.documents, ...etcd.calls, ...cluster.calls, ...volume.story, ...compared];
+      const done = [
+        ...gate.documents,
+        ...etcd.calls,
+        ...cluster.calls,
+        ...volume.story,
+        ...compared,
+        ...stopped,
+      ];
       assert.deepEqual(done, []);
     });
   }

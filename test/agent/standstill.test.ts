@@ -31,6 +31,7 @@ async function untilItActs(t: TestContext, agent: Agent, volume: VolumeStore = a
     ...agent,
     rules: RULES,
     volume,
+    stopEtcd: () => Promise.reject(new Error('nothing is restored here')),
     fetchRestored: () => Promise.reject(new Error('nothing is restored here')),
     logger,
     metrics,

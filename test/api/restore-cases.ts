@@ -75,6 +75,13 @@ export const RESTORE_CASES: readonly RuleCase<EtcdRestoreSpec>[] = [
       { ...PLAIN, restoreType: 'Replace' },
     ],
   }),
+  ...casesOf<EtcdRestoreSpec>('preconditions-of-a-replacement', {
+    broken: [
+      { ...PLAIN, clusterID: 'c1' },
+      { ...PLAIN, requireQuorumLoss: true },
+    ],
+    kept: [{ ...PLAIN, restoreType: 'Replace', clusterID: 'c1', requireQuorumLoss: true }],
+  }),
   ...casesOf<EtcdRestoreSpec>('folders-are-the-agents', {
     broken: [
       { ...PLAIN, dataDir: '/data' },

@@ -13,6 +13,7 @@ const BY_PATH = new Map(SOURCES.map((file) => [file.path, file]));
 const DIRECTIONS: Readonly<Record<string, readonly string[]>> = {
   model: [],
   decide: ['model'],
+  restore: ['model'],
   runtime: ['model'],
   dns: ['model', 'runtime'],
   etcd: ['model', 'runtime'],
@@ -24,7 +25,7 @@ const DIRECTIONS: Readonly<Record<string, readonly string[]>> = {
   api: ['model'],
   agent: ['decide', 'model', 'runtime', 'dns', 'etcd', 'pki', 'volume', 'transfer'],
   resources: ['model', 'api'],
-  operator: ['model', 'runtime', 'dns', 'etcd', 'kube', 'controller', 'pki', 'api', 'resources'],
+  operator: ['model', 'runtime', 'dns', 'etcd', 'kube', 'controller', 'pki', 'api', 'resources', 'restore'],
   backup: ['model', 'runtime', 'dns', 'etcd', 'kube', 'pki', 'api', 'resources', 'transfer'],
   cli: ['model', 'runtime', 'kube', 'agent', 'operator', 'api'],
   '': ['cli'],
@@ -35,7 +36,7 @@ const DIRECTIONS: Readonly<Record<string, readonly string[]>> = {
     ...['cli', 'terminal'],
   ],
   'playground/install': ['model', 'runtime'],
-  'playground/local': ['model', 'runtime', 'dns', 'etcd', 'volume'],
+  'playground/local': ['model', 'runtime', 'dns', 'etcd', 'volume', 'restore', 'transfer'],
   'playground/demo': ['model', 'runtime', 'etcd', 'terminal', 'playground/local'],
   'playground/cli': [
     ...['model', 'runtime', 'etcd', 'backup', 'cli', 'terminal'],

@@ -182,6 +182,7 @@ async function answeredDocument(config: AgentConfig, signal: AbortSignal): Promi
       hashes: { start: () => {} },
       api: aFakeClusterApi().api,
       volume: createFileVolumeStore(config.volume, systemClock),
+      stopEtcd: () => Promise.reject(new Error('nothing is restored here')),
       fetchRestored: () => Promise.reject(new Error('nothing is restored here')),
       certificates: noCertificates(),
       logger,

@@ -26,6 +26,8 @@ import { startRealEtcd } from './real-etcd.ts';
 
 const KEY = parseBackupKey(Buffer.alloc(32, 'secret').toString('base64'));
 const KEYS = 500;
+/** What clients have seen after two earlier restores. */
+const EARLIER_REVISION = 2_000_000_022;
 
 for (const version of TRIED_ETCD_VERSIONS) {
   test(`etcd ${version} is backed up from a follower and starts again with all its keys`, async (t) => {
@@ -85,6 +87,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
           peerUrl: `http://${addresses.of(0)}:2380`,
           token: 'restored',
           bumpsRevision,
+          revisionFloor: EARLIER_REVISION,
         },
         join(folder, 'work'),
         t.signal,
@@ -99,7 +102,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       const again = clients.of(restored.clientUrl);
       assert.deepEqual(await again.getAll().strings(), await client.getAll().strings());
       const { header } = await again.get('key/0').exec();
-      assert.equal(BigInt(header.revision) > 1_000_000_000n, bumpsRevision);
+      assert.equal(BigInt(header.revision) >= BigInt(EARLIER_REVISION) + 1_000_000_000n, bumpsRevision);
     }
   });
 }

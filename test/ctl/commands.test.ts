@@ -140,6 +140,6 @@ describe('kubectl etcd', () => {
   it('recovers nothing that has not lost its quorum', async (t) => {
     const { code, stderr } = await type(t, 'recover', 'demo', '--yes');
     assert.equal(code, 1);
-    assert.match(stderr, /demo is not to be recovered/);
+    assert.match(stderr, /demo does not need a recovery/);
   });
 });

@@ -52,11 +52,11 @@ describe('kubectl etcd', () => {
       const server = await serveScriptedApi(t);
       const config = await kubeconfigOf(t, server.origin);
       const running = runProgram(PROGRAM, ['status', '--kubeconfig', config]);
-      for (let asked = 0; asked < 3; asked++) {
+      for (let asked = 0; asked < 4; asked++) {
         const visit = await server.next();
         if (visit.path.endsWith('/version')) {
           visit.answer(200, { major: '1', minor });
-        } else if (visit.path.endsWith('/pods')) {
+        } else if (/\/(pods|deployments)$/.test(visit.path)) {
           visit.answer(200, { metadata: { resourceVersion: '1' }, items: [] });
         } else {
           visit.answer(404, '404 page not found');

@@ -19,6 +19,7 @@ const COURSES: Readonly<Record<DecisionKind, { decision: Decision; first: string
     first: 'perform',
     again: 'perform',
   },
+  'stop-etcd': { decision: { ...BECAUSE, kind: 'stop-etcd' }, first: 'perform', again: 'perform' },
   'set-data-aside': {
     decision: { ...BECAUSE, kind: 'set-data-aside' },
     first: 'confirm',

@@ -208,12 +208,12 @@ export const FORMING_CASES: readonly DecisionCase[] = [
     expected: 'take-restored-data DataRestored',
   },
   {
-    behaviour: 'the seed of a restored cluster starts from that data once it has it',
+    behaviour: 'the seed of a restored cluster commits that data before it starts etcd',
     view: anUnformedView(1, [], 0, {
       record: recorded(forming(), RESTORE),
       volume: dataVolume({ ...NOTED_CLAIM, released: false }),
     }),
-    expected: 'resume OwnData',
+    expected: 'seal DataRestored',
   },
   {
     behaviour: 'a seed starts empty where only another generation was restored',

@@ -17,6 +17,7 @@ import { OLD_LOG_CASES } from './old-log-cases.ts';
 import { PEER_URL_CASES } from './peer-url-cases.ts';
 import { PROMOTION_CASES } from './promotion-cases.ts';
 import { REGISTRATION_CASES } from './registration-cases.ts';
+import { RESTORE_CASES } from './restore-cases.ts';
 import { RETURN_CASES } from './return-cases.ts';
 import { ROLLED_BACK_CASES } from './rolled-back-cases.ts';
 import { ROOM_CASES } from './room-cases.ts';
@@ -42,6 +43,7 @@ const CASES: readonly DecisionCase[] = [
   ...PEER_URL_CASES,
   ...OLD_LOG_CASES,
   ...RETURN_CASES,
+  ...RESTORE_CASES,
 ];
 
 /** Nobody decides these: the loop tells them of what was decided and keeps failing (test/agent/cycle.test.ts). */

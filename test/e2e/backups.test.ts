@@ -1,7 +1,7 @@
 /** An EtcdBackup, from `kubectl apply` to what lies in the store, and an EtcdRestore back from there. */
 import assert from 'node:assert/strict';
 import { parseManifest } from '../../src/backup/format/manifest.ts';
-import { backUp, beginRestore, keysOf, put, readFile, restore, untilPhase } from './support/a-backup.ts';
+import { backUp, keysOf, put, readFile, restore } from './support/a-backup.ts';
 import { applyCluster, clusterOf, templateOf } from './support/a-cluster.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import type { Space } from './support/ground.ts';
@@ -63,40 +63,6 @@ e2eTest(
     await assertSound(copy, { size: 1, warnings });
   },
 );
-
-e2eTest(
-  'a restore is deleted before it serves, and the cluster goes on with what it had; the next one is killed on its way and ends',
-  { minutes: 12 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3 } });
-    await cluster.untilSettled({ size: 3 });
-    await put(cluster, 'shop/kept', 'yes');
-    const { space } = cluster;
-    await backUp(cluster, 'good');
-    await put(cluster, 'shop/later', 'kept');
-
-    const spec = { backupName: 'good', clusterName: 'demo', restoreType: 'Replace' };
-    await beginRestore(space, 'regretted', spec);
-    await untilPhase(space, 'etcdrestore', 'regretted', 'Joining');
-    await space.kubectl.must(['delete', 'etcdrestore', 'regretted'], { timeoutMs: 300_000 });
-    await cluster.untilSettled({ size: 3 });
-    assert.deepEqual(await keysOf(cluster, 'shop/'), { 'shop/kept': 'yes', 'shop/later': 'kept' });
-
-    await beginRestore(space, 'again', spec);
-    const killed = ['delete', 'pod', '--ignore-not-found', '--grace-period=0', '--force', '--wait=false'];
-    await space.view.until('the Pod of the restore runs', () => jobPodOf(space));
-    await space.kubectl.must([...killed, jobPodOf(space) ?? '']);
-    await untilPhase(space, 'etcdrestore', 'again', 'Joining');
-    await space.kubectl.must([...killed, 'demo-0', 'demo-1', 'demo-2']);
-    await untilPhase(space, 'etcdrestore', 'again', 'Completed');
-    await cluster.untilSettled({ size: 3 });
-    assert.deepEqual(await keysOf(cluster, 'shop/'), { 'shop/kept': 'yes' });
-  },
-);
-
-function jobPodOf({ view }: Space): string | undefined {
-  return view.pods().find(({ name }) => name.startsWith('again-restore-'))?.name;
-}
 
 async function untilGone({ kubectl }: Space, place: readonly string[]): Promise<void> {
   await kubectl.must(['wait', '--for=delete', '--timeout=60s', ...place], { timeoutMs: 70_000 });

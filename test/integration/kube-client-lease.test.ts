@@ -5,9 +5,10 @@ import {
   runLeaseElection,
   type Term,
 } from '../../src/controller/election/lease-election.ts';
-import { LEASE, readLease } from '../../src/controller/election/lease-record.ts';
+import { readLease } from '../../src/controller/election/lease-record.ts';
 import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
 import { createHttpTransport } from '../../src/kube/http-transport.ts';
+import { LEASE } from '../../src/kube/resource-type.ts';
 import { pause } from '../../src/runtime/abort.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { seededRandom } from '../support/test-seed.ts';

@@ -21,13 +21,14 @@ export async function moveData(ground: OperatorGround, namespace: string): Promi
   await store.right();
   await backUp(hand);
   await restoreAnew(hand);
+  await failNewRestore(hand);
   await hand.make('EtcdRestore', 'over', {
     clusterName: 'store',
     restoreType: 'Replace',
     source: SOURCE,
   });
   await hand.until(BATCH, 'jobs', 'over-restore');
-  await hand.tell('EtcdRestore', 'over', { phase: 'Restoring', data: DATA });
+  await hand.serve('over');
   const isHeld = (each: unknown): boolean => valueAt(each, 'metadata.finalizers.0') !== undefined;
   await hand.until(API, 'etcdrestores', 'over', isHeld);
   const last = await hand.until(API, 'etcdbackups', 'store-before-restore-');
@@ -67,13 +68,22 @@ async function restoreAnew(hand: Hand): Promise<void> {
     clusterTemplate: { size: 1, backupBeforeDelete: { backupName: 'nightly' } },
   });
   await hand.until(BATCH, 'jobs', 'new-restore');
-  await hand.tell('EtcdRestore', 'new', { phase: 'Restoring', data: DATA });
+  await hand.serve('new');
   await hand.until(API, 'etcdrestores', 'new', (each) => valueAt(each, 'status.phase') === 'Completed');
   await hand.untilGone(BATCH, 'jobs', 'new-restore');
   await hand.remove('EtcdCluster', 'copy');
   const last = await hand.until(API, 'etcdbackups', 'copy-end-');
   await hand.tell('EtcdBackup', last, COMPLETED);
   await hand.untilGone(API, 'etcdclusters', 'copy');
+}
+
+/** An error that no retry can cure leaves no empty cluster behind. */
+async function failNewRestore(hand: Hand): Promise<void> {
+  await hand.make('EtcdRestore', 'damaged', { clusterName: 'empty', source: SOURCE });
+  await hand.until(BATCH, 'jobs', 'damaged-restore');
+  const job = { reason: 'BackupDamaged', message: 'It is damaged.', isError: true, isPermanent: true };
+  await hand.tell('EtcdRestore', 'damaged', { job });
+  await hand.untilGone(API, 'etcdclusters', 'empty');
 }
 
 type Hand = ReturnType<typeof handOf>;
@@ -91,6 +101,34 @@ function handOf(ground: OperatorGround, namespace: string) {
   };
   return {
     merge,
+    /** Plays a running Pod of a restore's Job that reports its data. */
+    serve: async (restore: string): Promise<void> => {
+      const name = `${restore}-restore`;
+      const uid = valueAt(
+        (await client.send('GET', `${pathOf(BATCH, 'jobs')}/${name}`)).body,
+        'metadata.uid',
+      );
+      const pods = pathOf('/api/v1', 'pods');
+      const created = await client.send('POST', pods, {
+        metadata: {
+          name,
+          labels: { 'job-name': name },
+          ownerReferences: [{ apiVersion: 'batch/v1', kind: 'Job', name, uid }],
+        },
+        spec: { serviceAccountName: name, containers: [{ name: 'restore', image: 'none' }] },
+      });
+      assert.equal(created.status, 201, messageOf(created));
+      const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
+      await client.send(
+        'PATCH',
+        `${pods}/${name}/status`,
+        { status },
+        { contentType: 'application/merge-patch+json' },
+      );
+      await merge('EtcdRestore', restore, '/status', {
+        status: { data: { ...DATA, podUID: valueAt(created.body, 'metadata.uid') } },
+      });
+    },
     make: async (kind: string, name: string, spec: EtcdBackupSpec | EtcdRestoreSpec): Promise<void> => {
       const made = await create(client, anObject(kind, { metadata: { name, namespace }, spec }));
       assert.equal(made.status, 201, messageOf(made));

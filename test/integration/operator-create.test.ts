@@ -130,7 +130,7 @@ describe('a cluster that is deleted', () => {
     played.hold(cluster.key, 'end', 'demo-1');
     let goneAtLast: readonly string[] = [];
     watched.fate = ({ verb, kind }) => {
-      if (verb === 'apply' && kind === 'EtcdCluster') {
+      if (verb === 'removeFinalizer' && kind === 'EtcdCluster') {
         goneAtLast = played.facts.filter(({ what }) => what.endsWith('gone')).map(({ who }) => who);
       }
       return 'pass';
@@ -189,9 +189,13 @@ describe('a cluster that is deleted', () => {
     ground.played().letGo(before.key, 'garbage');
     assert.notEqual(valueAt(await after.right(), 'status.clusterID'), clusterID);
     const isOfBefore = ({ sent }: ApiCall) =>
-      valueAt(sent, 'metadata.uid') === valueAt(right, 'metadata.uid');
+      (valueAt(sent, 'metadata.uid') ?? valueAt(sent, 'uid')) === valueAt(right, 'metadata.uid');
     const ofBefore = watched.calls.filter((call) => call.kind === 'EtcdCluster' && isOfBefore(call));
-    assert.equal(ofBefore.at(-1)?.verb, 'apply', 'its status could by then be that of the next one');
+    assert.equal(
+      ofBefore.at(-1)?.verb,
+      'removeFinalizer',
+      'its status could by then be that of the next one',
+    );
   });
 });
 

@@ -148,7 +148,7 @@ describe('the chart', () => {
       (await render(options)).map((object) => String(valueAt(object, 'kind')));
     const count = (kinds: readonly string[]): number =>
       kinds.filter((kind) => kind.startsWith('ValidatingAdmissionPolicy')).length;
-    assert.equal(count(await kindsWith()), 4);
+    assert.equal(count(await kindsWith()), 6);
     assert.equal(count(await kindsWith('--kube-version', 'v1.29.9')), 0);
     assert.equal(count(await kindsWith('--set', 'namespaces={one}')), 0);
     assert.equal(count(await kindsWith('--set', 'admission.policy.enabled=false')), 0);

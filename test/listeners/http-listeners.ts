@@ -93,6 +93,7 @@ function agentDeps(t: TestContext): StatusServerDeps {
     isReady: async () => ({ ready: true, why: 'voter' }),
     canReach: async () => true,
     hasStarted: async () => true,
+    recheck: () => undefined,
     leave: async () => ({ kind: 'stay', reason: 'StillWanted', message: 'A restart.' }),
     signal: t.signal,
   };

@@ -1,20 +1,22 @@
 /** What the operator asks the API server for while it looks after backups and restores. */
+
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import { RESTORE_ANNOTATION } from '../../src/api/annotations.ts';
+import { RESTORE_ANNOTATION, RESTORE_FINALIZER } from '../../src/api/annotations.ts';
 import type { ApiAnswer, ApiRequest, ApiTransport } from '../../src/kube/api-transport.ts';
 import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
 import type { LiveObject } from '../../src/kube/kube-object.ts';
-import { formatRestoreSource, RESTORE_KEY } from '../../src/model/restore-source.ts';
+import { formatRestoreRecord, RESTORES_KEY } from '../../src/model/restore-record.ts';
 import { clusterToBackUp } from '../../src/operator/backups/cluster-to-back-up.ts';
 import { keepBackups } from '../../src/operator/backups/keep-backups.ts';
 import { makeLastBackup } from '../../src/operator/last-backups/make-last-backup.ts';
 import { CONFIG_MAP } from '../../src/operator/objects/kinds.ts';
 import { observeCluster } from '../../src/operator/observe/observe-cluster.ts';
 import { OwnWrites } from '../../src/operator/observe/own-writes.ts';
-import { keepRestores } from '../../src/operator/restores/keep-restores.ts';
+import { createRestoreController } from '../../src/operator/restores/controller.ts';
 import { someSettings } from '../resources/a-blueprint.ts';
 import { aManualClock } from '../support/a-clock.ts';
+import { CLUSTER } from '../support/a-member-view.ts';
 import { anAgentStatus } from '../support/an-agent-status.ts';
 import { aRow } from '../support/an-observed-cluster.ts';
 import type { Asked } from '../support/any-answers.ts';
@@ -25,8 +27,6 @@ const NOW_MS = Date.parse('2026-01-02T03:14:05Z');
 const NAMESPACE = 'shop';
 const OWNER = { apiVersion: 'etcd.etcd.io/v1alpha1', kind: 'EtcdBackup', name: 'one', uid: 'one' };
 const LOCAL = { clusterName: 'demo', storageType: 'Local', local: { claimName: 'backups' } };
-const DATA = { url: 'http://10.0.0.9:2384', listSha256: 'a'.repeat(64) };
-const NOTE = formatRestoreSource({ generation: 1, by: 'one', ...DATA });
 const COMPLETE = {
   phase: 'Completed',
   completionTime: '2026-01-01T00:00:00Z',
@@ -44,12 +44,30 @@ type Situation = {
   readonly hasMore?: true;
 };
 
-/** A cluster that has the data of this restore already. */
-const restored: World = {
+const AT = new Date(NOW_MS).toISOString();
+const RUNNING_RECORD = formatRestoreRecord({
+  active: {
+    ...{
+      name: 'one',
+      uid: 'one',
+      specDigest: '',
+      kind: 'Replace',
+      state: 'Preparing',
+      startedAt: AT,
+      since: AT,
+    },
+    ...{ revisionFloor: 0, offered: [], from: { clusterId: CLUSTER, generation: 1 } },
+  },
+  history: [],
+  revisionFloor: 0,
+});
+
+/** A cluster in which this restore is running. */
+const restoring: World = {
   ...aWorld(),
   children: aWorld().children.map(([type, object]) =>
     type === CONFIG_MAP
-      ? [type, { ...object, data: { ...(object['data'] as object), [RESTORE_KEY]: NOTE } }]
+      ? [type, { ...object, data: { ...(object['data'] as object), [RESTORES_KEY]: RUNNING_RECORD } }]
       : [type, object],
   ),
 };
@@ -75,12 +93,12 @@ const SITUATIONS: readonly Situation[] = [
         metadata: { ...held.cluster.metadata, annotations: { [RESTORE_ANNOTATION]: 'one' } },
       },
     },
-    etcdbackups: GOOD,
-    etcdrestores: { spec: { clusterName: 'demo', backupName: 'one' } },
+    etcdrestores: { spec: { clusterName: 'demo', backupName: 'one' }, status: { phase: 'Failed' } },
+    hasJob: true,
   },
   { etcdbackups: GOOD, etcdrestores: { spec: REPLACE } },
-  { world: aWorld(), etcdbackups: GOOD, etcdrestores: { spec: REPLACE, status: { data: DATA } } },
-  { world: restored, etcdrestores: { spec: REPLACE, status: { data: DATA } }, hasJob: true },
+  { world: aWorld(), etcdbackups: GOOD, etcdrestores: { spec: REPLACE } },
+  { world: restoring, etcdbackups: GOOD, etcdrestores: { spec: REPLACE } },
 ];
 
 /** Every request in each of these situations, of an operator that has just started. */
@@ -131,8 +149,13 @@ async function askIn(situation: Situation, asked: Asked[]): Promise<void> {
     clock,
     random: () => 0.5,
     onNews: () => {},
+    onQueueNews: () => {},
+    signalAgent: async () => {},
   };
-  const ended = Promise.all([keepBackups(options, stop.signal), keepRestores(options, stop.signal)]);
+  const ended = Promise.all([
+    keepBackups(options, stop.signal),
+    createRestoreController(options).run(stop.signal),
+  ]);
   await makeLastBackup(options, wish, stop.signal);
   // Nothing here takes time: by then everything was listed, and each object had its turn.
   await setImmediate();
@@ -165,6 +188,10 @@ async function* silence(signal: AbortSignal): AsyncGenerator<Uint8Array, void, u
 
 function answerTo({ method, path, body }: ApiRequest, situation: Situation): ApiAnswer {
   const { resource, name } = resourceInPath(path);
+  if (method === 'PUT') {
+    // Nothing is stored here, so a write that succeeded would be repeated without end.
+    return answered(503, {});
+  }
   if (method !== 'GET') {
     const sent = body === undefined ? {} : JSON.parse(body);
     const metadata = { uid: 'made', resourceVersion: '8', ...sent.metadata };
@@ -192,7 +219,8 @@ function objectsOf(resource: string, situation: Situation): readonly LiveObject[
     case 'etcdbackups':
     case 'etcdrestores': {
       const object = situation[resource];
-      return object === undefined ? [] : [{ metadata, ...object }];
+      const finalizers = resource === 'etcdrestores' ? [RESTORE_FINALIZER] : [];
+      return object === undefined ? [] : [{ metadata: { ...metadata, finalizers }, ...object }];
     }
     case 'jobs':
       return situation.hasJob === undefined ? [] : [{ metadata }];
@@ -200,7 +228,9 @@ function objectsOf(resource: string, situation: Situation): readonly LiveObject[
     case 'cronjobs':
       return situation.hasMore === undefined ? [] : [{ metadata: { ...metadata, ownerReferences: [OWNER] } }];
     case 'configmaps':
-      return [{ metadata, data: {} }];
+      return (
+        situation.world?.children.flatMap(([type, object]) => (type === CONFIG_MAP ? [object] : [])) ?? []
+      );
     default:
       return [];
   }

@@ -1,4 +1,5 @@
 /** An agent process: the shipped loop and hook over the ports of this world. */
+
 import type { AgentConfig } from '../../src/agent/config.ts';
 import { createLoop, type LoopPorts } from '../../src/agent/create-loop.ts';
 import { createAddressBook } from '../../src/agent/look/address-book.ts';
@@ -10,6 +11,7 @@ import type { Agent, Grounds } from './agent-state.ts';
 import { agentStep, createAgentClock } from './agent-time.ts';
 import { note } from './base-world.ts';
 import type { Pod } from './kube-state.ts';
+import { killEtcd } from './kubelet.ts';
 import { createClusterApi } from './port-api.ts';
 import { createBootStatusApi, createMaintenanceApi, createPeerHttp } from './port-etcd.ts';
 import { createGate } from './port-gate.ts';
@@ -47,6 +49,7 @@ export function runAgent(world: World, pod: Pod): void {
       fetchBackup(world, pod);
       return { kind: 'fetched', place: 'restored' };
     },
+    stopEtcd: async () => killEtcd(world, pod, 'its agent stops it'),
     members: createMemberApi(world, agent),
     maintenance: createMaintenanceApi(world, agent),
     peers: createPeerHttp(world, agent),
@@ -139,6 +142,7 @@ function configOf(world: World, { ordinal, uid, clusterUid, address }: Pod): Age
     apiCaFile: undefined,
     recordConfigMap: 'sim-formation',
     graceSeconds: GRACE_SECONDS,
+    canStopEtcd: world.canStopEtcd,
     runtimeLagMs: RUNTIME_LAG_MS,
     logLevel: 'info',
   };

@@ -22,6 +22,9 @@ export type WorldOptions = {
   readonly writeEveryMs: number;
   readonly code: Rules;
   readonly shell: Shell;
+  /** Whether agents can stop etcd, as they can in Pods with ephemeral storage. */
+  readonly canStopEtcd?: boolean;
+  readonly onFact?: (fact: WorldFact) => void;
   readonly trace?: (line: string) => void;
   /** Breaches of other invariants are let pass, to see what they lead to; all are judged when left out. */
   readonly judges?: readonly InvariantName[];
@@ -66,7 +69,11 @@ export function createWorld(options: WorldOptions): World {
     code: options.code,
     shell: options.shell,
     version,
-    judge: (fact) => judgeUnlessExcused(world, fact, options.judges),
+    canStopEtcd: options.canStopEtcd === true,
+    judge: (fact) => {
+      options.onFact?.(fact);
+      judgeUnlessExcused(world, fact, options.judges);
+    },
     agentCrashes: 0,
     standstills: NO_STANDSTILLS,
     isAwake: false,

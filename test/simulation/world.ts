@@ -72,6 +72,7 @@ export type World = EtcdWorld & {
   readonly code: Rules;
   readonly shell: Shell;
   readonly version: EtcdVersion;
+  readonly canStopEtcd: boolean;
   readonly judge: (fact: WorldFact) => void;
   /** How likely an agent dies at any of its steps. */
   agentCrashes: number;

@@ -33,6 +33,7 @@ export function anAgentConfig(fields: Partial<AgentConfig> = {}): AgentConfig {
     apiTokenFile: undefined,
     apiCaFile: undefined,
     recordConfigMap: 'demo-formation',
+    canStopEtcd: false,
     graceSeconds: 30,
     runtimeLagMs: 0,
     logLevel: 'info',

@@ -16,6 +16,8 @@ type How = {
   readonly contentType?: string;
   /** For other shapes of an answer than the object itself. */
   readonly accept?: string;
+  /** The user to impersonate. */
+  readonly user?: string;
 };
 
 export type RealApiAnswer = {
@@ -37,8 +39,13 @@ export function createRealApiClient(server: {
   const dispatcher = new Agent({ connect: { ca: server.ca } });
   const call = (method: Method, path: string, body: string | null, how: How & { contentType: string }) => {
     const deadline = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
-    const { signal, contentType, accept = 'application/json' } = how;
-    const headers = { authorization: `Bearer ${server.token}`, accept, 'content-type': contentType };
+    const { signal, contentType, user, accept = 'application/json' } = how;
+    const headers = {
+      authorization: `Bearer ${server.token}`,
+      accept,
+      'content-type': contentType,
+      ...(user === undefined ? {} : { 'impersonate-user': user }),
+    };
     return request(`${server.url}${path}`, {
       method,
       dispatcher,

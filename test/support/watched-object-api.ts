@@ -7,7 +7,16 @@ export type ObjectApi = ObjectReader & ObjectWriter & RecordKeeper;
 
 /** One call to the API server, as it was made. */
 export type ApiCall = {
-  readonly verb: 'read' | 'list' | 'watch' | 'apply' | 'applyStatus' | 'remove' | 'create' | 'update';
+  readonly verb:
+    | 'read'
+    | 'list'
+    | 'watch'
+    | 'apply'
+    | 'applyStatus'
+    | 'remove'
+    | 'removeFinalizer'
+    | 'create'
+    | 'update';
   readonly kind: string;
   readonly namespace: string | undefined;
   /** Of one object; empty for lists and watches. */
@@ -87,6 +96,10 @@ export function watchApi(api: ObjectApi): WatchedApi {
       applyStatus: one('applyStatus', api.applyStatus),
       create: one('create', api.create),
       update: one('update', api.update),
+      removeFinalizer: (type, object, finalizer, signal) =>
+        pass({ ...callOf('removeFinalizer', type, object), sent: object }, () =>
+          api.removeFinalizer(type, object, finalizer, signal),
+        ),
       list: (type, query, signal) => pass(callOf('list', type, query), () => api.list(type, query, signal)),
       remove: (type, name, options, signal) =>
         pass({ ...callOf('remove', type, name), sent: options }, () =>

@@ -69,6 +69,7 @@ export class Observer {
   /** A formed record never changes again within a generation, so it is kept; nothing else is. */
   #formed: Known<VersionedRecord> = UNASKED;
   #last: MemberView | undefined;
+  #isRecheckRequested = false;
 
   constructor(deps: ObserverDeps) {
     this.#deps = deps;
@@ -88,15 +89,22 @@ export class Observer {
     const { rules, clock } = this.#deps;
     const local = await this.#lookInside(history, confirming, signal);
     const { voters, logEnd } = this.#last ?? local;
-    const wants = rules.wantsOf(
+    const needed = rules.wantsOf(
       { ...local, voters, ...(logEnd === undefined ? {} : { logEnd }) },
       confirming,
     );
+    const wants = this.#isRecheckRequested ? { ...needed, api: true } : needed;
+    this.#isRecheckRequested = false;
     const around = await clock.bounded(VIEW_MS_MAX, signal, (whole) => this.#lookAround(local, wants, whole));
     // A slow disk takes longer for this than others are waited for. What they said is outdated then, and asked again.
     const view = { ...around, ...(await this.#logEnds.look(around, signal)) };
     this.#last = view;
     return view;
+  }
+
+  /** Makes the next observation read the formation record, which a settled member otherwise never does. */
+  requestRecheck(): void {
+    this.#isRecheckRequested = true;
   }
 
   /** What lies at hand; nobody but this agent changes it while etcd waits at the gate. */

@@ -115,7 +115,9 @@ async function localReport(
   answers: readonly MemberAnswer[],
   signal: AbortSignal,
 ): Promise<VotersReport> {
-  const why = answers.find((answer) => answer.why !== '')?.why ?? 'nobody to ask';
+  // High ordinals are asked just in case. They fail first, and usually have no Pod, so their errors would mislead.
+  const byOrdinal = answers.toSorted((a, b) => a.ordinal - b.ordinal);
+  const why = byOrdinal.find((answer) => answer.why !== '')?.why ?? 'nobody to ask';
   const lists = await Promise.all(
     question.ordinals.map(async (ordinal) => {
       const peerUrl = peerUrlOf(deps.names, ordinal);

@@ -1,26 +1,27 @@
 import type { ServerResponse } from 'node:http';
 import { type DataPages, dataPages } from '../../transfer/serve-data.ts';
 
-/** Shows the member's data to whoever recovers its cluster, for as long as etcd waits for that. */
+/** Serves the member's data to the Job of a recovery, for as long as etcd cannot write to that data. */
 export class HeldData {
-  readonly #dataDirectory: string;
-  readonly #isHeld: () => boolean;
+  #directory: string | undefined;
   #pages: Promise<DataPages> | undefined;
 
-  constructor(dataDirectory: string, isHeld: () => boolean) {
-    this.#dataDirectory = dataDirectory;
-    this.#isHeld = isHeld;
+  /** Sets the data directory to serve. Undefined stops serving. */
+  offer(directory: string | undefined): void {
+    if (directory !== this.#directory) {
+      this.#directory = directory;
+      this.#pages = undefined;
+    }
   }
 
   /** `path` begins with a slash: `/list`, or `/files/` and a path of that list. */
   async answer(path: string, response: ServerResponse): Promise<void> {
-    if (!this.#isHeld()) {
-      this.#pages = undefined;
+    if (this.#directory === undefined) {
       response.writeHead(409, { 'content-type': 'text/plain; charset=utf-8' });
-      response.end('etcd may write to the data: nothing recovers this cluster\n');
+      response.end('this member serves its data only while a recovery needs it\n');
       return;
     }
-    this.#pages ??= dataPages(this.#dataDirectory);
+    this.#pages ??= dataPages(this.#directory);
     try {
       (await this.#pages).answer(path, response);
     } catch (error) {

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { originOfCopy } from '../../decide/copied-data.ts';
 import { isNoted } from '../../decide/log-note.ts';
 import { markerOf, recordOf } from '../../decide/ownership.ts';
 import { roomIn } from '../../decide/room.ts';
@@ -94,6 +95,7 @@ function initialStatus(self: Self, clock: Clock): Seen {
     data: null,
     generation: null,
     canRestore: true,
+    ...(self.canStopEtcd ? { canStopEtcd: true } : {}),
     certificates: [],
     members: [],
   };
@@ -106,7 +108,14 @@ function statusOf(view: MemberView, decision: Decision, sinceMs: number, before:
     before.decision.kind === kind && before.decision.reason === reason && before.decision.message === message;
   const since = same ? before.decision.since : instantOf(sinceMs, clock);
   const record = recordOf(view);
-  const { log: _log, room: _room, diskPace: _diskPace, lastEntry: _lastEntry, ...earlier } = before;
+  const {
+    log: _log,
+    room: _room,
+    diskPace: _diskPace,
+    lastEntry: _lastEntry,
+    isCopy: _isCopy,
+    ...earlier
+  } = before;
   const room = roomIn(view);
   return {
     ...earlier,
@@ -122,6 +131,7 @@ function statusOf(view: MemberView, decision: Decision, sinceMs: number, before:
     generation: record?.generation ?? marker?.generation ?? before.generation,
     ...logOf(view),
     ...lastEntryOf(view),
+    ...(originOfCopy(view) === undefined ? {} : { isCopy: true }),
     ...(room === undefined ? {} : { room }),
     ...(view.diskPace === undefined ? {} : { diskPace: view.diskPace }),
     members: membersOf(view) ?? before.members,
@@ -181,6 +191,7 @@ function etcdStatusOf(view: MemberView | undefined, self: Self): AgentStatus['et
     raftTerm: String(running?.raftTerm ?? 0n),
     raftIndex: String(running?.raftIndex ?? 0n),
     raftAppliedIndex: String(running?.raftAppliedIndex ?? 0n),
+    ...(running?.revision === undefined ? {} : { revision: String(running.revision) }),
     dbSizeBytes: running?.dbSizeBytes ?? 0,
     dbSizeInUseBytes: running?.dbSizeInUseBytes ?? 0,
     quotaBytes: (view && roomIn(view)?.quotaBytes) ?? self.quotaBytes,
@@ -214,7 +225,8 @@ function roleOf(member: Member, leaderId: EtcdId | undefined): AgentStatusMember
 
 /** Raft figures and sizes move all the time and would wake every waiter at each look. */
 function etagOf({ room: _room, diskPace: _diskPace, ...status }: Seen): string {
-  const { raftTerm, raftIndex, raftAppliedIndex, dbSizeBytes, dbSizeInUseBytes, ...etcd } = status.etcd;
+  const { raftTerm, raftIndex, raftAppliedIndex, revision, dbSizeBytes, dbSizeInUseBytes, ...etcd } =
+    status.etcd;
   const stable = JSON.stringify({ ...status, observedAt: '', etcd });
   return createHash('sha256').update(stable).digest('hex').slice(0, ETAG_CHARACTERS);
 }

@@ -25,6 +25,8 @@ export type StatusServerDeps = {
   readonly canReach: (ordinal: number, signal: AbortSignal) => Promise<boolean>;
   /** Whether etcd serves its client port, and no defragmenting is due for its start. */
   readonly hasStarted: (signal: AbortSignal) => Promise<boolean>;
+  /** Makes the agent read the formation record in its next cycle. */
+  readonly recheck: () => void;
   /** The preStop hook; calls while one is under way share its verdict. */
   readonly leave: () => Promise<LeaveVerdict>;
   /** Left out where it would go through the network as nothing else of the cluster does, in plain text. */
@@ -52,6 +54,7 @@ type Route = (url: URL, signal: AbortSignal) => Promise<Reply>;
  * - `/started`: whether clients may be sent to etcd; its startup probe.
  * - `/status`: everything, as JSON; `?since=ETAG&wait=30s` waits for a change.
  * - `/reach?ordinal=N`: whether this member can dial that one.
+ * - `/recheck`: makes the agent read the formation record in its next cycle. It changes nothing else.
  * - `/leave`: the preStop hook of the etcd container.
  * - `/metrics`: Prometheus.
  * - `/data/list`, `/data/files/…`: the data directory, while a recovery has etcd wait.
@@ -127,6 +130,13 @@ function probesOf(deps: StatusServerDeps): ReadonlyMap<string, Route> {
 function otherPagesOf(deps: StatusServerDeps): ReadonlyMap<string, Route> {
   return new Map<string, Route>([
     ['/status', async (url, signal) => status(deps, url, signal)],
+    [
+      '/recheck',
+      async () => {
+        deps.recheck();
+        return text(202, 'accepted\n');
+      },
+    ],
     ['/reach', async (url, signal) => reach(deps, url, signal)],
   ]);
 }

@@ -21,7 +21,9 @@ export type BuildDataDeps = {
   readonly hasher: string | undefined;
 };
 
-export type DataWish = Omit<SnapshotRestore, 'file' | 'skipsHashCheck'> & { readonly version: EtcdVersion };
+export type DataWish = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' | 'revision'> & {
+  readonly version: EtcdVersion;
+};
 
 /**
  * Uses `workFolder`, which nobody else may, on the file system of the data: it holds the whole snapshot and the data
@@ -51,7 +53,8 @@ export async function buildData(
       replay === undefined
         ? { file, skipsHashCheck: false }
         : await replayChanges(deps.etcdutl, file, replay, join(folder, 'replay'), signal);
-    await restoreSnapshot(deps.etcdutl, { ...data, ...source, dataDirectory: made }, signal);
+    const revision = replay?.revision ?? BigInt(manifest.etcd.revision);
+    await restoreSnapshot(deps.etcdutl, { ...data, ...source, revision, dataDirectory: made }, signal);
     await compareHash(deps, manifest, file, signal);
     await rename(made, wish.dataDirectory);
   } finally {

@@ -46,8 +46,12 @@ export async function buildFromSurvivor(
     await serveOnce(etcd, copy, signal);
     const file = join(copy, 'member', 'snap', 'db');
     const made = join(folder, 'data');
-    await restoreSnapshot(etcdutl, { ...wish, file, dataDirectory: made, skipsHashCheck: true }, signal);
     const revision = await revisionIn(etcdutl, file, signal);
+    await restoreSnapshot(
+      etcdutl,
+      { ...wish, file, revision, dataDirectory: made, skipsHashCheck: true },
+      signal,
+    );
     await rename(made, wish.dataDirectory);
     return revision;
   } finally {

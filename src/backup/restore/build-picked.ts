@@ -3,6 +3,7 @@ import { storedHistories } from '../archive/stored-history.ts';
 import { buildData, type DataWish } from './build-data.ts';
 import { type BuildDataAtDeps, type BuiltData, buildDataAt } from './build-data-at.ts';
 import { pickBackup } from './pick-backup.ts';
+import { resolvePick } from './resolve-pick.ts';
 import { newestPointOf, type PointWish } from './restore-point.ts';
 
 /**
@@ -11,11 +12,12 @@ import { newestPointOf, type PointWish } from './restore-point.ts';
  */
 export async function buildPicked(
   deps: BuildDataAtDeps,
-  pick: BackupPick,
+  requested: BackupPick,
   wish: DataWish,
   workFolder: string,
   signal: AbortSignal,
 ): Promise<BuiltData> {
+  const pick = await resolvePick(deps.store, requested, signal);
   if (pick.kind === 'newest') {
     const histories = await storedHistories(deps.store, pick.folder, signal);
     const point = pointIn(pick) ?? newestPointOf(histories);

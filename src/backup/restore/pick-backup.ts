@@ -7,7 +7,7 @@ import { BackupTooNewError } from './backup-too-new.ts';
 import { BackupDamagedError } from './read-snapshot.ts';
 
 /** The store holds no backup that fits, or what it holds is none. */
-class NoBackupError extends Error {
+export class NoBackupError extends Error {
   readonly code = 'BACKUP_MISSING';
 }
 

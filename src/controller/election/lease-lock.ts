@@ -1,8 +1,9 @@
 import type { LiveObject } from '../../kube/kube-object.ts';
 import type { RecordKeeper } from '../../kube/object-api.ts';
 import { failureText, type Outcome } from '../../kube/outcome.ts';
+import { LEASE } from '../../kube/resource-type.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { LEASE, type LeaseRecord, microTime, readLease, writeLease } from './lease-record.ts';
+import { type LeaseRecord, microTime, readLease, writeLease } from './lease-record.ts';
 
 export type LeaseLockOptions = {
   readonly leases: RecordKeeper;

@@ -1,9 +1,5 @@
 import * as v from 'valibot';
 import type { KubeObject, LiveObject } from '../../kube/kube-object.ts';
-import type { ResourceType } from '../../kube/resource-type.ts';
-
-/** coordination.k8s.io/v1 Lease, as leader election uses it (client-go 0.35: resourcelock/leaselock.go). */
-export const LEASE: ResourceType = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', plural: 'leases' };
 
 /** What a Lease says of who leads. Its times are for people; no rule compares them with a clock. */
 export type LeaseRecord = {

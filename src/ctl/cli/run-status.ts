@@ -1,4 +1,5 @@
 /** What `status` does once its command line is read. */
+
 import type { Command } from 'commander';
 import { EXIT } from '../../cli/exit-code.ts';
 import { pause } from '../../runtime/abort.ts';
@@ -11,6 +12,7 @@ import { resultText } from '../../terminal/print-result.ts';
 import { noteIfSlow } from '../../terminal/slow-note.ts';
 import type { Access } from '../access.ts';
 import { findClusters, missing } from '../observe/find-clusters.ts';
+import { findOperators } from '../observe/find-operators.ts';
 import { type ClusterReport, clusterReportOf } from '../tell/cluster-report.ts';
 import { renderCluster, renderClusters, type Telling } from '../tell/status-table.ts';
 import { programsOf, withAccess } from './with-access.ts';
@@ -48,10 +50,13 @@ async function statusText(
   program: string,
   signal: AbortSignal,
 ): Promise<string> {
-  const seen = await findClusters(access, allNamespaces ? undefined : access.namespace, signal);
+  const [seen, operators] = await Promise.all([
+    findClusters(access, allNamespaces ? undefined : access.namespace, signal),
+    findOperators(access.api, signal),
+  ]);
   const atMs = Date.now();
   const telling: Telling = { paint: paintFor(process.stdout, process.env), atMs, program };
-  const reports = seen.map((each) => clusterReportOf(each, atMs));
+  const reports = seen.map((each) => clusterReportOf(each, atMs, operators));
   if (name === undefined) {
     const result = { observedAt: timestampOf(atMs), clusters: reports };
     return resultText(output, result, listText(reports, allNamespaces, access, telling));

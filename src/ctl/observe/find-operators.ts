@@ -4,6 +4,7 @@ import { DEPLOYMENT } from '../../operator/objects/kinds.ts';
 import { maybe } from '../../operator/observe/pod-problem.ts';
 import { listAll } from './list-all.ts';
 import type { OperatorSeen } from './observation.ts';
+import { checkLease } from './operator-lease.ts';
 
 /** As the chart and install.yaml label it. */
 const OPERATOR = 'app.kubernetes.io/name=quorate,app.kubernetes.io/component=operator';
@@ -23,14 +24,14 @@ const deploymentSchema = v.object({
 
 /** The operators' Deployments, wherever they are; undefined for whoever may not look there. */
 export async function findOperators(
-  api: Pick<ObjectReader, 'list'>,
+  api: Pick<ObjectReader, 'list' | 'read'>,
   signal: AbortSignal,
 ): Promise<readonly OperatorSeen[] | undefined> {
   const listed = await listAll(api, DEPLOYMENT, { labelSelector: OPERATOR }, signal);
   if (listed.kind !== 'done') {
     return undefined;
   }
-  return listed.value.flatMap((object) => {
+  const operators = listed.value.flatMap((object) => {
     const parsed = v.safeParse(deploymentSchema, object);
     if (!parsed.success) {
       return [];
@@ -45,4 +46,21 @@ export async function findOperators(
       sinceMs: Number.isNaN(since) ? undefined : since,
     };
   });
+  return Promise.all(operators.map((operator) => withLease(api, operator, signal)));
+}
+
+/** The chart names the Lease after the Deployment. */
+async function withLease(
+  api: Pick<ObjectReader, 'read'>,
+  operator: OperatorSeen,
+  signal: AbortSignal,
+): Promise<OperatorSeen> {
+  const { namespace, name, isAvailable } = operator;
+  const lease = isAvailable ? await checkLease(api, { namespace, name }, signal) : undefined;
+  if (lease === undefined) {
+    return operator;
+  }
+  return lease.isRenewed
+    ? { ...operator, isRenewingLease: true }
+    : { ...operator, isRenewingLease: false, isAvailable: false, sinceMs: lease.renewedAtMs };
 }

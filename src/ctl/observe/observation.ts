@@ -1,7 +1,7 @@
 /** What is seen of clusters at one instant. All that is told of them is a pure function of this. */
 import type { KeptBackup } from '../../operator/backups/read-backup.ts';
 import type { ObservedClaim, ObservedPod, TypedCluster } from '../../operator/observe/observed-cluster.ts';
-import type { KeptRestore } from '../../operator/restores/read-restore.ts';
+import type { CachedRestore } from '../../operator/restores/read-restore.ts';
 
 /** One cluster, and its Pods. */
 export type SeenCluster = {
@@ -49,6 +49,8 @@ export type OperatorSeen = {
   readonly namespace: string;
   readonly name: string;
   readonly isAvailable: boolean;
+  /** Undefined if its Lease cannot be read. */
+  readonly isRenewingLease?: boolean | undefined;
   /** Whether it is to have any Pod. */
   readonly isWanted: boolean;
   /** Since when it has none that works. */
@@ -65,9 +67,11 @@ export type Observation = SeenCluster & {
   /** Events, and decisions of agents; oldest first. */
   readonly happenings: readonly Happening[];
   readonly backups: readonly KeptBackup[];
-  readonly restores: readonly KeptRestore[];
+  readonly restores: readonly CachedRestore[];
   /** Undefined: they may not be read. Empty: none is installed by a Deployment. */
   readonly operators: readonly OperatorSeen[] | undefined;
+  /** Whether each member that answered a direct request serves, by name. */
+  readonly probes?: Readonly<Record<string, boolean>>;
   /** What could not be looked at, and why: sentences. */
   readonly unseen: readonly string[];
 };

@@ -1,4 +1,5 @@
 /** Looks at all that there is of one cluster, once. */
+
 import { ETCD_BACKUP, ETCD_RESTORE } from '../../api/own-kinds.ts';
 import { EVENT } from '../../controller/events/event-record.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
@@ -19,6 +20,7 @@ import { findNamed } from './find-clusters.ts';
 import { findOperators } from './find-operators.ts';
 import { listAll } from './list-all.ts';
 import type { Happening, Observation, SeenCluster } from './observation.ts';
+import { probeMembers } from './probe-members.ts';
 import { readDecisions } from './read-decisions.ts';
 
 /** An agent logs a change of mind, and few other things. */
@@ -52,7 +54,10 @@ export async function observeCluster(
     backups: backups.map(readBackup).filter(({ spec }) => spec.clusterName === name),
     restores: restores.map(readRestore).filter(({ spec }) => spec.clusterName === name),
   };
-  const decisions = await decisionsOf(access, seen, unseen, signal);
+  const [decisions, probes] = await Promise.all([
+    decisionsOf(access, seen, unseen, signal),
+    probeMembers(access, seen.pods ?? [], signal),
+  ]);
   const parts = { cluster: name, claims: claimsBegin(name), etcdContainer: ETCD_CONTAINER };
   const subjects = subjectsOf(name, [...own.backups, ...own.restores]);
   return {
@@ -65,6 +70,7 @@ export async function observeCluster(
       (a, b) => a.atMs - b.atMs,
     ),
     operators,
+    probes,
     unseen,
   };
 }

@@ -1,8 +1,8 @@
 /** Clusters as `status` and `members` tell of them; what programs get is the same. */
 import type { ClusterPhase, MemberRole, MemberStatus } from '../../api/cluster-status.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import type { SeenCluster, SeenPod } from '../observe/observation.ts';
-import { stalenessOf } from './stale-status.ts';
+import type { OperatorSeen, SeenCluster, SeenPod } from '../observe/observation.ts';
+import { operatorOutage, stalenessOf } from './stale-status.ts';
 
 export type ClusterReport = {
   readonly namespace: string;
@@ -43,9 +43,13 @@ export type MemberReport = {
   readonly observedAt: string | null;
 };
 
-export function clusterReportOf(seen: SeenCluster, atMs: number): ClusterReport {
+export function clusterReportOf(
+  seen: SeenCluster,
+  atMs: number,
+  operators: readonly OperatorSeen[] = [],
+): ClusterReport {
   const { metadata, spec, status = {} } = seen.cluster;
-  const stale = stalenessOf(seen, atMs);
+  const stale = stalenessOf(seen, atMs) ?? operatorOutage(operators, atMs);
   return {
     namespace: metadata.namespace ?? 'default',
     name: metadata.name,

@@ -1,5 +1,7 @@
 /** What `why` says. */
+
 import type { Happening, Observation } from '../observe/observation.ts';
+import { isStatusConfirmed } from './contradictions.ts';
 import { findTroubles } from './find-troubles.ts';
 import type { Programs } from './patch-command.ts';
 import { plainWords } from './plain-words.ts';
@@ -43,7 +45,8 @@ export function explain(
   };
 }
 
-function allIsWell({ cluster, pods = [] }: Observation, member: string | undefined): string {
+function allIsWell(observation: Observation, member: string | undefined): string {
+  const { cluster, pods = [] } = observation;
   const { name } = cluster.metadata;
   if (member !== undefined) {
     return `${member} serves.`;
@@ -51,6 +54,9 @@ function allIsWell({ cluster, pods = [] }: Observation, member: string | undefin
   const { phase = 'Creating', conditions = [] } = cluster.status ?? {};
   const progress = conditions.find(({ type, status }) => type === 'Progressing' && status === 'True');
   const serving = pods.filter(({ ready }) => ready).length;
+  if (progress === undefined && !isStatusConfirmed(observation)) {
+    return `The status of ${name} reports no problem, but neither a member nor the operator's Lease could confirm that.`;
+  }
   return progress === undefined
     ? `${name} is well: ${serving} of ${cluster.spec.size ?? serving} members serve.`
     : `${name} is ${phase}, which takes its time: ${progress.message}`;

@@ -1,4 +1,5 @@
 /** What is wrong with a cluster, the cause before what follows from it. */
+
 import type { Condition } from '../../api/kubernetes.ts';
 import { worstCondition } from '../../api/worst-condition.ts';
 import { podNameOf } from '../../model/naming.ts';
@@ -6,6 +7,7 @@ import { needsHuman, warns } from '../../operator/members/attention.ts';
 import { withRemedy } from '../../operator/members/remedies.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { Observation } from '../observe/observation.ts';
+import { contradictionsOf } from './contradictions.ts';
 import { hangingMembers } from './hanging-members.ts';
 import { failingBackups, interruptedArchives, waitingRestores } from './job-troubles.ts';
 import { stalenessOf } from './stale-status.ts';
@@ -33,6 +35,9 @@ export function findTroubles(observation: Observation, member?: string): readonl
     ...lossOfData(observation),
     ...ofMembers,
     ...lossByHanging(observation),
+    ...contradictionsOf(observation).filter(
+      ({ member }) => member === undefined || ofMembers.every((each) => each.member !== member),
+    ),
     ...silence,
     // What an old status says may be over.
     ...(silence.length > 0 ? [] : conditions(observation, ofMembers)),
@@ -168,7 +173,7 @@ function silentOperator(observation: Observation): readonly Trouble[] {
 
 /** `known`: of members. That voters do not serve follows from that; a lost quorum has to be told all the same. */
 function conditions({ cluster, pods = [] }: Observation, known: readonly Trouble[]): readonly Trouble[] {
-  const { phase = 'Creating', conditions: all = [] } = cluster.status ?? {};
+  const { phase = 'Creating', conditions: all = [], quorumLoss } = cluster.status ?? {};
   const worst = worstCondition(all);
   if (
     worst === undefined ||
@@ -180,7 +185,12 @@ function conditions({ cluster, pods = [] }: Observation, known: readonly Trouble
   const isPassing = UNDER_WAY.has(phase) && worst.status !== 'True';
   const isTold = known.length > 0 && worst.type !== 'QuorumLost' && worst.type !== 'UpgradeBlocked';
   // It comes back with the members, unless there are some that do not. While a Pod is ready, nobody knows that yet.
-  const isForGood = known.length === 0 && !pods.some(({ ready }) => ready) && /\bGone: /.test(worst.message);
+  const isForGood =
+    known.length === 0 &&
+    !pods.some(({ ready }) => ready) &&
+    (quorumLoss?.lostMembers?.length ?? 0) > 0 &&
+    quorumLoss?.nextRecovery !== undefined &&
+    quorumLoss.cause !== 'ScaledDown';
   const lost = isForGood ? 'QuorumLost' : 'NoQuorum';
   const reason = worst.type === 'QuorumLost' ? lost : worst.reason;
   return isPassing || isTold ? [] : [{ reason, message: worst.message }];

@@ -1,41 +1,53 @@
-/** Whether a cluster needs the way out of a lost quorum, and what that would cost. */
+/** Decides whether a cluster needs a recovery, and describes what a recovery would lose. */
 import type { EtcdCluster, RecoverySpec } from '../../api/etcd-cluster.ts';
+import { lossSentences } from '../../api/quorum-loss-text.ts';
 
 type RecoveryPlan =
   | {
       readonly kind: 'possible';
-      /** Who is gone and who is left, in the operator's words. */
+      /** The lost and the surviving members. */
       readonly seen: string;
       readonly loss: string;
       readonly recovery: RecoverySpec;
     }
-  /** `why`: a sentence. */
+  /** `why` is a sentence. */
   | { readonly kind: 'needless'; readonly why: string };
 
 export type RecoveryWish = Pick<RecoverySpec, 'from' | 'survivor' | 'backupName'>;
 
 export function planRecovery({ metadata, spec, status = {} }: EtcdCluster, wish: RecoveryWish): RecoveryPlan {
   const { name } = metadata;
+  const { quorumLoss } = status;
   const lost = status.conditions?.find(({ type }) => type === 'QuorumLost');
-  if (lost?.status !== 'True') {
-    const why = lost === undefined ? 'nobody has said yet whether its quorum is lost' : lost.message;
-    return { kind: 'needless', why: `${name} is not to be recovered: ${why}` };
+  if (quorumLoss === undefined && lost?.status !== 'True') {
+    return needless(
+      `${name} does not need a recovery. ${lost?.message ?? 'The operator has not reported on its quorum yet.'}`,
+    );
   }
+  // An operator of an older release does not write status.quorumLoss.
   const generation = (status.generation ?? 1) + 1;
-  if (spec.recovery?.generation === generation) {
-    return { kind: 'needless', why: `a recovery of ${name} is under way: ${lost.message}` };
+  const next =
+    quorumLoss === undefined && spec.recovery?.generation !== generation
+      ? { generation }
+      : quorumLoss?.nextRecovery;
+  if (next === undefined) {
+    return needless(
+      `A recovery of ${name} is already running${quorumLoss?.restore === undefined ? '' : `: see EtcdRestore ${quorumLoss.restore}`}.`,
+    );
   }
-  return {
-    kind: 'possible',
-    seen: partsOf(lost.message).join(' ') || lost.message,
-    loss: lossBy(wish, status.lastBackupTime),
-    recovery: { generation, ...wish },
-  };
+  const seen = quorumLoss === undefined ? (lost?.message ?? '') : lossSentences(quorumLoss).join(' ');
+  if (wish.from === 'Survivor' && quorumLoss?.canRecoverFromSurvivor === false) {
+    return needless(`${name} has no surviving member that a recovery can use. ${seen} Use --from-backup.`);
+  }
+  const loss =
+    quorumLoss?.cause === 'DataCopied' && wish.from === 'Survivor'
+      ? 'Its volumes are copies. It becomes an independent cluster, and the original is not affected.'
+      : lossBy(wish, status.lastBackupTime);
+  return { kind: 'possible', seen, loss, recovery: { ...next, ...wish } };
 }
 
-/** `Gone: ….` and `Left: ….`, without the ways on that stand behind them. */
-function partsOf(message: string): readonly string[] {
-  return message.match(/\b(Gone|Left): .*?\.(?= [A-Z]|$)/g) ?? [];
+function needless(why: string): RecoveryPlan {
+  return { kind: 'needless', why };
 }
 
 function lossBy({ from, survivor }: RecoveryWish, lastBackupTime: string | undefined): string {

@@ -21,7 +21,7 @@ type Remedy = {
 
 /** The first that fits and is of use counts. */
 const REMEDIES: readonly Remedy[] = [
-  { against: ['QuorumLost', 'DataLost', 'TooManyVolumesEmpty'], command: ours('recover') },
+  { against: ['QuorumLost', 'DataLost', 'TooManyVolumesEmpty', 'DataCopied'], command: ours('recover') },
   { against: ['NoQuorum'], command: ours('status', '--watch') },
   { against: ['FormationBlocked'], command: annotate('etcd.etcd.io/adopt=true') },
   { against: ['OutOfMemory', 'OOMKilled'], command: patched(({ cluster }) => moreMemory(cluster.spec)) },

@@ -1,9 +1,11 @@
-/** What a restore in place would do, by what is known without reading the store. */
+/** Builds an EtcdRestore, and describes its effects without reading the store. */
+
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
-import type { EtcdRestore } from '../../api/etcd-restore.ts';
+import type { EtcdRestore, EtcdRestoreSpec } from '../../api/etcd-restore.ts';
 import type { PointInTime } from '../../api/times.ts';
 import type { KeptBackup } from '../../operator/backups/read-backup.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
+import { momentText } from './moment-text.ts';
 
 export type RestorePlan = {
   readonly manifest: EtcdRestore;
@@ -11,34 +13,82 @@ export type RestorePlan = {
   readonly effects: readonly string[];
 };
 
+type Source = {
+  readonly backup: KeptBackup;
+  /** If set, `backup` only provides the store and the key. */
+  readonly path?: string;
+  readonly pointInTime: PointInTime | undefined;
+};
+
+type Place = { readonly name: string; readonly namespace: string };
+
 export function planRestore(
   { metadata, status = {} }: EtcdCluster,
-  backup: KeptBackup,
-  pointInTime: PointInTime | undefined,
+  source: Source,
+  nowMs: number,
 ): RestorePlan {
   const { name, namespace = 'default' } = metadata;
-  const generation = (status.generation ?? 1) + 1;
+  // With the ID, the manifest cannot replace the data that a later restore brings.
+  const fence = status.clusterID === undefined ? {} : { clusterID: status.clusterID };
   return {
-    manifest: {
-      apiVersion: 'etcd.etcd.io/v1alpha1',
-      kind: 'EtcdRestore',
-      metadata: { name: nameEndingWith(name, `-restore-g${generation}`), namespace },
-      spec: {
-        backupName: backup.name,
-        clusterName: name,
-        restoreType: 'Replace',
-        ...(pointInTime === undefined ? {} : { pointInTime }),
-      },
-    },
+    manifest: manifestOf({ name, namespace }, source, { restoreType: 'Replace', ...fence }, nowMs),
     effects: [
-      `${name} gets the data of EtcdBackup ${backup.name}${momentText(pointInTime)}: ${whatIsStored(backup)}.`,
-      `All that was written since is given up. Each of its ${status.members?.length ?? status.size ?? 0} members keeps its old data in quarantine/.`,
-      'Clients are not served until the first member has the data; the cluster gets another ID, and a higher revision than any that they know.',
+      `${name} gets ${sourceText(source)}.`,
+      `All later writes are discarded. Each of its ${status.members?.length ?? status.size ?? 0} members keeps its old data in quarantine/.`,
+      'Clients are not served until the first member has the data. The cluster gets a new ID, and a higher revision than any that they know.',
     ],
   };
 }
 
-function momentText(point: PointInTime | undefined): string {
+/** `original` is the cluster that was backed up, if it still exists. */
+export function planNewCluster(
+  place: Place,
+  original: EtcdCluster | undefined,
+  source: Source,
+  nowMs: number,
+): RestorePlan {
+  const { recovery: _recovery, pause: _pause, size, ...spec } = original?.spec ?? {};
+  const clusterTemplate = { ...spec, ...(size ? { size } : {}) };
+  const specText = original === undefined ? 'the default spec' : `the spec of ${original.metadata.name}`;
+  return {
+    manifest: manifestOf(place, source, { restoreType: 'New', clusterTemplate }, nowMs),
+    effects: [`${place.name} is created with ${specText}, and gets ${sourceText(source)}.`],
+  };
+}
+
+function manifestOf(
+  { name, namespace }: Place,
+  { backup, path, pointInTime }: Source,
+  fields: Partial<EtcdRestoreSpec>,
+  nowMs: number,
+): EtcdRestore {
+  const { storageType, s3, gcs, azure, local, encryption } = backup.spec;
+  const store = Object.entries({ s3, gcs, azure, local, encryption }).filter(
+    ([, value]) => value !== undefined,
+  );
+  return {
+    apiVersion: 'etcd.etcd.io/v1alpha1',
+    kind: 'EtcdRestore',
+    // A restore runs at most once under one name.
+    metadata: { name: nameEndingWith(name, `-restore-${momentText(nowMs)}`), namespace },
+    spec: {
+      ...(path === undefined
+        ? { backupName: backup.name }
+        : { source: { storageType, ...Object.fromEntries(store), path } }),
+      clusterName: name,
+      ...fields,
+      ...(pointInTime === undefined ? {} : { pointInTime }),
+    },
+  };
+}
+
+function sourceText({ backup, path, pointInTime }: Source): string {
+  return path === undefined
+    ? `the data of EtcdBackup ${backup.name}${pointText(pointInTime)}: ${whatIsStored(backup)}`
+    : `the data of ${path}${pointText(pointInTime)}, from the store of EtcdBackup ${backup.name}`;
+}
+
+function pointText(point: PointInTime | undefined): string {
   const { time, revision } = point ?? {};
   return time === undefined
     ? revision === undefined

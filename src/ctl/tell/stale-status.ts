@@ -2,7 +2,7 @@
  * Whether anybody still writes the status of a cluster. A quiet cluster has an old one, so its age proves nothing; what
  * happened since and is not in it does.
  */
-import type { SeenCluster } from '../observe/observation.ts';
+import type { OperatorSeen, SeenCluster } from '../observe/observation.ts';
 
 /** An operator follows within a second, and a new one takes over within half a minute. */
 const FOLLOWED_WITHIN_MS = 60_000;
@@ -19,6 +19,17 @@ export function stalenessOf(seen: SeenCluster, atMs: number): Staleness | undefi
     ({ sinceMs }) => atMs - sinceMs > FOLLOWED_WITHIN_MS,
   );
   return signs.toSorted((a, b) => a.sinceMs - b.sinceMs)[0];
+}
+
+/** Returns the staleness of every status if operators are installed and none of them works. */
+export function operatorOutage(operators: readonly OperatorSeen[], atMs: number): Staleness | undefined {
+  const [down] = operators.some(({ isAvailable }) => isAvailable) ? [] : operators;
+  return (
+    down && {
+      sinceMs: down.sinceMs ?? atMs,
+      sign: `the operator ${down.namespace}/${down.name} is not running`,
+    }
+  );
 }
 
 function ofSpec({ cluster, specChangedAtMs }: SeenCluster): readonly Staleness[] {

@@ -17,7 +17,7 @@ export type ObservedBackup = {
   readonly invalid: string | undefined;
   readonly status: EtcdBackupStatus;
   /** Of a backup that is done once. */
-  readonly job: Pick<ObservedJob, 'failure'> | undefined;
+  readonly job: ObservedJob | undefined;
   /** Whether a schedule has made this object, whose Job carries it out already. */
   readonly isCarriedOut: boolean;
   /** Undefined: there is none that could be backed up, for now. */

@@ -44,6 +44,6 @@ export function readBackup({ metadata, spec = {}, status }: LiveObject): KeptBac
   };
 }
 
-export function readJob(object: LiveObject): Pick<ObservedJob, 'failure'> {
+export function readJob(object: LiveObject): ObservedJob {
   return { failure: failureOf(object) };
 }

@@ -9,6 +9,7 @@ const NEEDS_A_HUMAN: ReadonlySet<string> = new Set<Reason>([
   'VolumeUnwritable',
   'DataUnreadable',
   'DataTooOld',
+  'DataCopied',
   'GateUnusable',
   'PortTaken',
   'EtcdTooOld',

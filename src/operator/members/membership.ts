@@ -3,7 +3,7 @@ import type { MemberRole, MemberStatus } from '../../api/cluster-status.ts';
 import type { AgentStatus, AgentStatusMember } from '../../model/agent-status.ts';
 import { ordinalOfPodName } from '../../model/naming.ts';
 import type { ObservedCluster } from '../observe/observed-cluster.ts';
-import { clusterIdOf } from './formation.ts';
+import { clusterIdOf, generationOf } from './formation.ts';
 import { freshStatus, lastStatus, raftNumber, saysItServes } from './member-health.ts';
 
 export type ListedMember = {
@@ -78,7 +78,12 @@ type Report = {
 function bestReport(observed: ObservedCluster): Report | undefined {
   const reports = observed.pods.flatMap((pod): readonly Report[] => {
     const status = lastStatus(pod);
-    if (status === undefined || status.members.length === 0 || pod.agent.kind !== 'heard') {
+    if (
+      status === undefined ||
+      status.members.length === 0 ||
+      pod.agent.kind !== 'heard' ||
+      isOfReplacedCluster(observed, status)
+    ) {
       return [];
     }
     const serves = freshStatus(observed, pod) !== undefined && saysItServes(observed, status);
@@ -91,6 +96,11 @@ function bestReport(observed: ObservedCluster): Report | undefined {
       Number(b.applied > a.applied) - Number(b.applied < a.applied) ||
       b.heardAtMs - a.heardAtMs,
   )[0];
+}
+
+/** After a restore, an agent may still repeat the member list of the cluster that was replaced. */
+function isOfReplacedCluster(observed: ObservedCluster, { data }: AgentStatus): boolean {
+  return (generationOf(observed) ?? 1) > 1 && data?.clusterId !== clusterIdOf(observed);
 }
 
 function fromReport(observed: ObservedCluster, member: AgentStatusMember): ListedMember {

@@ -1,24 +1,10 @@
-/** The members that are left of a cluster whose quorum is lost, and which of them has the newest data. Pure. */
+/** The members that are left of a cluster whose quorum is lost. Pure. */
+
 import { rolledBackFrom } from '../../model/applied-note.ts';
-import { type LogEnd, mayHaveMore } from '../../model/last-entry.ts';
+import type { LogEnd } from '../../model/last-entry.ts';
+import type { Survivor } from '../../model/survivor.ts';
 import type { ObservedCluster } from '../observe/observed-cluster.ts';
 import { freshStatus, raftNumber } from './member-health.ts';
-
-export type Survivor = {
-  readonly name: string;
-  readonly ordinal: number;
-  /** The limit of learners that its etcd ran with; see the formation record. */
-  readonly maxLearners: number;
-  /** Whether its etcd waits, so that nobody writes to the data. */
-  readonly isHeld: boolean;
-  /** Undefined where its agent is too old to say. */
-  readonly last: LogEnd | undefined;
-  /** The entry that it had applied, where its volume was rolled back to before that. */
-  readonly rolledBackFrom?: bigint;
-};
-
-/** What `spec.survivor` says where the newest one is meant. */
-export const NEWEST = 'Newest';
 
 /** Those whose agents answer, and whose volumes hold data of the cluster. */
 export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
@@ -35,35 +21,12 @@ export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
     return {
       name: pod.name,
       ordinal: pod.ordinal,
-      maxLearners: formed.maxLearners,
       isHeld: status.decision.reason === 'HeldForRecovery',
       last,
+      ...(status.isCopy === true ? { isCopy: true as const } : {}),
       ...(from === undefined ? {} : { rolledBackFrom: from }),
     };
   });
-}
-
-/** The one whose data begins the new cluster, also of those that came back meanwhile; undefined where no log can be read. */
-export function chooseSurvivor(wanted: string, survivors: readonly Survivor[]): Survivor | undefined {
-  const held = survivors.filter(({ isHeld }) => isHeld);
-  if (wanted !== NEWEST) {
-    return held.find(({ name }) => name === wanted);
-  }
-  return held.reduce<Survivor | undefined>(
-    (best, each) => (mayHaveMore(each.last, best?.last) ? each : best),
-    undefined,
-  );
-}
-
-/** Such as `demo-2 (term 4, entry 812)`. */
-export function survivorText({ name, last, rolledBackFrom: from }: Survivor): string {
-  if (last === undefined) {
-    return name;
-  }
-  const back = from === undefined ? '' : `, rolled back from entry ${from}`;
-  return 'unreadable' in last
-    ? `${name} (its log cannot be read: ${last.unreadable})`
-    : `${name} (term ${last.term}, entry ${last.index}${back})`;
 }
 
 type Said = { readonly term: string; readonly index: string } | { readonly unreadable: string } | undefined;

@@ -107,6 +107,14 @@ export class AgentWatch {
     return report ?? { kind: 'never', askedSinceMs: sinceMs };
   }
 
+  /** Asks an agent to read the formation record now. The caller repeats this until the agent's report changes. */
+  async signal(cluster: string, podUid: string, signal: AbortSignal): Promise<void> {
+    const followed = this.#followed.get(cluster)?.get(podUid);
+    if (followed !== undefined) {
+      await this.#send(cluster, followed, '/recheck', ANSWER_MS_MAX, signal);
+    }
+  }
+
   #start(cluster: string, pod: FollowedPod): Followed {
     const followed: Followed = {
       address: pod.address,
@@ -155,10 +163,24 @@ export class AgentWatch {
     }
   }
 
-  async #ask(
+  #ask(
     cluster: string,
-    { address, secureName }: FollowedPod,
+    pod: FollowedPod,
     report: Heard | undefined,
+    signal: AbortSignal,
+  ): Promise<HttpAnswer> {
+    if (report?.reachable !== true) {
+      return this.#send(cluster, pod, '/status', ANSWER_MS_MAX, signal);
+    }
+    const query = new URLSearchParams({ since: report.status.etag, wait: `${WAIT_SECONDS}s` });
+    return this.#send(cluster, pod, `/status?${query}`, WAIT_SECONDS * 1_000 + ANSWER_MS_MAX, signal);
+  }
+
+  async #send(
+    cluster: string,
+    { address, secureName }: Pick<Followed, 'address'> & { readonly secureName?: string | undefined },
+    path: string,
+    timeoutMs: number,
     signal: AbortSignal,
   ): Promise<HttpAnswer> {
     const { http, secureHttp, agentPort, agentTlsPort } = this.#deps;
@@ -170,13 +192,7 @@ export class AgentWatch {
     const origin =
       secureName === undefined ? `http://${host}:${agentPort}` : `https://${host}:${agentTlsPort}`;
     const named = secureName === undefined ? {} : { serverName: secureName };
-    const url = new URL(`${origin}/status`);
-    if (report?.reachable !== true) {
-      return asks.send({ url: url.href, ...named, timeoutMs: ANSWER_MS_MAX }, signal);
-    }
-    url.search = new URLSearchParams({ since: report.status.etag, wait: `${WAIT_SECONDS}s` }).toString();
-    const timeoutMs = WAIT_SECONDS * 1_000 + ANSWER_MS_MAX;
-    return asks.send({ url: url.href, ...named, timeoutMs }, signal);
+    return asks.send({ url: new URL(`${origin}${path}`).href, ...named, timeoutMs }, signal);
   }
 
   /** The report after `answer`. By now the address may belong to another Pod. */

@@ -1,4 +1,5 @@
 /** What the operator knows of one cluster at one instant. All plans and the status are pure functions of this. */
+
 import type { EtcdCluster } from '../../api/etcd-cluster.ts';
 import type { PassThrough } from '../../api/kubernetes.ts';
 import type { SchemaFault } from '../../api/object-schema.ts';
@@ -8,6 +9,7 @@ import type { DataReturn } from '../../model/data-return.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { FormationRecord } from '../../model/formation-record.ts';
 import type { HoldNote } from '../../model/hold-note.ts';
+import type { RestoreRecord } from '../../model/restore-record.ts';
 import type { RestoreSource } from '../../model/restore-source.ts';
 import type { TlsMode } from '../../resources/tls-mode.ts';
 import type { ObservedSchedule } from './known-schedules.ts';
@@ -140,6 +142,8 @@ export type ObservedRecord =
       /** While members wait for a recovery; see `VersionedRecord`. */
       readonly hold?: HoldNote;
       readonly applied?: AppliedNote;
+      /** The running restore and the finished ones. */
+      readonly restores?: RestoreRecord;
     }
   | { readonly kind: 'absent' }
   | { readonly kind: 'unreadable'; readonly why: string };

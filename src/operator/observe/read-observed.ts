@@ -2,6 +2,7 @@
  * Live objects of Kubernetes, reduced to what the plans use, so that an operator of a thousand clusters needs little
  * memory. Fields with unexpected types are left out; an object that is not of its kind at all gives undefined.
  */
+
 import * as v from 'valibot';
 import { numberOf } from '../../api/quantity.ts';
 import { APPLIED_KEY, appliedNoteIn } from '../../model/applied-note.ts';
@@ -10,6 +11,7 @@ import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts'
 import { FORM_WITHOUT_KEY, parseFormationRecord, parseFormWithout } from '../../model/formation-record.ts';
 import { HOLD_KEY, type HoldNote, parseHoldNote } from '../../model/hold-note.ts';
 import { ordinalOfPodName } from '../../model/naming.ts';
+import { parseRestoreRecord, RESTORES_KEY, type RestoreRecord } from '../../model/restore-record.ts';
 import { parseRestoreSource, RESTORE_KEY, type RestoreSource } from '../../model/restore-source.ts';
 import { KEPT_BY_ARGO_CD } from '../../resources/claim-template.ts';
 import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
@@ -207,6 +209,7 @@ export function readRecord(object: unknown): ObservedRecord {
         record,
         resourceVersion: parsed.output.metadata.resourceVersion,
         ...(Object.keys(notes).length === 0 ? {} : { notes }),
+        ...restoresIn(notes[RESTORES_KEY]),
         ...restoreIn(notes[RESTORE_KEY]),
         ...returnIn(notes[RETURN_KEY]),
         ...holdIn(notes[HOLD_KEY]),
@@ -218,6 +221,11 @@ export function readRecord(object: unknown): ObservedRecord {
 function restoreIn(note: string | undefined): { readonly restore?: RestoreSource } {
   const restore = note === undefined ? undefined : parseRestoreSource(note);
   return restore === undefined || 'invalid' in restore ? {} : { restore };
+}
+
+function restoresIn(note: string | undefined): { readonly restores?: RestoreRecord } {
+  const restores = note === undefined ? undefined : parseRestoreRecord(note);
+  return restores === undefined || 'invalid' in restores ? {} : { restores };
 }
 
 function returnIn(note: string | undefined): { readonly returned?: DataReturn } {

@@ -1,7 +1,7 @@
 /** Whether etcd's authentication is to be on, and whether it may be on now. */
 import type { ConditionReason } from '../../api/condition-reasons.ts';
 import type { Condition } from '../../api/kubernetes.ts';
-import { formationOf } from '../members/formation.ts';
+import { clusterIdOf, formationOf, generationOf } from '../members/formation.ts';
 import type { ObservedCluster } from '../observe/observed-cluster.ts';
 
 const OFF: ConditionReason = 'AuthDisabled';
@@ -33,7 +33,22 @@ export function isAuthAnnounced(observed: ObservedCluster): boolean {
   return last !== undefined && last.reason !== OFF;
 }
 
-/** The condition AuthReady as it was written last. */
-export function lastAuthCondition({ cluster }: ObservedCluster): Condition | undefined {
-  return cluster.status?.conditions?.find(({ type }) => type === 'AuthReady');
+/** Returns the last condition AuthReady, unless it is about another cluster ID: restored data has its own users. */
+export function lastAuthCondition(observed: ObservedCluster): Condition | undefined {
+  const { cluster, record } = observed;
+  const isRestored =
+    (generationOf(observed) ?? 1) > 1 || (record.kind === 'present' && record.restore !== undefined);
+  return isRestored && cluster.status?.clusterID !== clusterIdOf(observed)
+    ? undefined
+    : cluster.status?.conditions?.find(({ type }) => type === 'AuthReady');
 }
+
+/** Returns whether authentication was checked for the current cluster ID, and is on or off as the spec asks. */
+export function isAuthSettled(observed: ObservedCluster): boolean {
+  const reason = lastAuthCondition(observed)?.reason;
+  return isAuthWanted(observed)
+    ? reason !== undefined && !UNSETTLED.includes(reason)
+    : !mayAuthBeOn(observed);
+}
+
+const UNSETTLED: readonly string[] = [OFF, 'AuthUnderWay', 'AuthDelayed'] satisfies ConditionReason[];

@@ -2,6 +2,7 @@
 
 import type { ConditionReason } from '../../api/condition-reasons.ts';
 import type { Problem } from '../../model/problem.ts';
+import { isFrozenForRestore } from '../members/active-restore.ts';
 import type { ObservedCluster } from '../observe/observed-cluster.ts';
 import { planRollout, type RolloutPlan } from './plan-rollout.ts';
 import { planSize, type SizePlan } from './plan-size.ts';
@@ -21,12 +22,12 @@ export function planCluster(observed: ObservedCluster, unbuildable?: Problem<Con
   const blocked = whyBlocked(observed, unbuildable);
   const version = planVersion(observed);
   const rollout = planRollout(observed, version.restart);
-  if (blocked !== undefined) {
+  if (blocked !== undefined || isFrozenForRestore(observed)) {
     return {
       blocked,
       size: { replicas: observed.statefulSet?.replicas ?? 0 },
       version: asItIs(observed, version),
-      rollout: withoutReplacing(rollout, blocked.message),
+      rollout: withoutReplacing(rollout, blocked?.message ?? 'Waiting for the restore to finish.'),
     };
   }
   const template = observed.statefulSet?.templateVersion;

@@ -3,11 +3,15 @@
  * Nor does a template that does not work cost more than the first member that got it.
  */
 
+import { formationOf } from '../members/formation.ts';
 import { freshStatus, saysItServes } from '../members/member-health.ts';
-import { isListedVoter } from '../members/membership.ts';
+import { isListedVoter, mayHaveVoted, membershipOf } from '../members/membership.ts';
 import { isStuck } from '../members/pod-report.ts';
 import { gapsOf, isListedOtherwise } from '../members/wholeness.ts';
 import type { ObservedCluster, ObservedPod } from '../observe/observed-cluster.ts';
+
+/** With fewer voters, nothing can be written while one of them restarts. */
+export const VOTERS_THAT_SPARE_ONE = 3;
 
 /** Members that start, or lose each other for a moment, serve again within this time. */
 const DOWN_MS = 60_000;
@@ -31,7 +35,7 @@ export function outOfTurn(
   }
   const gaps = gapsOf(observed);
   const only = gaps.length === 1 ? there.find((pod) => pod === gaps[0]?.pod) : undefined;
-  if (only !== undefined && isBroken(observed, only)) {
+  if (only !== undefined && isBroken(observed, only) && !isTooSmallToRoll(observed)) {
     return only;
   }
   const replaced = observed.pods.filter((pod) => !outdated.includes(pod));
@@ -73,7 +77,7 @@ function isIdle(observed: ObservedCluster, pod: ObservedPod): boolean {
   return !pod.ready && (!pod.etcdRuns || state === 'at-gate' || state === 'gate-unusable');
 }
 
-function isEphemeral({ cluster }: ObservedCluster): boolean {
+export function isEphemeral({ cluster }: ObservedCluster): boolean {
   return cluster.spec.storage?.medium === 'Ephemeral';
 }
 
@@ -82,4 +86,10 @@ function isBroken(observed: ObservedCluster, pod: ObservedPod): boolean {
   const status = freshStatus(observed, pod);
   const seemsToServe = pod.ready || (status !== undefined && saysItServes(observed, status));
   return pod.problem !== undefined || !seemsToServe || isListedOtherwise(observed, pod);
+}
+
+/** Returns whether replacing a voter's Pod would delete data that no quorum could give back. */
+export function isTooSmallToRoll(observed: ObservedCluster): boolean {
+  const voters = membershipOf(observed).members.filter(mayHaveVoted).length;
+  return isEphemeral(observed) && formationOf(observed) === 'Formed' && voters < VOTERS_THAT_SPARE_ONE;
 }

@@ -4,7 +4,7 @@ import { freshStatus, isMember, lastStatus, leaderIdOf } from '../members/member
 import { isListedVoter } from '../members/membership.ts';
 import { type Gap, gapsOf, nameGaps, serviceOf } from '../members/wholeness.ts';
 import type { ObservedCluster, ObservedPod } from '../observe/observed-cluster.ts';
-import { nextOutOfTurnMs, outOfTurn } from './out-of-turn.ts';
+import { isTooSmallToRoll, nextOutOfTurnMs, outOfTurn, VOTERS_THAT_SPARE_ONE } from './out-of-turn.ts';
 
 /** The Pod to replace next, so that it gets the current template. */
 export type RolloutPlan =
@@ -18,9 +18,6 @@ export type RolloutPlan =
       /** When time alone may change that. */
       readonly againAtMs?: number;
     };
-
-/** With fewer voters, nothing can be written while one of them restarts. */
-const VOTERS_THAT_SPARE_ONE = 3;
 
 /**
  * Replaces one Pod at a time: followers first, the leader last, and the next one only when the cluster is whole
@@ -72,6 +69,9 @@ function whyNotNext(observed: ObservedCluster, due: readonly ObservedPod[]): str
   const gaps = gapsOf(observed).filter((gap) => !isKeptOut(observed, gap, due));
   if (gaps.length > 0) {
     return `waiting for ${nameGaps(gaps)}`;
+  }
+  if (isTooSmallToRoll(observed)) {
+    return `that would delete the ephemeral data of a cluster this small, so set spec.size to ${VOTERS_THAT_SPARE_ONE} first`;
   }
   const decisions = observed.pods.flatMap((pod) => freshStatus(observed, pod)?.decision ?? []);
   const differs = decisions.find(({ reason }) => saysDataDiffers(reason));

@@ -7,6 +7,7 @@ import { freshStatus, isHealthyVoter } from '../members/member-health.ts';
 import { type ListedMember, mayVote, membershipOf } from '../members/membership.ts';
 import { gapAt, nameGaps, ordinalsOf } from '../members/wholeness.ts';
 import type { ObservedCluster, ObservedPod } from '../observe/observed-cluster.ts';
+import { isTooSmallToRoll } from './out-of-turn.ts';
 
 /** How many Pods the StatefulSet shall have, and why not as many as the spec asks for. */
 export type SizePlan = {
@@ -237,9 +238,12 @@ function mayLinger(observed: ObservedCluster, member: ListedMember): boolean {
   return pod.nodeName !== undefined && freshStatus(observed, pod) === undefined && !isJustEnding;
 }
 
-/** Whether the rollout waits for a member that is about to leave. */
+/** Whether the rollout waits for a member that is about to leave, or for more members. */
 function freesRollout(observed: ObservedCluster, wanted: number): boolean {
   const current = observed.statefulSet?.replicas ?? 0;
+  if (wanted > current && isTooSmallToRoll(observed)) {
+    return true;
+  }
   return ordinalsOf(current)
     .slice(wanted)
     .some((ordinal) => {

@@ -1,9 +1,10 @@
 /** `spec.recovery`: a human gives up what a lost quorum still held. Everything after that is done by an EtcdRestore. */
+import { RESTORE_FINALIZER } from '../../api/annotations.ts';
 import type { RecoverySpec } from '../../api/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../../api/etcd-restore.ts';
 import { ETCD_RESTORE } from '../../api/own-kinds.ts';
-import { nameEndingWith } from '../../resources/backup/run-name.ts';
 import { ownerReferenceOf } from '../../resources/object-metadata.ts';
+import { hasFinished, recoveryNameOf } from '../members/active-restore.ts';
 import type { ReconcileStep } from './reconcile-step.ts';
 import { blockedBy, CONTINUE, failed } from './step.ts';
 
@@ -13,18 +14,28 @@ export const beginRecovery: ReconcileStep = {
     const { namespace, name, uid, cluster, record, schedules = [] } = observed;
     const { recovery } = cluster.spec;
     const formed = record.kind === 'present' && record.record.phase === 'Formed' ? record.record : undefined;
-    if (recovery === undefined || recovery.generation !== (formed?.generation ?? Number.NaN) + 1) {
+    if (recovery === undefined || formed === undefined || recovery.generation !== formed.generation + 1) {
       return CONTINUE;
     }
-    const spec = restoreSpecOf(name, recovery, schedules[0]?.name);
+    const restore = recoveryNameOf(name, recovery.generation, recovery.attempt);
+    if (hasFinished(observed, restore)) {
+      return CONTINUE;
+    }
+    const spec = restoreSpecOf(
+      { clusterName: name, clusterID: formed.clusterId },
+      recovery,
+      schedules[0]?.name,
+    );
     if (spec === undefined) {
       const message = `spec.recovery asks for a backup, and nothing backs up ${name} regularly: name an EtcdBackup in recovery.backupName, or recover from: Survivor.`;
       return blockedBy({ reason: 'SpecInvalid', message });
     }
     const { apiVersion, kind } = ETCD_RESTORE;
     const metadata = {
-      name: recoveryNameOf(name, recovery.generation),
+      name: restore,
       namespace,
+      // With the finalizer from the start, every deletion is recorded as a cancellation.
+      finalizers: [RESTORE_FINALIZER],
       // A later cluster of this name begins to count anew.
       ownerReferences: [ownerReferenceOf(name, uid)],
     };
@@ -36,18 +47,13 @@ export const beginRecovery: ReconcileStep = {
   },
 };
 
-/** Such as `demo-recovery-g2`. */
-export function recoveryNameOf(cluster: string, generation: number): string {
-  return nameEndingWith(cluster, `-recovery-g${generation}`);
-}
-
 function restoreSpecOf(
-  clusterName: string,
+  target: Pick<EtcdRestoreSpec, 'clusterName' | 'clusterID'>,
   { from, survivor = 'Newest', backupName, pointInTime }: RecoverySpec,
   /** An EtcdBackup that backs it up regularly. */
   schedule: string | undefined,
 ): EtcdRestoreSpec | undefined {
-  const common = { clusterName, restoreType: 'Replace' } as const;
+  const common = { ...target, restoreType: 'Replace', requireQuorumLoss: true } as const;
   if (from === 'Survivor') {
     return { ...common, survivor };
   }

@@ -10,6 +10,7 @@ import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import { bytesWhileGrowing } from '../plan/volume-growth.ts';
 import type { AppliedObjects } from './applied-objects.ts';
 import { applyObjects, removeSurplus } from './apply-objects.ts';
+import { awaitRestore, freezeForRestore } from './await-restore.ts';
 import { backUpBeforeUpgrade } from './back-up-before-upgrade.ts';
 import { beginRecovery } from './begin-recovery.ts';
 import { claimCluster } from './claim-cluster.ts';
@@ -57,8 +58,10 @@ export type CarriedOut = {
 const STEPS: readonly ReconcileStep[] = [
   claimCluster,
   ensureRecord,
+  awaitRestore,
   beginRecovery,
   settleOldData,
+  freezeForRestore,
   correctStorage,
   claimVolumes,
   backUpBeforeUpgrade,

@@ -2,14 +2,8 @@
  * Creates the formation record once; from then on only agents write it. It says `Unformed` only if nothing was ever
  * formed: not if status has a cluster ID, nor if there are volumes that are older than the cluster.
  */
-import { RESTORE_ANNOTATION } from '../../api/annotations.ts';
-import type { EtcdRestoreStatus } from '../../api/etcd-restore.ts';
-import { ETCD_RESTORE_SCHEMA } from '../../api/etcd-restore-schema.ts';
-import { fittingFields } from '../../api/object-schema.ts';
-import { ETCD_RESTORE } from '../../api/own-kinds.ts';
 import type { FormationRecord } from '../../model/formation-record.ts';
 import { etcdIdOfHex } from '../../model/member.ts';
-import { formatRestoreSource, RESTORE_KEY } from '../../model/restore-source.ts';
 import { formationConfigMap } from '../../resources/config-map.ts';
 import { isOfAnother, isOurs, ownerUidOf } from '../objects/is-ours.ts';
 import { CONFIG_MAP } from '../objects/kinds.ts';
@@ -41,11 +35,7 @@ export const ensureRecord: ReconcileStep = {
         'the formation record is missing and no cluster ID is known. The cluster may have been formed, so nothing starts until a human writes the record again';
       return { kind: 'wait', why, afterMs: RECORD_LOST_MS };
     }
-    const notes = await restoreNotes(context, record, signal);
-    if ('kind' in notes) {
-      return notes;
-    }
-    const object = formationConfigMap(blueprint, record, notes.notes);
+    const object = formationConfigMap(blueprint, record);
     const outcome = await records.create(CONFIG_MAP, { ...object }, signal);
     const isThere = outcome.kind === 'conflict' && outcome.reason === 'AlreadyExists';
     if (isThere) {
@@ -54,47 +44,6 @@ export const ensureRecord: ReconcileStep = {
     return outcome.kind === 'done' ? CONTINUE : failed('the formation record', outcome);
   },
 };
-
-/** The data that a restore has made may take minutes. */
-const DATA_AWAITED_MS = 2_000;
-
-/**
- * What a cluster that is made by a restore begins with. Without it the cluster would be formed empty, so it waits for as
- * long as it takes.
- */
-async function restoreNotes(
-  { observed, reader }: ReconcileContext,
-  { phase, generation }: FormationRecord,
-  signal: AbortSignal,
-): Promise<StepEnd | { readonly notes: Readonly<Record<string, string>> }> {
-  const name = observed.cluster.metadata.annotations?.[RESTORE_ANNOTATION];
-  if (name === undefined || phase !== 'Unformed') {
-    return { notes: {} };
-  }
-  const found = await reader.read(ETCD_RESTORE, { namespace: observed.namespace, name }, signal);
-  if (found.kind !== 'done' && found.kind !== 'not-found') {
-    return failed(`EtcdRestore ${name}`, found);
-  }
-  const status = found.kind === 'done' ? found.value['status'] : undefined;
-  const { data, phase: restored } = fittingFields(ETCD_RESTORE_SCHEMA, 'status', status)
-    .fields as EtcdRestoreStatus;
-  if (found.kind === 'done' && data !== undefined) {
-    return {
-      notes: { [RESTORE_KEY]: formatRestoreSource({ generation, ...data, by: found.value.metadata.uid }) },
-    };
-  }
-  return found.kind === 'done' && restored !== 'Failed'
-    ? {
-        kind: 'wait',
-        why: `EtcdRestore ${name} still makes the data`,
-        afterMs: DATA_AWAITED_MS,
-        awaited: { reason: 'RestoreUnderWay', message: `Waiting for the data of EtcdRestore ${name}.` },
-      }
-    : blockedBy({
-        reason: 'RestoreFailed',
-        message: `This cluster was made to hold the data of EtcdRestore ${name}, which ${found.kind === 'done' ? 'has failed' : 'is gone'}. It holds nothing: delete it, and restore once more.`,
-      });
-}
 
 /**
  * Why the record exists although the views do not show it: they are late, a deleted cluster of the same name left it,

@@ -105,12 +105,17 @@ const removeRecord: Step<TakeDownContext> = {
 const letGo: Step<TakeDownContext> = {
   name: LAST_STEP,
   run: async ({ observed, writer }, signal) => {
-    const { apiVersion, kind, metadata } = observed.cluster;
-    if (metadata.finalizers?.includes(FINALIZER) !== true) {
+    const { name, namespace, uid, cluster } = observed;
+    const { finalizers = [] } = cluster.metadata;
+    if (!finalizers.includes(FINALIZER)) {
       return CONTINUE;
     }
-    const bare = { name: observed.name, namespace: observed.namespace, uid: observed.uid };
-    const outcome = await writer.apply(ETCD_CLUSTER, { apiVersion, kind, metadata: bare }, signal);
+    const outcome = await writer.removeFinalizer(
+      ETCD_CLUSTER,
+      { name, namespace, uid, finalizers },
+      FINALIZER,
+      signal,
+    );
     return unlessChanged('the finalizer', outcome);
   },
 };
@@ -140,9 +145,7 @@ const ORPHAN_FINALIZER = 'orphan';
 const ORPHANED_MS = 10_000;
 
 /**
- * Once the garbage collector has done its part, the StatefulSet has no owner any more. Before that, nothing is changed:
- * to apply without our finalizer would remove the collector's, too, since no field manager owns it (Kubernetes 1.34),
- * and everything would be collected.
+ * Once the garbage collector has done its part, the StatefulSet has no owner any more. Before that, nothing is changed.
  */
 async function whetherOrphaned(
   { observed, reader }: TakeDownContext,

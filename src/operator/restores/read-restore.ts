@@ -1,33 +1,78 @@
-/** What is kept in memory of an EtcdRestore. */
+/** The parts of an EtcdRestore that the operator caches. */
+
+import { createHash } from 'node:crypto';
+import { RESTORE_FINALIZER } from '../../api/annotations.ts';
 import type { EtcdRestoreSpec, EtcdRestoreStatus } from '../../api/etcd-restore.ts';
 import { ETCD_RESTORE_SCHEMA } from '../../api/etcd-restore-schema.ts';
 import { fittingFields } from '../../api/object-schema.ts';
+import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
 import { RESTORE_RULES } from '../../api/restore-rules.ts';
 import { brokenRule, type Judged } from '../../api/rule.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
-import type { ObservedRestore } from './observed-restore.ts';
 
-/** Keeps an EtcdRestore until its cluster has one data or the other. */
-export const RESTORE_FINALIZER = 'etcd.etcd.io/restore';
+export type CachedRestore = {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  readonly generation: number;
+  readonly createdAtMs: number;
+  readonly isDeleted: boolean;
+  readonly finalizers: readonly string[];
+  /** Whether the operator created it for `spec.recovery`. */
+  readonly isOwnedByCluster: boolean;
+  readonly spec: EtcdRestoreSpec;
+  /** Why the spec is invalid. */
+  readonly invalid: string | undefined;
+  readonly status: EtcdRestoreStatus;
+};
 
-export type KeptRestore = Omit<ObservedRestore, 'nowMs' | 'job' | 'backupProblem' | 'cluster' | 'heldOthers'>;
-
-export function readRestore({ metadata, spec = {}, status }: LiveObject): KeptRestore {
+export function readRestore({ metadata, spec = {}, status }: LiveObject): CachedRestore {
   const { fields, fault } = fittingFields(ETCD_RESTORE_SCHEMA, 'spec', spec);
   const broken =
     fault === undefined
       ? brokenRule(RESTORE_RULES, { metadata, spec } as Judged<EtcdRestoreSpec>)
       : undefined;
-  const known = fittingFields(ETCD_RESTORE_SCHEMA, 'status', status).fields as EtcdRestoreStatus;
   return {
     name: metadata.name,
     namespace: metadata.namespace ?? '',
     uid: metadata.uid,
     generation: metadata.generation ?? 1,
+    createdAtMs: Date.parse(metadata.creationTimestamp ?? ''),
     isDeleted: metadata.deletionTimestamp !== undefined,
-    isHeld: metadata.finalizers?.includes(RESTORE_FINALIZER) === true,
+    finalizers: metadata.finalizers ?? [],
+    isOwnedByCluster: metadata.ownerReferences?.some(({ kind }) => kind === ETCD_CLUSTER.kind) === true,
     spec: fields as unknown as EtcdRestoreSpec,
     invalid: fault === undefined ? broken?.message : `${fault.field} ${fault.message}; correct the spec`,
-    status: known,
+    status: fittingFields(ETCD_RESTORE_SCHEMA, 'status', status).fields as EtcdRestoreStatus,
   };
+}
+
+export function isFinished({ status: { phase } }: Pick<CachedRestore, 'status'>): boolean {
+  return phase === 'Completed' || phase === 'Failed';
+}
+
+export function hasFinalizer({ finalizers }: CachedRestore): boolean {
+  return finalizers.includes(RESTORE_FINALIZER);
+}
+
+const DIGEST_CHARS = 12;
+
+/**
+ * Identifies what a restore asks for, so that a re-created object is recognised. Digests are stored, so the list of
+ * fields must not change: a new default in a later release would otherwise make an old request look new.
+ */
+export function specDigestOf({
+  restoreType,
+  backupName,
+  source,
+  survivor,
+  pointInTime,
+  clusterID,
+  dryRun,
+}: EtcdRestoreSpec): string {
+  const parts = [
+    ...[restoreType ?? 'New', backupName, source?.path, survivor],
+    ...[pointInTime?.time, pointInTime?.revision, clusterID, dryRun === true],
+  ];
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, DIGEST_CHARS);
 }

@@ -4,13 +4,8 @@ import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/etcd-backup.ts'
 import type { EtcdRestoreSpec } from '../../api/etcd-restore.ts';
 import type { PointInTime } from '../../api/times.ts';
 import type { BackupPick } from '../../resources/restore/restore-order.ts';
-import { chooseSurvivor, type Survivor } from '../members/survivors.ts';
-import type { ObservedTarget } from './observed-restore.ts';
 
-/** What the data is made of. */
-export type ChosenSource = ChosenBackup | { readonly survivor: Survivor };
-
-type ChosenBackup = {
+export type ChosenBackup = {
   readonly store: BackupStore;
   readonly encryption: BackupEncryption | undefined;
   readonly pick: BackupPick;
@@ -52,12 +47,6 @@ export function chosenBackup(
   return phase !== 'Completed' || at < 0
     ? `EtcdBackup ${name} is not complete.`
     : { store: spec, encryption, pick: { kind: 'named', name: storagePath.slice(at + 1) } };
-}
-
-/** The member that is left which `wanted` means, once all of them wait; or why there is none yet. */
-export function chosenSurvivor(wanted: string, cluster: ObservedTarget | undefined): ChosenSource | string {
-  const survivor = cluster === undefined ? undefined : chooseSurvivor(wanted, cluster.survivors);
-  return survivor === undefined ? 'No member that is left is chosen yet.' : { survivor };
 }
 
 function until({ time, revision }: PointInTime = {}): { untilMs?: number; untilRevision?: number } {

@@ -1,5 +1,6 @@
 import type { ClusterPhase } from '../../api/cluster-status.ts';
-import { formationOf } from '../members/formation.ts';
+import { restoreInEffect } from '../members/active-restore.ts';
+import { formationOf, generationOf } from '../members/formation.ts';
 import { servesClients } from '../members/member-health.ts';
 import { membershipOf, rememberedRows } from '../members/membership.ts';
 import type { ObservedCluster } from '../observe/observed-cluster.ts';
@@ -15,8 +16,6 @@ import { failureOf } from './conditions/failure.ts';
  * The phase of a cluster. Each reconcile derives it anew, so that `Failed` ends with its cause. The last phase is
  * only used to tell similar states apart: a member that joins for the first time (Creating, Scaling) and one that
  * comes back (Recovering). Nothing is decided by the phase.
- *
- * `Restoring` is set by restores, for as long as they take.
  */
 export function clusterPhase(
   observed: ObservedCluster,
@@ -28,6 +27,9 @@ export function clusterPhase(
   }
   if (failureOf(observed, plan) !== undefined) {
     return 'Failed';
+  }
+  if (restoreInEffect(observed) !== undefined) {
+    return 'Restoring';
   }
   if (wantedSize(observed) === 0) {
     return observed.pods.length === 0 && plan.size.replicas === 0 ? 'Stopped' : 'Scaling';
@@ -42,7 +44,7 @@ export function clusterPhase(
     return 'Upgrading';
   }
   const before = observed.cluster.status?.phase ?? 'Creating';
-  if (before === 'Creating') {
+  if (before === 'Creating' && (generationOf(observed) ?? 1) === 1) {
     return 'Creating';
   }
   if (isScaling(observed)) {

@@ -1,9 +1,11 @@
 /** The status of a cluster: a pure function of what was observed and done, computed whole in each reconcile. */
+
 import type { EtcdClusterStatus } from '../../api/cluster-status.ts';
 import { formatEtcdVersion } from '../../model/etcd-version.ts';
 import { serviceHostOf } from '../../model/naming.ts';
 import { objectNamesOf } from '../../resources/names.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
+import { restoreInEffect } from '../members/active-restore.ts';
 import { warns } from '../members/attention.ts';
 import { clusterIdOf, generationOf } from '../members/formation.ts';
 import { freshStatus } from '../members/member-health.ts';
@@ -16,6 +18,7 @@ import { conditionsOf, type Finding, shortened, worstMessage } from './condition
 import { failureOf } from './conditions/failure.ts';
 import { servingPods } from './conditions/findings.ts';
 import { leaderOf, memberStatuses } from './member-statuses.ts';
+import { quorumLossOf } from './quorum-loss-status.ts';
 
 /** Settings of the operator, and what follows from the cluster's name. */
 export type StatusSettings = {
@@ -52,6 +55,9 @@ export function clusterStatus(
     clientEndpoints: clientEndpoints(observed, settings),
     members: memberStatuses(observed),
     conditions: conditionsOf(observed, findings),
+    ...(findings.some(({ type, status }) => type === 'QuorumLost' && status !== 'False')
+      ? { quorumLoss: quorumLossOf(observed) }
+      : {}),
     ...(message === '' ? {} : { message }),
     ...(running === undefined ? {} : { version: `v${formatEtcdVersion(running)}` }),
     targetVersion: `v${formatEtcdVersion(version)}`,
@@ -65,9 +71,14 @@ export function clusterStatus(
 /** If the phase is `Failed`, the message is its cause, whatever else is wrong. */
 function messageOf(observed: ObservedCluster, plan: Reconciled, findings: readonly Finding[]): string {
   const cause = failureOf(observed, plan) ?? plan.problem;
-  return cause === undefined
+  if (cause !== undefined) {
+    return shortened(cause.message);
+  }
+  // Members that restart for a restore report a missing quorum, which is expected.
+  const restore = restoreInEffect(observed);
+  return restore === undefined
     ? worstMessage(findings) || shortened(earlyWord(observed) ?? '')
-    : shortened(cause.message);
+    : `EtcdRestore ${restore.name} is in the state ${restore.state}. Its status has the details.`;
 }
 
 /** Where all is well, what will not stay so by itself. */

@@ -8,7 +8,6 @@ import { hasherOf } from '../../etcd/etcdutl.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdBinaries } from '../install/etcd-binaries.ts';
 import type { NewData } from '../local/restore-data.ts';
-import type { Survivor } from '../local/survivors.ts';
 
 export type BackupPick = Parameters<typeof buildPicked>[1];
 
@@ -39,7 +38,7 @@ export async function buildLocalData(
 export function buildOfSurvivor(
   { etcd, etcdutl }: EtcdBinaries,
   version: EtcdVersion,
-  { dataDirectory, maxLearners }: Pick<Survivor, 'dataDirectory' | 'maxLearners'>,
+  { dataDirectory, maxLearners }: { readonly dataDirectory: string; readonly maxLearners: number },
   data: NewData,
   signal: AbortSignal,
 ): Promise<bigint> {

@@ -118,15 +118,8 @@ async function runUntilStopped(
         agentEntry: [agentProgram()],
         environment: process.env,
         record: () => startRecording(folder, version, etcd),
-        recover: async (dataDirectory, wish, given) => {
-          await buildOfSurvivor(
-            etcd,
-            version,
-            { dataDirectory, maxLearners: maxLearnersOf(version) },
-            wish,
-            given,
-          );
-        },
+        recover: (dataDirectory, wish, given) =>
+          buildOfSurvivor(etcd, version, { dataDirectory, maxLearners: maxLearnersOf(version) }, wish, given),
         view: viewFor(options),
       },
       signal,

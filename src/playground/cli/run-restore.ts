@@ -10,12 +10,11 @@ import type { OutputFormat } from '../../terminal/output-option.ts';
 import { isInstallProblem } from '../install/etcd-binaries.ts';
 import { pathsOf } from '../local/cluster-layout.ts';
 import { checkEtcdVersion, openState } from '../local/open-state.ts';
-import { type NewData, restoreData } from '../local/restore-data.ts';
+import { type NewData, type RestoreDataDeps, restoreData } from '../local/restore-data.ts';
 import { archivePlaceOf, backupPlaceOf } from './backup-place.ts';
 import { type BackupPick, buildLocalData } from './build-local-data.ts';
 import { ensureEtcd } from './ensure-etcd.ts';
-import { endCluster } from './run-down.ts';
-import { runUp } from './run-up.ts';
+import { memberControls } from './member-controls.ts';
 import { stateFolderOf } from './state-folder.ts';
 
 export type RestoreArguments = {
@@ -50,14 +49,17 @@ export async function runRestore(text: string, options: RestoreArguments, comman
           ...(time === undefined ? {} : { untilMs: time }),
         }
       : { kind: 'named', name: backup.name };
-  const isRestored = await interruptible((signal) => restore(folder, settings, pickFor, signal));
-  return isRestored ? runUp({ ...options, foreground: false }, command) : EXIT.failure;
+  const isRestored = await interruptible((signal) =>
+    restore(folder, settings, pickFor, memberControls(folder, options, command, signal), signal),
+  );
+  return isRestored ? EXIT.ok : EXIT.failure;
 }
 
 async function restore(
   folder: string,
   settings: StoreSettings,
   pickFor: (cluster: string) => BackupPick,
+  controls: Pick<RestoreDataDeps, 'stop' | 'start'>,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { file } = openState(pathsOf(folder), {}, Date.now());
@@ -69,12 +71,12 @@ async function restore(
   }
   const store = await openStore(settings);
   try {
-    const build = async (data: NewData): Promise<void> => {
+    const build = async (data: NewData): Promise<bigint> => {
       const revision = await buildLocalData({ store, version, etcd }, pickFor(file.name), data, signal);
       process.stderr.write(`The data is that of revision ${revision}.\n`);
+      return revision;
     };
-    const stop = async (): Promise<void> => void (await endCluster(folder, signal));
-    await restoreData(folder, { build, stop }, signal);
+    await restoreData(folder, { kind: 'Replace', build, ...controls }, signal);
     return true;
   } finally {
     await store.close();

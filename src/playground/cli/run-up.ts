@@ -1,7 +1,8 @@
 /** What `quorate up` does once its command line is read. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { EXIT } from '../../cli/exit-code.ts';
@@ -17,6 +18,7 @@ import { pathsOf } from '../local/cluster-layout.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
 import { type ClusterWish, openState } from '../local/open-state.ts';
+import { rollBackAbandonedRestore } from '../local/restore-data.ts';
 import { runningSupervisor } from '../local/supervisor-lock.ts';
 import { ensureEtcd } from './ensure-etcd.ts';
 import { oneEtcdVersion } from './etcd-version-arguments.ts';
@@ -55,6 +57,9 @@ export async function runUp(options: UpArguments, command: Command): Promise<num
   if (isInstallProblem(etcd)) {
     process.stderr.write(`quorate up: ${etcd.code}: ${etcd.message}\n`);
     return EXIT.failure;
+  }
+  if (existsSync(pathsOf(folder).clusterFile)) {
+    await rollBackAbandonedRestore(folder);
   }
   if (options.foreground) {
     return supervise({ folder, name, ...wish }, etcd);

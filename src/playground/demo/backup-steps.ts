@@ -3,7 +3,7 @@
  * quorum, and a new cluster of what is left.
  */
 import type { SupervisedCluster } from '../local/local-cluster.ts';
-import type { NewData } from '../local/restore-data.ts';
+import type { NewData, RestoreDataDeps } from '../local/restore-data.ts';
 import type { KeyHistoryApi } from './etcd3-key-history-api.ts';
 import type { KeyValueApi } from './key-value-api.ts';
 import { killEtcds } from './kill-etcds.ts';
@@ -32,7 +32,7 @@ export type BackupStepsDeps = {
   /** Begins to store the cluster, and all that becomes of it. */
   readonly record: () => Recording;
   /** Makes the data of a new cluster of a member's data directory. */
-  readonly recover: (dataDirectory: string, wish: NewData, signal: AbortSignal) => Promise<void>;
+  readonly recover: (dataDirectory: string, wish: NewData, signal: AbortSignal) => Promise<bigint>;
 };
 
 type UntilWhole = (signal: AbortSignal) => Promise<void>;
@@ -96,10 +96,9 @@ export class BackupSteps {
       throw new Error('nothing was stored that could be brought back; take the step backup before');
     }
     const last = await this.#lastWriteAt(revision, await recording.begun, signal);
-    const { before, after } = await this.#replaceData(recording, revision, last, signal);
+    const { before, after } = await this.#replaceData({ recording, revision, last }, untilWhole, signal);
     this.#recording = undefined;
     this.#beforeDeletion = undefined;
-    await untilWhole(signal);
     const read = await readBack(api, endpointsOf(watch.board), after, signal);
     if (read.kind === 'unreadable' || read.lost > 0) {
       const why = read.kind === 'unreadable' ? read.why : `${read.lost} of ${after.total} keys are missing`;
@@ -124,21 +123,46 @@ export class BackupSteps {
 
   /** Gives which writes were to be there right before, and which are now. The client writes on until it cannot. */
   async #replaceData(
-    recording: Recording,
-    revision: bigint,
-    last: number,
+    {
+      recording,
+      revision,
+      last,
+    }: { readonly recording: Recording; readonly revision: bigint; readonly last: number },
+    untilWhole: UntilWhole,
     signal: AbortSignal,
   ): Promise<{ readonly before: NumberRanges; readonly after: NumberRanges }> {
-    const { cluster, ledger } = this.#deps;
-    const size = cluster.replicas();
-    try {
-      const build = (wish: NewData): Promise<void> => recording.dataAt(revision, wish, signal);
-      await cluster.restoreData({ build, stop: () => this.#stopAll(signal) }, signal);
+    const { ledger } = this.#deps;
+    let expected = { before: ledger.expected(), after: ledger.expected() };
+    const build = (wish: NewData): Promise<bigint> =>
+      recording.dataAt(revision, wish, signal).then(() => revision);
+    await this.#swap('Replace', build, untilWhole, signal, () => {
       const before = ledger.expected();
       ledger.givenUp.noteRestored(revision, last, ledger.acknowledged.largest);
-      return { before, after: ledger.expected() };
-    } finally {
+      expected = { before, after: ledger.expected() };
+    });
+    return expected;
+  }
+
+  /** `beforeStart` runs while no member does. */
+  async #swap(
+    kind: RestoreDataDeps['kind'],
+    build: RestoreDataDeps['build'],
+    untilWhole: UntilWhole,
+    signal: AbortSignal,
+    beforeStart = (): void => undefined,
+  ): Promise<void> {
+    const { cluster } = this.#deps;
+    const size = cluster.replicas();
+    const start = (): Promise<void> => {
+      beforeStart();
       cluster.scale(size);
+      return untilWhole(signal);
+    };
+    try {
+      await cluster.restoreData({ kind, build, stop: () => this.#stopAll(signal), start }, signal);
+    } catch (error) {
+      cluster.scale(size);
+      throw error;
     }
   }
 
@@ -152,19 +176,11 @@ export class BackupSteps {
     }
     const lost = members.filter((member) => member !== leader).map(({ ordinal }) => ordinal);
     await unlessAborted(Promise.all(lost.map((ordinal) => cluster.wipeVolume(ordinal))), signal);
-    const size = cluster.replicas();
-    try {
-      // Nobody may write to what is read.
-      await this.#stopAll(signal);
-      const build = (wish: NewData): Promise<void> =>
-        recover(cluster.template.paths.dataOf(leader.ordinal), wish, signal);
-      await cluster.restoreData({ build, stop: async () => undefined }, signal);
-    } finally {
-      cluster.scale(size);
-    }
+    const build = (wish: NewData, survivor: number): Promise<bigint> =>
+      recover(cluster.template.paths.dataOf(survivor), wish, signal);
+    await this.#swap('Survivor', build, untilWhole, signal);
     this.#recording = undefined;
     this.#beforeDeletion = undefined;
-    await untilWhole(signal);
     return `${lost.length} of ${members.length} disks were lost; the new cluster has all that member ${leader.ordinal} had`;
   }
 

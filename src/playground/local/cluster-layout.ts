@@ -26,6 +26,7 @@ export const PORTS = {
   peer: 2380,
   metrics: 2381,
   agent: 2382,
+  restore: 2384,
   api: 16443,
   dns: 15353,
 } as const;

@@ -88,8 +88,8 @@ export type LocalCluster = ClusterActions & {
 
 /** What can be done with a cluster of this process alone. */
 export type SupervisedCluster = LocalCluster & {
-  /** See `restoreData`. `stop` ends all Pods, and whoever calls this brings them back. */
-  readonly restoreData: (deps: Omit<RestoreDataDeps, 'update'>, signal: AbortSignal) => Promise<void>;
+  /** See `restoreData`. */
+  readonly restoreData: (deps: RestoreDataDeps, signal: AbortSignal) => Promise<void>;
 };
 
 /** terminationGracePeriodSeconds where a Pod does not say (core/v1, Kubernetes 1.34). */
@@ -236,8 +236,7 @@ function facadeOf(parts: Parts, deps: LocalClusterDeps, opened: AsyncDisposableS
       ground.noteEtcdVersion(etcdVersion);
       kubelet.template = { ...kubelet.template, etcdVersion, etcdPath };
     },
-    restoreData: (how, signal) =>
-      restoreData(template.paths.folder, { ...how, update: store.update }, signal),
+    restoreData: (how, signal) => restoreData(template.paths.folder, how, signal),
     setApiFault: (fault) => services.api.setFault(fault),
     setDnsFault: (fault) => services.dns.setFault(fault),
     onEvent: events.subscribe,

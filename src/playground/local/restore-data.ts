@@ -1,115 +1,227 @@
 /**
- * Gives a cluster other data, as a new generation: its first member starts from what `build` makes, and the others, whose
- * data is of the old one, set that aside and join. It runs on until the data is there, and is stopped then.
+ * Restores or recovers a local cluster. This process plays the operator and the Job: it runs the same state machine,
+ * builds the data, and serves it to the agent of the seed.
  */
+
 import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readWal } from '../../etcd/wal.ts';
-import { maxLearnersOf } from '../../model/etcd-version.ts';
-import {
-  type FormationRecord,
-  formatFormationRecord,
-  parseFormationRecord,
-  tokenOf,
-} from '../../model/formation-record.ts';
-import type { EtcdId } from '../../model/member.ts';
+import { inspectData } from '../../etcd/inspect-data.ts';
 import { memberNameOf, peerUrlOf } from '../../model/naming.ts';
+import type { Transaction } from '../../model/restore-record.ts';
+import { startRevisionOf } from '../../model/revision-bump.ts';
+import { NEWEST } from '../../model/survivor.ts';
+import { admit } from '../../restore/admission.ts';
+import type { JobFacts, RestoreFacts, RestoreRequest, StoredState } from '../../restore/facts.ts';
+import { membersToStop } from '../../restore/members-to-stop.ts';
+import { planRestores } from '../../restore/plan-restores.ts';
+import { applyStateChange, readStoredState } from '../../restore/stored-state.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { errorText } from '../../runtime/error-text.ts';
+import { urlHostOf } from '../../runtime/ip-address.ts';
 import { makeFolder } from '../../runtime/make-folder.ts';
-import { createFileVolumeStore } from '../../volume/file-volume-store.ts';
-import { FETCHED_PLACE } from '../../volume/plain-data.ts';
-import { formatApiState } from './api-file.ts';
-import { type ApiState, putConfigMap } from './api-state.ts';
-import type { ApiStore } from './api-store.ts';
-import { type ClusterPaths, formationNameOf, namesOf, pathsOf } from './cluster-layout.ts';
+import { serveData } from '../../transfer/serve-data.ts';
+import { namesOf, PORTS, pathsOf, serviceAddressOf } from './cluster-layout.ts';
+import { type FormationAccess, formationAccess } from './formation-access.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
-import { checkEtcdVersion, openExisting, openState } from './open-state.ts';
-import { writeFileWhole } from './write-file-whole.ts';
+import { localClusterFacts } from './local-cluster-facts.ts';
+import { openExisting } from './open-state.ts';
+import { identityOf, isAlive } from './process-identity.ts';
 
-/** Where the data of the new generation is to be made, and for whom. */
+/** Where the data of the new generation is to be built, and for which member. */
 export type NewData = {
   readonly dataDirectory: string;
   readonly memberName: string;
   readonly peerUrl: string;
   readonly token: string;
+  readonly revisionFloor: number;
 };
 
 export type RestoreDataDeps = {
-  /** Makes the data directory, or rejects and leaves none. */
-  readonly build: (wish: NewData) => Promise<void>;
-  /** Stops whatever runs of the cluster. */
+  /** `Survivor` recovers from the member with the newest log, and passes its ordinal to `build`. */
+  readonly kind: 'Replace' | 'Survivor';
+  /** Builds the data directory and returns the revision of its source, or rejects and leaves no directory. */
+  readonly build: (wish: NewData, survivor: number) => Promise<bigint>;
+  /** Stops all members. */
   readonly stop: () => Promise<void>;
-  /** Changes what the Kubernetes API remembers; left out where nobody runs any more that knows it. */
-  readonly update?: ApiStore['update'];
+  /** Starts the members, and resolves when all of them serve. */
+  readonly start: () => Promise<void>;
 };
 
-/** @throws LocalClusterError as `openExisting`, and whatever `build` rejects with; the cluster goes on as it was then */
-export async function restoreData(
-  folder: string,
-  { build, stop, update }: RestoreDataDeps,
-  signal: AbortSignal,
-): Promise<void> {
-  const paths = pathsOf(folder);
-  const { file, api } = openExisting(paths);
-  const record = recordIn(api, formationNameOf(file.name));
-  const next = { ...record, generation: record.generation + 1 };
-  const names = namesOf(file.name, file.namespace, file.block);
-  const root = paths.volumeOf(0);
-  const dataDirectory = join(root, FETCHED_PLACE);
-  makeFolder(root, 0o700);
-  await rm(dataDirectory, { recursive: true, force: true });
-  await build({
-    dataDirectory,
-    memberName: memberNameOf(names, 0),
-    peerUrl: peerUrlOf(names, 0),
-    token: tokenOf(next, 1),
-  });
-  const clusterId = await clusterIn(dataDirectory, signal);
-  await stop();
-  const { clusterUid, generation } = next;
-  const maxLearners = maxLearnersOf(checkEtcdVersion(file.etcdVersion));
-  const volume = createFileVolumeStore(root, systemClock);
-  const before = await volume.read(signal);
-  if (before.kind === 'readable' && before.wal.kind !== 'none') {
-    await volume.setDataAside('DataRestored', `A backup was restored as generation ${generation}.`);
-  }
-  await volume.takeInData(FETCHED_PLACE);
-  await volume.writeMarker({
-    clusterUid,
-    generation,
-    maxLearners,
-    clusterId,
-    intent: { kind: 'none' },
-    released: true,
-  });
-  // Last: until then the others are still the cluster.
-  const formed: FormationRecord = { phase: 'Formed', clusterUid, generation, maxLearners, clusterId };
-  const data = { record: formatFormationRecord(formed) };
-  const written = { name: formationNameOf(file.name), uid: randomUUID(), data };
-  const note = update ?? ((change) => updateFile(paths, change));
-  note((state) => putConfigMap(state, written, Date.now()));
+const POLL_MS = 50;
+/** The loop must go on after an interruption, to roll the restore back. */
+const NEVER = new AbortController().signal;
+
+/**
+ * Resolves when the cluster serves the new data. If `signal` fires before the commit, the restore is rolled back.
+ *
+ * @throws LocalClusterError `RESTORE_FAILED`, or the error of `build` or `start`
+ */
+export async function restoreData(folder: string, deps: RestoreDataDeps, signal: AbortSignal): Promise<void> {
+  await using restore = new LocalRestore(folder, deps, signal);
+  await restore.run();
 }
 
-/** As the cluster has left it. */
-function updateFile(paths: ClusterPaths, change: (state: ApiState) => ApiState): void {
-  const { api } = openState(paths, {}, Date.now());
-  writeFileWhole(paths.apiFile, formatApiState(change(api)));
+/** Rolls back a restore whose command was killed. The members could not start otherwise. */
+export async function rollBackAbandonedRestore(folder: string): Promise<void> {
+  const access = formationAccess(folder);
+  for (let read = await readState(access); isAbandoned(read.stored); read = await readState(access)) {
+    const { stored, data, version } = read;
+    const cluster = await localClusterFacts(folder, stored, 'stopped');
+    const facts = { nowMs: Date.now(), stored, requests: [], cluster, isSafetyBackupRunning: false };
+    const action = planRestores({ ...facts, job: { kind: 'absent' } });
+    if (action.kind !== 'write') {
+      return;
+    }
+    await access.swap(applyStateChange(data, action.change), version);
+  }
 }
 
-function recordIn(api: ApiState, name: string): FormationRecord {
-  const text = api.configMaps.find((each) => each.name === name)?.data['record'] ?? '';
-  const record = parseFormationRecord(text);
-  if ('invalid' in record) {
-    throw new LocalClusterError('STATE_UNREADABLE', `the formation record cannot be read: ${record.invalid}`);
-  }
-  return record;
+/** The name of a local restore identifies the process that runs it. */
+function isAbandoned({ restores }: StoredState): boolean {
+  const name = restores?.active?.name;
+  return name !== undefined && !isAlive(JSON.parse(name));
 }
 
-async function clusterIn(dataDirectory: string, signal: AbortSignal): Promise<EtcdId> {
-  const wal = await readWal(dataDirectory, signal);
-  if (wal.kind !== 'present') {
-    throw new Error(`the restored data in ${dataDirectory} has no usable log`);
+export async function readState(access: FormationAccess) {
+  const { data, version } = await access.read();
+  const stored = readStoredState(data);
+  if ('invalid' in stored) {
+    throw new LocalClusterError('STATE_UNREADABLE', `the formation record cannot be read: ${stored.invalid}`);
   }
-  return wal.clusterId;
+  return { data, version, stored };
+}
+
+class LocalRestore implements AsyncDisposable {
+  readonly #folder: string;
+  readonly #deps: RestoreDataDeps;
+  readonly #signal: AbortSignal;
+  readonly #uid = randomUUID();
+  readonly #createdAtMs = Date.now();
+  readonly #cleanup = new AsyncDisposableStack();
+  #members: 'old' | 'stopped' | 'starting' | 'serving' = 'old';
+  #job: JobFacts = { kind: 'absent' };
+  #error: unknown;
+
+  constructor(folder: string, deps: RestoreDataDeps, signal: AbortSignal) {
+    this.#folder = folder;
+    this.#deps = deps;
+    this.#signal = signal;
+  }
+
+  async run(): Promise<void> {
+    await rollBackAbandonedRestore(this.#folder);
+    const access = formationAccess(this.#folder);
+    for (;;) {
+      const { data, version, stored } = await readState(access);
+      const finished = stored.restores?.history.find(({ uid }) => uid === this.#uid);
+      if (finished?.outcome === 'Completed') {
+        return;
+      }
+      if (finished !== undefined) {
+        throw this.#error ?? new LocalClusterError('RESTORE_FAILED', finished.message ?? finished.reason);
+      }
+      const facts = await this.#facts(stored);
+      const action = planRestores(facts);
+      const active = stored.restores?.active;
+      if (action.kind === 'write') {
+        await access.swap(applyStateChange(data, action.change), version);
+      } else if (active?.uid !== this.#uid) {
+        throw new LocalClusterError('RESTORE_FAILED', notStartedText(facts));
+      } else if (action.kind === 'start-job') {
+        this.#job = await this.#prepare(active);
+      } else {
+        await this.#driveMembers(facts, active);
+      }
+    }
+  }
+
+  async #facts(stored: StoredState): Promise<RestoreFacts> {
+    const { kind } = this.#deps;
+    const { formation } = stored;
+    const request: RestoreRequest = {
+      ...{ name: JSON.stringify(identityOf(process.pid)), uid: this.#uid, specDigest: this.#uid, kind },
+      ...{ createdAtMs: this.#createdAtMs, isDryRun: false, requiresQuorumLoss: false },
+      isCancelled: this.#signal.aborted || (this.#error !== undefined && this.#job.kind !== 'failed'),
+      survivor: kind === 'Survivor' ? NEWEST : undefined,
+      expectedClusterId: formation.phase === 'Formed' ? formation.clusterId : undefined,
+    };
+    const cluster = await localClusterFacts(this.#folder, stored, this.#members);
+    return {
+      nowMs: Date.now(),
+      stored,
+      requests: [request],
+      cluster,
+      job: this.#job,
+      isSafetyBackupRunning: false,
+    };
+  }
+
+  async #prepare({ survivor, revisionFloor }: Transaction): Promise<JobFacts> {
+    const paths = pathsOf(this.#folder);
+    const { file } = openExisting(paths);
+    const names = namesOf(file.name, file.namespace, file.block);
+    const ordinal = survivor?.ordinal ?? 0;
+    const work = join(paths.folder, `restore-${this.#uid}`);
+    this.#cleanup.defer(() => rm(work, { recursive: true, force: true }));
+    try {
+      makeFolder(work, 0o700);
+      const dataDirectory = join(work, 'data');
+      const member = { memberName: memberNameOf(names, ordinal), peerUrl: peerUrlOf(names, ordinal) };
+      const revision = Number(
+        await this.#deps.build({ ...member, dataDirectory, token: this.#uid, revisionFloor }, ordinal),
+      );
+      const clusterId = await inspectData(dataDirectory, false, this.#signal);
+      const host = serviceAddressOf(file.block);
+      const { server, listSha256, bytes } = await serveData(dataDirectory, {
+        host,
+        port: PORTS.restore,
+        identity: undefined,
+      });
+      this.#cleanup.defer(() => void server.close());
+      const data = { clusterId, revision, startRevision: startRevisionOf(revision, revisionFloor), bytes };
+      return {
+        kind: 'serving',
+        url: `http://${urlHostOf(host)}:${PORTS.restore}`,
+        listSha256,
+        data,
+        summary: '',
+      };
+    } catch (error) {
+      this.#error = error;
+      return { kind: 'failed', failure: { reason: 'JobFailed', message: errorText(error) } };
+    }
+  }
+
+  /** All members are stopped together, and started together once the record offers them the data. */
+  async #driveMembers(facts: RestoreFacts, { state }: Transaction): Promise<void> {
+    if (this.#members === 'old' && (state === 'Seeding' || membersToStop(facts).length > 0)) {
+      await this.#deps.stop();
+      this.#members = 'stopped';
+    } else if (this.#members === 'stopped' && state === 'Seeding') {
+      this.#members = 'starting';
+      const started = this.#deps.start().then(
+        () => {
+          this.#members = 'serving';
+        },
+        (error: unknown) => {
+          this.#error = error;
+        },
+      );
+      this.#cleanup.defer(() => started);
+    } else {
+      await systemClock.pause(POLL_MS, NEVER);
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#cleanup.disposeAsync();
+  }
+}
+
+function notStartedText(facts: RestoreFacts): string {
+  const [request] = facts.requests;
+  const record = facts.stored.restores;
+  const admission = request && record && admit(request, record, facts);
+  return `the restore cannot start. ${admission?.kind === 'pending' ? admission.progress.message : ''}`.trim();
 }

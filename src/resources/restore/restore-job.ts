@@ -12,6 +12,7 @@ import type { ResourceSettings } from '../resource-settings.ts';
 import type { TlsMode } from '../tls-mode.ts';
 import {
   POD_ADDRESS_VARIABLE,
+  POD_UID_VARIABLE,
   RESTORE_ORDER_VARIABLE,
   RESTORE_PORT,
   type RestoreOrder,
@@ -48,6 +49,13 @@ type Job = AppliedObject & { readonly apiVersion: 'batch/v1'; readonly kind: 'Jo
 /** Name of the Job, of its ServiceAccount and of what that may do. */
 export function restoreJobNameOf(restore: string): string {
   return `${restore}-restore`;
+}
+
+/** On the Job: what its data is built for. If the cluster is upgraded or gets TLS meanwhile, the Job is replaced. */
+export const TARGET_ANNOTATION = 'etcd.etcd.io/restore-target';
+
+export function targetDigestOf({ target, cluster }: RestoreBlueprint): string {
+  return `${target.version} ${target.peerUrl} ${cluster.tls.client}`;
 }
 
 /** Who the Job is to the API server, the one thing that it may do there, and the Job itself. */
@@ -128,7 +136,7 @@ function jobOf(blueprint: RestoreBlueprint): Job {
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
-    metadata: metadataOf(blueprint),
+    metadata: { ...metadataOf(blueprint), annotations: { [TARGET_ANNOTATION]: targetDigestOf(blueprint) } },
     spec: jobSpecOf({
       task: 'restore',
       labels: labelsOf(cluster.name),
@@ -136,6 +144,7 @@ function jobOf(blueprint: RestoreBlueprint): Job {
       environment: [
         { name: RESTORE_ORDER_VARIABLE, value: JSON.stringify(order) },
         { name: POD_ADDRESS_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
+        { name: POD_UID_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'metadata.uid' } } },
       ],
       ports: [{ name: 'data', containerPort: RESTORE_PORT, protocol: 'TCP' }],
       volumes: [

@@ -32,6 +32,7 @@ const orderSchema = v.object({
     peerUrl: text,
     token: text,
     bumpsRevision: v.boolean(),
+    revisionFloor: v.optional(v.number(), 0),
   }),
   isSecure: v.boolean(),
   /** The cluster whose data is replaced; null for a new one. */
@@ -47,6 +48,7 @@ export type BackupPick = Exclude<RestoreOrder['pick'], { readonly kind: 'survivo
 export const RESTORE_ORDER_VARIABLE = 'QUORATE_RESTORE_ORDER';
 /** The one with the address of the Pod, where the seed finds the data. */
 export const POD_ADDRESS_VARIABLE = 'QUORATE_POD_IP';
+export const POD_UID_VARIABLE = 'QUORATE_POD_UID';
 export const RESTORE_PORT = 2384;
 /** Where the volume is mounted that the data is made on. */
 export const WORK_PATH = '/work';

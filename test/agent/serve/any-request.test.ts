@@ -30,6 +30,7 @@ async function served(t: TestContext, dialled: number[]): Promise<Ask> {
       return true;
     },
     hasStarted: async () => true,
+    recheck: () => undefined,
     leave: () => assert.fail('nobody asked for that'),
     signal: t.signal,
   }).listen(0, '127.0.0.1');

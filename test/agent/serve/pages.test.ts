@@ -43,6 +43,7 @@ async function served(t: TestContext, channel: 'plain' | 'either' | 'tls') {
     logger: captureLog().logger,
     isReady: async () => ({ ready: true, why: 'voter' }),
     hasStarted: async () => true,
+    recheck: () => undefined,
     canReach: async () => true,
     leave: async () => ({ kind: 'stay', reason: 'StillWanted', message: 'A restart.' }),
     signal: t.signal,

@@ -23,6 +23,7 @@ async function serve(t: TestContext, deps: Partial<StatusServerDeps> = {}): Prom
     isReady: async () => ({ ready: true, why: 'voter; a linearizable read works' }),
     canReach: async () => true,
     hasStarted: async () => true,
+    recheck: () => undefined,
     leave: async () => ({ kind: 'stay', reason: 'StillWanted', message: 'A restart.' }),
     signal: t.signal,
     ...deps,

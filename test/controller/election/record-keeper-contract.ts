@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
-import { LEASE } from '../../../src/controller/election/lease-record.ts';
 import type { RecordKeeper } from '../../../src/kube/object-api.ts';
+import { LEASE } from '../../../src/kube/resource-type.ts';
 
 /** A keeper of Leases, and a namespace in which nobody else keeps any. */
 export type KeeperUnderTest = { readonly records: RecordKeeper; readonly namespace: string };

@@ -92,7 +92,15 @@ describe('the first line names the cause, and the command against it', () => {
     'a quorum that is gone for good': [
       {
         pods: [0, 1, 2].map((ordinal) => aSeenPod(ordinal, { ready: false })),
-        status: { phase: 'Failed', conditions: [lost] },
+        status: {
+          phase: 'Failed',
+          conditions: [lost],
+          quorumLoss: {
+            cause: 'VolumesLost',
+            lostMembers: [{ name: 'demo-0', message: 'its volume is empty' }],
+            nextRecovery: { generation: 2, attempt: 1 },
+          },
+        },
       },
       'Nothing can be written: the quorum is lost. Next: kubectl etcd -n prod recover demo',
     ],
@@ -243,11 +251,19 @@ describe('an explanation', () => {
   });
 
   it('says so where all is well, or on its way', () => {
-    assert.equal(firstLine({}), 'demo is well: 3 of 3 members serve.');
+    assert.equal(firstLine({ probes: { 'demo-0': true } }), 'demo is well: 3 of 3 members serve.');
     const progress = aCondition('Progressing', 'True', 'Scaling', 'demo-3 joins.');
     assert.equal(
       firstLine({ status: { phase: 'Scaling', conditions: [progress] } }),
       'demo is Scaling, which takes its time: demo-3 joins.',
+    );
+  });
+
+  it('does not call a cluster healthy from its status alone', () => {
+    assert.match(firstLine({}), /neither a member nor the operator's Lease could confirm/);
+    assert.match(
+      firstLine({ probes: { 'demo-2': false } }),
+      /^Nothing can be written|^No member confirms a quorum/,
     );
   });
 

@@ -14,6 +14,7 @@ export function barePod(name: string, spec: Readonly<Record<string, unknown>>): 
       securityContext: {
         runAsNonRoot: true,
         runAsUser: NON_ROOT_ID,
+        fsGroup: NON_ROOT_ID,
         seccompProfile: { type: 'RuntimeDefault' },
       },
       ...spec,

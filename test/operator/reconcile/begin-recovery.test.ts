@@ -42,7 +42,13 @@ describe('a recovery that a spec declares', () => {
     assert.ok(object);
     assert.equal(object.metadata.name, 'demo-recovery-g2');
     assert.equal(object.metadata.ownerReferences?.[0]?.uid, 'uid-1');
-    const spec = { clusterName: 'demo', restoreType: 'Replace', survivor: 'Newest' } as const;
+    const spec = {
+      clusterName: 'demo',
+      clusterID: 'c1',
+      requireQuorumLoss: true,
+      restoreType: 'Replace',
+      survivor: 'Newest',
+    } as const;
     assert.deepEqual(object['spec'], spec);
     assert.equal(brokenRule(RESTORE_RULES, { metadata: object.metadata, spec }), undefined);
   });
@@ -50,7 +56,14 @@ describe('a recovery that a spec declares', () => {
   it('takes the backups that are made regularly, or says that there are none', async (t) => {
     const pointInTime = { revision: 4711 };
     const { made } = await begun(t, { generation: 2, from: 'PointInTime', pointInTime }, 'nightly');
-    const spec = { clusterName: 'demo', restoreType: 'Replace', backupName: 'nightly', pointInTime };
+    const spec = {
+      clusterName: 'demo',
+      clusterID: 'c1',
+      requireQuorumLoss: true,
+      restoreType: 'Replace',
+      backupName: 'nightly',
+      pointInTime,
+    };
     assert.deepEqual(made[0]?.['spec'], spec);
     const { end } = await begun(t, { generation: 2, from: 'Backup' });
     assert.ok(end.kind === 'failed');

@@ -170,7 +170,7 @@ const CASES: readonly Case[] = [
         decision: { kind: 'wait', reason: 'QuorumLost', message: 'It knows no leader.' },
       }),
     'Recovering',
-    /^It knows no leader\. Gone: demo-1 .*\. Left: demo-0\. Nothing is changed until a quorum is back/,
+    /^It knows no leader\. Gone: demo-1 .*\. Left: demo-0\. The operator does not recover automatically/,
   ],
   [
     'two of three volumes lost',

@@ -45,9 +45,10 @@ function aStage(
     cluster: {
       ...cluster,
       replicas: cluster.replicas,
-      restoreData: async ({ build, stop }) => {
-        await build({ dataDirectory: '', memberName: '', peerUrl: '', token: '' });
+      restoreData: async ({ build, stop, start }) => {
+        await build({ dataDirectory: '', memberName: '', peerUrl: '', token: '', revisionFloor: 0 }, 0);
         await stop();
+        await start();
       },
     },
     watch,

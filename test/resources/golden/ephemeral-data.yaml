@@ -306,6 +306,7 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      shareProcessNamespace: true
       initContainers:
         - name: agent
           image: registry.example/quorate:0.1.0
@@ -358,6 +359,8 @@ spec:
               value: "2147483648"
             - name: QUORATE_GATE
               value: /run/quorate/etcd.yaml
+            - name: QUORATE_STOP_ETCD
+              value: "true"
             - name: QUORATE_ETCD_VERSION
               value: 3.6.16
             - name: QUORATE_ETCD_OPTIONS

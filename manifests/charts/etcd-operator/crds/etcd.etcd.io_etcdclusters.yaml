@@ -1117,6 +1117,12 @@ spec:
                       type: integer
                       format: int32
                       minimum: 2
+                    attempt:
+                      description: "A recovery runs at most once. Raise this number to try again after a recovery failed or was
+                        cancelled; `status.quorumLoss.nextRecovery` has the values to use. When absent: 1."
+                      type: integer
+                      format: int32
+                      minimum: 1
                     from:
                       description: "Where the new generation's data comes from: a member that is left, a backup, or a point in time
                         of a `continuous` one. `Snapshot` is another word for `Backup`."
@@ -1368,6 +1374,91 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+                quorumLoss:
+                  description: Details of a lost quorum. Present while the condition QuorumLost is `True` or `Unknown`.
+                  type: object
+                  required:
+                    - cause
+                  properties:
+                    cause:
+                      description: Why the quorum is lost.
+                      type: string
+                      enum:
+                        - MembersUnreachable
+                        - VolumesLost
+                        - VolumesRolledBack
+                        - ScaledDown
+                        - DataCopied
+                    lostMembers:
+                      description: Voting members that do not respond or have no data.
+                      type: array
+                      items:
+                        description: A voting member that cannot contribute to a quorum.
+                        type: object
+                        required:
+                          - name
+                          - message
+                        properties:
+                          name:
+                            description: Name of the Pod and of the member.
+                            type: string
+                          message:
+                            description: Why the member is lost.
+                            type: string
+                          node:
+                            description: The node of its Pod.
+                            type: string
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                    survivors:
+                      description: Members that respond and have data.
+                      type: array
+                      items:
+                        description: A member that still has data.
+                        type: object
+                        required:
+                          - name
+                        properties:
+                          name:
+                            description: Name of the Pod and of the member.
+                            type: string
+                          raftTerm:
+                            description: The term of the last entry in its raft log.
+                            type: string
+                          raftIndex:
+                            description: The index of the last entry in its raft log.
+                            type: string
+                          rolledBackFrom:
+                            description: The index that it had applied, if its volume was rolled back.
+                            type: string
+                          error:
+                            description: Why its raft log cannot be read.
+                            type: string
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                    canRecoverFromSurvivor:
+                      description: "Whether a recovery with `from: Survivor` is possible."
+                      type: boolean
+                    restore:
+                      description: Name of the EtcdRestore of a recovery that is running or about to start.
+                      type: string
+                    nextRecovery:
+                      description: The values of `spec.recovery` that start a recovery. Absent while a recovery is running.
+                      type: object
+                      required:
+                        - generation
+                        - attempt
+                      properties:
+                        generation:
+                          description: The value for `spec.recovery.generation`.
+                          type: integer
+                          format: int32
+                        attempt:
+                          description: The value for `spec.recovery.attempt`.
+                          type: integer
+                          format: int32
                 message:
                   description: The message of the worst condition, for one line of `kubectl get -o wide`.
                   type: string

@@ -12,10 +12,10 @@
 - apiGroups: [etcd.etcd.io]
   resources: [etcdbackups]
   verbs: [create, get, delete]
-# A restore may make a cluster.
+# A restore may create a cluster, and deletes that cluster again if it fails before the cluster gets any Pod.
 - apiGroups: [etcd.etcd.io]
   resources: [etcdclusters]
-  verbs: [create]
+  verbs: [create, delete]
 # It holds the object of a restore until the cluster has one data or the other, and makes one where a spec declares a recovery.
 - apiGroups: [etcd.etcd.io]
   resources: [etcdrestores]

@@ -1,7 +1,7 @@
 {{- if and .Values.admission.policy.enabled (not .Values.namespaces) (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
 {{- $root := . }}
 {{- $name := include "operator.fullname" . }}
-{{- range list "requests" "limits" }}
+{{- range list "requests" "limits" "authors" }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

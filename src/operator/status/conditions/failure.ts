@@ -3,6 +3,7 @@
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import { quorumOf } from '../../../model/member.ts';
 import type { Problem } from '../../../model/problem.ts';
+import { restoreInEffect } from '../../members/active-restore.ts';
 import { formationOf } from '../../members/formation.ts';
 import { anybodyServes, freshStatus, mayServe, waitsWithoutData } from '../../members/member-health.ts';
 import { mayHaveVoted, membershipOf } from '../../members/membership.ts';
@@ -27,7 +28,27 @@ export function failureOf(
   }
   return blocked?.reason === 'Deleting'
     ? undefined
-    : (blockedFormation(observed) ?? lossOfData(observed) ?? lostRecord(observed));
+    : (blockedFormation(observed) ??
+        failedRestore(observed) ??
+        unhandledLoss(observed) ??
+        lostRecord(observed));
+}
+
+/** While a recovery is running, no manual intervention is needed. */
+function unhandledLoss(observed: ObservedCluster): Problem<ConditionReason> | undefined {
+  return restoreInEffect(observed) === undefined ? lossOfData(observed) : undefined;
+}
+
+/** The restore of a new cluster has ended before the seed took the data. */
+function failedRestore({ record }: ObservedCluster): Problem<ConditionReason> | undefined {
+  const present = record.kind === 'present' && record.record.phase !== 'Formed' ? record : undefined;
+  const restore = present?.restores?.history.find(({ uid }) => uid === present.restore?.by);
+  return restore === undefined
+    ? undefined
+    : {
+        reason: 'RestoreFailed',
+        message: `EtcdRestore ${restore.name} ended with ${restore.reason} before this cluster received its data. Delete this cluster, and restore again.`,
+      };
 }
 
 function blockedFormation(observed: ObservedCluster): Problem<ConditionReason> | undefined {
@@ -48,7 +69,7 @@ export function lossOfData(observed: ObservedCluster): Problem<ConditionReason> 
   if (formationOf(observed) !== 'Formed' || wantedSize(observed) === 0) {
     return undefined;
   }
-  if (anybodyServes(observed, mayServe)) {
+  if (anybodyServes(observed, mayServe) || restoreInEffect(observed)?.cutover !== undefined) {
     return undefined;
   }
   const empty = pods.filter((pod) => isEmpty(observed, pod)).map(({ name }) => name);

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { targetOf } from '../../../../src/operator/restores/restore-target.ts';
-import { quorumLost, startOverAtMs } from '../../../../src/operator/status/conditions/quorum-loss.ts';
+import { startOverAtMs } from '../../../../src/operator/members/quorum-state.ts';
+import { clusterFactsOf } from '../../../../src/operator/restores/cluster-facts.ts';
+import { quorumLost } from '../../../../src/operator/status/conditions/quorum-loss.ts';
 import { anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
 
 it('says of a lost quorum who is left and with what, the command for that, and how a recovery goes', () => {
@@ -65,7 +66,7 @@ describe('Pods that Kubernetes still calls ready, and whose agents have fallen s
   });
 
   it('hold up a recovery all the same', () => {
-    assert.deepEqual(targetOf(lost.observed).readyPods, ['demo-0', 'demo-1']);
+    assert.equal(clusterFactsOf(lost.observed).quorum, 'unclear');
   });
 
   const serving = {

@@ -60,7 +60,7 @@ const CASES: readonly Case[] = [
     whole.starting(1, 2).pod(0, { ready: false }),
     whole.starting(1, 2).pod(0, { ready: false }).word(0, leaderless),
     [
-      `Warning QuorumLost: It knows no leader. Gone: demo-1 (its agent has not answered yet, on node-1), demo-2 (its agent has not answered yet, on node-2). Left: demo-0. Nothing is changed until a quorum is back. Bring its Pods and volumes back, which loses nothing. Where those are lost for good, go on with what is left, which loses what only the others had: \`kubectl --namespace default patch etcdcluster demo --type=merge --patch '{"spec":{"recovery":{"generation":2,"from":"Survivor"}}}'\`. No schedule has backed it up.`,
+      `Warning QuorumLost: It knows no leader. Gone: demo-1 (its agent has not answered yet, on node-1), demo-2 (its agent has not answered yet, on node-2). Left: demo-0. The operator does not recover automatically. If you can bring back the missing Pods and volumes, no data is lost. Otherwise, recover from a surviving member; writes that it did not receive will be lost: \`kubectl --namespace default patch etcdcluster demo --type=merge --patch '{"spec":{"recovery":{"generation":2,"from":"Survivor"}}}'\`. No schedule has backed it up.`,
     ],
   ],
   [

@@ -1,0 +1,28 @@
+/** Asks the members directly whether they serve, through the API server's Pod proxy. This does not need an operator. */
+import { PORTS } from '../../resources/ports.ts';
+import type { Access } from '../access.ts';
+import type { SeenPod } from './observation.ts';
+
+/** An agent answers within two seconds, even without a quorum. */
+const PROBE_MS_MAX = 4_000;
+const BODY_BYTES_MAX = 16 * 1024;
+
+/** Returns whether each member that answered serves. RBAC, a NetworkPolicy or a lost node may prevent an answer. */
+export async function probeMembers(
+  { transport, namespace }: Access,
+  pods: readonly SeenPod[],
+  signal: AbortSignal,
+): Promise<Readonly<Record<string, boolean>>> {
+  const probes = pods
+    .filter(({ podIP, isNodeLost }) => podIP !== undefined && !isNodeLost)
+    .map(async ({ name }) => {
+      const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${name}:${PORTS.agent}/proxy/readyz`;
+      const request = { method: 'GET', path, timeoutMs: PROBE_MS_MAX, bodyBytesMax: BODY_BYTES_MAX } as const;
+      const answer = await transport.exchange(request, signal);
+      // The API server reports its own errors as JSON, and an agent answers in plain text.
+      const isFromAgent =
+        answer.kind !== 'unknown' && [200, 503].includes(answer.status) && !answer.body.startsWith('{');
+      return isFromAgent ? [[name, answer.status === 200] as const] : [];
+    });
+  return Object.fromEntries((await Promise.all(probes)).flat());
+}

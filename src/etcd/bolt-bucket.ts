@@ -1,0 +1,88 @@
+/**
+ * Reads a small bucket of etcd's database file (bbolt, file format 2) without starting etcd. etcdutl has no command for
+ * that, and the agent's image does not contain it.
+ */
+import { type FileHandle, open } from 'node:fs/promises';
+
+const MAGIC = 0xed0cdaed;
+const PAGE_HEADER_BYTES = 16;
+const ELEMENT_BYTES = 16;
+const BUCKET_HEADER_BYTES = 16;
+const META_BYTES = 80;
+const BRANCH_PAGE = 0x01;
+const LEAF_PAGE = 0x02;
+/** The buckets of interest have a few entries. The limit also ends a loop in a damaged file. */
+const READ_BYTES_MAX = 4 * 1024 * 1024;
+
+type Reader = { readonly file: FileHandle; readonly pageBytes: number; leftBytes: number };
+
+/** Returns the entries of a top-level bucket. A missing bucket is empty. @throws Error if the file is not readable */
+export async function readBoltBucket(path: string, bucket: string): Promise<ReadonlyMap<string, Buffer>> {
+  await using file = await open(path);
+  const first = await readMeta(file, 0);
+  const second = await readMeta(file, first.pageBytes);
+  const { root, pageBytes } = second.transaction > first.transaction ? second : first;
+  const reader = { file, pageBytes, leftBytes: READ_BYTES_MAX };
+  const value = new Map(await entriesOf(reader, await readPage(reader, root))).get(bucket);
+  if (value === undefined) {
+    return new Map();
+  }
+  // A small bucket is stored inline, and has the root page 0.
+  const pageId = Number(value.readBigUInt64LE(0));
+  const page = pageId === 0 ? value.subarray(BUCKET_HEADER_BYTES) : await readPage(reader, pageId);
+  return new Map(await entriesOf(reader, page));
+}
+
+async function readMeta(file: FileHandle, position: number) {
+  const meta = (await readAt(file, position, META_BYTES)).subarray(PAGE_HEADER_BYTES);
+  if (meta.readUInt32LE(0) !== MAGIC) {
+    throw new Error('the file is not a bbolt database');
+  }
+  return {
+    pageBytes: meta.readUInt32LE(8),
+    root: Number(meta.readBigUInt64LE(16)),
+    transaction: meta.readBigUInt64LE(48),
+  };
+}
+
+async function readPage(reader: Reader, id: number): Promise<Buffer> {
+  const { file, pageBytes } = reader;
+  const overflowPages = (await readAt(file, id * pageBytes, PAGE_HEADER_BYTES)).readUInt32LE(12);
+  const bytes = (overflowPages + 1) * pageBytes;
+  reader.leftBytes -= bytes;
+  if (reader.leftBytes < 0) {
+    throw new Error(`the bucket is larger than ${READ_BYTES_MAX} bytes`);
+  }
+  return readAt(file, id * pageBytes, bytes);
+}
+
+async function entriesOf(reader: Reader, page: Buffer): Promise<readonly (readonly [string, Buffer])[]> {
+  const flags = page.readUInt16LE(8);
+  const entries: (readonly [string, Buffer])[] = [];
+  for (let index = 0; index < page.readUInt16LE(10); index++) {
+    const at = PAGE_HEADER_BYTES + index * ELEMENT_BYTES;
+    if (flags === BRANCH_PAGE) {
+      entries.push(
+        ...(await entriesOf(reader, await readPage(reader, Number(page.readBigUInt64LE(at + 8))))),
+      );
+    } else if (flags === LEAF_PAGE) {
+      const keyAt = at + page.readUInt32LE(at + 4);
+      const valueAt = keyAt + page.readUInt32LE(at + 8);
+      entries.push([
+        page.toString('latin1', keyAt, valueAt),
+        page.subarray(valueAt, valueAt + page.readUInt32LE(at + 12)),
+      ]);
+    } else {
+      throw new Error(`a page has the unexpected type ${flags}`);
+    }
+  }
+  return entries;
+}
+
+async function readAt(file: FileHandle, position: number, length: number): Promise<Buffer> {
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, position);
+  if (bytesRead < length) {
+    throw new Error('the database file is truncated');
+  }
+  return buffer;
+}

@@ -1,0 +1,39 @@
+/** A member that still has data of a cluster that lost its quorum. */
+import { type LogEnd, mayHaveMore } from './last-entry.ts';
+
+export type Survivor = {
+  readonly name: string;
+  readonly ordinal: number;
+  /** Whether etcd is stopped for a recovery, so that the data does not change. */
+  readonly isHeld: boolean;
+  /** Undefined if the agent has not reported it. */
+  readonly last: LogEnd | undefined;
+  /** The index that the member had applied, if its volume was rolled back to an earlier one. */
+  readonly rolledBackFrom?: bigint;
+  /** Set if the data was copied from another cluster, and so cannot be started as it is. */
+  readonly isCopy?: true;
+};
+
+/** The value of `spec.survivor` that selects the member with the newest log. */
+export const NEWEST = 'Newest';
+
+/** Returns the survivor that `wanted` selects, or undefined if it has no readable log. */
+export function chooseSurvivor<T extends Pick<Survivor, 'name' | 'last'>>(
+  wanted: string,
+  survivors: readonly T[],
+): T | undefined {
+  return survivors
+    .filter(({ name }) => wanted === NEWEST || name === wanted)
+    .reduce<T | undefined>((best, each) => (mayHaveMore(each.last, best?.last) ? each : best), undefined);
+}
+
+/** Such as `demo-2 (term 4, entry 812)`. */
+export function survivorText({ name, last, rolledBackFrom: from }: Survivor): string {
+  if (last === undefined) {
+    return name;
+  }
+  const back = from === undefined ? '' : `, rolled back from entry ${from}`;
+  return 'unreadable' in last
+    ? `${name} (its log cannot be read: ${last.unreadable})`
+    : `${name} (term ${last.term}, entry ${last.index}${back})`;
+}

@@ -1,0 +1,62 @@
+/** Reads and swaps a local cluster's formation ConfigMap: through the API if a supervisor runs, and in the file if not. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { ConfigMapData } from '../../restore/stored-state.ts';
+import { urlHostOf } from '../../runtime/ip-address.ts';
+import { formatApiState } from './api-file.ts';
+import { putConfigMap } from './api-state.ts';
+import { formationNameOf, PORTS, pathsOf, serviceAddressOf } from './cluster-layout.ts';
+import { LocalClusterError } from './local-cluster-error.ts';
+import { openExisting } from './open-state.ts';
+import { runningSupervisor } from './supervisor-lock.ts';
+import { writeFileWhole } from './write-file-whole.ts';
+
+export type FormationAccess = {
+  read(): Promise<{ readonly data: ConfigMapData; readonly version: number }>;
+  /** Does nothing if the ConfigMap no longer has `version`, or the supervisor is starting or stopping. */
+  swap(data: ConfigMapData, version: number): Promise<void>;
+};
+
+const API_MS_MAX = 5_000;
+const RETRY_MS = 50;
+
+/** @throws LocalClusterError as `openExisting` */
+export function formationAccess(folder: string): FormationAccess {
+  const paths = pathsOf(folder);
+  // The supervisor writes each change to the file before it answers, so the file is always current.
+  const open = () => {
+    const { file, api } = openExisting(paths);
+    const configMap = api.configMaps.find(({ name }) => name === formationNameOf(file.name));
+    if (configMap === undefined) {
+      throw new LocalClusterError('STATE_UNREADABLE', `${paths.apiFile} has no formation record`);
+    }
+    return { file, api, configMap };
+  };
+  return {
+    read: async () => {
+      const { data, resourceVersion } = open().configMap;
+      return { data, version: resourceVersion };
+    },
+    swap: async (data, version) => {
+      const { file, api, configMap } = open();
+      if (runningSupervisor(paths.lockFile) === undefined) {
+        if (configMap.resourceVersion === version) {
+          writeFileWhole(
+            paths.apiFile,
+            formatApiState(putConfigMap(api, { ...configMap, data }, Date.now())),
+          );
+        }
+        return;
+      }
+      const origin = `http://${urlHostOf(serviceAddressOf(file.block))}:${PORTS.api}`;
+      await fetch(`${origin}/api/v1/namespaces/${file.namespace}/configmaps/${configMap.name}`, {
+        method: 'PUT',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ metadata: { resourceVersion: String(version) }, data }),
+        signal: AbortSignal.timeout(API_MS_MAX),
+      }).then(
+        (response) => response.arrayBuffer(),
+        () => delay(RETRY_MS),
+      );
+    },
+  };
+}

@@ -1,0 +1,102 @@
+/** The restore state machine's view of a local cluster, read from its volumes. */
+import { existsSync, readdirSync } from 'node:fs';
+import { readLastEntry } from '../../etcd/last-entry.ts';
+import { readWal } from '../../etcd/wal.ts';
+import { type EtcdId, quorumOf } from '../../model/member.ts';
+import { memberNameOf } from '../../model/naming.ts';
+import { chooseSurvivor, NEWEST, type Survivor, survivorText } from '../../model/survivor.ts';
+import type { ClusterFacts, StoredState } from '../../restore/facts.ts';
+import { wantedSizeOf } from './api-state.ts';
+import { namesOf, pathsOf } from './cluster-layout.ts';
+import { LocalClusterError } from './local-cluster-error.ts';
+import { openExisting } from './open-state.ts';
+
+type MemberVolume = {
+  readonly name: string;
+  readonly ordinal: number;
+  readonly directory: string;
+  readonly clusterId: EtcdId;
+};
+
+/** What the members do: they may run the old data, are stopped, are starting, or all serve. */
+type Members = 'old' | 'stopped' | 'starting' | 'serving';
+
+const READ_MS_MAX = 60_000;
+
+export async function localClusterFacts(
+  folder: string,
+  stored: StoredState,
+  members: Members,
+): Promise<ClusterFacts> {
+  const { file, api } = openExisting(pathsOf(folder));
+  const { formation, restores } = stored;
+  const volumes = members === 'starting' ? [] : await readVolumes(folder);
+  const active = restores?.active;
+  const generation = active?.from?.generation ?? formation.generation;
+  const own = volumes.filter(
+    ({ clusterId }) => formation.phase === 'Formed' && clusterId === formation.clusterId,
+  );
+  const survivors = active?.cutover === undefined ? await survivorsOn(own, members === 'stopped') : [];
+  return {
+    name: file.name,
+    // A tour stops its members by scaling to 0, and a cluster that is down has no size of its own.
+    size: Math.max(wantedSizeOf(api), 1, ...volumes.map(({ ordinal }) => ordinal + 1)),
+    isEphemeral: false,
+    members: volumes.map(({ name, clusterId }) => ({
+      ...{ name, uid: name, canStopEtcd: false, canRestore: true, spareBytes: undefined },
+      runs: members === 'old' ? { clusterId, generation } : 'nothing',
+    })),
+    quorum: 'unclear',
+    quorumSize: quorumOf(wantedSizeOf(api)),
+    survivors,
+    servedClusterIds: members === 'serving' ? own.map(({ clusterId }) => clusterId) : [],
+    incomplete: undefined,
+    revision: 0,
+    appliedIndex: Math.max(
+      0,
+      ...survivors.map(({ last }) => (last && 'index' in last ? Number(last.index) : 0)),
+    ),
+  };
+}
+
+/** @throws LocalClusterError `QUORUM_LEFT` or `SURVIVOR_MISSING` if a recovery would be needless or impossible */
+export function assertRecoverable({ survivors, quorumSize }: ClusterFacts, size: number): void {
+  if (size > 0 && survivors.length >= quorumSize) {
+    throw new LocalClusterError(
+      'QUORUM_LEFT',
+      `${survivors.length} of ${size} members have their data, and they are a quorum: \`quorate up\` brings the cluster back without losing anything`,
+    );
+  }
+  if (chooseSurvivor(NEWEST, survivors) === undefined) {
+    throw new LocalClusterError(
+      'SURVIVOR_MISSING',
+      `no member has data that can be read (${survivors.map(survivorText).join('; ') || 'all disks are empty'}); restore a backup with \`quorate restore\``,
+    );
+  }
+}
+
+async function readVolumes(folder: string): Promise<readonly MemberVolume[]> {
+  const paths = pathsOf(folder);
+  const { file } = openExisting(paths);
+  const names = namesOf(file.name, file.namespace, file.block);
+  const volumes: MemberVolume[] = [];
+  for (const ordinal of (existsSync(paths.volumes) ? readdirSync(paths.volumes) : [])
+    .map(Number)
+    .toSorted()) {
+    const directory = paths.dataOf(ordinal);
+    const wal = await readWal(directory, AbortSignal.timeout(READ_MS_MAX));
+    if (wal.kind === 'present') {
+      volumes.push({ name: memberNameOf(names, ordinal), ordinal, directory, clusterId: wal.clusterId });
+    }
+  }
+  return volumes;
+}
+
+function survivorsOn(volumes: readonly MemberVolume[], isHeld: boolean): Promise<readonly Survivor[]> {
+  return Promise.all(
+    volumes.map(async ({ name, ordinal, directory }) => ({
+      ...{ name, ordinal, isHeld },
+      last: await readLastEntry(directory, AbortSignal.timeout(READ_MS_MAX)),
+    })),
+  );
+}

@@ -1,0 +1,48 @@
+/**
+ * The reasons of an EtcdRestore's Ready condition. `docs/backups.md` explains each. In addition, the Job's error codes
+ * appear as reasons, such as `BackupKeyWrong` for BACKUP_KEY_WRONG.
+ */
+export const RESTORE_REASONS = [
+  // Waiting to start
+  'AnotherRestore',
+  'ClusterMissing',
+  'ClusterForming',
+  'ClusterHibernated',
+  'BackupMissing',
+  'MembersReady',
+  'NobodyHeard',
+  'AgentsNotReady',
+  'RecordUnreadable',
+  // Running
+  'MembersStop',
+  'PodWaits',
+  'Downloading',
+  'RestoreLacksRoom',
+  'BackingUp',
+  'FormationBlocked',
+  'Seeding',
+  'MembersJoin',
+  'QuorumServes',
+  'TakingBack',
+  // Succeeded
+  'Completed',
+  'DryRun',
+  // Failed
+  'AlreadyRan',
+  'Cancelled',
+  'SpecInvalid',
+  'NameTaken',
+  'ClusterIDMismatch',
+  'HistoryUnknown',
+  'QuorumLeft',
+  'NoSurvivor',
+  'NewerSurvivor',
+  'JobFailed',
+  'TimedOut',
+  'TakenBack',
+  'NotServing',
+  'OtherData',
+  'ClusterDeleted',
+] as const;
+
+export type RestoreReason = (typeof RESTORE_REASONS)[number];

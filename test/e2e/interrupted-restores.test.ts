@@ -1,0 +1,111 @@
+/** Restores and recoveries that lose their Job, are cancelled, or run on ephemeral storage. */
+import assert from 'node:assert/strict';
+import { keysOf, put, restore } from './support/a-backup.ts';
+import { applyCluster } from './support/a-cluster.ts';
+import {
+  aBackedUpCluster,
+  BACKED_UP,
+  CURRENT,
+  followAdvice,
+  holdBeforeCommit,
+  jobPodOf,
+  limitPods,
+  loseQuorum,
+  REPLACE,
+  resultOf,
+} from './support/a-restore.ts';
+import { e2eTest } from './support/e2e-test.ts';
+
+const DELETION = { timeoutMs: 200_000 };
+
+e2eTest('a recovery of an Ephemeral cluster keeps the last copy', { minutes: 8 }, async (ground) => {
+  const cluster = await applyCluster(ground, {
+    spec: { size: 3, storage: { medium: 'Ephemeral', size: '1Gi' } },
+  });
+  await cluster.untilSettled({ size: 3 });
+  await put(cluster, 'shop/kept', 'yes');
+  const survivor = cluster.space.view.pod('demo-0')?.uid;
+  await loseQuorum(cluster);
+  await followAdvice(cluster);
+  await cluster.space.view.until(
+    'the cluster has new data, or the survivor is gone',
+    () => cluster.status().generation === 2 || cluster.space.view.pod('demo-0')?.uid !== survivor,
+  );
+  assert.equal(cluster.space.view.pod('demo-0')?.uid, survivor);
+  assert.equal(await resultOf(cluster.space, 'demo-recovery-g2'), 'Completed Completed');
+  await cluster.untilSettled({ size: 3 });
+  assert.deepEqual(await keysOf(cluster, 'shop/'), BACKED_UP);
+});
+
+e2eTest(
+  'a restore completes although its Job is evicted after the members have stopped',
+  { minutes: 8 },
+  async (ground) => {
+    const cluster = await aBackedUpCluster(ground, { size: 1 });
+    const { space } = cluster;
+    await holdBeforeCommit(cluster, 'back');
+    await space.view.until('the member has stopped', () => cluster.pods().length === 0);
+    await space.kubectl.must(['delete', 'pod', jobPodOf(space, 'back') ?? '']);
+    await limitPods(space, undefined);
+    assert.equal(await resultOf(space, 'back'), 'Completed Completed');
+    assert.deepEqual(await keysOf(cluster, 'shop/'), BACKED_UP);
+  },
+);
+
+e2eTest(
+  'a restore that is cancelled before its commit point gives the previous data back',
+  { minutes: 8 },
+  async (ground) => {
+    const cluster = await aBackedUpCluster(ground, { size: 3 });
+    const { space } = cluster;
+    const { clusterID } = cluster.status();
+    await holdBeforeCommit(cluster, 'regretted');
+    await space.view.until('the members have stopped', () => cluster.pods().length === 0);
+    await space.kubectl.must(['delete', 'etcdrestore', 'regretted', '--wait=false']);
+    await space.view.until('the rollback is recorded', () => space.view.record('demo')?.phase === 'Formed');
+    await limitPods(space, undefined);
+    await cluster.untilSettled({ size: 3 });
+    assert.equal(cluster.status().clusterID, clusterID);
+    assert.deepEqual(await keysOf(cluster, 'shop/'), CURRENT);
+  },
+);
+
+e2eTest(
+  'a write that the seed has acknowledged survives the deletion of the restore',
+  { minutes: 8 },
+  async (ground) => {
+    const cluster = await aBackedUpCluster(ground, { size: 3 });
+    const { space } = cluster;
+    await holdBeforeCommit(cluster, 'back');
+    await space.view.until('the members have stopped', () => cluster.pods().length === 0);
+    const running = space.view
+      .pods()
+      .filter(({ containers }) => containers.some(({ state }) => state === 'running'));
+    await limitPods(space, running.length + 1);
+    await space.view.until('the seed serves alone', () => space.view.pod('demo-0')?.ready);
+    await put(cluster, 'shop/acknowledged', 'yes');
+    await space.kubectl.must(['delete', 'etcdrestore', 'back', '--wait=false']);
+    await limitPods(space, undefined);
+    await space.kubectl.must(['wait', '--for=delete', 'etcdrestore/back', '--timeout=180s'], DELETION);
+    await cluster.untilSettled({ size: 3 });
+    assert.deepEqual(await keysOf(cluster, 'shop/'), { ...BACKED_UP, 'shop/acknowledged': 'yes' });
+  },
+);
+
+e2eTest(
+  'a restore that is cancelled without a quorum does not block the next one',
+  { minutes: 10 },
+  async (ground) => {
+    const cluster = await aBackedUpCluster(ground, { size: 3 });
+    const { space } = cluster;
+    await loseQuorum(cluster);
+    await holdBeforeCommit(cluster, 'regretted');
+    await space.kubectl.must(['delete', 'etcdrestore', 'regretted', '--wait=false']);
+    await space.view.until('the rollback is recorded', () => space.view.record('demo')?.phase === 'Formed');
+    await limitPods(space, undefined);
+    await space.kubectl.must(['wait', '--for=delete', 'etcdrestore/regretted', '--timeout=120s'], DELETION);
+    await restore(space, 'next', REPLACE);
+    await cluster.untilSettled({ size: 3 });
+    assert.deepEqual(await keysOf(cluster, 'shop/'), BACKED_UP);
+  },
+);

@@ -1,0 +1,95 @@
+/** Restores whose object, name or cluster has existed before. */
+import assert from 'node:assert/strict';
+import { backUp, beginRestore, keysOf, put, restore } from './support/a-backup.ts';
+import { clusterOf, type TestCluster, templateOf } from './support/a-cluster.ts';
+import { aBackedUpCluster, BACKED_UP, CURRENT, REPLACE, resultOf } from './support/a-restore.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { answerOf, base64 } from './support/etcd-ask.ts';
+import { TLS, withAuth } from './support/security-mode.ts';
+import { openTerminal } from './support/terminal.ts';
+
+async function revisionOf(cluster: TestCluster): Promise<number> {
+  return Number(JSON.parse(await answerOf(cluster, '/v3/kv/range', { key: base64('x') })).header.revision);
+}
+
+e2eTest(
+  'a re-created restore does not run again, and a second one raises the revision',
+  { minutes: 10 },
+  async (ground) => {
+    const cluster = await aBackedUpCluster(ground, { size: 1 });
+    const { space } = cluster;
+    await restore(space, 'undo', REPLACE);
+    await put(cluster, 'shop/later', 'yes');
+    const revision = await revisionOf(cluster);
+
+    await space.kubectl.must(['delete', 'etcdrestore', 'undo']);
+    await beginRestore(space, 'undo', REPLACE);
+    assert.equal(await resultOf(space, 'undo'), 'Failed AlreadyRan');
+    assert.deepEqual(await keysOf(cluster, 'shop/'), CURRENT);
+
+    const shown = await openTerminal(ground, ground.folder).type(
+      `kubectl etcd -n ${space.namespace} restore demo --backup good`,
+      'demo',
+    );
+    assert.match(shown, /All later writes are discarded/);
+    assert.deepEqual(await keysOf(cluster, 'shop/'), BACKED_UP);
+    assert.ok((await revisionOf(cluster)) > revision);
+  },
+);
+
+e2eTest('spec.recovery does not replace a cluster that has a quorum', { minutes: 6 }, async (ground) => {
+  const cluster = await aBackedUpCluster(ground, { size: 1 });
+  await cluster.edit({ recovery: { generation: 2, from: 'Backup', backupName: 'good' } });
+  assert.equal(await resultOf(cluster.space, 'demo-recovery-g2'), 'Failed QuorumServes');
+  await cluster.space.kubectl.must(['delete', 'etcdrestore', 'demo-recovery-g2']);
+  await cluster.edit({ size: 3 });
+  await cluster.untilSettled({ size: 3 });
+  assert.equal(await cluster.space.kubectl.must(['get', 'etcdrestores', '-o', 'name']), '');
+  assert.deepEqual(await keysOf(cluster, 'shop/'), CURRENT);
+});
+
+e2eTest(
+  'a New restore onto old volumes serves the backup, and its name cannot be reused for another',
+  { minutes: 10 },
+  async (ground) => {
+    const cluster = await aBackedUpCluster(ground, { size: 1, security: {} });
+    const { space } = cluster;
+    await backUp(cluster, 'newer');
+    await space.kubectl.must(['delete', 'etcdcluster', 'demo']);
+    const spec = {
+      clusterName: 'demo',
+      clusterTemplate: await templateOf(ground, space, 'demo', { size: 1, security: {} }),
+    };
+    await beginRestore(space, 'again', { ...spec, backupName: 'good' });
+    const command = await space.view.until(
+      'the status says how to discard the old data',
+      () => /etcd\.etcd\.io\/discard=\w+/.exec(space.view.cluster('demo')?.status?.message ?? '')?.[0],
+    );
+    await space.kubectl.must(['annotate', 'etcdcluster', 'demo', command]);
+    assert.equal(await resultOf(space, 'again'), 'Completed Completed');
+    assert.deepEqual(await keysOf(cluster, 'shop/'), BACKED_UP);
+
+    await space.kubectl.must(['delete', 'etcdrestore', 'again']);
+    await beginRestore(space, 'again', { ...spec, backupName: 'newer' });
+    assert.equal(await resultOf(space, 'again'), 'Failed NameTaken');
+  },
+);
+
+e2eTest(
+  'a backup with users does not lock clients out of a cluster without users',
+  { minutes: 10 },
+  async (ground) => {
+    const { space } = await aBackedUpCluster(ground, { size: 1, security: withAuth('demo') });
+    const newCluster = (name: string, security: object) => ({
+      backupName: 'good',
+      clusterName: name,
+      clusterTemplate: { size: 1, storage: { size: '1Gi' }, security },
+    });
+    await restore(space, 'encrypted', newCluster('encrypted', TLS));
+    assert.deepEqual(await keysOf(clusterOf(ground, space, 'encrypted'), 'shop/'), BACKED_UP);
+
+    await beginRestore(space, 'plain', newCluster('plain', {}));
+    assert.equal(await resultOf(space, 'plain'), 'Failed BackupNeedsTls');
+    await space.view.until('the empty cluster is deleted', () => space.view.cluster('plain') === undefined);
+  },
+);

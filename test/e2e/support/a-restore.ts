@@ -1,0 +1,90 @@
+/** Steps that the tests of restores share. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import type { EtcdClusterSpec } from '../../../src/api/etcd-cluster.ts';
+import type { EtcdRestore } from '../../../src/api/etcd-restore.ts';
+import { backUp, beginRestore, put } from './a-backup.ts';
+import { applyCluster, type TestCluster } from './a-cluster.ts';
+import type { Ground, Space } from './ground.ts';
+import { replacePods } from './replace-pods.ts';
+
+export const REPLACE = { backupName: 'good', clusterName: 'demo', restoreType: 'Replace' };
+/** The keys below `shop/` in the backup `good`, and in the cluster after that backup. */
+export const BACKED_UP = { 'shop/kept': 'yes' };
+export const CURRENT = { ...BACKED_UP, 'shop/later': 'yes' };
+
+export async function aBackedUpCluster(
+  ground: Ground,
+  spec: EtcdClusterSpec & { size: number },
+): Promise<TestCluster> {
+  const cluster = await applyCluster(ground, { spec });
+  await cluster.untilSettled({ size: spec.size });
+  await put(cluster, 'shop/kept', 'yes');
+  await backUp(cluster, 'good');
+  await put(cluster, 'shop/later', 'yes');
+  return cluster;
+}
+
+export async function readRestore({ kubectl }: Space, name: string): Promise<EtcdRestore> {
+  return JSON.parse(await kubectl.must(['get', 'etcdrestore', name, '-o', 'json']));
+}
+
+/** Waits until the restore has finished, and returns its phase and reason, such as `Failed NameTaken`. */
+export async function resultOf(space: Space, name: string): Promise<string> {
+  const { kubectl } = space;
+  await kubectl.must(['wait', 'etcdrestore', name, '--for=create']);
+  const stop = AbortSignal.timeout(240_000);
+  for (;;) {
+    const { phase, conditions } = (await readRestore(space, name)).status ?? {};
+    if (phase === 'Completed' || phase === 'Failed' || stop.aborted) {
+      return `${phase} ${conditions?.[0]?.reason}`;
+    }
+    // kubectl can wait for only one of the two final phases.
+    await kubectl.run(['wait', 'etcdrestore', name, '--for=condition=Ready', '--timeout=2s']);
+  }
+}
+
+export function jobPodOf({ view }: Space, restore: string): string | undefined {
+  return view.pods().find(({ name, deleting }) => name.startsWith(`${restore}-restore-`) && !deleting)?.name;
+}
+
+/** Sets how many Pods the namespace may have. Undefined lifts the limit. Running Pods are not affected. */
+export async function limitPods({ kubectl }: Space, pods: number | undefined): Promise<void> {
+  const quota = {
+    apiVersion: 'v1',
+    kind: 'ResourceQuota',
+    metadata: { name: 'pods' },
+    spec: { hard: { pods } },
+  };
+  await kubectl.must([pods === undefined ? 'delete' : 'apply', '-f', '-'], { input: JSON.stringify(quota) });
+}
+
+/** Starts a Replace, and holds it between the cutover and the commit point: no member's Pod can be created. */
+export async function holdBeforeCommit(cluster: TestCluster, name: string): Promise<void> {
+  const { space } = cluster;
+  await beginRestore(space, name, REPLACE);
+  await space.view.until('the Job has a Pod', () => jobPodOf(space, name));
+  await limitPods(space, 0);
+  await space.view.until('the cutover has happened', () => space.view.record('demo')?.phase !== 'Formed');
+}
+
+/** Deletes the data of all members but the first, and waits until the status reports that. */
+export async function loseQuorum(cluster: TestCluster): Promise<void> {
+  await replacePods(cluster, ['demo-1', 'demo-2'], {
+    claims: cluster.object().spec.storage?.medium !== 'Ephemeral',
+  });
+  await cluster.space.view.until('the data is reported as lost', () => messageIfTrue(cluster, 'DataLost'));
+}
+
+/** Runs the command that the condition QuorumLost recommends. */
+export async function followAdvice(cluster: TestCluster): Promise<void> {
+  const command = await cluster.space.view.until(
+    'the status recommends a recovery',
+    () => /`kubectl( .*? patch etcdcluster .*?)`/.exec(messageIfTrue(cluster, 'QuorumLost') ?? '')?.[1],
+  );
+  assert.equal(spawnSync('sh', ['-c', `${cluster.ground.facts.kubectl}${command}`]).status, 0, command);
+}
+
+function messageIfTrue({ status }: TestCluster, wanted: string): string | undefined {
+  return status().conditions?.find((each) => each.type === wanted && each.status === 'True')?.message;
+}

@@ -1,0 +1,97 @@
+/** Who may create an EtcdBackup or an EtcdRestore, on a real API server. */
+import assert from 'node:assert/strict';
+import { after, before, it } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import { authorsPolicy } from '../../scripts/chart/admission-policy.ts';
+import { JOB_ANNOTATION } from '../../src/resources/backup/backup-order.ts';
+import {
+  type ServerWithKinds,
+  START_TIMEOUT_MS,
+  startServerWithKinds,
+} from '../support/real-api-server-kinds.ts';
+import { anObject, collectionOf, messageOf } from './own-objects.ts';
+
+const namespace = 'shop';
+const ADMISSION = '/apis/admissionregistration.k8s.io/v1';
+const RBAC = `/apis/rbac.authorization.k8s.io/v1/namespaces/${namespace}`;
+const own = (resources: string[], verbs: string[], more = {}) => ({
+  apiGroups: ['etcd.etcd.io'],
+  resources,
+  verbs,
+  ...more,
+});
+const DELEGATED = own(['etcdbackups', 'etcdrestores'], ['create']);
+
+const USERS = {
+  delegate: [DELEGATED],
+  creator: [DELEGATED, own(['etcdclusters'], ['create'])],
+  owner: [DELEGATED, own(['etcdclusters'], ['patch'], { resourceNames: ['demo'] })],
+  neighbour: [DELEGATED, own(['etcdclusters'], ['patch'], { resourceNames: ['other'] })],
+  developer: [DELEGATED, { apiGroups: [''], resources: ['pods'], verbs: ['create'] }],
+};
+
+const metadata = { name: 'one', namespace };
+const RESTORE = { clusterName: 'demo', backupName: 'nightly' };
+const BACKUP = { clusterName: 'demo', storageType: 'Local', local: { claimName: 'backups' } };
+const asRun = { ...metadata, annotations: { [JOB_ANNOTATION]: 'nightly-1' } };
+
+const CASES: Readonly<Record<string, readonly [object, readonly string[]]>> = {
+  'a New restore': [anObject('EtcdRestore', { metadata, spec: RESTORE }), ['creator']],
+  'a Replace': [
+    anObject('EtcdRestore', { metadata, spec: { ...RESTORE, restoreType: 'Replace' } }),
+    ['owner'],
+  ],
+  'a backup': [anObject('EtcdBackup', { metadata, spec: BACKUP }), ['owner', 'developer']],
+  'a schedule that poses as a run': [
+    anObject('EtcdBackup', { metadata: asRun, spec: { ...BACKUP, schedule: '@daily' } }),
+    ['owner', 'developer'],
+  ],
+  'a run of a schedule, which starts no Job': [
+    anObject('EtcdBackup', { metadata: asRun, spec: BACKUP }),
+    Object.keys(USERS),
+  ],
+};
+
+let server: ServerWithKinds;
+const ask = (user: string, object: object) =>
+  server.client.send('POST', `${collectionOf(object)}?dryRun=All`, object, { user });
+
+before(
+  async () => {
+    server = await startServerWithKinds([namespace]);
+    const create = async (path: string, name: string, fields: object): Promise<void> => {
+      const answer = await server.client.send('POST', path, { metadata: { name }, ...fields });
+      assert.equal(answer.status, 201, messageOf(answer));
+    };
+    for (const [name, rules] of Object.entries(USERS)) {
+      await create(`${RBAC}/roles`, name, { rules });
+      await create(`${RBAC}/rolebindings`, name, {
+        roleRef: { kind: 'Role', name },
+        subjects: [{ kind: 'User', name }],
+      });
+    }
+    await create(`${ADMISSION}/validatingadmissionpolicies`, 'authors', { spec: authorsPolicy() });
+    await create(`${ADMISSION}/validatingadmissionpolicybindings`, 'authors', {
+      spec: { policyName: 'authors', validationActions: ['Deny'] },
+    });
+    // The server has no event for a policy that takes effect.
+    while (
+      !/you need the permission/.test(
+        messageOf(await ask('developer', anObject('EtcdRestore', { metadata, spec: RESTORE }))),
+      )
+    ) {
+      await delay(50);
+    }
+  },
+  { timeout: START_TIMEOUT_MS },
+);
+after(() => server[Symbol.asyncDispose]());
+
+for (const [what, [object, allowed]] of Object.entries(CASES)) {
+  it(`checks the author of ${what}`, async () => {
+    for (const user of Object.keys(USERS)) {
+      const answer = await ask(user, object);
+      assert.equal(answer.status, allowed.includes(user) ? 201 : 403, `${user}: ${messageOf(answer)}`);
+    }
+  });
+}
