@@ -1,0 +1,82 @@
+/** Connects the shipped agents to the operator and to restore Jobs. */
+import { StatusBoard } from '../../../src/agent/serve/status-board.ts';
+import type { EtcdId } from '../../../src/model/member.ts';
+import type { AgentPorts } from '../agent-process.ts';
+import type { Agent } from '../agent-state.ts';
+import { truthOf } from '../etcd-state.ts';
+import { NAMES } from '../world.ts';
+import type { Stage } from './stage.ts';
+
+export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): AgentPorts {
+  const { world } = stage;
+  const { pod } = agent;
+  const self = {
+    names: NAMES,
+    ordinal: pod.ordinal,
+    podUid: pod.uid,
+    etcdVersion: world.version,
+    quotaBytes: 2 ** 31,
+    comparesHashes: true,
+  };
+  const board = new StatusBoard(
+    { ...self, ...(stage.isEphemeral ? { canStopEtcd: true } : {}) },
+    ports.clock,
+  );
+  stage.boards.set(agent, board);
+  return {
+    ...ports,
+    onDecision: (view, decision, sinceMs) => board.show(view, decision, sinceMs),
+    maintenance: {
+      ...ports.maintenance,
+      status: async (url, signal) => {
+        const answer = await ports.maintenance.status(url, signal);
+        if (answer.kind !== 'answered') {
+          return answer;
+        }
+        const { clusterId, raftAppliedIndex } = answer.value;
+        return {
+          ...answer,
+          value: {
+            ...answer.value,
+            revision: BigInt(revisionAt(stage, clusterId, Number(raftAppliedIndex))),
+          },
+        };
+      },
+    },
+    volume: {
+      ...ports.volume,
+      read: async (...args) => {
+        const volume = await ports.volume.read(...args);
+        const { data } = pod.volume;
+        if (data === null || volume.kind !== 'readable' || !stage.copiedData.has(data)) {
+          return volume;
+        }
+        const peers = data.membership.members.map(
+          ({ id, name }) => [id, `http://${name}.sim-peer.original.svc:2380`] as const,
+        );
+        return { ...volume, peers: new Map(peers) };
+      },
+    },
+    fetchRestored: async ({ url }, signal) => {
+      await ports.clock.pause(world.random.between(100, 4_000), signal);
+      const copy = [...stage.copies.values()].find(
+        (each) => each.url === url && each.endedAtMs === undefined,
+      );
+      if (copy === undefined || stage.trouble.isDownloadBlocked) {
+        throw new Error('connect ECONNREFUSED');
+      }
+      if (stage.trouble.areVolumesSmall && copy.bytes > 4e9) {
+        return { kind: 'no-room', why: 'The volume is too small.' };
+      }
+      const dir = { ...copy.dir, key: world.etcd.nextKey++, log: [...copy.dir.log] };
+      truthOf(world, dir.clusterId).ranOn.set(dir.memberId, dir.key);
+      pod.volume.fetched = dir;
+      return { kind: 'fetched', place: 'restored' };
+    },
+  };
+}
+
+/** In the model, every raft entry raises the revision. */
+export function revisionAt({ copies }: Stage, clusterId: EtcdId, raftIndex: number): number {
+  return (copies.get(clusterId)?.revisionOffset ?? 0) + raftIndex;
+}

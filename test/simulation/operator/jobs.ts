@@ -1,0 +1,153 @@
+/** The Job controller, the garbage collector, and the Jobs of restores and backups with their object store. */
+import { placeForRecovery } from '../../../src/decide/held-data.ts';
+import { startRevisionOf } from '../../../src/model/revision-bump.ts';
+import {
+  parseRestoreOrder,
+  RESTORE_ORDER_VARIABLE,
+  type RestoreOrder,
+} from '../../../src/resources/restore/restore-order.ts';
+import { indexAt } from '../etcd-state.ts';
+import { createRestoredData } from '../foreign-cluster.ts';
+import { revisionAt } from './agent-shell.ts';
+import type { Json } from './object-store.ts';
+import { CLUSTER, type Copy, later, ownedBy, type Stage, say, sleep } from './stage.ts';
+
+/** The content of the object store. Any other path is a damaged backup. */
+const BACKUPS: Readonly<Record<string, { readonly revision: number; readonly bytes: number }>> = {
+  monday: { revision: 20, bytes: 1e6 },
+  tuesday: { revision: 40, bytes: 1e6 },
+  huge: { revision: 60, bytes: 1e10 },
+};
+
+export function runControllers(stage: Stage): void {
+  const { store, world } = stage;
+  store.listeners.add(({ kind, object }) => {
+    if (kind === 'added' && object.kind === 'Job') {
+      void runJob(stage, object).catch((error: unknown) => {
+        world.failure ??= error;
+      });
+    } else if (kind === 'deleted') {
+      later(stage, world.random.between(50, 3_000), () => collectGarbage(stage, object.metadata.uid));
+    }
+  });
+}
+
+function collectGarbage({ store }: Stage, ownerUid: string): void {
+  for (const { kind, metadata } of store.all()) {
+    if (metadata.ownerReferences?.some(({ uid }: Json) => uid === ownerUid)) {
+      store.remove(kind, metadata.name);
+    }
+  }
+}
+
+async function runJob(stage: Stage, job: Json): Promise<void> {
+  const { store, world } = stage;
+  const { name, uid, ownerReferences } = job.metadata;
+  const order = job.spec.template.spec.containers[0].env.find(
+    (each: Json) => each.name === RESTORE_ORDER_VARIABLE,
+  );
+  const exists = (): boolean => store.get('Job', name)?.metadata.uid === uid;
+  if (order === undefined) {
+    await sleep(stage, world.random.between(2_000, 20_000));
+    store.applyStatus(
+      { kind: 'EtcdBackup', metadata: ownerReferences[0], status: { phase: 'Completed' } },
+      'backup',
+    );
+    return;
+  }
+  for (let failures = 0; failures <= job.spec.backoffLimit; failures++) {
+    await sleep(stage, failures === 0 ? 100 : 5_000 * 2 ** failures);
+    if (!exists()) {
+      return;
+    }
+    await runPod(stage, job, parseRestoreOrder(order.value));
+  }
+  if (exists()) {
+    const conditions = [{ type: 'Failed', status: 'True', message: 'BackoffLimitExceeded' }];
+    store.edit('Job', name, (draft) => Object.assign(draft, { status: { conditions } }));
+  }
+}
+
+/** Resolves when the Pod has failed or was deleted. */
+async function runPod(stage: Stage, job: Json, order: RestoreOrder): Promise<void> {
+  const { store, world } = stage;
+  const key = world.kube.nextKey++;
+  const name = `${job.metadata.name}-${key}`;
+  const podIP = `10.1.${key >> 8}.${key & 255}`;
+  const metadata = {
+    name,
+    namespace: CLUSTER,
+    labels: { 'job-name': job.metadata.name },
+    ownerReferences: ownedBy(job),
+  };
+  store.create({ kind: 'Pod', metadata, spec: {} });
+  const podUID = store.get('Pod', name).metadata.uid;
+  const restore = store.get('EtcdRestore', order.restore.name);
+  const runsAfter = (msMax: number): Promise<boolean> =>
+    sleep(stage, world.random.between(100, msMax)).then(() => store.get('Pod', name) !== undefined);
+  const setStatus = (status: Json) => store.edit('Pod', name, (draft) => Object.assign(draft, { status }));
+  const report = (status: Json) =>
+    store.applyStatus({ kind: 'EtcdRestore', metadata: order.restore, status }, 'quorate-restore');
+  if (!(await runsAfter(3_000))) {
+    return;
+  }
+  setStatus({ phase: 'Running', podIP, conditions: [{ type: 'Ready', status: 'True' }] });
+  report({ job: { reason: 'Downloading', message: 'Downloading.' } });
+  if (!(await runsAfter(8_000))) {
+    return;
+  }
+  const source = sourceOf(stage, order);
+  if ('reason' in source) {
+    report({ job: { ...source, message: 'It cannot be read.', isError: true } });
+    setStatus({ phase: 'Failed' });
+    return;
+  }
+  const { revision, bytes } = source;
+  const { memberName, token, revisionFloor } = order.target;
+  const dir = createRestoredData(world, Number(memberName.at(-1)), `${token}-${podUID}`);
+  const startRevision = startRevisionOf(revision, revisionFloor);
+  const url = `http://${podIP}:2384`;
+  const copy: Copy = {
+    dir,
+    restore,
+    url,
+    bytes,
+    revisionOffset: startRevision - dir.log.length,
+    endedAtMs: undefined,
+  };
+  stage.copies.set(dir.clusterId, copy);
+  say(stage, `Job Pod ${name} serves ${dir.clusterId}`);
+  const data = {
+    url,
+    listSha256: String(key).padStart(64, '0'),
+    bytes,
+    podUID,
+    clusterID: dir.clusterId,
+    revision,
+    startRevision,
+  };
+  report({ job: { reason: 'DataReady', message: 'Ready.' }, data });
+  while (await runsAfter(500)) {}
+  copy.endedAtMs = world.nowMs;
+}
+
+function sourceOf(
+  stage: Stage,
+  { pick }: RestoreOrder,
+): { revision: number; bytes: number } | { reason: string; isPermanent?: true } {
+  if (pick.kind !== 'survivor') {
+    return (
+      BACKUPS[pick.kind === 'named' ? pick.name : 'tuesday'] ?? { reason: 'BackupDamaged', isPermanent: true }
+    );
+  }
+  const pod = stage.world.kube.pods.find(({ ordinal }) => pick.member === `${CLUSTER}-${ordinal}`);
+  const { view, decision } = pod?.agent ?? {};
+  const place = view && decision && placeForRecovery(view, decision);
+  const dir =
+    place === 'data'
+      ? pod?.volume.data
+      : pod?.volume.discarded.find(({ copy }) => place === `${copy.place}/data`)?.data;
+  return dir == null
+    ? { reason: 'SurvivorUnreachable' }
+    : { revision: revisionAt(stage, dir.clusterId, indexAt(dir.log, dir.log.length)), bytes: 1e6 };
+}

@@ -1,0 +1,75 @@
+/** The operator's API client over an `ObjectStore`. */
+import type { ObjectScope, WatchEvent } from '../../../src/kube/object-api.ts';
+import type { Outcome } from '../../../src/kube/outcome.ts';
+import type { ResourceType } from '../../../src/kube/resource-type.ts';
+import type { ObjectApi } from '../../support/watched-object-api.ts';
+import type { Change, Json, ObjectStore } from './object-store.ts';
+
+/** How calls and watch events travel. */
+export type Connection = {
+  readonly call: <T>(isWrite: boolean, perform: () => Outcome<T>) => Promise<Outcome<T>>;
+  /** Resolves when a watch may deliver its next events. */
+  readonly delivery: (kind: string) => Promise<void>;
+};
+
+const MANAGER = 'quorate';
+
+export function objectApiOf(store: ObjectStore, { call, delivery }: Connection): ObjectApi {
+  const typed = ({ apiVersion, kind }: ResourceType, object: Json): Json => ({ ...object, apiVersion, kind });
+  return {
+    read: ({ kind }, { name }) => call(false, () => store.read(kind, name)),
+    list: ({ kind }, scope) =>
+      call(false, () => {
+        const items = store.all(kind).filter((object) => isSelected(object, scope));
+        return {
+          kind: 'done',
+          value: { items, resourceVersion: String(store.changes.length), continueToken: undefined },
+        };
+      }),
+    create: (type, object) => call(true, () => store.create(typed(type, object))),
+    update: (type, object) => call(true, () => store.update(typed(type, object))),
+    apply: (type, object, _signal, owner = MANAGER) =>
+      call(true, () => store.apply(typed(type, object), owner)),
+    applyStatus: (type, object, _signal, owner = MANAGER) =>
+      call(true, () => store.applyStatus(typed(type, object), owner)),
+    removeFinalizer: ({ kind }, object, finalizer) =>
+      call(true, () => store.removeFinalizer(kind, object, finalizer)),
+    remove: ({ kind }, { name }, options) => call(true, () => store.remove(kind, name, options)),
+    watch: async function* ({ kind }, query): AsyncGenerator<WatchEvent> {
+      yield { kind: 'opened' };
+      for (let seen = Number(query.resourceVersion); ; ) {
+        if (seen === store.changes.length) {
+          await nextChange(store, kind);
+        }
+        const changes = store.changes.slice(seen);
+        seen += changes.length;
+        await delivery(kind);
+        yield* changes.filter(({ object }) => object.kind === kind && isSelected(object, query));
+      }
+    },
+  };
+}
+
+function nextChange(store: ObjectStore, kind: string): Promise<void> {
+  return new Promise((resolve) => {
+    const listener = ({ object }: Change): void => {
+      if (object.kind === kind) {
+        store.listeners.delete(listener);
+        resolve();
+      }
+    };
+    store.listeners.add(listener);
+  });
+}
+
+/** The only field that selects anything is the name. The model creates no Events that others would select. */
+function isSelected(
+  { metadata: { name, labels = {} } }: Json,
+  { labelSelector, fieldSelector }: ObjectScope,
+): boolean {
+  const terms = labelSelector?.split(',').map((term) => term.split('=')) ?? [];
+  return (
+    (fieldSelector ?? `metadata.name=${name}`) === `metadata.name=${name}` &&
+    terms.every(([key = '', value]) => key in labels && (value ?? labels[key]) === labels[key])
+  );
+}

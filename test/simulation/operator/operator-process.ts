@@ -1,0 +1,112 @@
+/** Runs the shipped operator, and starts a new process without any memory whenever it dies. */
+import { setMaxListeners } from 'node:events';
+import { operate } from '../../../src/operator/operate.ts';
+import { createOperatorMetrics } from '../../../src/operator/operator-metrics.ts';
+import { type Clock, systemClock } from '../../../src/runtime/clock.ts';
+import type { HttpAnswer, HttpClient } from '../../../src/runtime/http-client.ts';
+import { someSettings } from '../../resources/a-blueprint.ts';
+import { addressOf } from './member-objects.ts';
+import { type Connection, objectApiOf } from './object-api.ts';
+import type { Json } from './object-store.ts';
+import { later, type Stage, say, sleep } from './stage.ts';
+
+const NEVER = (): Promise<never> => new Promise(() => undefined);
+const metrics = createOperatorMetrics(() => 0);
+
+export function startOperator(stage: Stage): void {
+  const { world } = stage;
+  const stop = new AbortController();
+  setMaxListeners(0, stop.signal);
+  stage.killOperator = () => {
+    if (!stop.signal.aborted) {
+      say(stage, 'the operator dies');
+      stop.abort();
+      later(stage, world.random.between(200, 15_000), () => startOperator(stage));
+    }
+  };
+  const clock: Clock = {
+    ...systemClock,
+    nowMs: () => world.nowMs,
+    timestamp: () => new Date(world.nowMs).toISOString(),
+  };
+  const log = ({ err }: Json, message: string): void => {
+    if (stop.signal.aborted) {
+      return;
+    }
+    say(stage, `operator: ${message}`);
+    if (err instanceof TypeError) {
+      world.failure ??= err;
+    }
+  };
+  const unused: Json = undefined;
+  const logger: Json = { info: () => undefined, warn: log, error: log };
+  const deps = {
+    ...{ clock, logger, metrics, random: world.random.next, settings: someSettings() },
+    api: objectApiOf(stage.store, connectionOf(stage, stop.signal)),
+    http: agentClientOf(stage, stop.signal),
+    ...{ agentPort: 2382, agentTlsPort: 2383, workers: 2, instance: 'sim', onReady: () => undefined },
+    ...{ namespaces: undefined, secretsAccess: undefined, issuer: unused, openAuthDoor: unused },
+  };
+  operate(deps, stop.signal).catch((error: unknown) => {
+    world.failure ??= error;
+  });
+}
+
+/** A call that was sent takes effect even if its sender dies. A dead process receives nothing. */
+function connectionOf(stage: Stage, dead: AbortSignal): Connection {
+  const { random } = stage.world;
+  return {
+    call: async (isWrite, perform) => {
+      await (dead.aborted ? NEVER() : sleep(stage, random.between(1, 40)));
+      const outcome = perform();
+      if (isWrite && random.chance(stage.trouble.operatorCrashes) && !dead.aborted) {
+        if (random.chance(0.5)) {
+          return { kind: 'unknown', why: 'the response was lost' };
+        }
+        stage.killOperator();
+      }
+      return dead.aborted ? NEVER() : outcome;
+    },
+    delivery: () => (dead.aborted ? NEVER() : sleep(stage, lagOf(stage))),
+  };
+}
+
+function lagOf({ world: { random }, trouble }: Stage): number {
+  return random.between(1, random.chance(0.3) ? 20 + trouble.lagMs : 20);
+}
+
+function agentClientOf(stage: Stage, dead: AbortSignal): HttpClient {
+  return {
+    close: async () => undefined,
+    send: async ({ url, timeoutMs }, signal) => {
+      const answer = await systemClock.bounded(timeoutMs, signal, (scope) =>
+        Promise.race([ask(stage, new URL(url), scope), systemClock.pause(timeoutMs, scope)]),
+      );
+      return dead.aborted ? NEVER() : (answer ?? { kind: 'unknown', why: 'no response' });
+    },
+  };
+}
+
+async function ask(
+  stage: Stage,
+  { hostname, pathname, searchParams }: URL,
+  signal: AbortSignal,
+): Promise<HttpAnswer> {
+  const pod = stage.world.kube.pods.find((each) => addressOf(each) === hostname);
+  const board = pod?.agent && stage.boards.get(pod.agent);
+  if (pod?.agent === undefined || board === undefined) {
+    return pod === undefined || stage.downSinceMs.has(pod) ? NEVER() : { kind: 'refused' };
+  }
+  if (pathname === '/recheck') {
+    pod.agent.loop?.recheck();
+  }
+  const since = searchParams.get('since');
+  const status = since === null ? board.status : await board.after(since, 20_000, signal);
+  const leftBytes = stage.trouble.areVolumesSmall ? 4e9 : 1e15;
+  const room = { leftBytes, neededBytes: 1e8, quotaBytes: 2 ** 31 };
+  const version =
+    stage.store.get('Pod', status.name)?.metadata.labels['app.kubernetes.io/version'] ?? status.etcd.version;
+  await sleep(stage, lagOf(stage));
+  const body = JSON.stringify({ ...status, room, etcd: { ...status.etcd, version } });
+  return { kind: 'answered', status: 200, header: () => '', body };
+}

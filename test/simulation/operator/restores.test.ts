@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { PLANTED_BUGS } from './planted-bugs.ts';
+import { runBatch, violationsIn } from './run-batch.ts';
+
+describe('the simulated operator and agents', { concurrency: 2 }, () => {
+  it('keep the invariants of restores for the fixed seeds', async (t) => {
+    const results = await runBatch({ firstSeed: 1, runs: 40 });
+    assert.deepEqual(violationsIn(results), []);
+    const seen = new Set(results.flatMap((result) => result.seen));
+    const expected = [
+      'Fencing',
+      'Preparing',
+      'BackingUp',
+      'Blocked',
+      'Seeding',
+      'Joining',
+      'RollingBack',
+      'Completed',
+      'AlreadyRan',
+    ];
+    assert.deepEqual(
+      expected.filter((each) => !seen.has(each)),
+      [],
+    );
+    t.diagnostic(`${results.reduce((sum, { steps }) => sum + steps, 0)} steps`);
+  });
+
+  it('repeat a run exactly', async () => {
+    const batch = { firstSeed: 7, runs: 1 };
+    assert.deepEqual(await runBatch(batch), await runBatch(batch));
+  });
+
+  for (const bug of PLANTED_BUGS) {
+    it(`break ${bug.breaks} if ${bug.name}`, async (t) => {
+      const results = await runBatch({ firstSeed: 1, runs: 60, bug });
+      assert.equal(results.at(-1)?.violation?.invariant, bug.breaks, violationsIn(results).join('\n'));
+      t.diagnostic(`found in run ${results.length}`);
+    });
+  }
+});

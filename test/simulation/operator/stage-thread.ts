@@ -1,0 +1,35 @@
+/** Runs seeds in a thread of its own, which has virtual timers and may have a bug planted in its modules. */
+import assert from 'node:assert/strict';
+import { registerHooks } from 'node:module';
+import { parentPort, workerData } from 'node:worker_threads';
+import type { PlantedBug } from './planted-bugs.ts';
+import type { RunResult } from './run-stage.ts';
+
+export type Batch = { readonly firstSeed: number; readonly runs: number; readonly bug?: PlantedBug };
+export type SeedResult = RunResult & { readonly seed: number };
+
+const { firstSeed, runs, bug }: Batch = workerData;
+if (bug !== undefined) {
+  const [file, text, replacement] = bug.edit;
+  registerHooks({
+    load: (url, context, nextLoad) => {
+      const loaded = nextLoad(url, context);
+      if (!url.endsWith(`/src/${file}`)) {
+        return loaded;
+      }
+      const source = String(loaded.source);
+      assert.ok(source.includes(text), `src/${file} no longer contains "${text}"`);
+      return { ...loaded, source: source.replace(text, replacement) };
+    },
+  });
+}
+const { runStage } = await import('./run-stage.ts');
+const results: SeedResult[] = [];
+for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
+  const result = await runStage(seed, bug?.focus);
+  results.push({ ...result, seed });
+  if (bug !== undefined && result.violation?.invariant === bug.breaks) {
+    break;
+  }
+}
+parentPort?.postMessage(results);

@@ -1,0 +1,89 @@
+/** The state of one run: the agents' simulated world, the API server, and what only the judge knows. */
+import type { StatusBoard } from '../../../src/agent/serve/status-board.ts';
+import type { EtcdId } from '../../../src/model/member.ts';
+import { parseRestoreRecord, type RestoreRecord } from '../../../src/model/restore-record.ts';
+import type { Agent } from '../agent-state.ts';
+import { note, schedule } from '../base-world.ts';
+import type { DataDir } from '../etcd-log.ts';
+import type { Pod } from '../kube-state.ts';
+import type { World } from '../world.ts';
+import type { Json, ObjectStore } from './object-store.ts';
+
+export const CLUSTER = 'sim';
+export const FORMATION = 'sim-formation';
+
+/** The data that one Pod of a restore Job has prepared. */
+export type Copy = {
+  readonly dir: DataDir;
+  /** The EtcdRestore as the Job found it. */
+  readonly restore: Json;
+  readonly url: string;
+  readonly bytes: number;
+  /** The revision is the raft index plus this. */
+  readonly revisionOffset: number;
+  /** When the Pod stopped serving. */
+  endedAtMs: number | undefined;
+};
+
+export type Stage = {
+  readonly world: World;
+  readonly store: ObjectStore;
+  readonly isEphemeral: boolean;
+  readonly boards: WeakMap<Agent, StatusBoard>;
+  readonly copies: Map<EtcdId, Copy>;
+  /** Data that was copied from another namespace. */
+  readonly copiedData: Set<DataDir>;
+  /** Pods whose node is down, and since when. */
+  readonly downSinceMs: Map<Pod, number>;
+  /** The current faults. Healing resets them. */
+  trouble: Trouble;
+  /** Whether a fault has removed or stopped a member, so that the quorum may really be lost. */
+  mayLoseQuorum: boolean;
+  killOperator: () => void;
+};
+
+export type Trouble = {
+  /** The probability that the operator dies after a write, or loses its response. */
+  readonly operatorCrashes: number;
+  /** The longest delay of a watch event or an agent's report. */
+  readonly lagMs: number;
+  /** The seed cannot reach the Job. */
+  readonly isDownloadBlocked: boolean;
+  readonly areVolumesSmall: boolean;
+};
+
+export const NO_TROUBLE: Trouble = {
+  operatorCrashes: 0,
+  lagMs: 0,
+  isDownloadBlocked: false,
+  areVolumesSmall: false,
+};
+
+/** Schedules something that may resolve a promise. */
+export function later({ world }: Pick<Stage, 'world'>, delayMs: number, run: () => void): void {
+  schedule(world, delayMs, 'stage', () => {
+    world.isAwake = true;
+    run();
+  });
+}
+
+export function sleep(stage: Pick<Stage, 'world'>, ms: number): Promise<void> {
+  return new Promise((resolve) => later(stage, ms, resolve));
+}
+
+export function say({ world }: Stage, text: string): void {
+  note(world, () => text);
+}
+
+export function restoreRecordOf(configMap: Json): RestoreRecord | undefined {
+  const record = parseRestoreRecord(configMap?.data.restores ?? '');
+  return 'invalid' in record ? undefined : record;
+}
+
+export function isFinished({ status }: Json): boolean {
+  return status?.phase === 'Completed' || status?.phase === 'Failed';
+}
+
+export function ownedBy({ apiVersion, kind, metadata: { name, uid } }: Json): Json[] {
+  return [{ apiVersion, kind, name, uid, controller: true }];
+}
