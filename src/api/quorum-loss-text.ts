@@ -1,5 +1,6 @@
 /** Describes `status.quorumLoss` in sentences, for the operator's conditions and for the plugin. */
-import type { QuorumLossStatus, SurvivingMember } from './cluster-status.ts';
+import { survivorSummaryText } from '../model/survivor.ts';
+import type { QuorumLossStatus } from './cluster-status.ts';
 
 export function lossSentences({ lostMembers = [], survivors = [] }: QuorumLossStatus): readonly string[] {
   const lost = lostMembers.map(
@@ -7,14 +8,6 @@ export function lossSentences({ lostMembers = [], survivors = [] }: QuorumLossSt
   );
   return [
     ...(lost.length === 0 ? [] : [`Gone: ${lost.join(', ')}.`]),
-    ...(survivors.length === 0 ? [] : [`Left: ${survivors.map(survivorText).join(', ')}.`]),
+    ...(survivors.length === 0 ? [] : [`Left: ${survivors.map(survivorSummaryText).join(', ')}.`]),
   ];
-}
-
-function survivorText({ name, raftTerm, raftIndex, rolledBackFrom, error }: SurvivingMember): string {
-  if (raftIndex === undefined) {
-    return error === undefined ? name : `${name} (its log cannot be read: ${error})`;
-  }
-  const back = rolledBackFrom === undefined ? '' : `, rolled back from entry ${rolledBackFrom}`;
-  return `${name} (term ${raftTerm}, entry ${raftIndex}${back})`;
 }

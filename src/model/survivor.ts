@@ -27,13 +27,41 @@ export function chooseSurvivor<T extends Pick<Survivor, 'name' | 'last'>>(
     .reduce<T | undefined>((best, each) => (mayHaveMore(each.last, best?.last) ? each : best), undefined);
 }
 
+/** A survivor as `status.quorumLoss` lists it. */
+type SurvivorSummary = {
+  readonly name: string;
+  readonly raftTerm?: string;
+  readonly raftIndex?: string;
+  readonly rolledBackFrom?: string;
+  readonly error?: string;
+};
+
+export function survivorSummary({ name, last, rolledBackFrom }: Survivor): SurvivorSummary {
+  return {
+    name,
+    ...(last !== undefined && 'index' in last
+      ? { raftTerm: String(last.term), raftIndex: String(last.index) }
+      : {}),
+    ...(last !== undefined && 'unreadable' in last ? { error: last.unreadable } : {}),
+    ...(rolledBackFrom === undefined ? {} : { rolledBackFrom: String(rolledBackFrom) }),
+  };
+}
+
 /** Such as `demo-2 (term 4, entry 812)`. */
-export function survivorText({ name, last, rolledBackFrom: from }: Survivor): string {
-  if (last === undefined) {
-    return name;
+export function survivorSummaryText({
+  name,
+  raftTerm,
+  raftIndex,
+  rolledBackFrom,
+  error,
+}: SurvivorSummary): string {
+  if (raftIndex === undefined) {
+    return error === undefined ? name : `${name} (its log cannot be read: ${error})`;
   }
-  const back = from === undefined ? '' : `, rolled back from entry ${from}`;
-  return 'unreadable' in last
-    ? `${name} (its log cannot be read: ${last.unreadable})`
-    : `${name} (term ${last.term}, entry ${last.index}${back})`;
+  const back = rolledBackFrom === undefined ? '' : `, rolled back from entry ${rolledBackFrom}`;
+  return `${name} (term ${raftTerm}, entry ${raftIndex}${back})`;
+}
+
+export function survivorText(survivor: Survivor): string {
+  return survivorSummaryText(survivorSummary(survivor));
 }

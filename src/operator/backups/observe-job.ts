@@ -37,12 +37,16 @@ function conditionOf(job: unknown, wanted: string) {
 /** A Pod that has failed is followed by another one, and tells by itself why. */
 export function obstacleIn(pods: readonly unknown[]): string | undefined {
   for (const pod of pods) {
-    const parsed = v.safeParse(podSchema, pod);
-    const status = parsed.success ? parsed.output.status : undefined;
+    const status = statusOfPod(pod);
     const problem = status == null || status.phase === 'Failed' ? undefined : problemIn(status);
     if (problem !== undefined) {
       return `${problem.reason}: ${problem.message}`;
     }
   }
   return undefined;
+}
+
+export function statusOfPod(pod: unknown): v.InferOutput<typeof podSchema>['status'] {
+  const parsed = v.safeParse(podSchema, pod);
+  return parsed.success ? parsed.output.status : undefined;
 }

@@ -1,5 +1,4 @@
 /** Starts, observes and removes the Job of a restore. */
-import * as v from 'valibot';
 import type { RestoredData } from '../../api/etcd-restore.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
 import { failureText } from '../../kube/outcome.ts';
@@ -16,9 +15,8 @@ import {
 } from '../../resources/restore/restore-job.ts';
 import type { JobFacts } from '../../restore/facts.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { failureOf, isComplete, obstacleIn } from '../backups/observe-job.ts';
+import { failureOf, isComplete, obstacleIn, statusOfPod } from '../backups/observe-job.ts';
 import { appliedKindOf, JOB } from '../objects/kinds.ts';
-import { maybe, podStatusSchema } from '../observe/pod-problem.ts';
 import type { CachedRestore } from './read-restore.ts';
 import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
 
@@ -107,10 +105,8 @@ function working(reason: string, message: string): JobFacts {
   return { kind: 'working', progress: { reason, message } };
 }
 
-const podSchema = v.object({ status: maybe(podStatusSchema) });
-
 function isServing(pod: LiveObject, { podUID, url }: RestoredData): boolean {
-  const { phase, podIP, conditions } = v.parse(podSchema, pod).status ?? {};
+  const { phase, podIP, conditions } = statusOfPod(pod) ?? {};
   const isAuthor =
     podUID === undefined ? url.includes(`//${urlHostOf(podIP ?? '')}:`) : podUID === pod.metadata.uid;
   // Kubernetes clears Ready when the Pod's node stops responding.

@@ -1,7 +1,7 @@
 /** `status.quorumLoss`: which members are lost, which survive, and how to request a recovery. */
-import type { LostMember, QuorumLossStatus, SurvivingMember } from '../../api/cluster-status.ts';
+import type { LostMember, QuorumLossStatus } from '../../api/cluster-status.ts';
 import { type MissingVoters, missingVoters } from '../../model/missing-voters.ts';
-import type { Survivor } from '../../model/survivor.ts';
+import { type Survivor, survivorSummary } from '../../model/survivor.ts';
 import { hasFinished, recoveryNameOf, restoreInEffect } from '../members/active-restore.ts';
 import { generationOf } from '../members/formation.ts';
 import { freshStatus, whyUnhealthy } from '../members/member-health.ts';
@@ -27,7 +27,7 @@ export function quorumLossOf(observed: ObservedCluster): QuorumLossStatus {
   return {
     cause: causeOf(observed, survivors, lostMembers),
     lostMembers,
-    survivors: survivors.map(survivingMember),
+    survivors: survivors.map(survivorSummary),
     canRecoverFromSurvivor:
       survivors.length > 0 && (!isEphemeral(observed) || survivors.every(({ name }) => canStop(name))),
     ...recoveryOf(observed),
@@ -69,17 +69,6 @@ function lostMember(observed: ObservedCluster, name: string): LostMember {
   const isEmpty = status !== undefined && status.data === null && !status.hasData;
   const node = pod.nodeName === undefined ? {} : { node: pod.nodeName };
   return { name, message: isEmpty ? EMPTY : whyUnhealthy(observed, pod), ...node };
-}
-
-function survivingMember({ name, last, rolledBackFrom }: Survivor): SurvivingMember {
-  return {
-    name,
-    ...(last !== undefined && 'index' in last
-      ? { raftTerm: String(last.term), raftIndex: String(last.index) }
-      : {}),
-    ...(last !== undefined && 'unreadable' in last ? { error: last.unreadable } : {}),
-    ...(rolledBackFrom === undefined ? {} : { rolledBackFrom: String(rolledBackFrom) }),
-  };
 }
 
 function recoveryOf(observed: ObservedCluster): Pick<QuorumLossStatus, 'restore' | 'nextRecovery'> {
