@@ -26,7 +26,8 @@ e2eTest(
   'every restore and recovery ends with the right data although a Pod is killed',
   { minutes: 5 + 2 * ROUNDS },
   async (ground) => {
-    const cluster = await aBackedUpCluster(ground, { size: 3 });
+    // Each round leaves 64 MB in quarantine, and a restore waits if its data does not fit next to that.
+    const cluster = await aBackedUpCluster(ground, { size: 3, storage: { size: '8Gi' } });
     const { space } = cluster;
     let expected: Readonly<Record<string, string>> = CURRENT;
     for (let round = 0; round < ROUNDS; round++) {

@@ -8,7 +8,7 @@ import { createKubectl } from './kubectl.ts';
 
 /** No Secrets: they are nobody's business but their owner's. */
 const KINDS =
-  'etcdclusters,statefulsets,pods,persistentvolumeclaims,services,endpointslices,configmaps,poddisruptionbudgets,leases';
+  'etcdclusters,etcdbackups,etcdrestores,jobs,statefulsets,pods,persistentvolumeclaims,services,endpointslices,configmaps,poddisruptionbudgets,leases';
 /** For all of it, of one namespace. */
 const KEEP_MS_MAX = 120_000;
 
