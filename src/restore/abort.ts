@@ -1,6 +1,6 @@
 /** The way back from every state before the commit point. */
 import type { Problem } from '../model/problem.ts';
-import type { RestoreAction, Running } from './facts.ts';
+import type { RestoreAction, Running, StateChange } from './facts.ts';
 import { enter, finish, isOverdue, minutesMaxOf } from './transitions.ts';
 
 /** Aborts the restore if it was cancelled, or if it is overdue and `action` does not leave the state. */
@@ -26,9 +26,9 @@ export function abort(running: Running, { reason, message }: Problem): RestoreAc
     return finish(running, 'Failed', { reason, message: `${message} Nothing was restored.` });
   }
   if (from === undefined) {
-    // The source stays in the record, so the new cluster can never form without data.
     const advice = `${cluster.name} has not served any data. Delete that EtcdCluster before you restore again.`;
-    return finish(running, 'Failed', { reason, message: `${message} ${advice}` });
+    const { change } = finish(running, 'Failed', { reason, message: `${message} ${advice}` });
+    return { kind: 'write', change: { ...change, ...withdrawOffer(stored) } };
   }
   // This write and the seed's commit compete for the same resourceVersion, so only one of them succeeds.
   const { clusterUid, maxLearners } = stored.formation;
@@ -42,4 +42,20 @@ export function abort(running: Running, { reason, message }: Problem): RestoreAc
       dataReturn: { generation, fromGeneration: from.generation },
     },
   );
+}
+
+/** No data has this checksum. */
+const WITHDRAWN_SHA256 = '0'.repeat(64);
+
+/**
+ * Keeps a new cluster from ever forming. A seed that already has the data cannot commit it in a later generation, and a
+ * source that stays in the record keeps any other seed from starting empty.
+ */
+function withdrawOffer({ formation, source }: Running['stored']): Omit<StateChange, 'restores'> {
+  const { clusterUid, maxLearners, phase } = formation;
+  const generation = formation.generation + (phase === 'Forming' ? 1 : 0);
+  return {
+    ...(source && { source: { ...source, generation, listSha256: WITHDRAWN_SHA256 } }),
+    ...(phase === 'Forming' && { formation: { phase: 'Unformed', clusterUid, generation, maxLearners } }),
+  };
 }

@@ -62,6 +62,12 @@ export function checkAgents({ kind }: RestoreRequest, cluster: ClusterFacts): Ob
 
 /** The old data stays on each volume, so the restored data must fit in addition to it. */
 export function checkSpace({ members }: ClusterFacts, bytes: number): Objection | undefined {
+  // An operator that has just started has no reports yet. The Pods of lost nodes stop being ready within a minute.
+  const unreported = members.filter(({ runs }) => runs === 'unknown');
+  if (unreported.length > 0 && members.every(({ spareBytes }) => spareBytes === undefined)) {
+    const message = `Waiting for the agents of ${namesOf(unreported)} to report their free disk space.`;
+    return { reason: 'AgentsNotReady', message };
+  }
   const short = members.filter(({ spareBytes }) => spareBytes !== undefined && spareBytes < bytes);
   const missing = Math.max(...short.map(({ spareBytes = 0 }) => bytes - spareBytes));
   return short.length === 0

@@ -60,7 +60,7 @@ export function finish(
   outcome: FinishedRestore['outcome'],
   result: Problem,
   data = active.committed,
-): RestoreAction {
+): Extract<RestoreAction, { readonly kind: 'write' }> {
   const entry = { ...finishedEntry(active, outcome, result, nowMs), ...(data === undefined ? {} : { data }) };
   return { kind: 'write', change: { restores: withFinished(record, entry) } };
 }

@@ -91,6 +91,11 @@ describe('a Replace', () => {
     );
   });
 
+  it('does not assume that the data fits before any agent has reported', () => {
+    const unreported = { members: someMembers({ runs: 'unknown', spareBytes: undefined }) };
+    assert.equal(new RestoreRun(aRequest('back'), unreported).serve(), 'Preparing AgentsNotReady');
+  });
+
   it('changes nothing in a dry run', () => {
     const run = new RestoreRun(aRequest('back', { isDryRun: true }));
     assert.equal(run.serve(), 'DryRun DryRun');
@@ -147,5 +152,15 @@ describe('a New restore', () => {
     const run = offered();
     assert.equal(run.after(61), 'Failed TimedOut');
     assert.equal(run.facts.stored.source?.generation, 1);
+    assert.notEqual(run.facts.stored.source?.listSha256, SERVING_JOB.listSha256);
+  });
+
+  it('keeps a seed that already has the data from committing it after the restore has failed', () => {
+    const run = offered();
+    const seed = { ordinal: 0, podUid: 'pod', volumeId: 'volume', attempt: 1 };
+    run.data = { ...run.data, record: formatFormationRecord({ ...unformed(), phase: 'Forming', seed }) };
+    assert.equal(run.after(61), 'Failed TimedOut');
+    const { formation, source } = run.facts.stored;
+    assert.deepEqual([formation.phase, formation.generation, source?.generation], ['Unformed', 2, 2]);
   });
 });

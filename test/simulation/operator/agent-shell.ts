@@ -57,10 +57,10 @@ export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): Age
         return { ...volume, peers: new Map(peers) };
       },
     },
-    fetchRestored: async ({ url }, signal) => {
+    fetchRestored: async ({ url, listSha256 }, signal) => {
       await ports.clock.pause(world.random.between(100, 4_000), signal);
       const copy = [...stage.copies.values()].find(
-        (each) => each.url === url && each.endedAtMs === undefined,
+        (each) => each.url === url && each.listSha256 === listSha256 && each.endedAtMs === undefined,
       );
       if (copy === undefined || stage.trouble.isDownloadBlocked) {
         throw new Error('connect ECONNREFUSED');

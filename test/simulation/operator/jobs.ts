@@ -111,6 +111,7 @@ async function runPod(stage: Stage, job: Json, order: RestoreOrder): Promise<voi
     dir,
     restore,
     url,
+    listSha256: String(key).padStart(64, '1'),
     bytes,
     revisionOffset: startRevision - dir.log.length,
     endedAtMs: undefined,
@@ -119,7 +120,7 @@ async function runPod(stage: Stage, job: Json, order: RestoreOrder): Promise<voi
   say(stage, `Job Pod ${name} serves ${dir.clusterId}`);
   const data = {
     url,
-    listSha256: String(key).padStart(64, '0'),
+    listSha256: copy.listSha256,
     bytes,
     podUID,
     clusterID: dir.clusterId,

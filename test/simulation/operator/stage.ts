@@ -18,6 +18,7 @@ export type Copy = {
   /** The EtcdRestore as the Job found it. */
   readonly restore: Json;
   readonly url: string;
+  readonly listSha256: string;
   readonly bytes: number;
   /** The revision is the raft index plus this. */
   readonly revisionOffset: number;
