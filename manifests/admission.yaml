@@ -1,6 +1,6 @@
 # What the API server refuses of quorate's kinds that no schema can say; for Kubernetes 1.30 and newer.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:af878371e256566d384607963eedead404a0d381775b1199eb5f94c7ac10b54b
+# Sources: sha256:156a19d616e21611ac6a06993bdf3c5fb3378a5a8cc8d001f440b20c7001053b
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

@@ -61,7 +61,7 @@ export const GATE: readonly TestGroup[] = [
     steps: [
       { command: ['make', '--no-print-directory', 'check'] },
       { suite: 'unit' },
-      { suite: 'contract', except: ['old-etcd-patches'], env: etcd('3.6') },
+      { suite: 'contract', except: ['old-etcd-patches', 'minio'], env: etcd('3.6') },
       { suite: 'simulation', except: ['operator/million-steps'] },
       { suite: 'scenario', files: CORE_SCENARIOS, env: etcd('3.6') },
       smokeTest('3.5'),
@@ -101,7 +101,7 @@ function minorShard(minor: string): TestGroup {
   return shard(
     `etcd-${minor}`,
     `contract tests and scenarios with etcd ${minor}`,
-    { suite: 'contract', except: ['old-etcd-patches'], env: etcd(minor) },
+    { suite: 'contract', except: ['old-etcd-patches', 'minio'], env: etcd(minor) },
     { suite: 'scenario', files: VERSIONED_SCENARIOS, env: etcd(minor) },
   );
 }
@@ -131,6 +131,10 @@ export const SHARDS: readonly TestGroup[] = [
       env: { QUORATE_SOAK: '1', HISTORY_SEED: '203', HISTORY_RUNS: '4' },
     },
   ),
+  shard('minio', 'the documented IAM policy, object lock and server-side encryption; needs micromamba', {
+    suite: 'contract',
+    files: ['minio'],
+  }),
   shard(
     'random',
     'property tests, the simulator, damaged backups and histories with a new seed',
@@ -159,6 +163,11 @@ export const SHARDS: readonly TestGroup[] = [
     ...['volumes', 'growing', 'rolled-back', 'adopting', 'backups', 'recovering'],
     ...['waiting/lost-namespace', 'waiting/scheduled-backups'],
   ]),
+  e2eShard(
+    'e2e-backups',
+    'eleven ways to break backups, a re-created cluster, workload identity and sidecars',
+    ['waiting/broken-backups', 'waiting/backup-pods', 'predecessor'],
+  ),
   e2eShard('e2e-restores', 'interrupted and repeated restores, and a copied namespace', [
     'interrupted-restores',
     'repeated-restores',

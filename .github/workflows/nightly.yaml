@@ -23,6 +23,15 @@ jobs:
       - uses: ./.github/actions/setup
       - run: make test-shard NAME=${{ matrix.shard }}
 
+  minio:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/setup
+      - uses: mamba-org/setup-micromamba@v2
+      - run: make test-shard NAME=minio
+
   release:
     runs-on: ubuntu-24.04
     container: node:24-bookworm # The release takes its base files from Debian 12.
@@ -39,7 +48,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [e2e-lifecycle, e2e-data, e2e-restores, e2e-restore-kills, e2e-configuration, e2e-outages, e2e-maintenance, e2e-plain]
+        shard: [e2e-lifecycle, e2e-data, e2e-backups, e2e-restores, e2e-restore-kills, e2e-configuration, e2e-outages, e2e-maintenance, e2e-plain]
     env:
       QUORATE_E2E_ARTEFACTS: /tmp/e2e-artifacts
     steps:

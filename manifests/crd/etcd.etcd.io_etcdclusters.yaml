@@ -986,6 +986,61 @@ spec:
                         restores take from it where, and as which user, Pods run."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                jobPodTemplate:
+                  description: "Settings for the Pods of all Jobs of this cluster: backups, archives, restore tests, restores
+                    and defragmentation."
+                  type: object
+                  properties:
+                    metadata:
+                      description: Labels and annotations of the Pods.
+                      type: object
+                      properties:
+                        labels:
+                          description: Beside those of the operator.
+                          type: object
+                          additionalProperties:
+                            description: The value of a label.
+                            type: string
+                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                            maxLength: 63
+                          maxProperties: 64
+                        annotations:
+                          description: Added as they are.
+                          type: object
+                          additionalProperties:
+                            type: string
+                    nodeSelector:
+                      description: "Nodes that the Pods may run on. When absent: that of the members."
+                      type: object
+                      additionalProperties:
+                        description: The value of a label.
+                        type: string
+                        pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                        maxLength: 63
+                      maxProperties: 64
+                    affinity:
+                      description: "Affinity of the Pods. When absent: the node affinity of the members."
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    tolerations:
+                      description: "Taints that the Pods tolerate. When absent: those of the members."
+                      type: array
+                      items:
+                        description: A Kubernetes object that is handed on unchanged.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                      maxItems: 64
+                    priorityClassName:
+                      description: "PriorityClass of the Pods. When absent: that of the members."
+                      type: string
+                      maxLength: 253
+                    spec:
+                      description: A part of a Pod spec, merged like `podTemplate.spec` of an EtcdCluster. The container name `job`
+                        stands for the main container of every Pod. The names `backup`, `archive`, `check`,
+                        `drill`, `restore` and `defrag` apply to one kind of Pod.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
                 clientService:
                   description: The Service that clients use.
                   type: object
@@ -1085,8 +1140,45 @@ spec:
                           description: "When, as a cron line of five fields in UTC, or a word such as `@weekly`. When absent: only when
                             etcd has run out of space."
                           type: string
-                          pattern: ^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|[0-9A-Za-z/*,?-]+( +[0-9A-Za-z/*,?-]+){4})$
-                          maxLength: 64
+                          maxLength: 128
+                          x-kubernetes-validations:
+                            - rule: self.matches('(?i)^ *((CRON_)?TZ=[^ ]+
+                                +)?(@yearly|@annually|@monthly|@weekly|@daily|@midnight|@hourly|@every
+                                +0*[1-9][0-9]{0,4}[wdhm]([0-9]{1,5}[dhms])*|[^ @=]+( +[^ ]+){4}) *$')
+                              message: 'maintenance.defrag.schedule must have five fields (minute, hour, day of month, month, day of week)
+                                such as "0 2 * * *", or be a word such as @daily, or an interval of at least a
+                                minute such as "@every 6h": if it has a field for seconds or years, remove
+                                that field'
+                            - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ @=]+( +[^ ]+){4} *$') || self.matches('(?i)^
+                                *((CRON_)?TZ=[^ ]+
+                                +)?([*?]|(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?(,+([*?]\
+                                |(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?)*,*
+                                +([*?]|(0*(1?[0-9]|2[0-3]))(-(0*(1?[0-9]|2[0-3])))?)(/0*[1-9][0-9]{0,3})?(,+(\
+                                [*?]|(0*(1?[0-9]|2[0-3]))(-(0*(1?[0-9]|2[0-3])))?)(/0*[1-9][0-9]{0,3})?)*,*
+                                +([*?]|(0*([1-9]|[12][0-9]|3[01]))(-(0*([1-9]|[12][0-9]|3[01])))?)(/0*[1-9][0\
+                                -9]{0,3})?(,+([*?]|(0*([1-9]|[12][0-9]|3[01]))(-(0*([1-9]|[12][0-9]|3[01])))?\
+                                )(/0*[1-9][0-9]{0,3})?)*,*
+                                +([*?]|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0\
+                                *([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][\
+                                0-9]{0,3})?(,+([*?]|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct\
+                                |nov|dec)(-(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)\
+                                )?)(/0*[1-9][0-9]{0,3})?)*,*
+                                +([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri|sat)(-(0*([0-7])|sun|mon|tue|wed|th\
+                                u|fri|sat))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri\
+                                |sat)(-(0*([0-7])|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]{0,3})?)*,*
+                                *$')"
+                              message: "maintenance.defrag.schedule has a value that cron does not know: use 0-59 for minutes, 0-23 for
+                                hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for
+                                weekdays; L, W and # are not supported"
+                            - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ ]+ +[^ ]+ +((3[01][,-]?)+ +(0?2|feb)|31
+                                +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
+                              message: "maintenance.defrag.schedule names a day that its month never has, so it would never run: choose
+                                another day, or set suspend to true to pause a schedule"
+                            - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
+                                timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
+                              message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with its exact capitalisation, such
+                                as Europe/Berlin, Asia/Shanghai or UTC; offsets such as UTC+8 and
+                                abbreviations such as CEST are not zones: correct it"
                         freeRatio:
                           description: Share of a database that must be free before it is worth the stand-still.
                           type: number
@@ -1154,6 +1246,10 @@ spec:
                           type: integer
                           format: int64
                           minimum: 1
+                    history:
+                      description: Selects a history if the store has several that fit.
+                      type: string
+                      maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.generation >= oldSelf.generation
                       message: "recovery.generation can only grow: a smaller number was already used up; to correct one that was too

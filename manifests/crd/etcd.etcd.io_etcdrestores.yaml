@@ -94,11 +94,18 @@ spec:
                         - keySecret
                       properties:
                         keySecret:
-                          description: "Secret with the key `key`: 32 bytes, base64."
+                          description: "The Secret with the key `key`: 32 bytes in base64. Further lines may hold earlier keys, which
+                            only decrypt."
                           type: object
                           required:
                             - name
                           properties:
+                            key:
+                              description: "The key that holds the value. When absent: the key that the description of this reference
+                                names."
+                              type: string
+                              minLength: 1
+                              maxLength: 253
                             name:
                               description: Name of the object.
                               type: string
@@ -130,7 +137,6 @@ spec:
                         endpoint:
                           description: URL of a store other than AWS, such as `https://minio.storage:9000`.
                           type: string
-                          pattern: ^https?://
                           maxLength: 2048
                         path:
                           description: Prefix of the objects' names.
@@ -142,11 +148,34 @@ spec:
                           type: boolean
                           default: false
                         credentialsSecret:
-                          description: Secret with `accessKey` and `secretKey`. Without any Secret the Pod's own identity is used.
+                          description: The Secret with the access key and the secret key. Without any Secret, the cloud identity of the
+                            Pod is used.
                           type: object
                           required:
                             - name
                           properties:
+                            keys:
+                              description: The keys of the Secret, if they have other names than the usual ones.
+                              type: object
+                              properties:
+                                accessKey:
+                                  description: "The key with the access key ID. When absent: `accessKey`, `AWS_ACCESS_KEY_ID` or
+                                    `ACCESS_KEY_ID`."
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                secretKey:
+                                  description: "The key with the secret access key. When absent: `secretKey`, `AWS_SECRET_ACCESS_KEY` or
+                                    `SECRET_ACCESS_KEY`."
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                sessionToken:
+                                  description: "The key with the session token of temporary credentials. When absent: `sessionToken` or
+                                    `AWS_SESSION_TOKEN`, if the Secret has one of them."
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
                             name:
                               description: Name of the object.
                               type: string
@@ -169,16 +198,47 @@ spec:
                           required:
                             - name
                           properties:
+                            key:
+                              description: "The key that holds the value. When absent: the key that the description of this reference
+                                names."
+                              type: string
+                              minLength: 1
+                              maxLength: 253
                             name:
                               description: Name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
+                        serverSideEncryption:
+                          description: "Server-side encryption of the objects. When absent: `aws:kms` if `kmsKeyID` is set, and
+                            otherwise the default of the bucket."
+                          type: string
+                          enum:
+                            - AES256
+                            - aws:kms
+                            - aws:kms:dsse
+                        kmsKeyID:
+                          description: The ID, ARN or alias of the KMS key for server-side encryption.
+                          type: string
+                          maxLength: 2048
                       x-kubernetes-validations:
                         - rule: has(self.accessKeySecret) == has(self.secretKeySecret) && !(has(self.credentialsSecret) &&
                             has(self.accessKeySecret))
                           message: "s3 takes credentialsSecret alone, or accessKeySecret and secretKeySecret together, or none of them
                             for the Pod's own identity: remove or add what is too much or too little"
+                        - rule: "!has(self.endpoint) ||
+                            self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\\
+                            ])(:[0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
+                          message: "s3.endpoint must be a URL without credentials or a query, such as https://storage.example.com:9000:
+                            add https:// or http://, and remove the rest"
+                        - rule: "!has(self.bucket) || self.bucket.matches('^(arn:[^ ]+|[A-Za-z0-9._:-]+)$')"
+                          message: "s3.bucket is only the name of the bucket, such as etcd-backups: remove s3://, and move a prefix to
+                            s3.path"
+                        - rule: "!has(self.region) || self.region.matches('^[A-Za-z0-9._-]*$')"
+                          message: "s3.region is the code of a region, such as eu-central-1: use the code, and move a URL to
+                            s3.endpoint"
+                        - rule: "!has(self.kmsKeyID) || !has(self.serverSideEncryption) || self.serverSideEncryption != 'AES256'"
+                          message: "s3.kmsKeyID has no effect with serverSideEncryption AES256: use aws:kms, or remove kmsKeyID"
                     gcs:
                       description: The bucket, for `GCS`.
                       type: object
@@ -195,16 +255,40 @@ spec:
                           type: string
                           maxLength: 512
                         credentialsSecret:
-                          description: Secret with the key `serviceAccount`; the Pod's identity when absent.
+                          description: The Secret with the key `serviceAccount`, `credentials.json` or `key.json`. Without it, the cloud
+                            identity of the Pod is used.
                           type: object
                           required:
                             - name
                           properties:
+                            key:
+                              description: "The key that holds the value. When absent: the key that the description of this reference
+                                names."
+                              type: string
+                              minLength: 1
+                              maxLength: 253
                             name:
                               description: Name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
+                        endpoint:
+                          description: The URL of a private or regional endpoint below `googleapis.com`, or of an emulator.
+                          type: string
+                          maxLength: 2048
+                        kmsKeyName:
+                          description: The Cloud KMS key for server-side encryption, as `projects/…/cryptoKeys/NAME`.
+                          type: string
+                          maxLength: 2048
+                      x-kubernetes-validations:
+                        - rule: "!has(self.endpoint) ||
+                            self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\\
+                            ])(:[0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
+                          message: "gcs.endpoint must be a URL without credentials or a query, such as https://storage.example.com:9000:
+                            add https:// or http://, and remove the rest"
+                        - rule: "!has(self.bucket) || self.bucket.matches('^[a-z0-9._-]+$')"
+                          message: "gcs.bucket is only the name of the bucket, in lower case: remove gs://, and move a prefix to
+                            gcs.path"
                     azure:
                       description: The container, for `Azure`.
                       type: object
@@ -227,16 +311,52 @@ spec:
                           type: string
                           maxLength: 512
                         credentialsSecret:
-                          description: Secret with the key `accountKey`; the Pod's identity when absent.
+                          description: The Secret with an account key or a SAS. Without it, the cloud identity of the Pod is used.
                           type: object
                           required:
                             - name
                           properties:
+                            keys:
+                              description: The keys of the Secret, if they have other names than the usual ones.
+                              type: object
+                              properties:
+                                accountKey:
+                                  description: "The key with the account key. When absent: `accountKey`, `AZURE_STORAGE_KEY` or
+                                    `AZURE_STORAGE_ACCOUNT_KEY`."
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                sasToken:
+                                  description: "The key with the SAS token. When absent: `sasToken` or `AZURE_STORAGE_SAS_TOKEN`."
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
                             name:
                               description: Name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
+                        endpoint:
+                          description: "The URL of the blob service, such as `https://ACCOUNT.blob.core.chinacloudapi.cn`. When absent:
+                            `https://ACCOUNT.blob.core.windows.net`."
+                          type: string
+                          maxLength: 2048
+                        encryptionScope:
+                          description: The encryption scope for server-side encryption.
+                          type: string
+                          maxLength: 63
+                      x-kubernetes-validations:
+                        - rule: "!has(self.endpoint) ||
+                            self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\\
+                            ])(:[0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
+                          message: "azure.endpoint must be a URL without credentials or a query, such as
+                            https://storage.example.com:9000: add https:// or http://, and remove the rest"
+                        - rule: "!has(self.account) || self.account.matches('^[A-Za-z0-9]+$')"
+                          message: "azure.account is only the name of the storage account, with letters and digits: move a URL to
+                            azure.endpoint"
+                        - rule: "!has(self.container) || self.container.matches('^[$]?[a-z0-9-]+$')"
+                          message: "azure.container is only the name of the container, with lower-case letters, digits and hyphens: move
+                            a prefix to azure.path"
                     local:
                       description: The volume, for `Local`.
                       type: object
@@ -1215,6 +1335,61 @@ spec:
                             restores take from it where, and as which user, Pods run."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
+                    jobPodTemplate:
+                      description: "Settings for the Pods of all Jobs of this cluster: backups, archives, restore tests, restores
+                        and defragmentation."
+                      type: object
+                      properties:
+                        metadata:
+                          description: Labels and annotations of the Pods.
+                          type: object
+                          properties:
+                            labels:
+                              description: Beside those of the operator.
+                              type: object
+                              additionalProperties:
+                                description: The value of a label.
+                                type: string
+                                pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                maxLength: 63
+                              maxProperties: 64
+                            annotations:
+                              description: Added as they are.
+                              type: object
+                              additionalProperties:
+                                type: string
+                        nodeSelector:
+                          description: "Nodes that the Pods may run on. When absent: that of the members."
+                          type: object
+                          additionalProperties:
+                            description: The value of a label.
+                            type: string
+                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                            maxLength: 63
+                          maxProperties: 64
+                        affinity:
+                          description: "Affinity of the Pods. When absent: the node affinity of the members."
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        tolerations:
+                          description: "Taints that the Pods tolerate. When absent: those of the members."
+                          type: array
+                          items:
+                            description: A Kubernetes object that is handed on unchanged.
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                          maxItems: 64
+                        priorityClassName:
+                          description: "PriorityClass of the Pods. When absent: that of the members."
+                          type: string
+                          maxLength: 253
+                        spec:
+                          description: A part of a Pod spec, merged like `podTemplate.spec` of an EtcdCluster. The container name `job`
+                            stands for the main container of every Pod. The names `backup`, `archive`,
+                            `check`, `drill`, `restore` and `defrag` apply to one kind of Pod.
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                     clientService:
                       description: The Service that clients use.
                       type: object
@@ -1310,8 +1485,46 @@ spec:
                               description: "When, as a cron line of five fields in UTC, or a word such as `@weekly`. When absent: only when
                                 etcd has run out of space."
                               type: string
-                              pattern: ^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|[0-9A-Za-z/*,?-]+( +[0-9A-Za-z/*,?-]+){4})$
-                              maxLength: 64
+                              maxLength: 128
+                              x-kubernetes-validations:
+                                - rule: self.matches('(?i)^ *((CRON_)?TZ=[^ ]+
+                                    +)?(@yearly|@annually|@monthly|@weekly|@daily|@midnight|@hourly|@every
+                                    +0*[1-9][0-9]{0,4}[wdhm]([0-9]{1,5}[dhms])*|[^ @=]+( +[^ ]+){4}) *$')
+                                  message: 'maintenance.defrag.schedule must have five fields (minute, hour, day of month, month, day of week)
+                                    such as "0 2 * * *", or be a word such as @daily, or an interval of at
+                                    least a minute such as "@every 6h": if it has a field for seconds or
+                                    years, remove that field'
+                                - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ @=]+( +[^ ]+){4} *$') || self.matches('(?i)^
+                                    *((CRON_)?TZ=[^ ]+
+                                    +)?([*?]|(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?(,+(\
+                                    [*?]|(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?)*,*
+                                    +([*?]|(0*(1?[0-9]|2[0-3]))(-(0*(1?[0-9]|2[0-3])))?)(/0*[1-9][0-9]{0,3})?\
+                                    (,+([*?]|(0*(1?[0-9]|2[0-3]))(-(0*(1?[0-9]|2[0-3])))?)(/0*[1-9][0-9]{0,3}\
+                                    )?)*,*
+                                    +([*?]|(0*([1-9]|[12][0-9]|3[01]))(-(0*([1-9]|[12][0-9]|3[01])))?)(/0*[1-\
+                                    9][0-9]{0,3})?(,+([*?]|(0*([1-9]|[12][0-9]|3[01]))(-(0*([1-9]|[12][0-9]|3\
+                                    [01])))?)(/0*[1-9][0-9]{0,3})?)*,*
+                                    +([*?]|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)\
+                                    (-(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/\
+                                    0*[1-9][0-9]{0,3})?(,+([*?]|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul\
+                                    |aug|sep|oct|nov|dec)(-(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|\
+                                    sep|oct|nov|dec))?)(/0*[1-9][0-9]{0,3})?)*,*
+                                    +([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri|sat)(-(0*([0-7])|sun|mon|tue|we\
+                                    d|thu|fri|sat))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([0-7])|sun|mon|tue|wed\
+                                    |thu|fri|sat)(-(0*([0-7])|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]{0\
+                                    ,3})?)*,* *$')"
+                                  message: "maintenance.defrag.schedule has a value that cron does not know: use 0-59 for minutes, 0-23 for
+                                    hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for
+                                    weekdays; L, W and # are not supported"
+                                - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ ]+ +[^ ]+ +((3[01][,-]?)+ +(0?2|feb)|31
+                                    +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
+                                  message: "maintenance.defrag.schedule names a day that its month never has, so it would never run: choose
+                                    another day, or set suspend to true to pause a schedule"
+                                - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
+                                    timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
+                                  message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with its exact capitalisation, such
+                                    as Europe/Berlin, Asia/Shanghai or UTC; offsets such as UTC+8 and
+                                    abbreviations such as CEST are not zones: correct it"
                             freeRatio:
                               description: Share of a database that must be free before it is worth the stand-still.
                               type: number
@@ -1380,6 +1593,10 @@ spec:
                               type: integer
                               format: int64
                               minimum: 1
+                        history:
+                          description: Selects a history if the store has several that fit.
+                          type: string
+                          maxLength: 32
                     pause:
                       description: "Leaves everything as it is until false again: the operator only observes."
                       type: boolean
@@ -1415,7 +1632,8 @@ spec:
                       message: "etcd 3.5 does not read log-format and warning-unary-request-duration from its configuration: remove
                         them from etcd.extraArgs, or upgrade first"
                 pointInTime:
-                  description: Picks the newest backup of a schedule that is not past this point.
+                  description: "The point to restore: exactly that point with `continuous`, and otherwise the newest backup that
+                    is not past it."
                   type: object
                   properties:
                     time:
@@ -1430,6 +1648,72 @@ spec:
                   x-kubernetes-validations:
                     - rule: has(self.time) != has(self.revision)
                       message: "pointInTime is either a time or a revision: add the one or remove the other"
+                history:
+                  description: Selects a history if several fit the request, such as after a cluster was re-created under the
+                    same name.
+                  type: string
+                  maxLength: 32
+                serviceAccountName:
+                  description: "The ServiceAccount of the restore's Pod, such as one that a cloud grants access to the store.
+                    When absent: that of the EtcdBackup in `backupName`, or one that the operator creates."
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                  maxLength: 253
+                podTemplate:
+                  description: Settings for the restore's Pod, on top of those of the cluster and of the EtcdBackup in
+                    `backupName`.
+                  type: object
+                  properties:
+                    metadata:
+                      description: Labels and annotations of the Pods.
+                      type: object
+                      properties:
+                        labels:
+                          description: Beside those of the operator.
+                          type: object
+                          additionalProperties:
+                            description: The value of a label.
+                            type: string
+                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                            maxLength: 63
+                          maxProperties: 64
+                        annotations:
+                          description: Added as they are.
+                          type: object
+                          additionalProperties:
+                            type: string
+                    nodeSelector:
+                      description: "Nodes that the Pods may run on. When absent: that of the members."
+                      type: object
+                      additionalProperties:
+                        description: The value of a label.
+                        type: string
+                        pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                        maxLength: 63
+                      maxProperties: 64
+                    affinity:
+                      description: "Affinity of the Pods. When absent: the node affinity of the members."
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    tolerations:
+                      description: "Taints that the Pods tolerate. When absent: those of the members."
+                      type: array
+                      items:
+                        description: A Kubernetes object that is handed on unchanged.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                      maxItems: 64
+                    priorityClassName:
+                      description: "PriorityClass of the Pods. When absent: that of the members."
+                      type: string
+                      maxLength: 253
+                    spec:
+                      description: A part of a Pod spec, merged like `podTemplate.spec` of an EtcdCluster. The container name `job`
+                        stands for the main container of every Pod. The names `backup`, `archive`, `check`,
+                        `drill`, `restore` and `defrag` apply to one kind of Pod.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
                 bumpRevision:
                   description: Raises the revision and marks the history compacted, so that no client sees time go backwards.
                   type: boolean
@@ -1519,6 +1803,8 @@ spec:
                     !has(self.pointInTime))"
                   message: "survivor gives a cluster its own data back, as it is now: use restoreType Replace, and remove
                     pointInTime"
+                - rule: "!has(self.survivor) || !has(self.history)"
+                  message: "history selects backups in a store, and survivor uses none: remove one of them"
                 - rule: "!has(self.clusterTemplate) || !has(self.restoreType) || self.restoreType == 'New'"
                   message: "clusterTemplate is for restoreType New; Replace keeps the spec of the cluster: remove
                     clusterTemplate, or use New"
@@ -1652,6 +1938,9 @@ spec:
                       type: string
                     clusterID:
                       description: The cluster ID of the data, in hexadecimal.
+                      type: string
+                    history:
+                      description: The history that the data was restored from.
                       type: string
                     revision:
                       description: The revision of the source.

@@ -12,7 +12,7 @@ groups:
           description: "{{ $labels.namespace }}/{{ $labels.cluster }} has not served with a quorum for five minutes. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why."
           runbook_url: docs/runbooks/EtcdClusterDown.md
       - alert: EtcdNoLeader
-        expr: max by (cluster, namespace) (etcd_server_has_leader) == 0
+        expr: max by (cluster, namespace) (etcd_server_has_leader{cluster!="",member!=""}) == 0
         for: 1m
         labels:
           severity: critical
@@ -84,7 +84,7 @@ groups:
           description: The operator has not looked at {{ $labels.namespace }}/{{ $labels.cluster }} for twenty minutes; its status and alerts may be outdated. `kubectl get pods -A -l app.kubernetes.io/component=operator,app.kubernetes.io/name=quorate` shows whose log tells why.
           runbook_url: docs/runbooks/EtcdStatusOutdated.md
       - alert: EtcdNotScraped
-        expr: (max by (cluster, namespace) (quorate_cluster_members_serving) or max by (cluster, namespace) (last_over_time(quorate_cluster_members_serving[4m]))) > 0 unless on (cluster, namespace) etcd_server_has_leader
+        expr: (max by (cluster, namespace) (quorate_cluster_members_serving) or max by (cluster, namespace) (last_over_time(quorate_cluster_members_serving[4m]))) > 0 unless on (cluster, namespace) etcd_server_has_leader{cluster!="",member!=""}
         for: 30m
         labels:
           severity: info
@@ -102,7 +102,7 @@ groups:
           description: The database of {{ $labels.namespace }}/{{ $labels.cluster }} takes {{ $value | humanizePercentage }} of its quota; at 100% etcd refuses writes. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
           runbook_url: docs/runbooks/EtcdDatabaseNearQuota.md
       - alert: EtcdDiskSlow
-        expr: histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0.5
+        expr: histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{cluster!="",member!=""}[5m]))) > 0.5
         for: 10m
         labels:
           severity: warning
@@ -111,7 +111,7 @@ groups:
           description: One of a hundred writes of {{ $labels.namespace }}/{{ $labels.member }} to its disk takes {{ $value | humanizeDuration }} or longer. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
           runbook_url: docs/runbooks/EtcdDiskSlow.md
       - alert: EtcdLeaderFlapping
-        expr: max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total[15m])) >= 4
+        expr: max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total{cluster!="",member!=""}[15m])) >= 4
         for: 5m
         labels:
           severity: warning
@@ -126,7 +126,7 @@ groups:
           severity: warning
         annotations:
           summary: Backup of an etcd cluster is missing
-          description: A backup that {{ $labels.namespace }}/{{ $labels.backup }} owes to {{ $labels.namespace }}/{{ $labels.cluster }} has failed, is late, or could not be restored. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
+          description: The schedule {{ $labels.backup }} does not back up {{ $labels.namespace }}/{{ $labels.cluster }} as its spec promises. `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` names the cause.
           runbook_url: docs/runbooks/EtcdBackupStale.md
       - alert: EtcdBackupUnverified
         expr: time() - ((max by (cluster, namespace, backup) (quorate_backup_last_verified_timestamp_seconds) or max by (cluster, namespace, backup) (last_over_time(quorate_backup_last_verified_timestamp_seconds[4m]))) or (max by (cluster, namespace, backup) (quorate_backup_created_timestamp_seconds) or max by (cluster, namespace, backup) (last_over_time(quorate_backup_created_timestamp_seconds[4m])))) > 31 * 86400
@@ -138,7 +138,7 @@ groups:
           description: Nobody knows whether a backup of {{ $labels.namespace }}/{{ $labels.backup }} can be restored. `kubectl describe etcdbackup {{ $labels.backup }} -n {{ $labels.namespace }}` tells why.
           runbook_url: docs/runbooks/EtcdBackupUnverified.md
       - alert: EtcdArchiveBehind
-        expr: ((max by (cluster, namespace, backup) (quorate_archive_lag_seconds) or max by (cluster, namespace, backup) (last_over_time(quorate_archive_lag_seconds[4m]))) > 300 or ((max by (cluster, namespace, backup) (quorate_backup_continuous) or max by (cluster, namespace, backup) (last_over_time(quorate_backup_continuous[4m]))) == 1 unless on (cluster, namespace, backup) quorate_archive_lag_seconds)) and on (cluster, namespace) etcd_server_has_leader == 1
+        expr: ((max by (cluster, namespace, backup) (quorate_archive_lag_seconds) or max by (cluster, namespace, backup) (last_over_time(quorate_archive_lag_seconds[4m]))) > 300 or ((max by (cluster, namespace, backup) (quorate_backup_continuous) or max by (cluster, namespace, backup) (last_over_time(quorate_backup_continuous[4m]))) == 1 unless on (cluster, namespace, backup) quorate_archive_lag_seconds)) and on (cluster, namespace) etcd_server_has_leader{cluster!="",member!=""} == 1
         for: 10m
         labels:
           severity: warning

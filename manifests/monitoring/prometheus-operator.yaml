@@ -1,6 +1,7 @@
 # What the Prometheus operator needs: whom to scrape, and when to alert. docs/runbooks explains each alert.
+# kube-prometheus-stack selects by the label `release`. If your Helm release has another name, change that label.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:af878371e256566d384607963eedead404a0d381775b1199eb5f94c7ac10b54b
+# Sources: sha256:156a19d616e21611ac6a06993bdf3c5fb3378a5a8cc8d001f440b20c7001053b
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---
@@ -14,21 +15,35 @@ metadata:
     app.kubernetes.io/instance: quorate
     app.kubernetes.io/name: quorate
     app.kubernetes.io/version: 0.1.0
+    release: kube-prometheus-stack
 spec:
   namespaceSelector:
     any: true
   selector:
     matchExpressions:
-      - {key: etcd.etcd.io/cluster, operator: Exists}
+      - {key: app.kubernetes.io/name, operator: In, values: [etcd, etcd-archive]}
       - {key: app.kubernetes.io/component, operator: In, values: [database, archive]}
-  jobLabel: app.kubernetes.io/name
   podMetricsEndpoints:
     - port: metrics
       path: /metrics
       interval: 30s
       relabelings:
-        - sourceLabels: [__meta_kubernetes_pod_label_etcd_etcd_io_cluster]
+        # kube-prometheus-stack applies its rules for the control plane to every job with "etcd" in its name.
+        - targetLabel: job
+          replacement: quorate-member
+        - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component]
+          regex: archive
+          targetLabel: job
+          replacement: quorate-archive
+        - sourceLabels: [__meta_kubernetes_pod_label_etcd_etcd_io_cluster, __meta_kubernetes_pod_label_etcd_etcd_io_target_cluster]
+          regex: (.*);(.*)
           targetLabel: cluster
+          replacement: ${1}${2}
+        - sourceLabels: [cluster]
+          regex: .+
+          action: keep
+        - sourceLabels: [cluster]
+          targetLabel: etcd_cluster
         - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component, __meta_kubernetes_pod_name]
           regex: database;(.+)
           targetLabel: member
@@ -49,8 +64,15 @@ spec:
           replacement: $1:2386
         - targetLabel: job
           replacement: quorate-agent
-        - sourceLabels: [__meta_kubernetes_pod_label_etcd_etcd_io_cluster]
+        - sourceLabels: [__meta_kubernetes_pod_label_etcd_etcd_io_cluster, __meta_kubernetes_pod_label_etcd_etcd_io_target_cluster]
+          regex: (.*);(.*)
           targetLabel: cluster
+          replacement: ${1}${2}
+        - sourceLabels: [cluster]
+          regex: .+
+          action: keep
+        - sourceLabels: [cluster]
+          targetLabel: etcd_cluster
         - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component, __meta_kubernetes_pod_name]
           regex: database;(.+)
           targetLabel: member
@@ -68,6 +90,7 @@ metadata:
     app.kubernetes.io/instance: quorate
     app.kubernetes.io/name: quorate
     app.kubernetes.io/version: 0.1.0
+    release: kube-prometheus-stack
 spec:
   # Generated from scripts/monitoring/alerts.ts by `make manifests`; do not edit.
   groups:
@@ -83,7 +106,7 @@ spec:
             description: "{{ $labels.namespace }}/{{ $labels.cluster }} has not served with a quorum for five minutes. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why."
             runbook_url: docs/runbooks/EtcdClusterDown.md
         - alert: EtcdNoLeader
-          expr: max by (cluster, namespace) (etcd_server_has_leader) == 0
+          expr: max by (cluster, namespace) (etcd_server_has_leader{cluster!="",member!=""}) == 0
           for: 1m
           labels:
             severity: critical
@@ -155,7 +178,7 @@ spec:
             description: The operator has not looked at {{ $labels.namespace }}/{{ $labels.cluster }} for twenty minutes; its status and alerts may be outdated. `kubectl get pods -A -l app.kubernetes.io/component=operator,app.kubernetes.io/name=quorate` shows whose log tells why.
             runbook_url: docs/runbooks/EtcdStatusOutdated.md
         - alert: EtcdNotScraped
-          expr: (max by (cluster, namespace) (quorate_cluster_members_serving) or max by (cluster, namespace) (last_over_time(quorate_cluster_members_serving[4m]))) > 0 unless on (cluster, namespace) etcd_server_has_leader
+          expr: (max by (cluster, namespace) (quorate_cluster_members_serving) or max by (cluster, namespace) (last_over_time(quorate_cluster_members_serving[4m]))) > 0 unless on (cluster, namespace) etcd_server_has_leader{cluster!="",member!=""}
           for: 30m
           labels:
             severity: info
@@ -173,7 +196,7 @@ spec:
             description: The database of {{ $labels.namespace }}/{{ $labels.cluster }} takes {{ $value | humanizePercentage }} of its quota; at 100% etcd refuses writes. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
             runbook_url: docs/runbooks/EtcdDatabaseNearQuota.md
         - alert: EtcdDiskSlow
-          expr: histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0.5
+          expr: histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{cluster!="",member!=""}[5m]))) > 0.5
           for: 10m
           labels:
             severity: warning
@@ -182,7 +205,7 @@ spec:
             description: One of a hundred writes of {{ $labels.namespace }}/{{ $labels.member }} to its disk takes {{ $value | humanizeDuration }} or longer. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
             runbook_url: docs/runbooks/EtcdDiskSlow.md
         - alert: EtcdLeaderFlapping
-          expr: max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total[15m])) >= 4
+          expr: max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total{cluster!="",member!=""}[15m])) >= 4
           for: 5m
           labels:
             severity: warning
@@ -197,7 +220,7 @@ spec:
             severity: warning
           annotations:
             summary: Backup of an etcd cluster is missing
-            description: A backup that {{ $labels.namespace }}/{{ $labels.backup }} owes to {{ $labels.namespace }}/{{ $labels.cluster }} has failed, is late, or could not be restored. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
+            description: The schedule {{ $labels.backup }} does not back up {{ $labels.namespace }}/{{ $labels.cluster }} as its spec promises. `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` names the cause.
             runbook_url: docs/runbooks/EtcdBackupStale.md
         - alert: EtcdBackupUnverified
           expr: time() - ((max by (cluster, namespace, backup) (quorate_backup_last_verified_timestamp_seconds) or max by (cluster, namespace, backup) (last_over_time(quorate_backup_last_verified_timestamp_seconds[4m]))) or (max by (cluster, namespace, backup) (quorate_backup_created_timestamp_seconds) or max by (cluster, namespace, backup) (last_over_time(quorate_backup_created_timestamp_seconds[4m])))) > 31 * 86400
@@ -209,7 +232,7 @@ spec:
             description: Nobody knows whether a backup of {{ $labels.namespace }}/{{ $labels.backup }} can be restored. `kubectl describe etcdbackup {{ $labels.backup }} -n {{ $labels.namespace }}` tells why.
             runbook_url: docs/runbooks/EtcdBackupUnverified.md
         - alert: EtcdArchiveBehind
-          expr: ((max by (cluster, namespace, backup) (quorate_archive_lag_seconds) or max by (cluster, namespace, backup) (last_over_time(quorate_archive_lag_seconds[4m]))) > 300 or ((max by (cluster, namespace, backup) (quorate_backup_continuous) or max by (cluster, namespace, backup) (last_over_time(quorate_backup_continuous[4m]))) == 1 unless on (cluster, namespace, backup) quorate_archive_lag_seconds)) and on (cluster, namespace) etcd_server_has_leader == 1
+          expr: ((max by (cluster, namespace, backup) (quorate_archive_lag_seconds) or max by (cluster, namespace, backup) (last_over_time(quorate_archive_lag_seconds[4m]))) > 300 or ((max by (cluster, namespace, backup) (quorate_backup_continuous) or max by (cluster, namespace, backup) (last_over_time(quorate_backup_continuous[4m]))) == 1 unless on (cluster, namespace, backup) quorate_archive_lag_seconds)) and on (cluster, namespace) etcd_server_has_leader{cluster!="",member!=""} == 1
           for: 10m
           labels:
             severity: warning
@@ -246,6 +269,7 @@ metadata:
     app.kubernetes.io/instance: quorate
     app.kubernetes.io/name: quorate
     app.kubernetes.io/version: 0.1.0
+    release: kube-prometheus-stack
 spec:
   selector:
     matchLabels:
@@ -258,3 +282,10 @@ spec:
       interval: 30s
       # Gauges of clusters carry the cluster's own namespace.
       honorLabels: true
+      relabelings:
+        # The default, the name of the Service, may contain "etcd"; see the PodMonitor.
+        - targetLabel: job
+          replacement: quorate-operator
+      metricRelabelings:
+        - sourceLabels: [cluster]
+          targetLabel: etcd_cluster

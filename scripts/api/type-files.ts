@@ -12,4 +12,10 @@ export const API_FILES = [
 ] as const;
 
 /** What those are made of. */
-export const PART_FILES = ['backup-store', 'kubernetes', 'times'] as const;
+export const PART_FILES = [
+  'backup-store',
+  'backup-catalog',
+  'job-pod-template',
+  'kubernetes',
+  'times',
+] as const;

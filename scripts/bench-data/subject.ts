@@ -1,12 +1,13 @@
 /** What is measured, for a process of its own that is bundled as the product is; see `run-subject.ts`. */
+
 import { createReadStream, readFileSync } from 'node:fs';
 import { recordCluster } from '../../src/backup/archive/record-cluster.ts';
+import { folderOf, snapshotNameOf } from '../../src/backup/catalog/backup-names.ts';
 import { buildPicked } from '../../src/backup/restore/build-picked.ts';
 import { spawnedEtcd } from '../../src/backup/restore/spawn-private-etcd.ts';
 import type { BackupStore } from '../../src/backup/store/backup-store.ts';
 import { openStore } from '../../src/backup/store/open-store.ts';
 import type { StoreSettings } from '../../src/backup/store/store-settings.ts';
-import { folderOf, snapshotNameOf } from '../../src/backup/take/backup-names.ts';
 import { takeBackup } from '../../src/backup/take/take-backup.ts';
 import { kibibytesIn } from '../../src/bench/process-usage.ts';
 import { openBackupApis } from '../../src/etcd/etcd3-backup-apis.ts';
@@ -36,7 +37,7 @@ export const FOLLOWS = 'follows\n';
 /** As the spec has it where nobody says otherwise. */
 const MAX_LAG_MS = 10_000;
 const NEVER = new AbortController().signal;
-const KEY = { bytes: Buffer.alloc(32, 'secret'), id: 'bench' };
+const KEY = { bytes: Buffer.alloc(32, 'secret'), id: 'be9c4be9c4be9c40', earlier: [] };
 
 async function backUp(store: BackupStore, clientUrls: readonly string[], isPacked: boolean): Promise<void> {
   const apis = openBackupApis();

@@ -43,7 +43,7 @@ export async function renderInstall(root: string, helm: string): Promise<Readonl
     ...rendered.filter((text) => !isPolicy(text)),
   ];
   const monitors = ['serviceMonitor', 'podMonitor', 'prometheusRule'].map(
-    (name) => `metrics.${name}.enabled=true`,
+    (name) => `metrics.${name}.enabled=true,metrics.${name}.labels.release=kube-prometheus-stack`,
   );
   const monitored = await renderTemplates(root, helm, ['--set', monitors.join(',')]);
   return new Map([
@@ -105,7 +105,8 @@ export function sourcesHash(root: string): string {
 
 const INSTALL_HEAD = `# The operator of quorate, and the kinds it serves. On Kubernetes 1.30 and newer, apply admission.yaml, too.`;
 const ADMISSION_HEAD = `# What the API server refuses of quorate's kinds that no schema can say; for Kubernetes 1.30 and newer.`;
-const MONITORING_HEAD = `# What the Prometheus operator needs: whom to scrape, and when to alert. docs/runbooks explains each alert.`;
+const MONITORING_HEAD = `# What the Prometheus operator needs: whom to scrape, and when to alert. docs/runbooks explains each alert.
+# kube-prometheus-stack selects by the label \`release\`. If your Helm release has another name, change that label.`;
 
 function header(root: string, head: string, file: string): string {
   return `${head}

@@ -42,6 +42,9 @@ function ofClusters(pick: 'max' | 'min', metric: string, more: readonly string[]
   return `(${by} (${metric}) or ${by} (last_over_time(${metric}[${HANDOVER}])))`;
 }
 
+/** Only our PodMonitor sets these labels, so the rules ignore any other etcd, such as that of the control plane. */
+const OURS = '{cluster!="",member!=""}';
+
 export const ALERTS: readonly Alert[] = [
   {
     name: 'EtcdClusterDown',
@@ -54,7 +57,7 @@ export const ALERTS: readonly Alert[] = [
   },
   {
     name: 'EtcdNoLeader',
-    expression: 'max by (cluster, namespace) (etcd_server_has_leader) == 0',
+    expression: `max by (cluster, namespace) (etcd_server_has_leader${OURS}) == 0`,
     for: '1m',
     severity: 'critical',
     summary: 'Etcd cluster has no leader',
@@ -121,7 +124,7 @@ export const ALERTS: readonly Alert[] = [
   },
   {
     name: 'EtcdNotScraped',
-    expression: `${most('quorate_cluster_members_serving')} > 0 unless on (cluster, namespace) etcd_server_has_leader`,
+    expression: `${most('quorate_cluster_members_serving')} > 0 unless on (cluster, namespace) etcd_server_has_leader${OURS}`,
     for: '30m',
     severity: 'info',
     summary: 'Metrics of an etcd cluster are not collected',
@@ -137,8 +140,7 @@ export const ALERTS: readonly Alert[] = [
   },
   {
     name: 'EtcdDiskSlow',
-    expression:
-      'histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0.5',
+    expression: `histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket${OURS}[5m]))) > 0.5`,
     for: '10m',
     severity: 'warning',
     summary: 'Disk of an etcd member is slow',
@@ -146,7 +148,7 @@ export const ALERTS: readonly Alert[] = [
   },
   {
     name: 'EtcdLeaderFlapping',
-    expression: 'max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total[15m])) >= 4',
+    expression: `max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total${OURS}[15m])) >= 4`,
     for: '5m',
     severity: 'warning',
     summary: 'Leader of an etcd cluster changes again and again',
@@ -158,7 +160,7 @@ export const ALERTS: readonly Alert[] = [
     for: '5m',
     severity: 'warning',
     summary: 'Backup of an etcd cluster is missing',
-    description: `A backup that {{ $labels.namespace }}/{{ $labels.backup }} owes to ${CLUSTER} has failed, is late, or could not be restored. ${DESCRIBE}`,
+    description: `The schedule {{ $labels.backup }} does not back up ${CLUSTER} as its spec promises. \`kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}\` names the cause.`,
   },
   {
     name: 'EtcdBackupUnverified',
@@ -170,7 +172,7 @@ export const ALERTS: readonly Alert[] = [
   },
   {
     name: 'EtcdArchiveBehind',
-    expression: `(${most('quorate_archive_lag_seconds', 'backup')} > 300 or (${most('quorate_backup_continuous', 'backup')} == 1 unless on (cluster, namespace, backup) quorate_archive_lag_seconds)) and on (cluster, namespace) etcd_server_has_leader == 1`,
+    expression: `(${most('quorate_archive_lag_seconds', 'backup')} > 300 or (${most('quorate_backup_continuous', 'backup')} == 1 unless on (cluster, namespace, backup) quorate_archive_lag_seconds)) and on (cluster, namespace) etcd_server_has_leader${OURS} == 1`,
     for: '10m',
     severity: 'warning',
     summary: 'Changes of an etcd cluster are not stored',

@@ -4,24 +4,16 @@
  *
  *     node scripts/tools/ensure-kubernetes.ts
  */
+
 import { spawnSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempDisposableSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as v from 'valibot';
+import { installFromConda } from './ensure-conda-tool.ts';
 import { kubernetesBinDirectory, kubernetesVersion } from './kubernetes-binaries.ts';
 
 const VERSION = kubernetesVersion();
 const PROGRAMS = ['kube-apiserver', 'kubectl'] as const;
-const DOWNLOAD_MS_MAX = 10 * 60_000;
 
 const folder = dirname(kubernetesBinDirectory());
 const missing = PROGRAMS.filter((name) => !existsSync(join(folder, 'bin', name)));
@@ -34,24 +26,12 @@ if (missing.length > 0) {
 
 /** Returns false if micromamba is not installed or cannot get this version. */
 function installPrebuilt(programs: readonly string[]): boolean {
-  using staging = mkdtempDisposableSync(join(folder, '.staging-'));
-  const prefix = join(staging.path, 'conda');
   const packages = ['server', 'client'].map((part) => `kubernetes-${part}=${VERSION.slice(1)}`);
-  const args = ['create', '--quiet', '--yes', '--prefix', prefix, '--channel', 'conda-forge', ...packages];
-  const { status, stderr, error } = spawnSync('micromamba', args, {
-    encoding: 'utf8',
-    timeout: DOWNLOAD_MS_MAX,
-  });
-  if (status !== 0) {
-    process.stderr.write(
-      `No prebuilt Kubernetes ${VERSION}: ${error?.message ?? stderr.trim().slice(-500)}\n`,
-    );
-    return false;
+  const problem = installFromConda(packages, programs, join(folder, 'bin'));
+  if (problem !== undefined) {
+    process.stderr.write(`No prebuilt Kubernetes ${VERSION}: ${problem}\n`);
   }
-  for (const name of programs) {
-    renameSync(join(prefix, 'bin', name), join(folder, 'bin', name));
-  }
-  return true;
+  return problem === undefined;
 }
 
 function build(programs: readonly string[]): void {

@@ -1,6 +1,8 @@
 /** Lists the tools that each test file runs, and builds or installs them before the tests start. */
+
 import { execFileSync } from 'node:child_process';
 import { join, matchesGlob } from 'node:path';
+import { ensureMinio } from './ensure-conda-tool.ts';
 import {
   ensureEarlierRelease,
   FORMAT_1_COMMIT,
@@ -27,11 +29,19 @@ const root = join(import.meta.dirname, '..', '..');
 
 const TOOLS: readonly TestTool[] = [
   goTool(VERSITYGW, 'test/{contract/*,e2e/*,e2e/!(unit)/*}'),
-  goTool(FAKE_GCS, 'test/contract/gcs-store.test.ts'),
+  goTool(FAKE_GCS, 'test/contract/{gcs-store,broken-transfers}.test.ts'),
   goTool(HELM, 'test/integration/*'),
-  goTool(PROMTOOL, 'test/integration/{alerts,pod-monitor}.test.ts'),
+  goTool(
+    PROMTOOL,
+    'test/{integration/{alerts,pod-monitor,prometheus-stack},e2e/waiting/broken-backups}.test.ts',
+  ),
   goTool(PROMETHEUS, 'test/e2e/on-call/*'),
-  { name: AZURITE.name, files: 'test/contract/azure-store.test.ts', ensure: () => ensureNpmTool(AZURITE) },
+  {
+    name: AZURITE.name,
+    files: 'test/contract/{azure-store,broken-transfers}.test.ts',
+    ensure: () => ensureNpmTool(AZURITE),
+  },
+  { name: 'minio', files: 'test/contract/minio.test.ts', ensure: ensureMinio },
   {
     name: LINEARIZABILITY.name,
     files: 'test/scenario/{histories.test.ts,histories/*}',

@@ -1,4 +1,5 @@
 /** All rules about an EtcdBackup. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { unchanged } from './cel.ts';
 import type { EtcdBackupSpec } from './etcd-backup.ts';
@@ -7,6 +8,7 @@ import { celDouble, celNumberOf, numberOf } from './quantity.ts';
 import { requestsWithinLimits } from './resource-rules.ts';
 import type { Rule, Transition } from './rule.ts';
 import { storeRules } from './store-rules.ts';
+import { cronRules, timeSpanRule, timeZoneRule } from './time-rules.ts';
 
 /** 8Gi, the largest database that etcd advises, go to the store and back within five hours. */
 const RATE_BYTES_MIN = 2 ** 20;
@@ -29,6 +31,19 @@ export const BACKUP_RULES: readonly Rule<EtcdBackupSpec>[] = [
   sameNamespace('clusterNamespace', (spec) => spec.clusterNamespace),
   ...storeRules<EtcdBackupSpec>('spec', (spec) => spec),
   ...requestsWithinLimits<EtcdBackupSpec>('resources', ({ resources }) => resources),
+  ...cronRules<EtcdBackupSpec>('schedule', 'schedule', ({ schedule }) => schedule),
+  ...cronRules<EtcdBackupSpec>('drill.schedule', 'drill', ({ drill }) => drill?.schedule),
+  timeZoneRule('timeZone', ({ timeZone }) => timeZone),
+  timeSpanRule('retentionPolicy.maxAge', 'max-age', ({ retentionPolicy }) => retentionPolicy?.maxAge),
+  timeSpanRule('continuous.maxLag', 'max-lag', ({ continuous }) => continuous?.maxLag),
+  timeSpanRule('ttl', 'ttl', ({ ttl }) => ttl),
+  {
+    name: 'one-time-zone',
+    field: 'spec',
+    cel: "!has(self.timeZone) || !has(self.schedule) || !self.schedule.contains('=')",
+    isKept: ({ spec }) => spec.timeZone === undefined || spec.schedule?.includes('=') !== true,
+    message: 'both timeZone and CRON_TZ in schedule name a time zone: remove one of them',
+  },
   {
     name: 'rate-limit-at-least',
     field: 'spec',

@@ -30,7 +30,6 @@ export interface S3Store {
   readonly region?: string;
   /**
    * URL of a store other than AWS, such as `https://minio.storage:9000`.
-   * @pattern ^https?://
    * @maxLength 2048
    */
   readonly endpoint?: string;
@@ -44,14 +43,85 @@ export interface S3Store {
    * @default false
    */
   readonly forcePathStyle?: boolean;
-  /** Secret with `accessKey` and `secretKey`. Without any Secret the Pod's own identity is used. */
-  readonly credentialsSecret?: LocalReference;
+  /** The Secret with the access key and the secret key. Without any Secret, the cloud identity of the Pod is used. */
+  readonly credentialsSecret?: S3CredentialsSecret;
   /** Secret with the key `accessKey`, together with `secretKeySecret`; `credentialsSecret` is the shorter way. */
   readonly accessKeySecret?: SubdomainName;
   /** Secret with the key `secretKey`, together with `accessKeySecret`. */
   readonly secretKeySecret?: SubdomainName;
   /** Secret with `ca.crt` of a store with its own authority. */
-  readonly caSecret?: LocalReference;
+  readonly caSecret?: SecretKeyReference;
+  /**
+   * Server-side encryption of the objects.
+   * @assumed `aws:kms` if `kmsKeyID` is set, and otherwise the default of the bucket
+   */
+  readonly serverSideEncryption?: 'AES256' | 'aws:kms' | 'aws:kms:dsse';
+  /**
+   * The ID, ARN or alias of the KMS key for server-side encryption.
+   * @maxLength 2048
+   */
+  readonly kmsKeyID?: string;
+}
+
+/**
+ * The name of a key in a Secret.
+ * @minLength 1
+ * @maxLength 253
+ */
+export type SecretKeyName = string;
+
+/** One value in a Secret in the same namespace. */
+export interface SecretKeyReference extends LocalReference {
+  /**
+   * The key that holds the value.
+   * @assumed the key that the description of this reference names
+   */
+  readonly key?: SecretKeyName;
+}
+
+/** A Secret in the same namespace with credentials for S3. */
+export interface S3CredentialsSecret extends LocalReference {
+  /** The keys of the Secret, if they have other names than the usual ones. */
+  readonly keys?: S3CredentialKeys;
+}
+
+/** The keys of a Secret with credentials for S3. */
+export interface S3CredentialKeys {
+  /**
+   * The key with the access key ID.
+   * @assumed `accessKey`, `AWS_ACCESS_KEY_ID` or `ACCESS_KEY_ID`
+   */
+  readonly accessKey?: SecretKeyName;
+  /**
+   * The key with the secret access key.
+   * @assumed `secretKey`, `AWS_SECRET_ACCESS_KEY` or `SECRET_ACCESS_KEY`
+   */
+  readonly secretKey?: SecretKeyName;
+  /**
+   * The key with the session token of temporary credentials.
+   * @assumed `sessionToken` or `AWS_SESSION_TOKEN`, if the Secret has one of them
+   */
+  readonly sessionToken?: SecretKeyName;
+}
+
+/** A Secret in the same namespace with an account key or a shared access signature (SAS) for Azure. */
+export interface AzureCredentialsSecret extends LocalReference {
+  /** The keys of the Secret, if they have other names than the usual ones. */
+  readonly keys?: AzureCredentialKeys;
+}
+
+/** The keys of a Secret with credentials for Azure. */
+export interface AzureCredentialKeys {
+  /**
+   * The key with the account key.
+   * @assumed `accountKey`, `AZURE_STORAGE_KEY` or `AZURE_STORAGE_ACCOUNT_KEY`
+   */
+  readonly accountKey?: SecretKeyName;
+  /**
+   * The key with the SAS token.
+   * @assumed `sasToken` or `AZURE_STORAGE_SAS_TOKEN`
+   */
+  readonly sasToken?: SecretKeyName;
 }
 
 /** A bucket of Google Cloud Storage. */
@@ -67,8 +137,18 @@ export interface GcsStore {
    * @maxLength 512
    */
   readonly path?: string;
-  /** Secret with the key `serviceAccount`; the Pod's identity when absent. */
-  readonly credentialsSecret?: LocalReference;
+  /** The Secret with the key `serviceAccount`, `credentials.json` or `key.json`. Without it, the cloud identity of the Pod is used. */
+  readonly credentialsSecret?: SecretKeyReference;
+  /**
+   * The URL of a private or regional endpoint below `googleapis.com`, or of an emulator.
+   * @maxLength 2048
+   */
+  readonly endpoint?: string;
+  /**
+   * The Cloud KMS key for server-side encryption, as `projects/…/cryptoKeys/NAME`.
+   * @maxLength 2048
+   */
+  readonly kmsKeyName?: string;
 }
 
 /** A container of Azure Blob Storage. */
@@ -90,8 +170,19 @@ export interface AzureStore {
    * @maxLength 512
    */
   readonly path?: string;
-  /** Secret with the key `accountKey`; the Pod's identity when absent. */
-  readonly credentialsSecret?: LocalReference;
+  /** The Secret with an account key or a SAS. Without it, the cloud identity of the Pod is used. */
+  readonly credentialsSecret?: AzureCredentialsSecret;
+  /**
+   * The URL of the blob service, such as `https://ACCOUNT.blob.core.chinacloudapi.cn`.
+   * @assumed `https://ACCOUNT.blob.core.windows.net`
+   * @maxLength 2048
+   */
+  readonly endpoint?: string;
+  /**
+   * The encryption scope for server-side encryption.
+   * @maxLength 63
+   */
+  readonly encryptionScope?: string;
 }
 
 /** A volume in the same namespace. */
@@ -107,6 +198,6 @@ export interface LocalStore {
 
 /** Encryption of snapshots. */
 export interface BackupEncryption {
-  /** Secret with the key `key`: 32 bytes, base64. */
-  readonly keySecret: LocalReference;
+  /** The Secret with the key `key`: 32 bytes in base64. Further lines may hold earlier keys, which only decrypt. */
+  readonly keySecret: SecretKeyReference;
 }

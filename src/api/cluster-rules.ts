@@ -1,4 +1,5 @@
 /** All rules about an EtcdCluster. */
+
 import { matches, texts } from './cel.ts';
 import type { EtcdClusterSpec } from './etcd-cluster.ts';
 import { ETCD_OPTION_RULES } from './etcd-option-rules.ts';
@@ -11,6 +12,7 @@ import type { Rule, Transition } from './rule.ts';
 import { SECURITY_RULES } from './security-rules.ts';
 import { SERVICE_RULES, SERVICE_TRANSITIONS } from './service-rules.ts';
 import { STORAGE_RULES, STORAGE_TRANSITIONS } from './storage-rules.ts';
+import { cronRules } from './time-rules.ts';
 
 const SUPPORTED = /^v?3\.[567]\./;
 
@@ -55,6 +57,11 @@ export const CLUSTER_RULES: readonly Rule<EtcdClusterSpec>[] = [
       'podTemplate.env must not set ETCD_*, which etcd ignores when it has a configuration file: use the fields of etcd, or etcd.extraArgs',
   },
   ...POD_RULES,
+  ...cronRules<EtcdClusterSpec>(
+    'maintenance.defrag.schedule',
+    'defrag',
+    ({ maintenance }) => maintenance?.defrag?.schedule,
+  ),
   noOwnLabels('podTemplate.metadata.labels', (spec) => spec.podTemplate?.metadata?.labels),
   noOwnLabels(
     'storage.volumeClaimTemplate.metadata.labels',

@@ -93,6 +93,7 @@ export type ClusterConditionType =
   | 'TLSReady'
   | 'AuthReady'
   | 'BackupReady'
+  | 'PredecessorFound'
   | 'UpgradeBlocked'
   | 'DataLost';
 

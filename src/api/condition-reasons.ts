@@ -48,6 +48,7 @@ export const CONDITION_REASONS = [
   'BackupsOnTime',
   'BackupAwaited',
   'BackupLate',
+  'PredecessorBackups',
   'PlainText',
   'Encrypted',
   'ReplacingAuthority',

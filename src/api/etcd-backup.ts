@@ -1,8 +1,11 @@
 /** Kind EtcdBackup of etcd.etcd.io/v1alpha1; see etcd-cluster.ts for how these types are used. */
+
+import type { BackupCatalog } from './backup-catalog.ts';
 import type { BackupEncryption, BackupStore } from './backup-store.ts';
 import type { ClusterName } from './etcd-cluster.ts';
+import type { JobPodTemplate } from './job-pod-template.ts';
 import type { Condition, ObjectMeta, Quantity, ResourceRequirements, SubdomainName } from './kubernetes.ts';
-import type { CronLine, TimeSpan } from './times.ts';
+import type { BackupTimeSpan, CronLine } from './times.ts';
 
 /**
  * A backup of an EtcdCluster in the same namespace: one now, or one at each time of a schedule.
@@ -11,6 +14,8 @@ import type { CronLine, TimeSpan } from './times.ts';
  * @column Cluster string .spec.clusterName
  * @column Storage string .spec.storageType
  * @column Size integer .status.backupSize
+ * @column Last-Success date .status.lastSuccessfulTime
+ * @column Recovery-Point date .status.recoveryPoint
  * @column Age date .metadata.creationTimestamp
  * @wideColumn Revision integer .status.etcdRevision
  * @wideColumn Path string .status.storagePath
@@ -35,13 +40,12 @@ export interface EtcdBackupSpec extends BackupStore {
    */
   readonly clusterNamespace?: string;
   /**
-   * When backups are made, as a cron line of five fields, or a word such as `@daily`; one backup at
-   * once when absent.
+   * When backups are taken: a cron line of five fields, a word such as `@daily`, or an interval such as `@every 6h`.
+   * Without a schedule, one backup is taken at once.
    */
   readonly schedule?: CronLine;
   /**
    * Time zone of the schedule, such as `Europe/Berlin`; UTC when absent.
-   * @pattern ^[A-Za-z0-9+_-]+(/[A-Za-z0-9+_-]+)*$
    * @maxLength 64
    */
   readonly timeZone?: string;
@@ -76,6 +80,8 @@ export interface EtcdBackupSpec extends BackupStore {
    * absent. It is allowed to report how the backup goes.
    */
   readonly serviceAccountName?: SubdomainName;
+  /** Settings for the Pods of this backup, on top of `jobPodTemplate` of the cluster. Its restores inherit them. */
+  readonly podTemplate?: JobPodTemplate;
   /**
    * Compute resources of each container of the backup's Pods, just as they are given.
    * @assumed what each of them needs, and a limit of the CPU where the cluster has one for etcd
@@ -85,7 +91,7 @@ export interface EtcdBackupSpec extends BackupStore {
    * Deletes the object of a backup this long after it completed, such as `72h`; of a schedule, the objects of
    * its runs. The stored backup stays.
    */
-  readonly ttl?: TimeSpan;
+  readonly ttl?: BackupTimeSpan;
 }
 
 /**
@@ -97,7 +103,7 @@ export interface ContinuousBackup {
    * How much of the latest past may be missing after a restore, such as `10s`; less than a second counts as one.
    * @default "10s"
    */
-  readonly maxLag?: TimeSpan;
+  readonly maxLag?: BackupTimeSpan;
 }
 
 /** When backups are proven: an etcd that nobody uses gets the newest one, and has to serve the keys that the cluster had. */
@@ -116,7 +122,7 @@ export interface BackupRetentionPolicy {
    */
   readonly maxBackups?: number;
   /** At most this old, such as `30d`. */
-  readonly maxAge?: TimeSpan;
+  readonly maxAge?: BackupTimeSpan;
   /** Thins out: of the newest hours, days, weeks and months the last backup of each is kept, and no other. */
   readonly keep?: KeptBackups;
 }
@@ -220,10 +226,29 @@ export interface EtcdBackupStatus {
   readonly observedGeneration?: number;
   /** Up to where a restore can go, for a schedule with `continuous`. */
   readonly archive?: ArchiveStatus;
+  /**
+   * The latest time to which this schedule can restore the cluster.
+   * @dateTime
+   */
+  readonly recoveryPoint?: string;
+  /** What the store holds. `kubectl etcd backups` shows it as a table. */
+  readonly catalog?: BackupCatalog;
 }
 
 /** Changes that are stored since the newest backup. */
 export interface ArchiveStatus {
+  /** The history that the archive writes to. */
+  readonly history?: string;
+  /**
+   * When the archive wrote this status. If it stops reporting, the operator sets `Archiving` to False.
+   * @dateTime
+   */
+  readonly reportTime?: string;
+  /**
+   * Every change up to this time is stored.
+   * @dateTime
+   */
+  readonly confirmedTime?: string;
   /**
    * The newest revision that a restore can go to.
    * @format int64

@@ -2,12 +2,14 @@
  * Kind EtcdCluster of etcd.etcd.io/v1alpha1. These types are the one source of the CRD, of `docs/api.md`
  * and of what users import: doc comments become descriptions, tags become validation.
  */
+
 import type { EtcdClusterStatus } from './cluster-status.ts';
+import type { JobPodTemplate } from './job-pod-template.ts';
 import type { Annotations, ObjectMeta, Quantity, ResourceRequirements, SubdomainName } from './kubernetes.ts';
 import type { PodTemplateSpec } from './pod-template-spec.ts';
 import type { SecuritySpec } from './security-spec.ts';
 import type { StorageSpec } from './storage-spec.ts';
-import type { CronLine, PointInTime } from './times.ts';
+import type { CronLine, HistoryID, PointInTime } from './times.ts';
 
 /**
  * An etcd cluster that forms, scales and heals by itself.
@@ -90,6 +92,8 @@ export interface EtcdClusterSpec {
   readonly etcd?: EtcdOptionsSpec;
   /** What the members' Pods get beside what the operator sets. */
   readonly podTemplate?: PodTemplateSpec;
+  /** Settings for the Pods of all Jobs of this cluster: backups, archives, restore tests, restores and defragmentation. */
+  readonly jobPodTemplate?: JobPodTemplate;
   /** The Service that clients use. */
   readonly clientService?: ClientServiceSpec;
   /**
@@ -289,4 +293,6 @@ export interface RecoverySpec {
   readonly backupName?: SubdomainName;
   /** The state of this moment, where every change was stored. */
   readonly pointInTime?: PointInTime;
+  /** Selects a history if the store has several that fit. */
+  readonly history?: HistoryID;
 }

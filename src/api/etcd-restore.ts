@@ -1,8 +1,10 @@
 /** Kind EtcdRestore of etcd.etcd.io/v1alpha1; see etcd-cluster.ts for how these types are used. */
+
 import type { BackupEncryption, BackupStore } from './backup-store.ts';
 import type { ClusterName, EtcdClusterSpec } from './etcd-cluster.ts';
+import type { JobPodTemplate } from './job-pod-template.ts';
 import type { Condition, ObjectMeta, ResourceRequirements, SubdomainName } from './kubernetes.ts';
-import type { PointInTime } from './times.ts';
+import type { HistoryID, PointInTime } from './times.ts';
 
 /**
  * Brings the data of a backup into a cluster, as a new generation. It cannot be changed, and it runs at most once:
@@ -64,8 +66,17 @@ export interface EtcdRestoreSpec {
   readonly restoreType?: 'Replace' | 'New';
   /** Spec of the cluster that `New` makes; every field's default when absent. */
   readonly clusterTemplate?: EtcdClusterSpec;
-  /** Picks the newest backup of a schedule that is not past this point. */
+  /** The point to restore: exactly that point with `continuous`, and otherwise the newest backup that is not past it. */
   readonly pointInTime?: PointInTime;
+  /** Selects a history if several fit the request, such as after a cluster was re-created under the same name. */
+  readonly history?: HistoryID;
+  /**
+   * The ServiceAccount of the restore's Pod, such as one that a cloud grants access to the store.
+   * @assumed that of the EtcdBackup in `backupName`, or one that the operator creates
+   */
+  readonly serviceAccountName?: SubdomainName;
+  /** Settings for the restore's Pod, on top of those of the cluster and of the EtcdBackup in `backupName`. */
+  readonly podTemplate?: JobPodTemplate;
   /**
    * Raises the revision and marks the history compacted, so that no client sees time go backwards.
    * @default true
@@ -138,6 +149,8 @@ export interface RestoredData {
   readonly podUID?: string;
   /** The cluster ID of the data, in hexadecimal. */
   readonly clusterID?: string;
+  /** The history that the data was restored from. */
+  readonly history?: string;
   /**
    * The revision of the source.
    * @format int64

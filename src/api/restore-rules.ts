@@ -29,8 +29,15 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
     message:
       'survivor gives a cluster its own data back, as it is now: use restoreType Replace, and remove pointInTime',
   },
-  ...storeRules<EtcdRestoreSpec>('spec.source', (spec) => spec.source),
+  ...storeRules<EtcdRestoreSpec>('spec.source', (spec) => spec.source).filter(({ ofNew }) => ofNew !== true),
   ...requestsWithinLimits<EtcdRestoreSpec>('resources', ({ resources }) => resources, 'restore-'),
+  {
+    name: 'survivor-has-no-history',
+    field: 'spec',
+    cel: '!has(self.survivor) || !has(self.history)',
+    isKept: ({ spec }) => spec.survivor === undefined || spec.history === undefined,
+    message: 'history selects backups in a store, and survivor uses none: remove one of them',
+  },
   {
     name: 'one-point-in-time',
     field: 'spec.pointInTime',

@@ -1,9 +1,9 @@
 /** Times as users write them. */
 
 /**
- * A cron line of five fields, such as `0 2 * * *`, or a word such as `@daily`.
- * @pattern ^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|[0-9A-Za-z/*,?-]+( +[0-9A-Za-z/*,?-]+){4})$
- * @maxLength 64
+ * A cron line of five fields such as `0 2 * * *`, a word such as `@daily`, or an interval such as `@every 6h`. It may start
+ * with `CRON_TZ=ZONE`.
+ * @maxLength 128
  */
 export type CronLine = string;
 
@@ -13,6 +13,18 @@ export type CronLine = string;
  * @maxLength 16
  */
 export type TimeSpan = string;
+
+/**
+ * A span of time, such as `72h`, `30d` or `1h30m`.
+ * @maxLength 16
+ */
+export type BackupTimeSpan = string;
+
+/**
+ * The ID of a history in a store, as `kubectl etcd backups` lists it.
+ * @maxLength 32
+ */
+export type HistoryID = string;
 
 /** A point in the history of a cluster, as a time or as a revision. */
 export interface PointInTime {

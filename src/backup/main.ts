@@ -1,22 +1,62 @@
-/** What the Jobs of backups run, and what stores changes. It is a program of its own, so that no agent carries the libraries of stores. */
+/** The program of all Job Pods. It is separate from the agent, so that no agent loads the libraries of the stores. */
+
+import { writeFileSync } from 'node:fs';
+import { PERMANENT_EXIT_CODE } from '../resources/backup/job-pod.ts';
 import { errorText } from '../runtime/error-text.ts';
 import { createLogger } from '../runtime/logger.ts';
+import { isPermanent, problemOf } from './job/job-errors.ts';
 import { runArchive } from './job/run-archive.ts';
 import { runBackupJob } from './job/run-backup-job.ts';
+import { runCheck } from './job/run-check.ts';
 import { runDefrag } from './job/run-defrag.ts';
 import { runDrill } from './job/run-drill.ts';
 import { runRestoreJob } from './job/run-restore-job.ts';
+
+const TERMINATION_LOG = '/dev/termination-log';
+
+/** The kubelet keeps 4,096 bytes of a termination message. */
+const MESSAGE_CHARS_MAX = 1_000;
+
+const TASKS = {
+  restore: runRestoreJob,
+  archive: runArchive,
+  check: runCheck,
+  drill: runDrill,
+  defrag: runDefrag,
+};
 
 const stop = new AbortController();
 for (const name of ['SIGTERM', 'SIGINT'] as const) {
   process.once(name, () => stop.abort());
 }
+
 const logger = createLogger('info', {});
-const run =
-  { restore: runRestoreJob, archive: runArchive, drill: runDrill, defrag: runDefrag }[
-    process.argv[2] ?? ''
-  ] ?? runBackupJob;
-run(process.env, logger, stop.signal).catch((error: unknown) => {
-  logger.error({ err: error instanceof Error ? error : undefined }, errorText(error));
-  process.exitCode = 1;
-});
+const run = TASKS[process.argv[2] as keyof typeof TASKS] ?? runBackupJob;
+
+// If a library leaves a promise pending and the event loop drains, the Job must not count as complete.
+process.exitCode = 1;
+
+run(process.env, logger, stop.signal).then(
+  () => exit(0),
+  (error: unknown) => {
+    logger.error({ err: error instanceof Error ? error : undefined }, errorText(error));
+    const { reason, message } = problemOf(error);
+    try {
+      // The operator reads this message even if the Job could not reach the API server.
+      writeFileSync(
+        TERMINATION_LOG,
+        JSON.stringify({ reason, message: message.slice(0, MESSAGE_CHARS_MAX) }),
+        { flag: 'r+' },
+      );
+    } catch {
+      // The file exists only in a Pod.
+    }
+    exit(isPermanent(error) ? PERMANENT_EXIT_CODE : 1);
+  },
+);
+
+/** A stalled connection of a library must not keep the Pod running. */
+function exit(code: number): void {
+  process.exitCode = code;
+  setTimeout(() => process.exit(code), 1_000).unref();
+}

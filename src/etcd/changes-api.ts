@@ -23,6 +23,8 @@ export type ChangesApi = {
    * @throws CompactedError, or whatever ended the connection
    */
   changes(clientUrl: string, first: bigint, signal: AbortSignal): AsyncIterable<WatchedChange>;
+  /** Returns the current revision as a quorum confirms it. Rejects if the member does not answer, or has no quorum. */
+  revisionOf(clientUrl: string, signal: AbortSignal): Promise<bigint>;
   /** The whole time of a lease in seconds; undefined where it is gone. Rejects where the member does not answer. */
   ttlOf(clientUrl: string, lease: bigint, signal: AbortSignal): Promise<bigint | undefined>;
 };

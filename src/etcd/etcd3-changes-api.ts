@@ -6,15 +6,27 @@ import type { Etcd3Clients } from './etcd3-clients.ts';
 /** From the first key to the last, as etcd's watch has it. */
 const ALL_KEYS = { key: Buffer.of(0), range_end: Buffer.of(0) };
 
-const LEASE_DEADLINE_MS = 5_000;
+const DEADLINE_MS = 10_000;
 
 export function createEtcd3ChangesApi(clients: Etcd3Clients): ChangesApi {
   return {
     changes: (clientUrl, first, signal) => watchFrom(clients, clientUrl, first, signal),
+    revisionOf: async (clientUrl, signal) => {
+      const request = { key: ALL_KEYS.key, count_only: true };
+      const result = await callOnce(
+        async (options, given) => (await clients.reach(clientUrl, given)).kv.range(request, options),
+        DEADLINE_MS,
+        signal,
+      );
+      if (!result.ok) {
+        throw new Error(`${clientUrl} does not answer, or has no quorum: ${result.text}`);
+      }
+      return BigInt(result.value.header.revision);
+    },
     ttlOf: async (clientUrl, lease, signal) => {
       const result = await callOnce(
         async (options, given) => (await clients.reach(clientUrl, given)).leaseTimeToLive(lease, options),
-        LEASE_DEADLINE_MS,
+        DEADLINE_MS,
         signal,
       );
       if (!result.ok) {

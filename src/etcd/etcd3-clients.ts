@@ -127,6 +127,8 @@ function createClient(
       ...(isSecure && new URL(url).hostname !== name
         ? { 'grpc.ssl_target_name_override': name, 'grpc.default_authority': name }
         : {}),
+      // Proxy variables are for object stores. Members are dialled by address, which `no_proxy` rarely covers.
+      'grpc.enable_http_proxy': 0,
       'grpc.initial_reconnect_backoff_ms': RECONNECT_MS_MIN,
       'grpc.min_reconnect_backoff_ms': RECONNECT_MS_MIN,
       'grpc.max_reconnect_backoff_ms': RECONNECT_MS_MAX,

@@ -33,6 +33,8 @@ const identity = { name: v.string(), uid: v.string(), specDigest: v.string() };
 const preparedSchema = v.object({
   /** Absent if a Job of format 1 prepared the data. */
   clusterId: v.exactOptional(etcdIdSchema),
+  /** The history in the store that the data was restored from. */
+  parent: v.exactOptional(v.string()),
   /** The revision of the source. */
   revision: count,
   /** The first revision that clients see. */

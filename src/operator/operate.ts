@@ -11,10 +11,11 @@ import type { HttpClient } from '../runtime/http-client.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { AuthKeeper, type OpenAuthDoor } from './auth/auth-keeper.ts';
 import { clusterToBackUp } from './backups/cluster-to-back-up.ts';
-import { keepBackups } from './backups/keep-backups.ts';
+import { createBackupController } from './backups/controller.ts';
 import { CertificateKeeper } from './certificates/certificate-keeper.ts';
 import type { Issuer } from './certificates/issuer.ts';
 import { OperatorIdentities } from './certificates/operator-identities.ts';
+import { AppliedObjects } from './objects/applied-objects.ts';
 import { AgentWatch } from './observe/agent-watch.ts';
 import { type ClusterViews, createClusterViews } from './observe/cluster-views.ts';
 import { Incarnations } from './observe/incarnations.ts';
@@ -23,7 +24,6 @@ import { observeCluster } from './observe/observe-cluster.ts';
 import { OwnWrites } from './observe/own-writes.ts';
 import { Warnings } from './observe/warnings.ts';
 import type { OperatorMetrics } from './operator-metrics.ts';
-import { AppliedObjects } from './reconcile/applied-objects.ts';
 import type { SecretsAccess } from './reconcile/certificate-problem.ts';
 import { type ReconcileDeps, reconcileCluster } from './reconcile-cluster.ts';
 import { createRestoreController } from './restores/controller.ts';
@@ -68,6 +68,7 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
   const onChange = (cluster: string): void => {
     queue.add(cluster);
     restores.enqueue(cluster);
+    backups.enqueue(cluster);
   };
   const onNews = (type: ResourceType, news: FollowNews): void => noteFollow(deps.logger, type, news);
   const views = createClusterViews({ reader: api, namespaces, clock, random, onChange, onNews });
@@ -89,6 +90,17 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
     signalAgent: (cluster, podUid, scope) => reconcile.agents.signal(cluster, podUid, scope),
     onQueueNews: (news) => logQueue(deps.logger, news),
   });
+  const backups = createBackupController({
+    ...{
+      ...common,
+      clusterOf,
+      events,
+      childOf: views.child,
+      schedules: reconcile.schedules,
+      logger: deps.logger,
+    },
+    onQueueNews: (news) => logQueue(deps.logger, news),
+  });
   await Promise.all([
     views.run(signal),
     events.run(signal),
@@ -96,7 +108,7 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
       deps.onReady(queue);
       await queue.run(signal);
     }),
-    onceSynced(() => keepBackups({ ...common, clusterOf, schedules: reconcile.schedules }, signal)),
+    onceSynced(() => backups.run(signal)),
     onceSynced(() => restores.run(signal)),
   ]);
 }

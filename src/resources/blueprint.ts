@@ -8,6 +8,7 @@ import {
   SUPPORTED_MINORS,
 } from '../model/etcd-version.ts';
 import type { Problem } from '../model/problem.ts';
+import { whyNoJobPod } from './backup/job-pod-settings.ts';
 import { etcdOptionsText } from './etcd-options-text.ts';
 import { imageReferenceOf } from './image-reference.ts';
 import { type ObjectNames, objectNamesOf } from './names.ts';
@@ -85,7 +86,7 @@ export function blueprintOf(
     settings,
     tls: encryption === 'plain' ? undefined : encryption,
   };
-  const refusal = whyNoPod(blueprint);
+  const refusal = whyNoPod(blueprint) ?? whyNoJobPod('jobPodTemplate', spec.jobPodTemplate);
   return refusal === undefined
     ? blueprint
     : { reason: 'SpecInvalid', message: `spec.${refusal}. Until this is corrected nothing is changed.` };

@@ -31,7 +31,21 @@ export function selectorTextOf(cluster: string): string {
     .join(',');
 }
 
-/** Labels that the Pod of a restore into this cluster has. */
+/** On the Pods of Jobs, instead of `CLUSTER_LABEL`. Its value is the name of the cluster. */
+export const TARGET_CLUSTER_LABEL = 'etcd.etcd.io/target-cluster';
+
+/** Returns the labels of a Job's Pod. None of them has the value that members have, except `managed-by`. */
+export function jobPodLabelsOf(cluster: string, instance: string, task: string): Labels {
+  return {
+    'app.kubernetes.io/name': `etcd-${task}`,
+    'app.kubernetes.io/instance': instance,
+    'app.kubernetes.io/component': task,
+    'app.kubernetes.io/managed-by': MANAGED_BY,
+    [TARGET_CLUSTER_LABEL]: cluster,
+  };
+}
+
+/** Returns the labels of the Job of a restore into this cluster. In earlier releases, its Pod had them too. */
 export function restoreLabelsOf(cluster: string): Labels {
   return { ...selectorLabelsOf(cluster), 'app.kubernetes.io/component': 'restore' };
 }

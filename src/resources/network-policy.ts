@@ -1,7 +1,7 @@
 import type { Labels } from '../api/kubernetes.ts';
 import type { AppliedObject } from './applied-object.ts';
 import type { Blueprint } from './blueprint.ts';
-import { restoreLabelsOf, selectorLabelsOf } from './labels.ts';
+import { restoreLabelsOf, selectorLabelsOf, TARGET_CLUSTER_LABEL } from './labels.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { PORTS } from './ports.ts';
 
@@ -30,7 +30,11 @@ export function networkPolicy(blueprint: Blueprint): NetworkPolicy {
   const { names, settings } = blueprint;
   const podSelector: Selector = { matchLabels: selectorLabelsOf(names.cluster) };
   const members: Peer = { podSelector };
-  const recovery: Selector = { matchLabels: restoreLabelsOf(names.cluster) };
+  // The second selector is for a recovery that an earlier release started.
+  const recoveries = [
+    { [TARGET_CLUSTER_LABEL]: names.cluster, 'app.kubernetes.io/component': 'restore' },
+    restoreLabelsOf(names.cluster),
+  ].map((matchLabels): Peer => ({ podSelector: { matchLabels } }));
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -41,7 +45,7 @@ export function networkPolicy(blueprint: Blueprint): NetworkPolicy {
       ingress: [
         { from: [members], ports: [tcp(PORTS.peer)] },
         {
-          from: [members, { podSelector: recovery }, ...operatorOf(settings.operator)],
+          from: [members, ...recoveries, ...operatorOf(settings.operator)],
           ports: [tcp(PORTS.agent), ...(blueprint.tls === undefined ? [] : [tcp(PORTS.agentTls)])],
         },
         { ports: [tcp(PORTS.client), tcp(PORTS.metrics), tcp(PORTS.agentMetrics)] },

@@ -37,4 +37,8 @@ export const KNOWN_SINCE = {
   claimRetention: 23,
   /** PodDisruptionBudget `unhealthyPodEvictionPolicy`; obeyed by default since 1.27. */
   unhealthyPodEviction: 26,
+  /** CronJob `timeZone`. 1.24 has the field, but drops it by default. */
+  cronTimeZone: 25,
+  /** Job `podFailurePolicy`. 1.25 has the field, but drops it by default. */
+  podFailurePolicy: 26,
 } as const;

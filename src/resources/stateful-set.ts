@@ -102,7 +102,10 @@ function claimsOf(
   if (blueprint.settings.kubernetesMinor < KNOWN_SINCE.claimRetention) {
     return { volumeClaimTemplates };
   }
-  const { whenDeleted = 'Retain' } = blueprint.spec.storage?.retentionPolicy ?? {};
+  const { storage, backupBeforeDelete } = blueprint.spec;
+  // With a final backup, the operator deletes the volumes itself, and only after that backup has completed.
+  const whenDeleted =
+    backupBeforeDelete === undefined ? (storage?.retentionPolicy?.whenDeleted ?? 'Retain') : 'Retain';
   return {
     volumeClaimTemplates,
     persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled: 'Retain' },

@@ -1,6 +1,8 @@
 import type { S3Store } from '../../src/api/backup-store.ts';
 import type { EtcdBackupSpec } from '../../src/api/etcd-backup.ts';
+import { cronCases } from './cron-cases.ts';
 import { casesOf, changesOf, namesOf, type RuleCase, type TransitionCase } from './rule-case.ts';
+import { aStoreWith, storeCases, textCases } from './store-cases.ts';
 
 const s3 = { bucket: 'backups' };
 const SINGLE: EtcdBackupSpec = { clusterName: 'demo', storageType: 'S3', s3 };
@@ -11,6 +13,8 @@ const onVolume = (path: string): EtcdBackupSpec => ({
   storageType: 'Local',
   local: { claimName: 'backups', path },
 });
+
+const SPANS = { broken: ['1y', '30', '1.5h', '30 days'], kept: ['30d', '1h30m'] };
 
 export const BACKUP_CASES: readonly RuleCase<EtcdBackupSpec>[] = [
   ...namesOf('name-is-short', SINGLE, { broken: ['n'.repeat(53)], kept: ['n'.repeat(52), '0.nightly'] }),
@@ -57,6 +61,38 @@ export const BACKUP_CASES: readonly RuleCase<EtcdBackupSpec>[] = [
       withS3({ credentialsSecret: { name: 'c' }, endpoint: 'https://minio:9000', forcePathStyle: true }),
     ],
   }),
+  ...cronCases<EtcdBackupSpec>('schedule', (schedule) => ({ ...SINGLE, schedule })),
+  ...cronCases<EtcdBackupSpec>('drill', (schedule) => ({ ...SCHEDULE, drill: { schedule } })),
+  ...textCases<EtcdBackupSpec>('time-zone-exists', (timeZone) => ({ ...SCHEDULE, timeZone }), {
+    broken: ['UTC+8', 'CEST', 'europe/berlin', 'Europe/berlin', 'Local', '+08:00', 'Europe/Atlantis'],
+    kept: ['Europe/Berlin', 'UTC', 'Etc/GMT-8', 'Asia/Kolkata', 'America/Port-au-Prince'],
+  }),
+  ...textCases<EtcdBackupSpec>('one-time-zone', (schedule) => ({ ...SINGLE, schedule, timeZone: 'UTC' }), {
+    broken: ['TZ=UTC @daily'],
+    kept: ['@daily'],
+  }),
+  ...textCases<EtcdBackupSpec>(
+    'max-age-is-a-time-span',
+    (maxAge) => ({ ...SCHEDULE, retentionPolicy: { maxAge } }),
+    SPANS,
+  ),
+  ...textCases<EtcdBackupSpec>(
+    'max-lag-is-a-time-span',
+    (maxLag) => ({ ...SCHEDULE, continuous: { maxLag } }),
+    SPANS,
+  ),
+  ...textCases<EtcdBackupSpec>('ttl-is-a-time-span', (ttl) => ({ ...SINGLE, ttl }), SPANS),
+  ...storeCases<EtcdBackupSpec>((store) => ({ clusterName: 'demo', ...store })),
+  ...(['s3', 'gcs', 'azure'] as const).flatMap((part) =>
+    textCases<EtcdBackupSpec>(
+      `${part}-path-is-a-prefix`,
+      (path) => ({ clusterName: 'demo', ...aStoreWith(part, { path }) }),
+      {
+        broken: ['s3://backups/etcd', './etcd', 'a/../b', 'a//b'],
+        kept: ['etcd/production', '/etcd/', 'v1.2/.hidden', ''],
+      },
+    ),
+  ),
   ...casesOf<EtcdBackupSpec>('path-on-the-volume', {
     broken: [onVolume('../other'), onVolume('a/../../b'), onVolume('..')],
     kept: [onVolume('a/..b/c..'), onVolume('')],

@@ -1,6 +1,7 @@
 import type { ClientServiceSpec, EtcdClusterSpec, EtcdOptionsSpec } from '../../src/api/etcd-cluster.ts';
 import type { AuthSpec, TlsSpec } from '../../src/api/security-spec.ts';
 import type { VolumeClaimSpec } from '../../src/api/storage-spec.ts';
+import { cronCases } from './cron-cases.ts';
 import { casesOf, changesOf, namesOf, type RuleCase, type TransitionCase } from './rule-case.ts';
 
 const withTls = (tls: TlsSpec): EtcdClusterSpec => ({ security: { tls } });
@@ -21,6 +22,7 @@ const sharing = (size: string, quotaBackendBytes: string): EtcdClusterSpec => ({
 });
 
 export const CLUSTER_CASES: readonly RuleCase<EtcdClusterSpec>[] = [
+  ...cronCases<EtcdClusterSpec>('defrag', (schedule) => ({ maintenance: { defrag: { schedule } } })),
   ...namesOf<EtcdClusterSpec>(
     'name-is-short',
     {},

@@ -1,5 +1,6 @@
 import type { EtcdRestoreSpec } from '../../src/api/etcd-restore.ts';
 import { casesOf, changesOf, namesOf, type RuleCase, type TransitionCase } from './rule-case.ts';
+import { storeCases } from './store-cases.ts';
 
 const PLAIN: EtcdRestoreSpec = { clusterName: 'demo', backupName: 'nightly' };
 const clusterName = 'demo';
@@ -23,6 +24,11 @@ export const RESTORE_CASES: readonly RuleCase<EtcdRestoreSpec>[] = [
     ],
     kept: [{ clusterName, survivor: 'demo-2', restoreType: 'Replace' }],
   }),
+  ...casesOf<EtcdRestoreSpec>('survivor-has-no-history', {
+    broken: [{ clusterName, survivor: 'Newest', restoreType: 'Replace', history: 'a1' }],
+    kept: [{ ...PLAIN, history: 'a1.2' }],
+  }),
+  ...storeCases<EtcdRestoreSpec>((store) => ({ clusterName, source: { ...store, path: 'team/demo/' } })),
   ...casesOf<EtcdRestoreSpec>('store-of-the-type', {
     broken: [{ clusterName, source: { storageType: 'GCS', s3: { bucket: 'backups' }, path: 'x' } }],
     kept: [{ clusterName, source: { storageType: 'Local', local: { claimName: 'backups' }, path: 'x' } }],

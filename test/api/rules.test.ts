@@ -52,7 +52,10 @@ function judgesAll<Spec>(
     });
 
     it('use only the CEL of Kubernetes 1.25', () => {
-      const known = 'all|double|exists|filter|find|has|matches|size|startsWith|type'.split('|');
+      const known = [
+        ...['all', 'contains', 'double', 'exists', 'filter', 'find', 'findAll', 'getHours', 'has', 'matches'],
+        ...['size', 'startsWith', 'substring', 'timestamp', 'type'],
+      ];
       const used = [...rules, ...transitions].flatMap(({ cel = '' }) =>
         [...withoutTexts(cel).matchAll(/([a-zA-Z_]+)\(/g)].map((match) => match[1] ?? ''),
       );

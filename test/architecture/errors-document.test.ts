@@ -8,7 +8,7 @@ const DOCUMENT = readText('docs/errors.md');
 
 /** Words in capitals that are no error codes: variables of the environment, and what systems call errors. */
 const NO_CODES =
-  /^(QUORATE|KUBERNETES|POD|XDG|HTTP|HTTPS|NO|EAI|AWS|WHEN)_|^ETCD_BIN$|^ETCDCTL_(USER|PASSWORD)$/;
+  /^(QUORATE|KUBERNETES|POD|XDG|HTTP|HTTPS|NO|EAI|ERR|AWS|AZURE|WHEN)_|^ETCD_BIN$|^ACCESS_KEY_ID$|^SECRET_ACCESS_KEY$|^ETCDCTL_(USER|PASSWORD)$/;
 
 type Row = { readonly word: string; readonly meaning: string; readonly remedy: string };
 

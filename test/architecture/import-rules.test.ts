@@ -66,7 +66,7 @@ const DIRECTIONS_OF_THE_OPERATOR: Readonly<Record<string, readonly string[]>> = 
   backups: ['observe', 'objects'],
   'last-backups': ['backups', 'objects'],
   restores: ['backups', 'last-backups', 'plan', 'members', 'observe', 'objects'],
-  reconcile: ['plan', 'members', 'observe', 'objects', 'certificates', 'auth', 'last-backups'],
+  reconcile: ['plan', 'members', 'observe', 'objects', 'certificates', 'auth', 'backups', 'last-backups'],
   status: ['reconcile', 'plan', 'members', 'observe', 'objects', 'certificates'],
   webhook: ['objects'],
 };
@@ -81,6 +81,7 @@ const LIBRARIES: Readonly<Record<string, readonly string[]>> = {
   '@grpc/grpc-js': ['src/**/etcd3-*.ts'],
   'dns-packet': ['src/dns/*.ts', 'src/playground/local/dns-*.ts'],
   undici: ['src/playground/install/*.ts'],
+  croner: ['src/operator/backups/next-run.ts'],
   pino: ['src/runtime/logger.ts'],
   'prom-client': [
     'src/agent/agent-metrics.ts',

@@ -63,7 +63,7 @@ describe('docs/operations.md', () => {
 
   it('explains every metric of ours, and no other', () => {
     const registries = [createOperatorMetrics(() => 0).registry, agentMetrics().registry];
-    const page = archiveMetricsOf({ ...NO_ARCHIVE, newestRevision: 1n, newestAtMs: 0, wholeAtMs: 0 }, 0);
+    const page = archiveMetricsOf({ ...NO_ARCHIVE, newestRevision: 1n, newestAtMs: 0, confirmedAtMs: 0 }, 0);
     const served = [
       ...registries.flatMap((registry) => registry.getMetricsAsArray().map(({ name }) => name)),
       ...[...page.matchAll(/^# TYPE (\S+)/gm)].map(([, name = '']) => name),

@@ -68,7 +68,12 @@ describe('test/test-groups.ts', () => {
 
   it('has its shards in the nightly workflow, except those that kind cannot run', () => {
     const { jobs } = parse(readText('.github/workflows/nightly.yaml'));
-    const nightly = [...jobs.local.strategy.matrix.shard, ...jobs.kind.strategy.matrix.shard, 'release'];
+    const nightly = [
+      ...jobs.local.strategy.matrix.shard,
+      ...jobs.kind.strategy.matrix.shard,
+      'release',
+      'minio',
+    ];
     const notOnKind = ['on-call', 'on-call-operator', 'rbac'];
     assert.deepEqual([...nightly, ...notOnKind].toSorted(), SHARDS.map(({ name }) => name).toSorted());
   });

@@ -58,7 +58,7 @@ export function itIsAStore(open: (t: TestContext) => Promise<BackupStore>): void
     }
     await assert.rejects(store.write('part.db', broken(), NEVER), /the member is gone/);
     assert.deepEqual(await names(store), []);
-    await store.tidy(0, NEVER);
+    await store.tidy({ prefix: '', isOwn: () => true, olderThanMs: 0 }, NEVER);
     await store.close();
   });
 
@@ -67,4 +67,14 @@ export function itIsAStore(open: (t: TestContext) => Promise<BackupStore>): void
     await assert.rejects(store.read('nothing.db', NEVER), { code: 'STORE_OBJECT_MISSING' });
     await store.close();
   });
+}
+
+/** Writes, lists, reads and deletes one object. */
+export async function assertRoundTrip(store: BackupStore): Promise<void> {
+  const list = async () => (await Array.fromAsync(store.list('trip/', NEVER))).map(({ name }) => name);
+  await store.write('trip/a.db', inChunks(Buffer.from('data')), NEVER);
+  assert.deepEqual(await list(), ['trip/a.db']);
+  assert.equal((await allOf(await store.read('trip/a.db', NEVER))).toString(), 'data');
+  await store.remove('trip/a.db', NEVER);
+  assert.deepEqual(await list(), []);
 }

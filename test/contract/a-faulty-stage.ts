@@ -4,11 +4,12 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { type BuildDataDeps, buildData } from '../../src/backup/restore/build-data.ts';
-import { pickBackup } from '../../src/backup/restore/pick-backup.ts';
+import { folderOf, snapshotNameOf } from '../../src/backup/catalog/backup-names.ts';
+import type { BuildDataDeps } from '../../src/backup/restore/build-data.ts';
+import { buildPicked } from '../../src/backup/restore/build-picked.ts';
+import { spawnedEtcd } from '../../src/backup/restore/spawn-private-etcd.ts';
 import type { BackupStore } from '../../src/backup/store/backup-store.ts';
 import type { S3Settings } from '../../src/backup/store/store-settings.ts';
-import { folderOf, snapshotNameOf } from '../../src/backup/take/backup-names.ts';
 import { takeBackup } from '../../src/backup/take/take-backup.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { startEtcd } from '../support/etcd-process.ts';
@@ -113,7 +114,6 @@ async function restore(store: BackupStore, tools: Pick<BuildDataDeps, 'etcdutl' 
     token: 'restored',
     bumpsRevision: true,
   };
-  const manifest = await pickBackup(store, { kind: 'newest', folder: folderOf(NAMED) }, SIGNAL);
-  const deps = { store, key: undefined, ...tools };
-  await buildData(deps, manifest, wish, join(place, 'work'), SIGNAL);
+  const deps = { store, key: undefined, ...tools, etcd: spawnedEtcd('unused') };
+  await buildPicked(deps, { kind: 'newest', folder: folderOf(NAMED) }, wish, join(place, 'work'), SIGNAL);
 }

@@ -73,7 +73,8 @@ export async function storeCluster(
   return answer.value;
 }
 
-function archiveOf(clients: Clients, url: string, packing: Packing, signal: AbortSignal) {
+/** Starts the archive of the member at `url`. */
+export function archiveOf(clients: Clients, url: string, packing: Packing, signal: AbortSignal) {
   const stop = new AbortController();
   const follows = Promise.withResolvers<void>();
   let last = 0n;

@@ -1,4 +1,5 @@
 /** Everything between two snapshots comes back, as it was at any revision and at any time. */
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,12 +7,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { ArchiveNews } from '../../src/backup/archive/record-changes.ts';
 import { recordCluster } from '../../src/backup/archive/record-cluster.ts';
-import type { Segment } from '../../src/backup/archive/segment-names.ts';
+import { snapshotNameOf } from '../../src/backup/catalog/backup-names.ts';
+import type { Segment } from '../../src/backup/catalog/segment-names.ts';
 import { parseBackupKey } from '../../src/backup/format/key.ts';
 import { buildPicked } from '../../src/backup/restore/build-picked.ts';
 import { spawnedEtcd } from '../../src/backup/restore/spawn-private-etcd.ts';
 import { createFolderStore } from '../../src/backup/store/folder-store.ts';
-import { snapshotNameOf } from '../../src/backup/take/backup-names.ts';
 import { takeBackup } from '../../src/backup/take/take-backup.ts';
 import { createEtcd3ChangesApi } from '../../src/etcd/etcd3-changes-api.ts';
 import { createEtcd3Clients, SNAPSHOT_WINDOW } from '../../src/etcd/etcd3-clients.ts';

@@ -1,63 +1,72 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { before, describe, it, type TestContext } from 'node:test';
-import { BlobServiceClient, StorageSharedKeyCredential } from '@azure/storage-blob';
-import { AZURITE, ensureNpmTool } from '../../scripts/tools/ensure-npm-tool.ts';
+import { text } from 'node:stream/consumers';
+import { describe, it, type TestContext } from 'node:test';
+import { ContainerSASPermissions, generateBlobSASQueryParameters } from '@azure/storage-blob';
 import { createAzureStore } from '../../src/backup/store/azure-store.ts';
 import type { AzureSettings } from '../../src/backup/store/store-settings.ts';
-import { itIsAStore } from '../backup/store-contract.ts';
-import { claimLoopbackAddresses } from '../support/loopback-address.ts';
-import { untilAccepted } from './until-accepted.ts';
+import { aStoreFolder } from '../backup/a-store-folder.ts';
+import { inChunks } from '../backup/some-bytes.ts';
+import { assertRoundTrip, itIsAStore } from '../backup/store-contract.ts';
+import { AZURE_OWNER, startAzureServer, trustedCertificate } from './azure-server.ts';
+import { behindProxy, setEnvironment, xmlError } from './server-process.ts';
 
-const PORT = 10_000;
 const NEVER = new AbortController().signal;
-const ACCOUNT = 'tester';
-const ACCOUNT_KEY = Buffer.alloc(64, 'key').toString('base64');
 
-let program: string;
-before(async () => {
-  program = await ensureNpmTool(AZURITE);
-});
-
-/** The settings of an empty container on a server of that protocol, which ends with the test. */
-async function startAzureServer(t: TestContext): Promise<AzureSettings> {
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-azure-'));
-  const addresses = await claimLoopbackAddresses();
-  const address = addresses.of(0);
-  const args = ['--blobHost', address, '--blobPort', String(PORT), '--location', folder, '--silent'];
-  const server = spawn(process.execPath, [program, ...args, '--skipApiVersionCheck', '--disableTelemetry'], {
-    stdio: 'ignore',
-    env: { ...process.env, AZURITE_ACCOUNTS: `${ACCOUNT}:${ACCOUNT_KEY}` },
-  });
-  const ended = once(server, 'exit');
-  t.after(async () => {
-    server.kill('SIGKILL');
-    await ended;
-    await addresses[Symbol.asyncDispose]();
-    rmSync(folder, { recursive: true, force: true });
-  });
-  await untilAccepted(address, PORT, t.signal);
-  const endpoint = `http://${address}:${PORT}/${ACCOUNT}`;
-  const owner = new BlobServiceClient(endpoint, new StorageSharedKeyCredential(ACCOUNT, ACCOUNT_KEY));
-  await owner.createContainer('backups');
-  return {
-    kind: 'azure',
-    account: ACCOUNT,
-    container: 'backups',
-    path: '',
-    endpoint,
-    accountKey: ACCOUNT_KEY,
+function sasOf(permissions: string): string {
+  const expiresOn = new Date(Date.now() + 3_600_000);
+  const values = {
+    containerName: 'backups',
+    permissions: ContainerSASPermissions.parse(permissions),
+    expiresOn,
   };
+  return `?${generateBlobSASQueryParameters(values, AZURE_OWNER)}`;
+}
+
+/** Starts a token endpoint like that of Microsoft Entra ID. It accepts one ServiceAccount token. */
+async function startTokenEndpoint(t: TestContext, accepted: string): Promise<string> {
+  const { certificate: cert, key } = await trustedCertificate('127.0.0.1');
+  const now = Math.floor(Date.now() / 1_000);
+  const claims = {
+    aud: 'https://storage.azure.com',
+    iss: 'https://sts.windows.net/tenant/',
+    iat: now,
+    nbf: now - 60,
+    exp: now + 3_600,
+  };
+  const jwt = [{ alg: 'none' }, claims, {}]
+    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.');
+  const server = createServer({ cert, key }, async (request, response) => {
+    const base = `https://${request.headers.host}/tenant`;
+    const assertion = new URLSearchParams(await text(request)).get('client_assertion');
+    const discovery = {
+      token_endpoint: `${base}/oauth2/v2.0/token`,
+      authorization_endpoint: `${base}/authorize`,
+      issuer: `${base}/v2.0`,
+      jwks_uri: `${base}/keys`,
+    };
+    const [status, body] =
+      request.method === 'GET'
+        ? [200, discovery]
+        : assertion === accepted
+          ? [200, { token_type: 'Bearer', expires_in: 3_600, access_token: jwt }]
+          : [400, { error: 'invalid_client', error_description: 'No matching federated identity.' }];
+    response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.after(() => server.close().closeAllConnections());
+  return `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 describe('a container of Azure', () => {
   itIsAStore(async (t) => createAzureStore(await startAzureServer(t)));
 
-  it('names what is wrong, with what to do', async (t) => {
+  it('reports a missing container and a wrong key', async (t) => {
     const right = await startAzureServer(t);
     const wrongs: Readonly<Record<string, Partial<AzureSettings>>> = {
       STORE_PLACE_MISSING: { container: 'nowhere' },
@@ -67,6 +76,78 @@ describe('a container of Azure', () => {
       const store = createAzureStore({ ...right, ...wrong });
       await assert.rejects(Array.fromAsync(store.list('', NEVER)), { code });
       await store.close();
+    }
+  });
+
+  it('works with a SAS that has the documented permissions, and never prints the SAS', async (t) => {
+    const settings = { ...(await startAzureServer(t)), accountKey: undefined };
+    const store = createAzureStore({ ...settings, sasToken: sasOf('rwdl') });
+    await assertRoundTrip(store);
+    assert.doesNotMatch(store.place, /sig=/);
+    const readOnly = createAzureStore({ ...settings, sasToken: sasOf('rl') });
+    await assert.rejects(readOnly.write('a', inChunks(Buffer.of(1)), NEVER), {
+      code: 'STORE_FORBIDDEN',
+      message: /^(?!.*sig=).*rwdl/s,
+    });
+  });
+
+  it('works with workload identity, and does not try another identity if the token is rejected', async (t) => {
+    const settings = { ...(await startAzureServer(t, 'https')), accountKey: undefined };
+    const tokenFile = join(aStoreFolder(), 'token');
+    setEnvironment(t, {
+      AZURE_AUTHORITY_HOST: await startTokenEndpoint(t, 'token-of-the-pod'),
+      AZURE_FEDERATED_TOKEN_FILE: tokenFile,
+      AZURE_CLIENT_ID: 'client',
+      AZURE_TENANT_ID: 'tenant',
+    });
+    writeFileSync(tokenFile, 'token-of-another-pod');
+    await assert.rejects(Array.fromAsync(createAzureStore(settings).list('', NEVER)), {
+      code: 'STORE_FORBIDDEN',
+      message: /serviceAccountName/,
+    });
+    writeFileSync(tokenFile, 'token-of-the-pod');
+    await assertRoundTrip(createAzureStore(settings));
+  });
+
+  it('sends the encryption scope', async (t) => {
+    const { settings, proxy } = await behindProxy(t, await startAzureServer(t));
+    const scopes = new Set<unknown>();
+    proxy.meet('', ({ headers }) => {
+      scopes.add(headers['x-ms-encryption-scope']);
+      return { kind: 'none' };
+    });
+    await createAzureStore({ ...settings, encryptionScope: 'vault' }).write(
+      'a',
+      inChunks(Buffer.of(1)),
+      NEVER,
+    );
+    assert.deepEqual([...scopes], ['vault']);
+  });
+
+  it('names the real cause of a 409 and of a firewall', async (t) => {
+    const { settings, proxy } = await behindProxy(t, await startAzureServer(t));
+    const store = createAzureStore(settings);
+    const cases = [
+      [
+        409,
+        'BlobImmutableDueToPolicy',
+        () => store.remove('a', NEVER),
+        'STORE_OBJECT_LOCKED',
+        /retention lock/,
+      ],
+      [409, 'BlobArchived', () => store.read('a', NEVER), 'STORE_OBJECT_ARCHIVED', /archive storage class/],
+      [
+        409,
+        'ContainerBeingDeleted',
+        () => store.write('a', inChunks(Buffer.of(1)), NEVER),
+        'STORE_PLACE_MISSING',
+        /azure\.container/,
+      ],
+      [403, 'AuthorizationFailure', () => store.read('a', NEVER), 'STORE_FORBIDDEN', /firewall/],
+    ] as const;
+    for (const [status, word, call, code, message] of cases) {
+      proxy.meet('', () => xmlError(status, word));
+      await assert.rejects(call, { code, message }, word);
     }
   });
 });

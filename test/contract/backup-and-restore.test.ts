@@ -1,15 +1,17 @@
 /** What a real member gives comes back as it was, whatever way it went. */
+
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { snapshotNameOf } from '../../src/backup/catalog/backup-names.ts';
 import { proveBackup } from '../../src/backup/drill/prove-backup.ts';
 import { parseBackupKey } from '../../src/backup/format/key.ts';
 import type { BackupManifest } from '../../src/backup/format/manifest.ts';
+import { formatManifest } from '../../src/backup/format/manifest.ts';
 import { buildData } from '../../src/backup/restore/build-data.ts';
 import { createFolderStore } from '../../src/backup/store/folder-store.ts';
-import { snapshotNameOf } from '../../src/backup/take/backup-names.ts';
 import { takeBackup } from '../../src/backup/take/take-backup.ts';
 import { createEtcd3Clients, SNAPSHOT_WINDOW } from '../../src/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../src/etcd/etcd3-maintenance-api.ts';
@@ -145,12 +147,14 @@ for (const version of TRIED_ETCD_VERSIONS) {
     const etcdutl = await etcdutlOf(version, t.signal);
     const programs = { etcdutl, etcd: join(dirname(etcdutl), 'etcd') };
     const deps = { store, key: undefined, programs, clock: systemClock };
-    await proveBackup(deps, manifest, join(folder, 'drill'), t.signal);
+    const pick = { kind: 'named', name: manifest.stored.name } as const;
+    await proveBackup(deps, pick, version, join(folder, 'drill'), t.signal);
     const { hash } = manifest.etcd;
     assert.ok(hash !== null);
     const wrong = { ...manifest, etcd: { ...manifest.etcd, hash: { ...hash, value: hash.value + 1 } } };
+    writeFileSync(join(folder, 'store', manifest.stored.name.replace(/db$/, 'json')), formatManifest(wrong));
     await assert.rejects(
-      proveBackup(deps, wrong, join(folder, 'wrong'), t.signal),
+      proveBackup(deps, pick, version, join(folder, 'wrong'), t.signal),
       /holds|serves other keys/,
     );
   });

@@ -14,12 +14,12 @@ import {
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { folderOf } from '../../src/backup/catalog/backup-names.ts';
 import { type BackupKey, parseBackupKey } from '../../src/backup/format/key.ts';
 import { formatManifest, parseManifest } from '../../src/backup/format/manifest.ts';
 import { buildPicked } from '../../src/backup/restore/build-picked.ts';
 import { spawnedEtcd } from '../../src/backup/restore/spawn-private-etcd.ts';
 import { createFolderStore } from '../../src/backup/store/folder-store.ts';
-import { folderOf } from '../../src/backup/take/backup-names.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { createPrng } from '../simulation/prng.ts';
 import { versionOf } from '../support/a-render-input.ts';

@@ -145,7 +145,7 @@ export const DAMAGES: readonly Damage[] = [
     what: 'a segment that is gone',
     times: 2,
     codes: ['POINT_MISSING'],
-    remedy: /ask for revision \d+$/,
+    remedy: /; restore revision \d+/,
     isAtRevision: true,
     apply: ({ segments }, random) => rmSync(random.pick(segments)),
   },

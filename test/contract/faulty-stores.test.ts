@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { S3Client } from '@aws-sdk/client-s3';
+import { isBackupObject } from '../../src/backup/catalog/read-catalog.ts';
 import type { BackupStore } from '../../src/backup/store/backup-store.ts';
 import { multipartUploads } from '../../src/backup/store/multipart-uploads.ts';
 import { createS3Store } from '../../src/backup/store/s3-store.ts';
@@ -103,7 +104,7 @@ async function tried(stage: FaultyStage, what: Work, faultOf: FaultOf, idleMsMax
   }
   // The server may still be at work on a request that nobody awaits any more.
   do {
-    await straight.tidy(0, SIGNAL);
+    await straight.tidy({ prefix: '', isOwn: isBackupObject, olderThanMs: 0 }, SIGNAL);
   } while ((await uploadsIn(place.straight)) > 0);
   await straight.close();
   return failure;

@@ -1,49 +1,53 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { describe, it, type TestContext } from 'node:test';
-import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
-import { FAKE_GCS } from '../../scripts/tools/go-tools.ts';
+import { describe, it } from 'node:test';
 import { createGcsStore } from '../../src/backup/store/gcs-store.ts';
-import type { GcsSettings } from '../../src/backup/store/store-settings.ts';
-import { itIsAStore } from '../backup/store-contract.ts';
-import { claimLoopbackAddresses } from '../support/loopback-address.ts';
-import { untilAccepted } from './until-accepted.ts';
+import { assertRoundTrip, itIsAStore } from '../backup/store-contract.ts';
+import type { SeenRequest } from '../support/faulty-http-proxy.ts';
+import { GCS_TOKEN, startGcsServer } from './gcs-server.ts';
+import { behindProxy } from './server-process.ts';
 
-const PORT = 4443;
 const NEVER = new AbortController().signal;
-
-/** The settings of an empty bucket on a server of that protocol, which ends with the test. */
-async function startGcsServer(t: TestContext): Promise<GcsSettings> {
-  const program = await ensureGoTool(FAKE_GCS);
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-gcs-'));
-  mkdirSync(join(folder, 'backups'));
-  const addresses = await claimLoopbackAddresses();
-  const address = addresses.of(0);
-  const url = `http://${address}:${PORT}`;
-  const args = ['-scheme', 'http', '-host', address, '-port', String(PORT), '-external-url', url];
-  const server = spawn(program, [...args, '-backend', 'memory', '-data', folder], { stdio: 'ignore' });
-  const ended = once(server, 'exit');
-  t.after(async () => {
-    server.kill('SIGKILL');
-    await ended;
-    await addresses[Symbol.asyncDispose]();
-    rmSync(folder, { recursive: true, force: true });
-  });
-  await untilAccepted(address, PORT, t.signal);
-  return { kind: 'gcs', bucket: 'backups', path: '', endpoint: url, serviceAccount: undefined };
-}
 
 describe('a bucket of Google Cloud Storage', () => {
   itIsAStore(async (t) => createGcsStore(await startGcsServer(t)));
 
-  it('names what is wrong, with what to do', async (t) => {
+  it('reports a wrong endpoint and a missing bucket', async (t) => {
     const right = await startGcsServer(t);
-    const store = createGcsStore({ ...right, endpoint: right.endpoint?.replace('4443', '4444') });
-    await assert.rejects(store.read('anything', NEVER), { code: 'STORE_UNREACHABLE' });
-    await store.close();
+    const unreachable = createGcsStore({ ...right, endpoint: right.endpoint?.replace('4443', '4444') });
+    await assert.rejects(unreachable.read('anything', NEVER), { code: 'STORE_UNREACHABLE' });
+    const missing = createGcsStore({ ...right, bucket: 'nowhere' });
+    await assert.rejects(Array.fromAsync(missing.list('', NEVER)), {
+      code: 'STORE_PLACE_MISSING',
+      message: /gcs\.bucket/,
+    });
+  });
+
+  it('sends the token of the workload identity and the KMS key', async (t) => {
+    const { settings, proxy } = await behindProxy(t, await startGcsServer(t));
+    const seen: SeenRequest[] = [];
+    proxy.meet('', (request) => {
+      seen.push(request);
+      return { kind: 'none' };
+    });
+    await assertRoundTrip(createGcsStore({ ...settings, kmsKeyName: 'the-key' }));
+    // Google's library authenticates uploads only at its own hosts.
+    const others = seen.filter(({ url }) => !url.startsWith('/upload/'));
+    assert.deepEqual(
+      [...new Set(others.map(({ headers }) => headers.authorization))],
+      [`Bearer ${GCS_TOKEN}`],
+    );
+    assert.match(seen[0]?.url ?? '', /kmsKeyName=the-key/);
+  });
+
+  it('retries a deletion after a 503', async (t) => {
+    const { settings, proxy } = await behindProxy(t, await startGcsServer(t));
+    let deletions = 0;
+    proxy.meet('', ({ method }) =>
+      method === 'DELETE' && ++deletions === 1
+        ? { kind: 'answer', status: 503, body: '{"error":{"code":503}}' }
+        : { kind: 'none' },
+    );
+    await assertRoundTrip(createGcsStore(settings));
+    assert.equal(deletions, 2);
   });
 });

@@ -1,11 +1,12 @@
 /** What the Job of a restore does, or the agent that takes its data, as a process that can be killed: `build ORDER` or `take ORDER`. */
+
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fetchRestored } from '../../src/agent/restore/fetch-restored.ts';
+import { folderOf } from '../../src/backup/catalog/backup-names.ts';
 import { buildPicked } from '../../src/backup/restore/build-picked.ts';
 import { spawnedEtcd } from '../../src/backup/restore/spawn-private-etcd.ts';
 import { createFolderStore } from '../../src/backup/store/folder-store.ts';
-import { folderOf } from '../../src/backup/take/backup-names.ts';
 import type { RestoreSource } from '../../src/model/restore-source.ts';
 import { takeIn } from '../../src/volume/move-data.ts';
 import { versionOf } from '../support/a-render-input.ts';

@@ -1,15 +1,13 @@
 /** A real S3 server over a folder; it ends with the test. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { S3Client } from '@aws-sdk/client-s3';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { VERSITYGW } from '../../scripts/tools/go-tools.ts';
 import type { S3Settings } from '../../src/backup/store/store-settings.ts';
-import { claimLoopbackAddresses } from '../support/loopback-address.ts';
-import { untilAccepted } from './until-accepted.ts';
+import { startServer } from './server-process.ts';
 
 const PORT = 7070;
 const CREDENTIALS = { accessKeyId: 'tester', secretAccessKey: 'tester-secret' };
@@ -18,22 +16,11 @@ const BUCKET = 'backups';
 /** The settings of an empty bucket. */
 export async function startS3Server(t: Pick<TestContext, 'after' | 'signal'>): Promise<S3Settings> {
   const program = await ensureGoTool(VERSITYGW);
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-s3-'));
-  mkdirSync(join(folder, BUCKET));
-  const addresses = await claimLoopbackAddresses();
-  const address = addresses.of(0);
-  const args = ['--port', `${address}:${PORT}`, '--access', CREDENTIALS.accessKeyId];
-  const server = spawn(program, [...args, '--secret', CREDENTIALS.secretAccessKey, 'posix', folder], {
-    stdio: 'ignore',
+  const { address } = await startServer(t, PORT, ({ address, folder }) => {
+    mkdirSync(join(folder, BUCKET));
+    const identity = ['--access', CREDENTIALS.accessKeyId, '--secret', CREDENTIALS.secretAccessKey];
+    return [program, '--port', `${address}:${PORT}`, ...identity, 'posix', folder];
   });
-  const ended = once(server, 'exit');
-  t.after(async () => {
-    server.kill('SIGKILL');
-    await ended;
-    await addresses[Symbol.asyncDispose]();
-    rmSync(folder, { recursive: true, force: true });
-  });
-  await untilAccepted(address, PORT, t.signal);
   return {
     kind: 's3',
     bucket: BUCKET,
@@ -44,4 +31,14 @@ export async function startS3Server(t: Pick<TestContext, 'after' | 'signal'>): P
     credentials: CREDENTIALS,
     ca: undefined,
   };
+}
+
+/** Returns a client for what the store's interface does not offer. */
+export function s3ClientOf(
+  t: Pick<TestContext, 'after'>,
+  { endpoint = '', credentials = CREDENTIALS }: S3Settings,
+): S3Client {
+  const client = new S3Client({ endpoint, credentials, region: 'us-east-1', forcePathStyle: true });
+  t.after(() => client.destroy());
+  return client;
 }

@@ -8,11 +8,13 @@ import { archiveStatusOf } from '../../src/backup/job/report-archive.ts';
 import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
 import { createHttpTransport } from '../../src/kube/http-transport.ts';
 import type { ObjectPage, ObjectReader, WatchEvent } from '../../src/kube/object-api.ts';
-import { keepBackups } from '../../src/operator/backups/keep-backups.ts';
+import { createBackupController } from '../../src/operator/backups/controller.ts';
 import { DEPLOYMENT } from '../../src/operator/objects/kinds.ts';
 import { KnownSchedules, type ObservedSchedule } from '../../src/operator/observe/known-schedules.ts';
-import { ARCHIVE_OWNER, JOB_ANNOTATION, SCHEDULE_LABEL } from '../../src/resources/backup/backup-order.ts';
+import { JOB_ANNOTATION, SCHEDULE_LABEL, STATUS_OWNERS } from '../../src/resources/backup/backup-order.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
+import { createLogger } from '../../src/runtime/logger.ts';
+import { timestampOf } from '../../src/runtime/timestamp.ts';
 import { someSettings } from '../resources/a-blueprint.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
@@ -27,6 +29,8 @@ import { credentialsOf } from './kube-client-kit.ts';
 import { create, pathOf } from './own-objects.ts';
 
 const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments';
+const BACKUPS = '/apis/etcd.etcd.io/v1alpha1/namespaces/default/etcdbackups';
+
 const SCHEDULE = {
   apiVersion: 'etcd.etcd.io/v1alpha1',
   kind: 'EtcdBackup',
@@ -89,30 +93,33 @@ describe('a schedule with continuous', () => {
       }
     });
     const stop = new AbortController();
-    const keeping = keepBackups(
-      {
-        reader: api,
-        writer: api,
-        settings: someSettings(),
-        namespaces: undefined,
-        clusterOf: () => ({
-          name: 'demo',
-          uid: 'uid-c',
-          generation: 1,
-          version: versionOf('3.6.16'),
-          tls: { client: 'plain', peer: 'plain' },
-          podTemplate: undefined,
-          image: 'quay.io/coreos/etcd:v3.6.16',
-          volumeSize: '10Gi',
-          storageClassName: undefined,
-        }),
-        clock: systemClock,
-        random: seededRandom,
-        schedules,
-        onNews: () => {},
+    const keeping = createBackupController({
+      ...{
+        childOf: () => undefined,
+        events: { record: () => {} },
+        logger: createLogger('silent', {}),
+        onQueueNews: () => {},
       },
-      stop.signal,
-    );
+      reader: api,
+      writer: api,
+      settings: someSettings(),
+      namespaces: undefined,
+      clusterOf: () => ({
+        name: 'demo',
+        uid: 'uid-c',
+        generation: 1,
+        version: versionOf('3.6.16'),
+        tls: { client: 'plain', peer: 'plain' },
+        podTemplate: undefined,
+        image: 'quay.io/coreos/etcd:v3.6.16',
+        volumeSize: '10Gi',
+        storageClassName: undefined,
+      }),
+      clock: systemClock,
+      random: seededRandom,
+      schedules,
+      onNews: () => {},
+    }).run(stop.signal);
     t.after(async () => {
       stop.abort();
       await keeping;
@@ -120,22 +127,19 @@ describe('a schedule with continuous', () => {
     const isArchive = (object: unknown): boolean => valueAt(object, 'metadata.name') === 'nightly-archive';
     const deployment = await client.until(DEPLOYMENTS, isArchive, t.signal);
     assert.equal(valueAt(deployment, 'spec.replicas'), 1);
+    await client.send('DELETE', `${DEPLOYMENTS}/nightly-archive`);
+    const isNew = (object: unknown): boolean =>
+      valueAt(object, 'metadata.uid') !== valueAt(deployment, 'metadata.uid');
+    await client.until(DEPLOYMENTS, (object) => isArchive(object) && isNew(object), t.signal);
 
     const metadata = { name: 'nightly', namespace: 'default', uid };
-    const ready = {
-      type: 'Ready',
-      status: 'True',
-      reason: 'Completed',
-      message: 'Done.',
-      lastTransitionTime: '2026-03-01T12:00:00Z',
-    };
     const job = await apiAs(t, 'quorate-backup');
-    const archive = await apiAs(t, ARCHIVE_OWNER);
+    const archive = await apiAs(t, STATUS_OWNERS.archive);
     await create(client, RUN);
     await job.applyStatus(ETCD_BACKUP, { metadata: RUN.metadata, status: RUN_STATUS }, t.signal);
     await job.applyStatus(
       ETCD_BACKUP,
-      { metadata, status: { phase: 'Completed', conditions: [ready] } },
+      { metadata, status: { lastSuccessfulTime: timestampOf(Date.now()) } },
       t.signal,
     );
     const { name, createdAtMs = 0, isContinuous, lastRun } = await measured.promise;
@@ -146,17 +150,18 @@ describe('a schedule with continuous', () => {
     assert.ok(createdAtMs > 0);
     const state = {
       ...NO_ARCHIVE,
-      clusterId: 'a1',
+      history: 'a1',
       segments: 3,
       newestRevision: 7n,
       newestAtMs: 0,
-      isWhole: true,
-      wholeAtMs: 0,
+      confirmedAtMs: 0,
     };
     const status = archiveStatusOf(state, undefined, 1, 0);
     const told = await archive.applyStatus(ETCD_BACKUP, { metadata, status }, t.signal);
     assert.ok(told.kind === 'done', JSON.stringify(told));
-    const { body } = await client.send('GET', pathOf(SCHEDULE));
+    const isReady = (object: unknown): boolean =>
+      conditionOf(object, 'Ready') === 'True' && valueAt(object, 'status.archive') !== undefined;
+    const body = await client.until(BACKUPS, isReady, t.signal);
     assert.deepEqual([conditionOf(body, 'Ready'), conditionOf(body, 'Archiving')], ['True', 'True']);
     assert.equal(valueAt(body, 'status.archive.newestRevision'), 7);
 
@@ -168,7 +173,7 @@ describe('a schedule with continuous', () => {
     const gone = await Array.fromAsync(until(events, ({ kind }) => kind === 'deleted'));
     assert.equal(gone.at(-1)?.kind, 'deleted');
     const quiet = await client.until(
-      '/apis/etcd.etcd.io/v1alpha1/namespaces/default/etcdbackups',
+      BACKUPS,
       (object) =>
         valueAt(object, 'metadata.name') === 'nightly' && valueAt(object, 'status.archive') === undefined,
       t.signal,

@@ -114,7 +114,7 @@ const CASES: Readonly<Record<string, Case>> = {
     ['PrometheusRule', '', 'spec/groups/0/rules/0/annotations/runbook_url'],
     'https://docs.example/runbooks/EtcdClusterDown.md',
   ],
-  'metrics.podMonitor.enabled': [true, {}, ['PodMonitor', '', 'spec/jobLabel'], 'app.kubernetes.io/name'],
+  'metrics.podMonitor.enabled': [true, {}, ['PodMonitor', '', 'spec/podMetricsEndpoints/0/port'], 'metrics'],
   'metrics.podMonitor.interval': [
     '5s',
     PODS,

@@ -221,7 +221,18 @@ describe('the columns', () => {
     );
     assert.deepEqual(names, [
       ['Name', 'Phase', 'Size', 'Ready', 'Leader', 'Version', 'Age', 'Endpoints+', 'Message+'],
-      ['Name', 'Phase', 'Cluster', 'Storage', 'Size', 'Age', 'Revision+', 'Path+'],
+      [
+        'Name',
+        'Phase',
+        'Cluster',
+        'Storage',
+        'Size',
+        'Last-Success',
+        'Recovery-Point',
+        'Age',
+        'Revision+',
+        'Path+',
+      ],
       ['Name', 'Phase', 'Backup', 'Cluster', 'Type', 'Age', 'Revision+'],
     ]);
   });

@@ -59,20 +59,34 @@ describe('the PodMonitor', () => {
 
   it('has etcd and the agent of a member scraped, over IPv4 and IPv6', async (t) => {
     const pod = discovered('demo-1', podTemplate(aBlueprint({}, {}, { name: 'demo' })).metadata.labels);
-    const names = { cluster: 'demo', member: 'demo-1' };
+    const names = { cluster: 'demo', etcd_cluster: 'demo', member: 'demo-1' };
     for (const host of ['10.0.0.1', '[fd00::1]']) {
       assert.deepEqual(await scraped(`${host}:2381`, pod, t.signal), [
-        { ...names, instance: `${host}:2381`, job: '0' },
+        { ...names, instance: `${host}:2381`, job: 'quorate-member' },
         { ...names, instance: `${host}:2386`, job: 'quorate-agent' },
       ]);
     }
+  });
+
+  it('ignores the Pods of another etcd chart', async (t) => {
+    const pod = discovered('etcd-0', {
+      'app.kubernetes.io/name': 'etcd',
+      'app.kubernetes.io/component': 'etcd',
+    });
+    assert.deepEqual(await scraped('10.0.0.1:2381', pod, t.signal), [undefined, undefined]);
   });
 
   it('has what stores the changes of a schedule scraped, once, by the name of the schedule', async (t) => {
     const { template } = archiveDeployment(aBackupBlueprint()).spec;
     const pod = discovered('nightly-archive-x', v.parse(templateSchema, template).metadata.labels);
     assert.deepEqual(await scraped('10.0.0.1:2385', pod, t.signal), [
-      { cluster: 'demo', backup: 'nightly', instance: '10.0.0.1:2385', job: '0' },
+      {
+        cluster: 'demo',
+        etcd_cluster: 'demo',
+        backup: 'nightly',
+        instance: '10.0.0.1:2385',
+        job: 'quorate-archive',
+      },
       undefined,
     ]);
   });

@@ -1,14 +1,18 @@
 /** The same verdict from CEL on a real API server and from the predicates here, for every case of every rule. */
+
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { BACKUP_RULES, BACKUP_TRANSITIONS } from '../../src/api/backup-rules.ts';
 import { CLUSTER_RULES, CLUSTER_TRANSITIONS } from '../../src/api/cluster-rules.ts';
 import { RESTORE_RULES, RESTORE_TRANSITIONS } from '../../src/api/restore-rules.ts';
 import { brokenRule, brokenTransition, type Rule, type Transition } from '../../src/api/rule.ts';
+import { backupCronJob } from '../../src/resources/backup/backup-job.ts';
 import { BACKUP_CASES, BACKUP_CHANGES } from '../api/backup-cases.ts';
 import { CLUSTER_CASES, CLUSTER_CHANGES } from '../api/cluster-cases.ts';
+import { CRON_LINES } from '../api/cron-cases.ts';
 import { RESTORE_CASES, RESTORE_CHANGES } from '../api/restore-cases.ts';
 import { NAMESPACE, type RuleCase, type TransitionCase } from '../api/rule-case.ts';
+import { aBackupBlueprint } from '../resources/backup/a-backup-blueprint.ts';
 import { type RealApiAnswer, valueAt } from '../support/real-api-server-client.ts';
 import {
   type ServerWithKinds,
@@ -66,6 +70,15 @@ function judgesAlike<Spec>(
   });
 }
 
+it('Kubernetes accepts the CronJob of every cron line that the rules accept', async () => {
+  for (const [typed] of CRON_LINES) {
+    const { metadata, ...cronJob } = backupCronJob(aBackupBlueprint(), typed);
+    const path = `/apis/batch/v1/namespaces/${NAMESPACE}/cronjobs?dryRun=All`;
+    const answer = await server.client.send('POST', path, { ...cronJob, metadata: { name: metadata.name } });
+    assert.equal(answer.status, 201, `${typed}: ${messageOf(answer)}`);
+  }
+});
+
 describe('the storage of a cluster', () => {
   const misspelt = anObject('EtcdCluster', {
     metadata: { name: 'typo', namespace: NAMESPACE },
@@ -100,7 +113,10 @@ function sameVerdict(answer: RealApiAnswer, refusal: string | undefined, accepte
   const causes = valueAt(answer.body, 'details.causes');
   assert.ok(Array.isArray(causes));
   const said = causes.map((cause) =>
-    String(valueAt(cause, 'message')).replace(/^Invalid value: "\w+": /, ''),
+    String(valueAt(cause, 'message'))
+      .replace(/^Invalid value: "\w+": /, '')
+      // The API server knows the time zones, and names an unknown one before the message of the rule.
+      .replace(/^unknown time zone \S+ evaluating rule: /, ''),
   );
   assert.deepEqual(said, [refusal]);
 }

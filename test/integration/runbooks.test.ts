@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, readFileSync } from 'node:fs';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { it } from 'node:test';
@@ -72,13 +72,18 @@ it('every command works as it is typed', async (t) => {
   const cronJobs = `/apis/batch/v1/namespaces/${namespace}/cronjobs`;
   await untilObject(client, cronJobs, 'a CronJob', (each) => each !== undefined);
   const kubeconfig = await kubeconfigFor(t, ground.server());
-  const env = { KUBECONFIG: kubeconfig, HOME: dirname(kubeconfig), PATH: `${KUBECTL}:/usr/bin:/bin` };
+  const home = dirname(kubeconfig);
+  const plugin = `#!/bin/sh\nexec '${process.execPath}' '${join(ROOT, 'dist/bin/kubectl-etcd.cjs')}' "$@"\n`;
+  writeFileSync(join(home, 'kubectl-etcd'), plugin, { mode: 0o755 });
+  const env = { KUBECONFIG: kubeconfig, HOME: home, PATH: `${home}:${KUBECTL}:/usr/bin:/bin` };
   const commands = commandsFor(namespace).filter((command) => !NEED_OTHERS.test(command));
   assert.ok(commands.length > 15);
   for (const command of commands) {
     const line = CHANGES.test(command) ? `${command} --dry-run=server` : command;
     const child = spawn('/bin/sh', ['-c', line], { env, stdio: ['ignore', 'ignore', 'pipe'] });
     const [complaint, [code]] = await Promise.all([text(child.stderr), once(child, 'close')]);
-    assert.equal(code, 0, `${line}\n${complaint}`);
+    // `why` exits with 1 if it finds a problem, and writes to stderr only if it fails.
+    const hasDiagnosed = command.startsWith('kubectl etcd why') && code === 1 && complaint === '';
+    assert.ok(code === 0 || hasDiagnosed, `${line}\n${complaint}`);
   }
 });

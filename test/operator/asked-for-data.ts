@@ -8,12 +8,13 @@ import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
 import type { LiveObject } from '../../src/kube/kube-object.ts';
 import { formatRestoreRecord, RESTORES_KEY } from '../../src/model/restore-record.ts';
 import { clusterToBackUp } from '../../src/operator/backups/cluster-to-back-up.ts';
-import { keepBackups } from '../../src/operator/backups/keep-backups.ts';
+import { createBackupController } from '../../src/operator/backups/controller.ts';
 import { makeLastBackup } from '../../src/operator/last-backups/make-last-backup.ts';
 import { CONFIG_MAP } from '../../src/operator/objects/kinds.ts';
 import { observeCluster } from '../../src/operator/observe/observe-cluster.ts';
 import { OwnWrites } from '../../src/operator/observe/own-writes.ts';
 import { createRestoreController } from '../../src/operator/restores/controller.ts';
+import { createLogger } from '../../src/runtime/logger.ts';
 import { someSettings } from '../resources/a-blueprint.ts';
 import { aManualClock } from '../support/a-clock.ts';
 import { CLUSTER } from '../support/a-member-view.ts';
@@ -153,7 +154,12 @@ async function askIn(situation: Situation, asked: Asked[]): Promise<void> {
     signalAgent: async () => {},
   };
   const ended = Promise.all([
-    keepBackups(options, stop.signal),
+    createBackupController({
+      ...options,
+      childOf: () => undefined,
+      events: { record: () => {} },
+      logger: createLogger('silent', {}),
+    }).run(stop.signal),
     createRestoreController(options).run(stop.signal),
   ]);
   await makeLastBackup(options, wish, stop.signal);

@@ -2,6 +2,7 @@
  * Whatever an EtcdCluster says, and whatever the API server answers: nothing is asked for that is in another namespace.
  * And what is asked for is what the chart's rules allow.
  */
+
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,13 +24,13 @@ import { AuthKeeper } from '../../src/operator/auth/auth-keeper.ts';
 import { CertificateKeeper } from '../../src/operator/certificates/certificate-keeper.ts';
 import type { Issuer } from '../../src/operator/certificates/issuer.ts';
 import { OperatorIdentities } from '../../src/operator/certificates/operator-identities.ts';
+import { AppliedObjects } from '../../src/operator/objects/applied-objects.ts';
 import { AgentWatch } from '../../src/operator/observe/agent-watch.ts';
 import { createClusterViews } from '../../src/operator/observe/cluster-views.ts';
 import { Incarnations } from '../../src/operator/observe/incarnations.ts';
 import { OwnWrites } from '../../src/operator/observe/own-writes.ts';
 import { Warnings } from '../../src/operator/observe/warnings.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
-import { AppliedObjects } from '../../src/operator/reconcile/applied-objects.ts';
 import { type ReconcileDeps, reconcileCluster } from '../../src/operator/reconcile-cluster.ts';
 import { lazyIssuer } from '../../src/pki/lazy-issuer.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';

@@ -75,7 +75,7 @@ it('a restore record of a newer format is not used', () => {
 });
 
 it('the manual explains every reason of a restore', () => {
-  const manual = readFileSync(new URL('../../docs/backups.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../docs/restores.md', import.meta.url), 'utf8');
   assert.deepEqual(
     RESTORE_REASONS.filter((reason) => !manual.includes(`\`${reason}\``)),
     [],

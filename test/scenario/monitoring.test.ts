@@ -64,7 +64,7 @@ async function etcdPage(t: TestContext, scenario: Scenario): Promise<string> {
 async function everythingServed(t: TestContext): Promise<Served> {
   const scenario = await aCluster(t, { size: SIZE });
   await untilWhole(scenario, SIZE);
-  const archive = archiveMetricsOf({ ...NO_ARCHIVE, isWhole: true, wholeAtMs: 0 }, 1_000);
+  const archive = archiveMetricsOf({ ...NO_ARCHIVE, confirmedAtMs: 0 }, 1_000);
   return new Map([
     ['ALERTS', new Set(['alertname', 'alertstate', 'severity', ...POD_LABELS])],
     ...servedBy(await read(t, scenario, 0, `${PORTS.agentMetrics}/metrics`), POD_LABELS),

@@ -14,7 +14,12 @@ export type Fault =
   /** As before, and the rest never comes. */
   | { readonly kind: 'stuck-answer'; readonly afterBytes: number };
 
-export type SeenRequest = { readonly method: string; readonly url: string; readonly bodyBytes: number };
+export type SeenRequest = {
+  readonly method: string;
+  readonly url: string;
+  readonly bodyBytes: number;
+  readonly headers: IncomingMessage['headers'];
+};
 
 export type FaultyProxy = AsyncDisposable & {
   /** From now on each request whose URL has `part` in it meets what this gives for it. */
@@ -30,12 +35,16 @@ export async function startFaultyProxy(host: string, target: string, port: numbe
   };
   const handle = (incoming: IncomingMessage, response: ServerResponse): void => {
     const { method = '', url = '', headers } = incoming;
-    const fault = faultOf({ method, url, bodyBytes: Number(headers['content-length'] ?? 0) });
+    const fault = faultOf({ method, url, headers, bodyBytes: Number(headers['content-length'] ?? 0) });
     incoming.on('error', () => {});
     response.on('error', () => {});
     if (fault.kind === 'answer') {
       incoming.resume();
-      response.writeHead(fault.status, { 'content-type': 'application/xml' }).end(fault.body);
+      response
+        .writeHead(fault.status, {
+          'content-type': fault.body.startsWith('{') ? 'application/json' : 'application/xml',
+        })
+        .end(fault.body);
     } else if (fault.kind === 'silence') {
       incoming.resume();
     } else {

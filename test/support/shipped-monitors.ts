@@ -18,6 +18,7 @@ const endpointSchema = v.object({
   interval: v.string(),
   honorLabels: v.optional(v.boolean()),
   relabelings: v.optional(v.array(relabelingSchema), []),
+  metricRelabelings: v.optional(v.array(relabelingSchema), []),
 });
 const selectorSchema = v.object({
   matchLabels: v.optional(v.record(v.string(), v.string()), {}),
@@ -37,7 +38,6 @@ const monitorSchema = v.variant('kind', [
     spec: v.object({
       namespaceSelector: v.object({ any: v.literal(true) }),
       selector: selectorSchema,
-      jobLabel: v.string(),
       podMetricsEndpoints: v.array(endpointSchema),
     }),
   }),
@@ -55,7 +55,18 @@ type OfKind<Kind extends Monitor['kind']> = Extract<Monitor, { readonly kind: Ki
 
 /** The relabelling of each endpoint of the PodMonitor. */
 export function podRelabelings(): readonly (readonly object[])[] {
-  return shipped('PodMonitor').spec.podMetricsEndpoints.map(ownRelabelings);
+  return shipped('PodMonitor').spec.podMetricsEndpoints.map(({ relabelings }) => translated(relabelings));
+}
+
+/** Returns the job names of all shipped monitors. */
+export function jobNames(): readonly string[] {
+  const endpoints = [
+    ...shipped('PodMonitor').spec.podMetricsEndpoints,
+    ...shipped('ServiceMonitor').spec.endpoints,
+  ];
+  return endpoints.flatMap(({ relabelings }) =>
+    relabelings.filter(({ targetLabel }) => targetLabel === 'job').map(({ replacement = '' }) => replacement),
+  );
 }
 
 /** What the Prometheus operator makes of both monitors, for a Prometheus that `kubeconfig` leads to the API server. */
@@ -71,8 +82,7 @@ export function scrapeConfigs(kubeconfig: string): readonly object[] {
         kept('__meta_kubernetes_pod_container_port_name', endpoint.port),
         copied('__meta_kubernetes_namespace', 'namespace'),
         copied('__meta_kubernetes_pod_name', 'pod'),
-        copied(labelOf('__meta_kubernetes_pod', pods.jobLabel), 'job'),
-        ...ownRelabelings(endpoint),
+        ...translated(endpoint.relabelings),
       ],
     })),
     ...services.endpoints.map((endpoint, index) => ({
@@ -90,7 +100,7 @@ export function scrapeConfigs(kubeconfig: string): readonly object[] {
         copied('__meta_kubernetes_namespace', 'namespace'),
         copied('__meta_kubernetes_pod_name', 'pod'),
         copied('__meta_kubernetes_service_name', 'job'),
-        ...ownRelabelings(endpoint),
+        ...translated(endpoint.relabelings),
       ],
     })),
   ];
@@ -109,11 +119,17 @@ function shipped<Kind extends Monitor['kind']>(kind: Kind): OfKind<Kind> {
   return found;
 }
 
-function jobOf(name: string, { path, interval, honorLabels = false }: Endpoint): object {
-  return { job_name: name, metrics_path: path, scrape_interval: interval, honor_labels: honorLabels };
+function jobOf(name: string, { path, interval, honorLabels = false, metricRelabelings }: Endpoint): object {
+  return {
+    job_name: name,
+    metrics_path: path,
+    scrape_interval: interval,
+    honor_labels: honorLabels,
+    metric_relabel_configs: translated(metricRelabelings),
+  };
 }
 
-function ownRelabelings({ relabelings }: Endpoint): readonly object[] {
+function translated(relabelings: Endpoint['relabelings']): readonly object[] {
   return relabelings.map(({ sourceLabels, targetLabel, ...rest }) => ({
     ...rest,
     ...(sourceLabels === undefined ? {} : { source_labels: sourceLabels }),

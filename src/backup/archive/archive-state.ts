@@ -1,52 +1,51 @@
-/** Where an archive stands, by all that was heard of it. Pure. */
+/** The state of an archive, derived from its notifications. */
 import type { ArchiveNews } from './record-changes.ts';
-import { resumePointsOf } from './stored-history.ts';
 
 export type ArchiveState = {
-  readonly clusterId: string | undefined;
-  /** Up to which revision changes are stored, and when the last of them was seen. */
+  /** The ID of the history that the archive writes to. */
+  readonly history: string | undefined;
+  /** The last stored revision, and when the archive received it. */
   readonly newestRevision: bigint | undefined;
   readonly newestAtMs: number | undefined;
   readonly segments: number;
-  /** When everything there was had last been stored. */
-  readonly wholeAtMs: number | undefined;
-  /** Whether that is still so. */
-  readonly isWhole: boolean;
-  /** Revisions that were lost since this process began. */
+  /** Every change up to this time is stored. */
+  readonly confirmedAtMs: number | undefined;
+  /** The last revisions that were lost since this process started. */
   readonly gap: { readonly after: bigint; readonly before: bigint } | undefined;
-  /** Why nothing is recorded now. */
+  /** Why nothing is stored now. */
   readonly problem: string | undefined;
+  /** Whether the archive is taking the snapshot that its next changes need. */
+  readonly isSnapshotting: boolean;
 };
 
 export const NO_ARCHIVE: ArchiveState = {
-  clusterId: undefined,
+  history: undefined,
   newestRevision: undefined,
   newestAtMs: undefined,
   segments: 0,
-  wholeAtMs: undefined,
-  isWhole: false,
+  confirmedAtMs: undefined,
   gap: undefined,
   problem: undefined,
+  isSnapshotting: false,
 };
 
-export function afterNews(state: ArchiveState, news: ArchiveNews, nowMs: number): ArchiveState {
+export function afterNews(state: ArchiveState, news: ArchiveNews): ArchiveState {
   switch (news.kind) {
     case 'follows': {
-      const { clusterId, segments, snapshots } = news.history;
-      const newest = segments.reduce((most, { lastSeenAtMs }) => Math.max(most, lastSeenAtMs), 0);
+      const { history, from } = news;
+      const newestAtMs =
+        history.segments.findLast(({ last }) => last === from)?.lastSeenAtMs ??
+        history.snapshots.findLast(({ revision }) => BigInt(revision) === from)?.takenAtMs;
       return {
         ...state,
-        clusterId,
-        segments: segments.length,
-        newestRevision: resumePointsOf(news.history).at(-1),
-        newestAtMs: Math.max(newest, snapshots.at(-1)?.takenAtMs ?? 0),
+        ...{ history: history.id, segments: history.segments.length, newestRevision: from, newestAtMs },
+        confirmedAtMs: state.history === history.id ? state.confirmedAtMs : undefined,
         problem: undefined,
+        isSnapshotting: false,
       };
     }
-    case 'seen':
-      return news.waits
-        ? { ...state, isWhole: false, wholeAtMs: state.isWhole ? nowMs : state.wholeAtMs }
-        : { ...state, isWhole: true, wholeAtMs: nowMs };
+    case 'confirmed':
+      return { ...state, confirmedAtMs: news.wallMs };
     case 'stored':
       return {
         ...state,
@@ -56,18 +55,16 @@ export function afterNews(state: ArchiveState, news: ArchiveNews, nowMs: number)
         problem: undefined,
       };
     case 'gap':
-      return { ...state, isWhole: false, gap: { after: news.after, before: news.before } };
+      return { ...state, gap: { after: news.after, before: news.before } };
     case 'needs-snapshot':
-      return { ...state, isWhole: false, problem: 'a snapshot is taken, which changes can be added to' };
+      return { ...state, isSnapshotting: true };
     case 'interrupted':
-      return { ...state, isWhole: false, problem: news.why };
+      return { ...state, problem: news.why, isSnapshotting: false };
   }
 }
 
-/** How much of the latest past would be missing after a restore now; undefined before anything was stored. */
-export function lagMsOf({ isWhole, wholeAtMs }: ArchiveState, nowMs: number): number | undefined {
-  if (wholeAtMs === undefined) {
-    return undefined;
-  }
-  return isWhole ? 0 : Math.max(0, nowMs - wholeAtMs);
+/** Returns how much of the recent past a restore would lack now, or undefined if nothing is stored yet. */
+export function lagMsOf({ confirmedAtMs, newestAtMs }: ArchiveState, nowMs: number): number | undefined {
+  const sinceMs = confirmedAtMs ?? newestAtMs;
+  return sinceMs === undefined ? undefined : Math.max(0, nowMs - sinceMs);
 }

@@ -1,8 +1,10 @@
-/** Follows one member, and cuts what it says into segments. */
+/** Watches one member, and cuts its changes into segments. */
+
 import type { ChangesApi, WatchedChange } from '../../etcd/changes-api.ts';
 import { stoppable } from '../../runtime/abort.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import type { Change, Lease } from '../changes/change.ts';
+import { FALLBACK_TTL_SECONDS, leaseIdsIn } from '../changes/lease-grants.ts';
+import { CHECKPOINT_EVERY_MS, Checkpoints } from './checkpoints.ts';
 import { OpenSegment } from './open-segment.ts';
 
 export type FollowDeps = {
@@ -11,34 +13,25 @@ export type FollowDeps = {
   /** The wall clock. */
   readonly wallMs: () => number;
   readonly maxLagMs: number;
-  /** Whether the member still hears of what its cluster does; one that was cut off is silent for ever. */
-  readonly isCurrent: (clientUrl: string, signal: AbortSignal) => Promise<boolean>;
-  /** Stores a segment. Nothing is read meanwhile: etcd keeps what comes. */
+  /** Stores a segment. The watch is not read in the meantime, and etcd keeps new changes. */
   readonly store: (segment: OpenSegment) => Promise<void>;
-  /** Hears that all there is was seen, and whether some of it waits to be stored. */
-  readonly onSeen: (waits: boolean) => void;
+  /** Called with a time up to which every change is stored. */
+  readonly onConfirmed: (wallMs: number) => void;
 };
 
-/** A revision did not come, though etcd makes them without a gap. */
+/** A revision did not arrive, although etcd numbers revisions without gaps. */
 export class RevisionMissingError extends Error {
   readonly code = 'REVISION_MISSING';
-  /** What came in its place. */
-  readonly revision: bigint;
 
-  constructor(clientUrl: string, wanted: bigint, revision: bigint) {
-    super(`${clientUrl} gave revision ${revision} in place of ${wanted}`);
-    this.revision = revision;
+  constructor(clientUrl: string, expected: bigint, received: bigint) {
+    super(`${clientUrl} sent revision ${received} instead of ${expected}`);
   }
 }
 
-/** A member that says nothing for so long is asked whether it is still part of the cluster. */
-const QUIET_MS = 5_000;
-/** Leases are named anew after so many: naming one twice does no harm. */
-const KNOWN_LEASES_MAX = 100_000;
-/** For a lease that was gone before anybody could ask: its keys were deleted, or will be, by changes of their own. */
-const GONE_LEASE_SECONDS = 60n;
+/** A watch that withholds existing revisions for this long is opened again. */
+const STALLED_MS = 60_000;
 
-/** Stores every revision from `first` on until `signal` fires. @throws whatever ended it, once what was seen is stored */
+/** Stores every revision from `first` on until `signal` fires. Received changes are stored before it returns or throws. */
 export function followChanges(
   deps: FollowDeps,
   clientUrl: string,
@@ -46,85 +39,82 @@ export function followChanges(
   signal: AbortSignal,
 ): Promise<void> {
   return stoppable(signal, async (scope, stop) => {
-    const waiting = new Waiting(deps);
+    const follower = new Follower(deps, clientUrl, first);
     try {
-      await follow(deps, waiting, clientUrl, first, scope);
+      await follower.checkpoint(scope);
+      follower.keepCheckpointing(scope).catch(stop);
+      await follower.follow(scope);
     } catch (error) {
       if (!signal.aborted) {
-        throw error;
+        throw scope.aborted ? scope.reason : error;
       }
     } finally {
       stop();
-      await waiting.store();
+      await follower.store();
     }
   });
 }
 
-async function follow(
-  deps: FollowDeps,
-  waiting: Waiting,
-  clientUrl: string,
-  first: bigint,
-  signal: AbortSignal,
-): Promise<never> {
-  const { changes, clock } = deps;
-  const leases = new Set<bigint>();
-  const stream = changes.changes(clientUrl, first, signal)[Symbol.asyncIterator]();
-  // One for many changes: a timer for each would cost more than all the rest.
-  const alarm = (): Promise<undefined> => clock.pause(waiting.restMs(), signal).then(() => undefined);
-  let rings = alarm();
-  let coming = stream.next();
-  for (let next = first; ; ) {
-    const came = await Promise.race([rings, coming]);
-    signal.throwIfAborted();
-    if (came === undefined) {
-      await (waiting.isEmpty ? confirm(deps, clientUrl, signal) : waiting.store());
-      rings = alarm();
-      continue;
-    }
-    if (came.done === true) {
-      throw new Error(`${clientUrl} has ended the watch`);
-    }
-    coming = stream.next();
-    // Handled where it is awaited, which may be after something else has failed.
-    coming.catch(() => undefined);
-    const { revision } = came.value;
-    if (revision !== next) {
-      throw new RevisionMissingError(clientUrl, next, revision);
-    }
-    next += 1n;
-    const isFirst = waiting.isEmpty;
-    waiting.add(await dated(deps, clientUrl, came.value, leases, signal));
-    if (isFirst || waiting.restMs() === 0) {
-      rings = alarm();
-    }
-  }
-}
-
-/** What was seen and is not stored yet. */
-class Waiting {
+class Follower {
   readonly #deps: FollowDeps;
+  readonly #clientUrl: string;
+  readonly #checkpoints = new Checkpoints();
+  #received: bigint;
+  #stored: bigint;
   #segment: OpenSegment | undefined;
 
-  constructor(deps: FollowDeps) {
+  constructor(deps: FollowDeps, clientUrl: string, first: bigint) {
     this.#deps = deps;
+    this.#clientUrl = clientUrl;
+    this.#received = first - 1n;
+    this.#stored = first - 1n;
   }
 
-  get isEmpty(): boolean {
-    return this.#segment === undefined;
+  /** Also fails if the member is cut off from its cluster, in which case its watch would stay silent. */
+  async checkpoint(signal: AbortSignal): Promise<void> {
+    const { changes, clock, wallMs } = this.#deps;
+    const [received, askedAt] = [this.#received, { atMs: clock.nowMs(), wallMs: wallMs() }];
+    const revision = await changes.revisionOf(this.#clientUrl, signal);
+    if (revision < received) {
+      throw new Error(`the cluster went back from revision ${received} to ${revision}`);
+    }
+    this.#checkpoints.add({ revision, ...askedAt });
+    this.#confirm();
   }
 
-  /** Until something has to be done if nothing comes. */
-  restMs(): number {
-    return this.#segment?.restMs(this.#deps.maxLagMs, this.#deps.clock.nowMs()) ?? QUIET_MS;
+  async keepCheckpointing(signal: AbortSignal): Promise<never> {
+    for (;;) {
+      await this.#deps.clock.pause(CHECKPOINT_EVERY_MS, signal);
+      signal.throwIfAborted();
+      await this.checkpoint(signal);
+    }
   }
 
-  add(change: Change): void {
-    if (this.#segment === undefined) {
-      this.#segment = new OpenSegment(change, this.#deps.clock.nowMs());
-      this.#deps.onSeen(true);
-    } else {
-      this.#segment.add(change);
+  async follow(signal: AbortSignal): Promise<never> {
+    const { changes, clock } = this.#deps;
+    const stream = changes.changes(this.#clientUrl, this.#received + 1n, signal)[Symbol.asyncIterator]();
+    // One timer serves many changes, because a timer for each would cost more than the rest of this loop.
+    const timer = (): Promise<undefined> => clock.pause(this.#restMs(), signal).then(() => undefined);
+    let due = timer();
+    let coming = stream.next();
+    for (;;) {
+      const next = await Promise.race([due, coming]);
+      signal.throwIfAborted();
+      if (next === undefined) {
+        await this.#onTimer();
+        due = timer();
+        continue;
+      }
+      if (next.done === true) {
+        throw new Error(`${this.#clientUrl} ended the watch`);
+      }
+      coming = stream.next();
+      // The rejection is handled when the promise is awaited, which may be after another failure.
+      coming.catch(() => undefined);
+      const isFirst = await this.#receive(next.value, signal);
+      if (isFirst || this.#restMs() === 0) {
+        due = timer();
+      }
     }
   }
 
@@ -133,40 +123,57 @@ class Waiting {
     this.#segment = undefined;
     if (segment !== undefined) {
       await this.#deps.store(segment);
-      this.#deps.onSeen(false);
+      this.#stored = segment.last;
+      this.#confirm();
     }
   }
-}
 
-async function confirm(
-  { isCurrent, onSeen }: FollowDeps,
-  clientUrl: string,
-  signal: AbortSignal,
-): Promise<void> {
-  if (!(await isCurrent(clientUrl, signal))) {
-    throw new Error(`${clientUrl} does not answer, or knows no leader`);
+  #restMs(): number {
+    return this.#segment?.restMs(this.#deps.maxLagMs, this.#deps.clock.nowMs()) ?? STALLED_MS;
   }
-  onSeen(false);
-}
 
-/** With the time, and with what leases it names that were not named before. */
-async function dated(
-  { changes, wallMs }: FollowDeps,
-  clientUrl: string,
-  { revision, events }: WatchedChange,
-  known: Set<bigint>,
-  signal: AbortSignal,
-): Promise<Change> {
-  if (known.size > KNOWN_LEASES_MAX) {
-    known.clear();
+  async #onTimer(): Promise<void> {
+    const missing = this.#received + 1n;
+    if (
+      this.#segment === undefined &&
+      this.#checkpoints.hadReached(missing, this.#deps.clock.nowMs() - STALLED_MS / 2)
+    ) {
+      throw new Error(`the watch on ${this.#clientUrl} does not deliver revision ${missing}`);
+    }
+    await this.store();
   }
-  const named = events.flatMap((event) => (event.kind === 'put' && event.lease !== 0n ? event.lease : []));
-  const fresh = [...new Set(named)].filter((id) => !known.has(id));
-  const leases = await Promise.all(
-    fresh.map(async (id): Promise<Lease> => {
-      known.add(id);
-      return { id, ttlSeconds: (await changes.ttlOf(clientUrl, id, signal)) ?? GONE_LEASE_SECONDS };
-    }),
-  );
-  return { revision, seenAtMs: wallMs(), events, leases };
+
+  /** Returns whether the change opened a segment. */
+  async #receive({ revision, events }: WatchedChange, signal: AbortSignal): Promise<boolean> {
+    const { changes, clock, wallMs } = this.#deps;
+    if (revision !== this.#received + 1n) {
+      throw new RevisionMissingError(this.#clientUrl, this.#received + 1n, revision);
+    }
+    const [seenAtMs, isLate] = [wallMs(), this.#checkpoints.isLate(revision, clock.nowMs())];
+    if (this.#segment?.isLate === !isLate) {
+      await this.store();
+    }
+    // Each segment has the TTLs of all its leases, so that a replay can start at any segment.
+    const leases = await Promise.all(
+      leaseIdsIn({ events })
+        .filter((id) => this.#segment?.leases.has(id) !== true)
+        .map(async (id) => ({
+          id,
+          ttlSeconds: (await changes.ttlOf(this.#clientUrl, id, signal)) ?? FALLBACK_TTL_SECONDS,
+        })),
+    );
+    const change = { revision, seenAtMs, events, leases };
+    const isFirst = this.#segment === undefined;
+    this.#segment?.add(change);
+    this.#segment ??= new OpenSegment(change, isLate, clock.nowMs());
+    this.#received = revision;
+    return isFirst;
+  }
+
+  #confirm(): void {
+    const wallMs = this.#checkpoints.confirm(this.#stored);
+    if (wallMs !== undefined) {
+      this.#deps.onConfirmed(wallMs);
+    }
+  }
 }

@@ -10,13 +10,18 @@ const WAITING_SHARE = 0.5;
 export class OpenSegment {
   readonly first: bigint;
   readonly openedAtMs: number;
+  /** See `Segment`. */
+  readonly isLate: boolean;
   readonly changes: Uint8Array[] = [];
+  /** The leases whose TTLs this segment holds. */
+  readonly leases = new Set<bigint>();
   #last: bigint;
   #lastSeenAtMs: number;
   #bytes = 0;
 
   /** `nowMs` is of a clock that never jumps, as it is for `restMs`. */
-  constructor(change: Change, nowMs: number) {
+  constructor(change: Change, isLate: boolean, nowMs: number) {
+    this.isLate = isLate;
     this.first = change.revision;
     this.openedAtMs = nowMs;
     this.#last = change.revision;
@@ -35,6 +40,9 @@ export class OpenSegment {
   add(change: Change): void {
     const encoded = encodeChange(change);
     this.changes.push(encoded);
+    for (const { id } of change.leases) {
+      this.leases.add(id);
+    }
     this.#bytes += encoded.length;
     this.#last = change.revision;
     this.#lastSeenAtMs = change.seenAtMs;

@@ -1,23 +1,23 @@
 import type { EtcdId } from '../../model/member.ts';
 import { errorText } from '../../runtime/error-text.ts';
+import { mayOpen } from '../catalog/history.ts';
+import { BackupKeyError } from '../catalog/routes.ts';
+import type { Segment } from '../catalog/segment-names.ts';
 import type { Change } from '../changes/change.ts';
 import { ChangesUnreadableError, decodeChanges } from '../changes/change-codec.ts';
+import { LeaseGrants } from '../changes/lease-grants.ts';
 import { decompressed, isDecompressionError } from '../format/compression.ts';
 import { DecryptionError, decrypted } from '../format/encryption.ts';
 import type { BackupKey } from '../format/key.ts';
+import { keysOf } from '../format/key.ts';
 import type { BackupStore } from '../store/backup-store.ts';
-import type { Segment } from './segment-names.ts';
 
 type ReadChangesDeps = { readonly store: BackupStore; readonly key: BackupKey | undefined };
 
-/** The key that was given does not fit how the changes are stored. */
-class ChangesKeyError extends Error {
-  readonly code = 'BACKUP_KEY_WRONG';
-}
-
 /**
- * Every revision behind `from` once and in order, out of a chain of segments.
- * @throws ChangesUnreadableError where one is not what its name says, ChangesKeyError, DecryptionError, StoreError
+ * Yields every revision after `from`, once and in order, from a chain of segments. Each lease is granted with the first
+ * change that uses it, because a snapshot may have been taken while the lease did not exist.
+ * @throws ChangesUnreadableError, BackupKeyError, DecryptionError, StoreError
  */
 export async function* readChanges(
   deps: ReadChangesDeps,
@@ -26,6 +26,7 @@ export async function* readChanges(
   from: bigint,
   signal: AbortSignal,
 ): AsyncGenerator<Change, void, undefined> {
+  const grants = new LeaseGrants();
   let reached = from;
   for (const segment of segments) {
     for await (const change of readSegment(deps, clusterId, segment, signal)) {
@@ -34,7 +35,9 @@ export async function* readChanges(
       }
       if (change.revision > reached) {
         reached = change.revision;
-        yield change;
+        yield grants.complete(change);
+      } else {
+        grants.skip(change);
       }
     }
     if (reached < segment.last) {
@@ -49,25 +52,39 @@ async function* readSegment(
   segment: Segment,
   signal: AbortSignal,
 ): AsyncGenerator<Change, void, undefined> {
-  const { name } = segment;
-  const isEncrypted = name.endsWith('.enc');
-  if (isEncrypted && key === undefined) {
-    throw new ChangesKeyError(`${name} is encrypted, and no key was given: name the Secret that has its key`);
+  const { name, keyId } = segment;
+  const keys = keyId === null ? [undefined] : keysOf(key).filter(({ id }) => mayOpen([id], keyId));
+  if (keys.length === 0) {
+    throw new BackupKeyError(
+      `${name} is encrypted with a key that was not given: name the Secret that has its key`,
+    );
   }
-  const stored = await store.read(name, signal);
-  const packed = isEncrypted && key !== undefined ? decrypted(stored, key.bytes) : stored;
-  try {
-    yield* decodeChanges(decompressed(packed), clusterId);
-  } catch (error) {
-    if (error instanceof DecryptionError) {
-      throw new DecryptionError(
-        `${name} cannot be used, since ${error.message}: name the Secret that has its key, or ${remedyFor(segment)}`,
+  for (const each of keys) {
+    const stored = await store.read(name, signal);
+    try {
+      yield* decodeChanges(
+        decompressed(each === undefined ? stored : decrypted(stored, each.bytes)),
+        clusterId,
       );
+      return;
+    } catch (error) {
+      // The name of a segment of layout 1 has no key ID, so each key is tried.
+      if (!(error instanceof DecryptionError) || each === keys.at(-1)) {
+        throw explained(error, segment);
+      }
     }
-    throw error instanceof ChangesUnreadableError || isDecompressionError(error)
-      ? unusable(segment, errorText(error))
-      : error;
   }
+}
+
+function explained(error: unknown, segment: Segment): unknown {
+  if (error instanceof DecryptionError) {
+    return new DecryptionError(
+      `${segment.name} cannot be used, since ${error.message}: name the Secret that has its key, or ${remedyFor(segment)}`,
+    );
+  }
+  return error instanceof ChangesUnreadableError || isDecompressionError(error)
+    ? unusable(segment, errorText(error))
+    : error;
 }
 
 function unusable(segment: Segment, why: string): ChangesUnreadableError {

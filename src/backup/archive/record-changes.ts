@@ -1,94 +1,99 @@
 /**
- * Keeps an archive of all changes of a cluster since its last snapshot. Two that run at once store the same, since within
- * one cluster ID a revision always holds the same changes: neither a lock nor a leader is needed.
+ * Archives all changes of a cluster. Two archives that run at once store the same content, because a revision has one
+ * content within a history. They need neither a lock nor a leader.
  */
+
 import { CompactedError } from '../../etcd/changes-api.ts';
 import type { EtcdId } from '../../model/member.ts';
-import { type BackOffRule, backOffDelayMs } from '../../runtime/back-off.ts';
+import type { BackOffRule } from '../../runtime/back-off.ts';
+import { backOffDelayMs } from '../../runtime/back-off.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import type { BackupKey } from '../format/key.ts';
-import type { BackupStore } from '../store/backup-store.ts';
+import type { NamedCluster } from '../catalog/backup-names.ts';
+import { folderOf, historyIdOf } from '../catalog/backup-names.ts';
+import type { History } from '../catalog/history.ts';
+import { newestRevisionOf } from '../catalog/history.ts';
+import type { ManifestCache } from '../catalog/read-catalog.ts';
+import { readCatalog } from '../catalog/read-catalog.ts';
+import type { Segment } from '../catalog/segment-names.ts';
+import { segmentNameOf } from '../catalog/segment-names.ts';
+import type { BackupManifest } from '../format/manifest.ts';
 import { StoreError } from '../store/store-error.ts';
-import { folderOf, type NamedCluster } from '../take/backup-names.ts';
-import { type FollowDeps, followChanges, RevisionMissingError } from './follow-changes.ts';
+import type { ContinuityDeps } from './continuity.ts';
+import { continuityOf } from './continuity.ts';
+import type { FollowDeps } from './follow-changes.ts';
+import { followChanges, RevisionMissingError } from './follow-changes.ts';
 import type { OpenSegment } from './open-segment.ts';
-import { type Segment, segmentNameOf } from './segment-names.ts';
-import { resumePointsOf, type StoredHistory, storedHistories } from './stored-history.ts';
 import { writeSegment } from './write-segment.ts';
 
-export type RecordDeps = Omit<FollowDeps, 'store' | 'onSeen' | 'clock'> & {
-  readonly clock: Clock;
-  readonly random: () => number;
-  readonly store: BackupStore;
-  readonly key: BackupKey | undefined;
-  /** The member to follow; another one each time, if the last one has failed. */
-  readonly findMember: (signal: AbortSignal) => Promise<FollowedMember>;
-  /** Stores a snapshot of the cluster now: without one there is nothing that changes could be added to. */
-  readonly takeSnapshot: (signal: AbortSignal) => Promise<void>;
-  readonly onNews: (news: ArchiveNews) => void;
-};
+export type RecordDeps = Omit<FollowDeps, 'store' | 'onConfirmed' | 'clock'> &
+  ContinuityDeps & {
+    readonly clock: Clock;
+    readonly random: () => number;
+    /** Returns the member to watch. */
+    readonly findMember: (signal: AbortSignal) => Promise<FollowedMember>;
+    /** Stores a snapshot in this timeline of the member's cluster ID, as the base of new changes. */
+    readonly takeSnapshot: (
+      member: FollowedMember,
+      timeline: number,
+      signal: AbortSignal,
+    ) => Promise<BackupManifest>;
+    readonly onNews: (news: ArchiveNews) => void;
+  };
 
 type FollowedMember = { readonly clientUrl: string; readonly clusterId: EtcdId };
 
 export type ArchiveNews =
-  | { readonly kind: 'follows'; readonly member: FollowedMember; readonly history: StoredHistory }
-  /** All there is was seen; `waits`: some of it is not stored yet. */
-  | { readonly kind: 'seen'; readonly waits: boolean }
+  /** The archive continues `history` after the revision `from`. `histories` is the catalog at that time. */
+  | {
+      readonly kind: 'follows';
+      readonly member: FollowedMember;
+      readonly history: History;
+      readonly histories: readonly History[];
+      readonly from: bigint;
+    }
+  /** Every change up to this time is stored. */
+  | { readonly kind: 'confirmed'; readonly wallMs: number }
   | { readonly kind: 'stored'; readonly segment: Segment }
-  /** The changes between these two are lost. */
-  | { readonly kind: 'gap'; readonly after: bigint; readonly before: bigint; readonly why: string }
-  /** There is none that the changes to come could be added to: one is taken at once. */
-  | { readonly kind: 'needs-snapshot' }
-  /** It is tried again, maybe with another member. */
+  /** The revisions between these two cannot be restored. */
+  | { readonly kind: 'gap'; readonly after: bigint; readonly before: bigint }
+  /** The archive takes a snapshot before it continues. */
+  | { readonly kind: 'needs-snapshot'; readonly why: string }
+  /** The archive retries, possibly with another member. */
   | { readonly kind: 'interrupted'; readonly why: string };
 
 const RETRY: BackOffRule = { baseMs: 500, capMs: 15_000 };
-/** What was seen before the end may still be stored; Kubernetes gives a Pod 30 s. */
+
+/** Kubernetes gives a Pod 30 seconds to stop. Changes that were already received are stored within that time. */
 const LAST_WRITE_MS = 20_000;
 
-/** Works until `signal` fires; what was seen by then is stored. @throws StoreError that no patience helps against */
+/** Works until `signal` fires. @throws StoreError that a retry cannot cure */
 export async function recordChanges(
   deps: RecordDeps,
   cluster: NamedCluster,
   signal: AbortSignal,
 ): Promise<void> {
-  const { clock, random, findMember, takeSnapshot, onNews } = deps;
+  const { clock, random, onNews } = deps;
+  const cache: ManifestCache = new Map();
   let failures = 0;
-  // What etcd has given up of the history of one cluster ID.
-  let lost: { readonly clusterId: EtcdId; readonly before: bigint } | undefined;
+  let isCompacted = false;
   while (!signal.aborted) {
     try {
-      const member = await findMember(signal);
-      const { clientUrl, clusterId } = member;
-      const history = await historyOf(deps, cluster, clusterId, signal);
-      const lostBefore = lost?.clusterId === clusterId ? lost.before : 0n;
-      const upTo = resumePointsOf(history).find((point) => point + 1n >= lostBefore);
-      if (upTo === undefined) {
-        onNews({ kind: 'needs-snapshot' });
-        await takeSnapshot(signal);
-        continue;
-      }
-      onNews({ kind: 'follows', member, history });
-      const onSeen = (waits: boolean): void => onNews({ kind: 'seen', waits });
-      const store = async (segment: OpenSegment): Promise<void> => {
-        await storeSegment(deps, { ...cluster, id: clusterId }, segment, signal);
+      const start = await findStart(deps, cluster, { cache, isCompacted }, signal);
+      isCompacted = false;
+      onNews(start);
+      const onConfirmed = (wallMs: number): void => {
         failures = 0;
+        onNews({ kind: 'confirmed', wallMs });
       };
-      try {
-        await followChanges({ ...deps, onSeen, store }, clientUrl, upTo + 1n, signal);
-      } catch (error) {
-        const before = historyBegins(error);
-        if (before === undefined) {
-          throw error;
-        }
-        lost = { clusterId, before };
-        onNews({ kind: 'gap', after: upTo, before, why: errorText(error) });
-      }
+      const store = (segment: OpenSegment): Promise<void> =>
+        storeSegment(deps, start.history, segment, signal);
+      await followChanges({ ...deps, onConfirmed, store }, start.member.clientUrl, start.from + 1n, signal);
     } catch (error) {
       if (signal.aborted) {
         return;
       }
+      isCompacted ||= error instanceof CompactedError || error instanceof RevisionMissingError;
       onNews({ kind: 'interrupted', why: errorText(error) });
       if (isFinal(error)) {
         throw error;
@@ -99,55 +104,99 @@ export async function recordChanges(
   }
 }
 
-/** The first revision that can still be had, if `error` says that others cannot. */
-function historyBegins(error: unknown): bigint | undefined {
-  if (error instanceof CompactedError) {
-    return error.compactRevision;
-  }
-  return error instanceof RevisionMissingError ? error.revision : undefined;
-}
-
-/** Objects come and go by others, too, such as by retention. */
-const OF_OTHERS: readonly string[] = ['STORE_OBJECT_EXISTS', 'STORE_OBJECT_MISSING'];
-
-/** Whoever starts anew may have other credentials, or more room. */
-function isFinal(error: unknown): boolean {
-  return error instanceof StoreError && !error.isPassing && !OF_OTHERS.includes(error.code);
-}
-
-async function historyOf(
-  { store }: RecordDeps,
+async function findStart(
+  deps: RecordDeps,
   cluster: NamedCluster,
-  clusterId: EtcdId,
+  { cache, isCompacted }: { readonly cache: ManifestCache; readonly isCompacted: boolean },
   signal: AbortSignal,
-): Promise<StoredHistory> {
-  const histories = await storedHistories(store, `${folderOf(cluster)}${clusterId}/`, signal);
-  return histories[0] ?? { clusterId, snapshots: [], segments: [] };
+): Promise<Extract<ArchiveNews, { readonly kind: 'follows' }>> {
+  const { store, onNews } = deps;
+  const member = await deps.findMember(signal);
+  const before = await readCatalog(store, folderOf(cluster), signal, cache);
+  const {
+    history: continued,
+    timeline,
+    resumeAfter,
+  } = await continuityOf(deps, before.histories, member, signal);
+  if (continued !== undefined && resumeAfter !== undefined && !isCompacted) {
+    return { kind: 'follows', member, history: continued, histories: before.histories, from: resumeAfter };
+  }
+  onNews({ kind: 'needs-snapshot', why: whySnapshot(continued, timeline) });
+  const manifest = await deps.takeSnapshot(member, timeline, signal);
+  const { histories } = await readCatalog(store, folderOf(cluster), signal, cache);
+  const history = histories.find(({ id }) => id === historyIdOf(manifest.cluster));
+  if (history?.clusterId !== member.clusterId) {
+    throw new Error(
+      `${store.place} does not list the snapshot of cluster ${member.clusterId} that was just stored`,
+    );
+  }
+  const from = BigInt(manifest.etcd.revision);
+  const after = continued === undefined ? from : newestRevisionOf(continued);
+  if (after + 1n < from) {
+    onNews({ kind: 'gap', after, before: from });
+  }
+  return { kind: 'follows', member, history, histories, from };
 }
 
-/** Goes on although `signal` has fired: what was seen last is what a restore will want most. */
+function whySnapshot(continued: History | undefined, timeline: number): string {
+  if (continued !== undefined) {
+    return 'the encryption key has changed, or etcd has compacted the last stored revision';
+  }
+  return timeline > 1
+    ? 'the cluster was rolled back, which starts a new history'
+    : 'this history has no snapshot yet';
+}
+
+/** Other Pods also add and remove objects, so these errors can pass. */
+const RACES: readonly string[] = ['STORE_OBJECT_EXISTS', 'STORE_OBJECT_MISSING'];
+
+function isFinal(error: unknown): boolean {
+  return error instanceof StoreError && !error.isPassing && !RACES.includes(error.code);
+}
+
+/** Continues for a while after `signal` has fired, because a restore needs the last changes most. */
 async function storeSegment(
-  { store, key, clock, random, onNews }: RecordDeps,
-  cluster: NamedCluster & { readonly id: EtcdId },
-  { first, last, lastSeenAtMs, changes }: OpenSegment,
+  deps: RecordDeps,
+  { folder, id, clusterId }: History,
+  { first, last, lastSeenAtMs, isLate, changes }: OpenSegment,
   signal: AbortSignal,
 ): Promise<void> {
-  const span = { first, last, lastSeenAtMs };
-  const name = segmentNameOf(cluster, span, key !== undefined);
+  const { key, clock, random, onNews } = deps;
+  const span = { first, last, lastSeenAtMs, isLate, keyId: key?.id ?? null };
+  const segment = { ...span, name: segmentNameOf(`${folder}${id}/`, span) };
   for (let failures = 1; ; failures++) {
     try {
-      await clock.bounded(LAST_WRITE_MS, new AbortController().signal, (scope) =>
-        writeSegment(store, key, name, cluster.id, changes, scope),
+      await withGracePeriod(LAST_WRITE_MS, signal, (scope) =>
+        writeSegment(deps, segment, clusterId, changes, scope),
       );
-      onNews({ kind: 'stored', segment: { name, ...span } });
+      onNews({ kind: 'stored', segment });
       return;
     } catch (error) {
       if (signal.aborted || isFinal(error)) {
         throw error;
       }
-      // Nothing is lost as long as etcd keeps its history: once it does not, a snapshot closes the gap.
+      // Nothing is lost while etcd keeps its history. After a compaction, a snapshot starts a new chain.
       onNews({ kind: 'interrupted', why: errorText(error) });
       await clock.pause(backOffDelayMs(RETRY, failures, random), signal);
     }
+  }
+}
+
+/** Runs `work` under a signal that fires `ms` after `signal`. */
+async function withGracePeriod(
+  ms: number,
+  signal: AbortSignal,
+  work: (scope: AbortSignal) => Promise<void>,
+): Promise<void> {
+  const scope = new AbortController();
+  const startTimer = (): void => void setTimeout(() => scope.abort(signal.reason), ms).unref();
+  if (signal.aborted) {
+    startTimer();
+  }
+  signal.addEventListener('abort', startTimer, { once: true });
+  try {
+    await work(scope.signal);
+  } finally {
+    signal.removeEventListener('abort', startTimer);
   }
 }

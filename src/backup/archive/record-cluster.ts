@@ -1,10 +1,14 @@
-/** Records the changes of a cluster with the members, the store and the clock that there are. */
+/** Connects the archive to a real cluster and the system clock. */
+
 import type { ChangesApi } from '../../etcd/changes-api.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { snapshotNameOf } from '../take/backup-names.ts';
+import { snapshotNameOf } from '../catalog/backup-names.ts';
+import type { Source } from '../take/find-member.ts';
 import { findMember } from '../take/find-member.ts';
-import { type BackedUpCluster, type TakeBackupDeps, takeBackup } from '../take/take-backup.ts';
-import { type ArchiveNews, recordChanges } from './record-changes.ts';
+import type { BackedUpCluster, TakeBackupDeps } from '../take/take-backup.ts';
+import { takeBackup } from '../take/take-backup.ts';
+import type { ArchiveNews, RecordDeps } from './record-changes.ts';
+import { recordChanges } from './record-changes.ts';
 
 type RecordClusterDeps = Pick<
   TakeBackupDeps,
@@ -12,38 +16,38 @@ type RecordClusterDeps = Pick<
 > & {
   readonly changes: ChangesApi;
   readonly maxLagMs: number;
-  /** Where members may be found now. */
+  /** Returns the URLs at which members may be found now. */
   readonly clientUrls: (signal: AbortSignal) => Promise<readonly string[]>;
   readonly onNews: (news: ArchiveNews) => void;
 };
 
-/** Works until `signal` fires; what was seen by then is stored. @throws StoreError that no patience helps against */
+/** Works until `signal` fires. @throws StoreError that a retry cannot cure */
 export function recordCluster(
   deps: RecordClusterDeps,
   cluster: Omit<BackedUpCluster, 'clientUrls'>,
   signal: AbortSignal,
+  time: Pick<RecordDeps, 'clock' | 'random' | 'wallMs'> = {
+    clock: systemClock,
+    random: Math.random,
+    wallMs: Date.now,
+  },
 ): Promise<void> {
-  const { maintenance, clientUrls } = deps;
+  const { clientUrls } = deps;
+  const silent = { onMember: () => {}, onProgress: () => {} };
   return recordChanges(
     {
       ...deps,
-      clock: systemClock,
-      random: Math.random,
-      wallMs: Date.now,
-      isCurrent: async (url, given) => {
-        const status = await maintenance.status(url, given);
-        return status.kind === 'answered' && status.value.leaderId !== null;
-      },
-      findMember: async (given) => findMember(deps, await clientUrls(given), given),
-      takeSnapshot: async (given) => {
-        const how = {
-          ...deps,
-          nameOf: snapshotNameOf,
-          onMember: () => {},
-          onProgress: () => {},
-          nowMs: Date.now,
-        };
-        await takeBackup(how, { ...cluster, clientUrls: await clientUrls(given) }, given);
+      ...time,
+      findMember: async (scope) => findMember(deps, await clientUrls(scope), scope),
+      takeSnapshot: async ({ clusterId }, timeline, scope) => {
+        const timelineOf = async (source: Source): Promise<number> =>
+          source.clusterId === clusterId ? timeline : 1;
+        const options = { ...deps, ...silent, timelineOf, nameOf: snapshotNameOf, nowMs: time.wallMs };
+        return takeBackup(
+          options,
+          { ...cluster, isContinuous: true, clientUrls: await clientUrls(scope) },
+          scope,
+        );
       },
     },
     cluster,

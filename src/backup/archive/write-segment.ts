@@ -1,29 +1,33 @@
 import type { EtcdId } from '../../model/member.ts';
+import { errorCode } from '../../runtime/error-text.ts';
+import type { Segment } from '../catalog/segment-names.ts';
 import { encodeHeader } from '../changes/change-codec.ts';
 import { compressed } from '../format/compression.ts';
 import { encrypted } from '../format/encryption.ts';
 import type { BackupKey } from '../format/key.ts';
 import type { BackupStore } from '../store/backup-store.ts';
-import { StoreError } from '../store/store-error.ts';
+import { storeWhole } from '../take/store-whole.ts';
+import { readChanges } from './read-changes.ts';
 
-/**
- * Stores encoded changes as `name`. They are always compressed, which guards them by a checksum, too. What has that name
- * already is the same: an answer of the store was lost.
- */
+/** Stores encoded changes, and reads them back. Segments are always compressed, which adds a checksum. */
 export async function writeSegment(
-  store: BackupStore,
-  key: BackupKey | undefined,
-  name: string,
+  deps: { readonly store: BackupStore; readonly key: BackupKey | undefined },
+  segment: Segment,
   clusterId: EtcdId,
   changes: readonly Uint8Array[],
   signal: AbortSignal,
 ): Promise<void> {
+  const { store, key } = deps;
   const packed = compressed(chunksOf([encodeHeader(clusterId), ...changes]));
   try {
-    await store.write(name, key === undefined ? packed : encrypted(packed, key.bytes), signal);
+    await storeWhole(store, segment.name, key === undefined ? packed : encrypted(packed, key.bytes), signal);
   } catch (error) {
-    if (!(error instanceof StoreError) || error.code !== 'STORE_OBJECT_EXISTS') {
+    if (errorCode(error) !== 'STORE_OBJECT_EXISTS') {
       throw error;
+    }
+    // An earlier attempt stored these changes with another salt. They count only if they can be read.
+    for await (const _ of readChanges(deps, clusterId, [segment], segment.first - 1n, signal)) {
+      signal.throwIfAborted();
     }
   }
 }

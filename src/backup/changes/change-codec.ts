@@ -1,6 +1,6 @@
 /**
  * How changes are stored: a header, then a message for each revision, each with its length before it, all of them in
- * protobuf (`changes.proto` in docs/backups.md). A segment holds whole revisions without a gap.
+ * protobuf (see docs/backup-format.md). A segment holds whole revisions without a gap.
  */
 import type { WatchedEvent } from '../../etcd/changes-api.ts';
 import { listProtobufFields, readVarint } from '../../etcd/protobuf-fields.ts';

@@ -1,17 +1,22 @@
 /** Restores a backup into an etcd that nobody uses, and looks whether it serves what the cluster had. */
+
 import { join } from 'node:path';
 import { createEtcd3Clients } from '../../etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../etcd/etcd3-maintenance-api.ts';
 import { hasherOf } from '../../etcd/etcdutl.ts';
 import type { MaintenanceApi } from '../../etcd/member-api.ts';
+import { untilApplied } from '../../etcd/until-applied.ts';
 import { untilServing } from '../../etcd/until-serving.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
+import type { BackupPick } from '../../resources/restore/restore-order.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { createHttpClient } from '../../runtime/http-client.ts';
 import type { BackupKey } from '../format/key.ts';
 import type { BackupManifest } from '../format/manifest.ts';
-import { buildData } from '../restore/build-data.ts';
+import type { BuiltData } from '../restore/build-picked.ts';
+import { buildPicked } from '../restore/build-picked.ts';
 import { freePort, HOST, startEtcd } from '../restore/etcd-process.ts';
+import { spawnedEtcd } from '../restore/spawn-private-etcd.ts';
 import type { BackupStore } from '../store/backup-store.ts';
 
 /** The restored etcd does not serve, or serves other keys than the cluster had. */
@@ -26,24 +31,25 @@ type ProveBackupDeps = {
   readonly clock: Pick<Clock, 'nowMs' | 'pause'>;
 };
 
-/** @throws DrillFailedError, and all that a restore may throw */
+/** Builds the data as a restore does, for the cluster's etcd version. @throws DrillFailedError, and the errors of a restore */
 export async function proveBackup(
   { store, key, programs, clock }: ProveBackupDeps,
-  manifest: BackupManifest,
+  pick: BackupPick,
+  etcdVersion: string,
   workFolder: string,
   signal: AbortSignal,
-): Promise<void> {
-  const version = parseEtcdVersion(manifest.etcd.version);
+): Promise<BuiltData> {
+  const version = parseEtcdVersion(etcdVersion);
   if (version === undefined) {
-    throw new DrillFailedError(`"${manifest.etcd.version}" is no version of etcd`);
+    throw new DrillFailedError(`"${etcdVersion}" is not an etcd version`);
   }
   const [client, peer] = [await freePort(), await freePort()];
   const [clientUrl, peerUrl] = [`http://${HOST}:${client}`, `http://${HOST}:${peer}`];
   const dataDirectory = join(workFolder, 'data');
   const wish = { version, dataDirectory, memberName: 'm0', peerUrl, token: 'drill', bumpsRevision: false };
   const hasher = hasherOf(programs.etcdutl, version);
-  const deps = { store, key, etcdutl: programs.etcdutl, hasher };
-  await buildData(deps, manifest, wish, join(workFolder, 'fetched'), signal);
+  const deps = { store, key, etcdutl: programs.etcdutl, hasher, etcd: spawnedEtcd(programs.etcd) };
+  const built = await buildPicked(deps, pick, wish, join(workFolder, 'fetched'), signal);
   const flags = {
     'listen-client-urls': clientUrl,
     'advertise-client-urls': clientUrl,
@@ -57,7 +63,10 @@ export async function proveBackup(
     if (why !== undefined) {
       throw new DrillFailedError(`the data is restored, and an etcd is started on it: ${why}`);
     }
-    await compare(createEtcd3MaintenanceApi(clients), clientUrl, manifest, signal);
+    await compare(createEtcd3MaintenanceApi(clients), clientUrl, built.manifest, signal);
+    // The metrics are served even if the data requires authentication.
+    await untilApplied(http, clock, clientUrl, built.revision, signal);
+    return built;
   } finally {
     clients.close();
     await http.close();

@@ -2,26 +2,39 @@ import { createHash } from 'node:crypto';
 import { KEY_BYTES } from './encryption.ts';
 import type { BackupCipher } from './manifest.ts';
 
-export type BackupKey = {
+type SingleKey = {
   readonly bytes: Uint8Array;
-  /** Tells keys apart, and nothing about them. */
+  /** Identifies the key without revealing it. */
   readonly id: string;
 };
 
-/** Of 32 random bytes nobody can be found by half of their hash. */
+/** The key that encrypts new backups, and earlier keys that only decrypt. */
+export type BackupKey = SingleKey & { readonly earlier: readonly SingleKey[] };
+
 const ID_CHARS = 16;
 
-/** The key in `text`, 32 bytes in base64, or one clause that says what is wrong with it. */
+/** Parses one key on each line, the current one first. A key is 32 bytes in base64. */
 export function parseBackupKey(text: string): BackupKey | { readonly invalid: string } {
-  const trimmed = text.trim();
-  const bytes = Buffer.from(trimmed, 'base64');
-  const isBase64 = /^[A-Za-z0-9+/_-]+={0,2}$/.test(trimmed);
-  if (!isBase64 || bytes.length !== KEY_BYTES) {
-    return {
-      invalid: `it is not ${KEY_BYTES} bytes in base64; make one with: openssl rand -base64 ${KEY_BYTES}`,
-    };
-  }
-  return { bytes, id: createHash('sha256').update(bytes).digest('hex').slice(0, ID_CHARS) };
+  const lines = text.trim().split(/\s+/);
+  const [current, ...earlier] = lines.flatMap((line) => parseLine(line) ?? []);
+  return current === undefined || earlier.length + 1 < lines.length
+    ? { invalid: `it is not ${KEY_BYTES} bytes in base64; make one with: openssl rand -base64 ${KEY_BYTES}` }
+    : { ...current, earlier };
+}
+
+function parseLine(line: string): SingleKey | undefined {
+  const bytes = Buffer.from(line, 'base64');
+  return /^[A-Za-z0-9+/_-]+={0,2}$/.test(line) && bytes.length === KEY_BYTES
+    ? { bytes, id: createHash('sha256').update(bytes).digest('hex').slice(0, ID_CHARS) }
+    : undefined;
+}
+
+export function keysOf(key: BackupKey | undefined): readonly SingleKey[] {
+  return key === undefined ? [] : [key, ...key.earlier];
+}
+
+export function keyIdsOf(key: BackupKey | undefined): readonly string[] {
+  return keysOf(key).map(({ id }) => id);
 }
 
 export function cipherOf({ id }: BackupKey): BackupCipher {

@@ -24,9 +24,15 @@ export type BackupManifest = {
     readonly uid: string | null;
     readonly id: EtcdId;
     readonly generation: number;
+    /** Counts the rollbacks of this cluster ID, starting at 1. Absent means 1. */
+    readonly timeline?: number;
+    /** The history that the data of this cluster ID was restored from. */
+    readonly parent?: string;
   };
   /** Name of the EtcdBackup whose schedule it is of; null for one that was asked for. */
   readonly schedule: string | null;
+  /** Set if the schedule also archives changes. */
+  readonly continuous?: true;
   readonly etcd: {
     readonly version: string;
     readonly memberId: EtcdId;
@@ -72,8 +78,11 @@ const manifestSchema = v.object({
     uid: v.nullable(v.string()),
     id: etcdIdSchema,
     generation: v.pipe(count, v.minValue(1)),
+    timeline: v.exactOptional(v.pipe(count, v.minValue(1))),
+    parent: v.exactOptional(v.string()),
   }),
   schedule: v.nullable(v.string()),
+  continuous: v.exactOptional(v.literal(true)),
   etcd: v.object({
     version: v.pipe(
       v.string(),

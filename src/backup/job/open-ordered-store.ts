@@ -1,12 +1,28 @@
 import type { BackupOrder } from '../../resources/backup/backup-order.ts';
+import type { BackupKey } from '../format/key.ts';
 import type { BackupStore } from '../store/backup-store.ts';
 import { openStore } from '../store/open-store.ts';
 import { rateLimitedStore } from '../store/rate-limited-store.ts';
-import { readSecret } from './read-secrets.ts';
+import { keyIn, readSecrets } from './read-secrets.ts';
 import { storeSettingsOf } from './store-settings-of.ts';
 
-/** Where the backups of an order go, as fast as it allows. */
-export async function openOrderedStore(order: BackupOrder): Promise<BackupStore> {
-  const store = await openStore(storeSettingsOf(order.store, readSecret));
-  return order.bytesPerSecond === undefined ? store : rateLimitedStore(store, order.bytesPerSecond);
+type StoreOrder = Pick<BackupOrder, 'store' | 'secrets' | 'isEncrypted' | 'bytesPerSecond'>;
+
+export type OpenedStore = AsyncDisposable & {
+  readonly store: BackupStore;
+  readonly key: BackupKey | undefined;
+};
+
+/** Opens the store of a Job with its mounted Secrets. */
+export async function openOrderedStore(
+  order: StoreOrder,
+  secrets = readSecrets(order.secrets),
+): Promise<OpenedStore> {
+  const key = order.isEncrypted ? keyIn(secrets) : undefined;
+  const store = await openStore(storeSettingsOf(order.store, secrets));
+  return {
+    store: order.bytesPerSecond === undefined ? store : rateLimitedStore(store, order.bytesPerSecond),
+    key,
+    [Symbol.asyncDispose]: () => store.close(),
+  };
 }

@@ -1,4 +1,5 @@
 /** Builds the data directory that the Job of a restore serves, from a backup or from a surviving member. */
+
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hasherOf } from '../../etcd/etcdutl.ts';
@@ -10,14 +11,12 @@ import { type BackupPick, type RestoreOrder, WORK_PATH } from '../../resources/r
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { fetchData } from '../../transfer/fetch-data.ts';
 import type { DataWish } from '../restore/build-data.ts';
-import type { BuiltData } from '../restore/build-data-at.ts';
 import { buildFromSurvivor } from '../restore/build-from-survivor.ts';
+import type { BuiltData } from '../restore/build-picked.ts';
 import { buildPicked } from '../restore/build-picked.ts';
 import { loneEtcd, spawnedEtcd } from '../restore/spawn-private-etcd.ts';
-import { openStore } from '../store/open-store.ts';
 import { findEtcdPrograms } from './etcd-programs.ts';
-import { readKey, readSecret } from './read-secrets.ts';
-import { storeSettingsOf } from './store-settings-of.ts';
+import { openOrderedStore } from './open-ordered-store.ts';
 
 export type PreparedCopy = {
   /** Undefined if the source is a surviving member. */
@@ -61,21 +60,16 @@ type SurvivorPick = Exclude<RestoreOrder['pick'], BackupPick>;
 
 async function makeOfBackup(
   { etcd, etcdutl }: Programs,
-  { store: ordered, isEncrypted, pick }: RestoreOrder & { readonly pick: BackupPick },
+  order: RestoreOrder & { readonly pick: BackupPick },
   data: DataWish,
   signal: AbortSignal,
 ): Promise<BuiltData> {
-  if (ordered === null) {
+  if (order.store === null) {
     throw new Error('the operator did not say where the backup is stored');
   }
-  const key = isEncrypted ? readKey() : undefined;
-  const store = await openStore(storeSettingsOf(ordered, readSecret));
-  try {
-    const deps = { store, key, etcdutl, hasher: hasherOf(etcdutl, data.version), etcd: spawnedEtcd(etcd) };
-    return await buildPicked(deps, pick, data, join(WORK_PATH, 'fetched'), signal);
-  } finally {
-    await store.close();
-  }
+  await using opened = await openOrderedStore({ ...order, store: order.store });
+  const deps = { ...opened, etcdutl, hasher: hasherOf(etcdutl, data.version), etcd: spawnedEtcd(etcd) };
+  return await buildPicked(deps, order.pick, data, join(WORK_PATH, 'fetched'), signal);
 }
 
 function makeOfSurvivor(

@@ -12,31 +12,42 @@ export function archiveStatusOf(
   observedGeneration: number,
   nowMs: number,
 ): EtcdBackupStatus & { readonly conditions: readonly [Condition] } {
-  const { newestRevision, newestAtMs, segments } = state;
+  const { history, newestRevision, newestAtMs, confirmedAtMs, segments } = state;
   const lagMs = lagMsOf(state, nowMs);
   const said = verdictOf(state);
   const archiving = { type: 'Archiving', ...said };
   const lastTransitionTime = transitionTime(before && [before], archiving, timestampOf(nowMs));
   return {
     archive: {
+      reportTime: timestampOf(nowMs),
+      ...(history === undefined ? {} : { history }),
+      ...(confirmedAtMs === undefined ? {} : { confirmedTime: timestampOf(confirmedAtMs) }),
       ...(newestRevision === undefined ? {} : { newestRevision: Number(newestRevision) }),
       ...(newestAtMs === undefined ? {} : { newestTime: timestampOf(newestAtMs) }),
       segments,
-      ...(lagMs === undefined ? {} : { lagSeconds: Math.ceil(lagMs / 1_000) }),
+      ...(lagMs === undefined ? {} : { lagSeconds: Math.floor(lagMs / 1_000) }),
     },
     conditions: [{ ...archiving, observedGeneration, lastTransitionTime }],
   };
 }
 
 function verdictOf({
-  clusterId,
+  history,
+  isSnapshotting,
   problem,
   gap,
 }: ArchiveState): Pick<Condition, 'status' | 'reason' | 'message'> {
+  if (isSnapshotting) {
+    return {
+      status: 'Unknown',
+      reason: 'Snapshotting',
+      message: 'Taking the snapshot that new changes are added to.',
+    };
+  }
   if (problem !== undefined) {
     return { status: 'False', reason: 'Interrupted', message: `No changes are stored now: ${problem}.` };
   }
-  if (clusterId === undefined) {
+  if (history === undefined) {
     return {
       status: 'Unknown',
       reason: 'Starting',
@@ -48,7 +59,7 @@ function verdictOf({
     : {
         status: 'True',
         reason: 'GapClosed',
-        message: `Changes are stored again. What happened after revision ${gap.after} and before ${gap.before} is lost, since etcd had compacted it: no restore can go there.`,
+        message: `Changes are stored again. What happened after revision ${gap.after} and before ${gap.before} was not archived, and cannot be restored.`,
       };
 }
 

@@ -1,15 +1,10 @@
 /** How a backup goes, in the status of its EtcdBackup. */
+
 import type { EtcdBackupStatus } from '../../api/etcd-backup.ts';
 import type { Condition } from '../../api/kubernetes.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { BackupManifest } from '../format/manifest.ts';
-
-/** `CamelCase` of an error's code, as reasons of conditions are written. */
-export function reasonOf(code: string | undefined): string {
-  return code === undefined
-    ? 'BackupFailed'
-    : code.toLowerCase().replaceAll(/(^|_)([a-z])/g, (_, _gap, letter: string) => letter.toUpperCase());
-}
+import { isPermanent, problemOf } from './job-errors.ts';
 
 type Begun = { readonly startTime: string; readonly observedGeneration: number };
 
@@ -24,12 +19,13 @@ export function runningStatus(begun: Begun, memberID: string, progressBytes: num
   };
 }
 
-/** It is tried again; whether for the last time only the operator can tell. */
-export function failedStatus(begun: Begun, code: string | undefined, message: string): EtcdBackupStatus {
+/** Kubernetes retries an error that is not permanent, and the operator reports when the retries are used up. */
+export function failedStatus(begun: Begun, error: unknown): EtcdBackupStatus {
+  const { reason, message } = problemOf(error);
   return {
     ...begun,
-    phase: 'Running',
-    conditions: [ready('False', reasonOf(code), `${message}.`, begun)],
+    phase: isPermanent(error) ? 'Failed' : 'Running',
+    conditions: [ready('False', reason, message, begun)],
   };
 }
 

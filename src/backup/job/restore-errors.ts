@@ -1,13 +1,13 @@
-/** Separates the errors of a restore that a retry may cure from those that need a different request. */
+/** Reports the error of a restore, with the field to change if no retry can cure it. */
 import type { RestoreJobReport } from '../../api/etcd-restore.ts';
 import type { RestoreOrder } from '../../resources/restore/restore-order.ts';
-import { errorCode, errorText } from '../../runtime/error-text.ts';
-import { reasonOf } from './report-backup.ts';
+import { errorCode } from '../../runtime/error-text.ts';
+import { isPermanent, problemOf } from './job-errors.ts';
 
 const BACKUP = 'spec.backupName or spec.source.path';
 const KEY = 'encryption.keySecret of spec.source, or of the EtcdBackup';
 
-/** For each permanent error, the field to change. A field of the cluster's spec starts with a dot. */
+/** A field of the cluster's spec starts with a dot. The errors of stores and Secrets name their field themselves. */
 const FIELDS: Readonly<Record<string, string>> = {
   BACKUP_MISSING: BACKUP,
   STORE_OBJECT_MISSING: BACKUP,
@@ -15,11 +15,11 @@ const FIELDS: Readonly<Record<string, string>> = {
   SNAPSHOT_DAMAGED: BACKUP,
   BACKUP_UNFIT: BACKUP,
   CHANGES_UNREADABLE: 'spec.pointInTime',
-  POINT_MISSING: 'spec.pointInTime',
+  POINT_MISSING: 'spec.pointInTime (and spec.history, to select a history)',
+  HISTORY_AMBIGUOUS: 'spec.history (--history of kubectl etcd) to one of these IDs',
   BACKUP_KEY_WRONG: KEY,
   BACKUP_KEY_UNUSABLE: KEY,
   BACKUP_UNDECIPHERABLE: KEY,
-  STORE_PLACE_MISSING: 'the bucket, container or path of spec.source, or of the EtcdBackup',
   BACKUP_TOO_NEW: '.version',
   BACKUP_NEEDS_TLS: '.security.tls',
 };
@@ -28,11 +28,12 @@ export function errorReportOf(
   error: unknown,
   { replaces }: Pick<RestoreOrder, 'replaces'>,
 ): RestoreJobReport {
-  const code = errorCode(error);
-  const report = { reason: reasonOf(code), message: `${errorText(error)}.`, isError: true };
-  const field = FIELDS[code ?? ''];
+  const report = { ...problemOf(error), isError: true };
+  const field = FIELDS[errorCode(error) ?? ''];
   if (field === undefined) {
-    return report;
+    return isPermanent(error)
+      ? { ...report, message: `${report.message} Then restore again under a new name.`, isPermanent: true }
+      : report;
   }
   const ofCluster = replaces === null ? `spec.clusterTemplate${field}` : `spec${field} of the EtcdCluster`;
   const remedy = `Change ${field.startsWith('.') ? ofCluster : field}, and restore again under a new name.`;

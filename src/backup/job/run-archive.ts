@@ -1,115 +1,140 @@
-/** Stores every change between the backups of a schedule, and tells its EtcdBackup how far it is. */
+/** The Pod that stores every change between the snapshots of a schedule, and reports how far it has come. */
+
 import type { RequestListener } from 'node:http';
+import { isDeepStrictEqual } from 'node:util';
 import type { Condition } from '../../api/kubernetes.ts';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
-import { createHttpObjectApi } from '../../kube/http-object-api.ts';
-import { createHttpTransport } from '../../kube/http-transport.ts';
 import type { ObjectWriter } from '../../kube/object-api.ts';
 import { failureText } from '../../kube/outcome.ts';
-import { podCredentials } from '../../kube/pod-credentials.ts';
+import type { BackupOrder } from '../../resources/backup/backup-order.ts';
 import {
-  ARCHIVE_OWNER,
   ARCHIVE_PORT,
-  type BackupOrder,
+  ARCHIVE_REPORT_MS,
   ORDER_VARIABLE,
   parseBackupOrder,
+  STATUS_OWNERS,
 } from '../../resources/backup/backup-order.ts';
-import { API_ACCESS_PATH } from '../../resources/paths.ts';
 import { createBoundedServer } from '../../runtime/bounded-server.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { type ArchiveState, afterNews, NO_ARCHIVE } from '../archive/archive-state.ts';
+import type { ArchiveState } from '../archive/archive-state.ts';
+import { afterNews, NO_ARCHIVE } from '../archive/archive-state.ts';
 import type { ArchiveNews } from '../archive/record-changes.ts';
 import { recordCluster } from '../archive/record-cluster.ts';
+import type { Environment } from './job-status.ts';
+import { openJobStatus } from './job-status.ts';
 import { openCluster } from './open-cluster.ts';
 import { openOrderedStore } from './open-ordered-store.ts';
-import { readKey } from './read-secrets.ts';
+import type { Secrets } from './read-secrets.ts';
+import { readSecrets } from './read-secrets.ts';
 import { archiveMetricsOf, archiveStatusOf } from './report-archive.ts';
+import { catalogStatusOf } from './report-catalog.ts';
 
-type Environment = Readonly<Record<string, string | undefined>>;
+/** The first report comes early, because the operator waits for it. */
+const FIRST_REPORT_MS = 3_000;
 
-/** People look seldom; metrics are always fresh. */
-const REPORT_EVERY_MS = 15_000;
-/** The kubelet, and whoever collects metrics. */
-const ROOM = { connections: 16 };
+/** The kubelet and Prometheus connect. */
+const SERVER_LIMITS = { connections: 16 };
 
-/** Works until `signal` fires. Rejects where only another start can help, such as with other credentials. */
+/** A permanent error needs a change by the user, so there is no hurry. */
+const RETRY_MS = 30_000;
+
+/** Works until `signal` fires. It retries every error, so that its status and metrics keep naming the cause. */
 export async function runArchive(
   environment: Environment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
   const order = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
-  const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
-  const api = createHttpObjectApi({ transport, fieldManager: ARCHIVE_OWNER });
+  await using status = openJobStatus(environment, logger);
   let state = NO_ARCHIVE;
   const server = createBoundedServer(
-    ROOM,
-    pagesOf(() => state),
+    SERVER_LIMITS,
+    endpointsOf(() => state),
   ).listen(ARCHIVE_PORT);
-  const over = new AbortController();
-  const reporting = report(api, order, () => state, logger, over.signal);
-  try {
-    await archive(
-      order,
-      (news) => {
-        state = afterNews(state, news, Date.now());
-        if (news.kind !== 'seen' && news.kind !== 'stored') {
-          const { kind, ...facts } = news;
-          logger.info(
-            'history' in facts ? { member: facts.member.clientUrl } : textsOf(facts),
-            `archive: ${kind}`,
-          );
-        }
-      },
-      signal,
-    );
-  } catch (error) {
-    state = afterNews(state, { kind: 'interrupted', why: errorText(error) }, Date.now());
-    throw error;
-  } finally {
-    over.abort();
-    await reporting;
-    server.close();
-    await transport.close();
+  const stopped = new AbortController();
+  const reporting = keepReporting(status.api, order, () => state, logger, stopped.signal);
+  const onNews = (news: ArchiveNews, location: string): void => {
+    state = afterNews(state, news);
+    logNews(logger, news);
+    if (news.kind === 'follows') {
+      const catalog = catalogStatusOf(order, { location, histories: news.histories, atMs: Date.now() });
+      status
+        .writerOf(order.backup, STATUS_OWNERS.catalog)
+        .settle({ catalog }, signal)
+        .catch(() => undefined);
+    }
+  };
+  while (!signal.aborted) {
+    try {
+      await archiveUntilSecretsChange(order, onNews, signal);
+    } catch (error) {
+      onNews({ kind: 'interrupted', why: errorText(error) }, '');
+      await systemClock.pause(RETRY_MS, signal);
+    }
   }
+  stopped.abort();
+  await reporting;
+  server.close();
 }
 
-async function archive(
+/** The kubelet updates mounted Secrets. New credentials or a new key take effect by starting over. */
+async function archiveUntilSecretsChange(
   order: BackupOrder,
-  onNews: (news: ArchiveNews) => void,
+  onNews: (news: ArchiveNews, location: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const { name, uid, generation } = order.cluster;
-  const { namespace } = order.backup;
-  const key = order.isEncrypted ? readKey() : undefined;
+  const secrets = readSecrets(order.secrets);
+  await using opened = await openOrderedStore(order, secrets);
   const cluster = await openCluster(order);
-  const store = await openOrderedStore(order);
+  const changed = new AbortController();
+  using _watch = setInterval(() => {
+    if (haveChanged(order, secrets)) {
+      changed.abort();
+    }
+  }, ARCHIVE_REPORT_MS);
   try {
     await recordCluster(
       {
-        ...cluster,
-        store,
-        key,
+        ...{ ...cluster, store: opened.store, key: opened.key, maxLagMs: order.schedule?.maxLagMs ?? 0 },
         compression: order.compression ? 'zstd' : 'none',
-        maxLagMs: order.schedule?.maxLagMs ?? 0,
         clientUrls: async () => {
           await cluster.renew();
           return cluster.clientUrls;
         },
-        onNews,
+        onNews: (news) => onNews(news, opened.store.place),
       },
-      { name, namespace, uid, generation, schedule: order.backup.name },
-      signal,
+      { ...order.cluster, namespace: order.backup.namespace, schedule: order.backup.name },
+      AbortSignal.any([signal, changed.signal]),
     );
   } finally {
     cluster.close();
-    await store.close();
   }
 }
 
-function pagesOf(stateNow: () => ArchiveState): RequestListener {
+function haveChanged(order: BackupOrder, secrets: Secrets): boolean {
+  try {
+    return !isDeepStrictEqual(readSecrets(order.secrets), secrets);
+  } catch {
+    return true;
+  }
+}
+
+function logNews(logger: Logger, news: ArchiveNews): void {
+  if (news.kind === 'follows') {
+    logger.info(
+      { member: news.member.clientUrl, history: news.history.id, after: String(news.from) },
+      'archive: follows',
+    );
+  } else if (news.kind === 'gap') {
+    logger.warn({ after: String(news.after), before: String(news.before) }, 'archive: gap');
+  } else if (news.kind === 'needs-snapshot' || news.kind === 'interrupted') {
+    logger[news.kind === 'interrupted' ? 'warn' : 'info']({ why: news.why }, `archive: ${news.kind}`);
+  }
+}
+
+function endpointsOf(stateNow: () => ArchiveState): RequestListener {
   return ({ url }, response) => {
     if (url === '/metrics') {
       response.setHeader('content-type', 'text/plain; version=0.0.4');
@@ -120,8 +145,8 @@ function pagesOf(stateNow: () => ArchiveState): RequestListener {
   };
 }
 
-/** Until `signal` fires, and once more then. */
-async function report(
+/** Reports until `signal` fires, and once more after that. */
+async function keepReporting(
   api: Pick<ObjectWriter, 'applyStatus'>,
   { backup: { generation, ...metadata } }: BackupOrder,
   stateNow: () => ArchiveState,
@@ -129,13 +154,15 @@ async function report(
   signal: AbortSignal,
 ): Promise<void> {
   let condition: Condition | undefined;
-  let isLast = false;
-  while (!isLast) {
-    await systemClock.pause(REPORT_EVERY_MS, signal);
+  for (let isLast = false; !isLast; ) {
+    await systemClock.pause(condition === undefined ? FIRST_REPORT_MS : ARCHIVE_REPORT_MS, signal);
     isLast = signal.aborted;
     const status = archiveStatusOf(stateNow(), condition, generation, Date.now());
-    const outcome = await systemClock.bounded(REPORT_EVERY_MS, new AbortController().signal, (scope) =>
-      api.applyStatus(ETCD_BACKUP, { metadata, status }, scope),
+    const outcome = await api.applyStatus(
+      ETCD_BACKUP,
+      { metadata, status },
+      AbortSignal.timeout(ARCHIVE_REPORT_MS),
+      STATUS_OWNERS.archive,
     );
     if (outcome.kind === 'done') {
       [condition] = status.conditions;
@@ -143,9 +170,4 @@ async function report(
       logger.warn({ why: failureText(outcome) }, 'status not written');
     }
   }
-}
-
-/** JSON has no place for numbers as large as revisions may be. */
-function textsOf(facts: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> {
-  return Object.fromEntries(Object.entries(facts).map(([name, value]) => [name, String(value)]));
 }

@@ -1,121 +1,135 @@
-/** The Job of one EtcdBackup: takes it, and tells its object how it goes. */
-import type { EtcdBackupStatus } from '../../api/etcd-backup.ts';
-import { ETCD_BACKUP } from '../../api/own-kinds.ts';
-import { createHttpObjectApi } from '../../kube/http-object-api.ts';
-import { createHttpTransport } from '../../kube/http-transport.ts';
-import { podCredentials } from '../../kube/pod-credentials.ts';
+/** The Job of one backup: takes it, reports its progress, and applies the retention policy. */
+
+import type { BackupOrder } from '../../resources/backup/backup-order.ts';
 import {
-  type BackupOrder,
   JOB_VARIABLE,
   ORDER_VARIABLE,
   parseBackupOrder,
+  STATUS_OWNERS,
 } from '../../resources/backup/backup-order.ts';
-import { API_ACCESS_PATH } from '../../resources/paths.ts';
-import { errorCode, errorText } from '../../runtime/error-text.ts';
+import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
+import type { ManifestCache } from '../catalog/read-catalog.ts';
+import { isBackupObject } from '../catalog/read-catalog.ts';
 import type { BackupManifest } from '../format/manifest.ts';
-import { type Pruned, pruneBackups } from '../retention/prune-backups.ts';
-import { removeUnfinished } from '../retention/remove-unfinished.ts';
+import { LEFTOVER_AGE_MS } from '../retention/plan-retention.ts';
+import { pruneBackups } from '../retention/prune-backups.ts';
 import type { BackupStore } from '../store/backup-store.ts';
-import { folderOf, snapshotNameOf } from '../take/backup-names.ts';
-import { takeBackup } from '../take/take-backup.ts';
+import { takeCatalogedBackup } from '../take/take-cataloged-backup.ts';
 import { beginRun } from './begin-run.ts';
+import type { Environment } from './job-status.ts';
+import { openJobStatus } from './job-status.ts';
 import { openCluster } from './open-cluster.ts';
+import type { OpenedStore } from './open-ordered-store.ts';
 import { openOrderedStore } from './open-ordered-store.ts';
-import { readKey } from './read-secrets.ts';
 import { completedStatus, failedStatus, runningStatus } from './report-backup.ts';
-import { reportSchedule } from './report-schedule.ts';
-import { StatusWriter } from './status-writer.ts';
+import { catalogStatusOf, folderOfOrder, listStore, ownerOf } from './report-catalog.ts';
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
-/** What a killed Job has left in the store is removed by the first one that comes so much later. */
-const LEFTOVER_AGE_MS = 24 * 3_600_000;
-
-/** Rejects with what went wrong, once the object says so. */
+/** Rejects with the error after the status reports it. */
 export async function runBackupJob(
   environment: Environment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
   const order = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
-  const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
-  const api = createHttpObjectApi({ transport, fieldManager: 'quorate-backup' });
-  const { generation, ...backup } = await beginRun(api, order, environment[JOB_VARIABLE] ?? '', signal);
-  const status = new StatusWriter<EtcdBackupStatus>({
-    api,
-    type: ETCD_BACKUP,
-    object: backup,
-    logger,
-    nowMs: () => performance.now(),
-  });
-  const begun = { startTime: timestampOf(Date.now()), observedGeneration: generation };
-  const onProgress = (member: string, bytes: number): void =>
-    status.soon(() => runningStatus(begun, member, bytes), signal);
+  await using status = openJobStatus(environment, logger);
+  const run = await beginRun(status.api, order, environment[JOB_VARIABLE] ?? '', signal);
+  const writer = status.writerOf(run, STATUS_OWNERS.backup);
+  const begun = { startTime: timestampOf(Date.now()), observedGeneration: run.generation };
+  const cache: ManifestCache = new Map();
+  await using cleanUps = new AsyncDisposableStack();
+  let store: BackupStore;
   try {
-    const { manifest, place, pruned } = await backUp(order, onProgress, signal);
-    logger.info({ stored: manifest.stored.name, revision: manifest.etcd.revision, pruned }, 'backup stored');
-    await status.settle(completedStatus(begun, manifest, place, Date.now()), signal);
-    if (order.schedule !== null) {
-      await reportSchedule(api, order, pruned, logger, signal);
-    }
+    const opened = cleanUps.use(await openOrderedStore(order));
+    store = opened.store;
+    const onProgress = (member: string, bytes: number): void =>
+      writer.soon(() => runningStatus(begun, member, bytes), signal);
+    const manifest = await backUp(order, { ...opened, onProgress, cache }, signal);
+    logger.info({ stored: manifest.stored.name, revision: manifest.etcd.revision }, 'backup stored');
+    await writer.settle(completedStatus(begun, manifest, store.place, Date.now()), signal);
   } catch (error) {
-    await status.settle(failedStatus(begun, errorCode(error), errorText(error)), signal);
+    await writer.settle(failedStatus(begun, error), signal).catch(() => undefined);
     throw error;
-  } finally {
-    await transport.close();
+  }
+  if (order.schedule !== null) {
+    const success = { lastSuccessfulTime: timestampOf(Date.now()) };
+    await status.writerOf(order.backup, STATUS_OWNERS.backup).settle(success, signal);
+  }
+  // The backup is stored, so a failure from here on must not make Kubernetes take another one.
+  try {
+    const retentionError = await cleanUp(store, order, cache, logger, signal);
+    const catalog = catalogStatusOf(order, {
+      ...(await listStore(store, order, signal, cache)),
+      retentionError,
+    });
+    await status.writerOf(order.backup, STATUS_OWNERS.catalog).settle({ catalog }, signal);
+  } catch (error) {
+    logger.warn({ why: errorText(error) }, 'failed to report the catalog');
   }
 }
 
-async function backUp(
-  order: BackupOrder,
-  onProgress: (member: string, bytes: number) => void,
-  signal: AbortSignal,
-): Promise<{ readonly manifest: BackupManifest; readonly place: string; readonly pruned: Pruned }> {
-  const key = order.isEncrypted ? readKey() : undefined;
+type BackUpDeps = Pick<OpenedStore, 'store' | 'key'> & {
+  readonly onProgress: (member: string, bytes: number) => void;
+  readonly cache: ManifestCache;
+};
+
+async function backUp(order: BackupOrder, deps: BackUpDeps, signal: AbortSignal): Promise<BackupManifest> {
+  const { store, key, onProgress, cache } = deps;
+  const { backup, schedule } = order;
   const cluster = await openCluster(order);
-  const store = await openOrderedStore(order);
   let member = '';
   try {
-    await store.tidy(LEFTOVER_AGE_MS, signal);
-    const manifest = await takeBackup(
+    return await takeCatalogedBackup(
       {
-        ...cluster,
-        store,
-        key,
+        ...{ ...cluster, store, key, nowMs: Date.now },
         compression: order.compression ? 'zstd' : 'none',
-        nameOf: snapshotNameOf,
         onMember: ({ status }) => {
           member = status.memberId;
         },
         onProgress: (bytes) => onProgress(member, bytes),
-        nowMs: () => Date.now(),
       },
       {
-        name: order.cluster.name,
-        namespace: order.backup.namespace,
-        uid: order.cluster.uid,
-        generation: order.cluster.generation,
-        schedule: order.schedule === null ? null : order.backup.name,
-        clientUrls: cluster.clientUrls,
+        ...{ ...order.cluster, namespace: backup.namespace, clientUrls: cluster.clientUrls },
+        schedule: schedule === null ? null : backup.name,
+        isContinuous: schedule?.maxLagMs !== undefined,
       },
       signal,
+      cache,
     );
-    return { manifest, place: store.place, pruned: await prune(store, order, signal) };
   } finally {
     cluster.close();
-    await store.close();
   }
 }
 
-/** Only once there is another good one. */
-async function prune(store: BackupStore, order: BackupOrder, signal: AbortSignal): Promise<Pruned> {
-  const { backup, cluster, schedule } = order;
-  const folder = folderOf({ namespace: backup.namespace, name: cluster.name });
-  if (schedule === null) {
-    return { removed: await removeUnfinished(store, folder, Date.now(), signal), refused: undefined };
-  }
-  const { maxBackups, maxAgeMs, keep } = schedule.retention;
-  return pruneBackups(store, folder, backup.name, { maxBackups, maxAgeMs, keep }, Date.now(), signal);
+/** Returns why expired backups remain, if any do. */
+async function cleanUp(
+  store: BackupStore,
+  order: BackupOrder,
+  cache: ManifestCache,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const folder = folderOfOrder(order);
+  const { maxBackups, maxAgeMs, keep } = order.schedule?.retention ?? {};
+  const owner = { ...ownerOf(order), schedule: order.schedule === null ? null : order.backup.name };
+  const { removed, refused } = await pruneBackups(
+    store,
+    folder,
+    owner,
+    { maxBackups, maxAgeMs, keep },
+    Date.now(),
+    signal,
+    cache,
+  );
+  logger[refused === undefined ? 'info' : 'warn'](
+    { removed: removed.length, why: refused },
+    'retention applied',
+  );
+  await store
+    .tidy({ prefix: folder, isOwn: isBackupObject, olderThanMs: LEFTOVER_AGE_MS }, signal)
+    .catch((error: unknown) =>
+      logger.warn({ why: errorText(error) }, 'failed to remove interrupted uploads'),
+    );
+  return refused;
 }

@@ -81,6 +81,7 @@ class DefragRun {
       await this.#take(step, signal);
       await pause(LOOK_AGAIN_MS, signal);
     }
+    throw new Error('the Job was stopped before it had defragmented all members');
   }
 
   async #take(step: Exclude<DefragStep, { kind: 'done' }>, signal: AbortSignal): Promise<void> {

@@ -1,76 +1,72 @@
-/** Proves the newest backup of a schedule by restoring it, and tells its EtcdBackup. */
+/** The Job of a restore test: restores the latest state of a schedule, and reports the result in its status. */
+
 import type { EtcdBackupStatus } from '../../api/etcd-backup.ts';
 import type { Condition } from '../../api/kubernetes.ts';
-import { ETCD_BACKUP } from '../../api/own-kinds.ts';
 import { transitionTime } from '../../api/transition-time.ts';
-import { createHttpObjectApi } from '../../kube/http-object-api.ts';
-import { createHttpTransport } from '../../kube/http-transport.ts';
-import { podCredentials } from '../../kube/pod-credentials.ts';
-import { type BackupOrder, ORDER_VARIABLE, parseBackupOrder } from '../../resources/backup/backup-order.ts';
-import { API_ACCESS_PATH } from '../../resources/paths.ts';
-import { WORK_PATH } from '../../resources/restore/restore-order.ts';
+import type { Problem } from '../../model/problem.ts';
+import type { BackupOrder } from '../../resources/backup/backup-order.ts';
+import { ORDER_VARIABLE, parseBackupOrder, STATUS_OWNERS } from '../../resources/backup/backup-order.ts';
+import { schedulePickOf, WORK_PATH } from '../../resources/restore/restore-order.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { errorCode, errorText } from '../../runtime/error-text.ts';
+import { errorCode } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { proveBackup } from '../drill/prove-backup.ts';
-import { pickBackup } from '../restore/pick-backup.ts';
-import { folderOf } from '../take/backup-names.ts';
-import { conditionsOf } from './conditions-of.ts';
 import { findEtcdPrograms } from './etcd-programs.ts';
+import { problemOf } from './job-errors.ts';
+import type { Environment } from './job-status.ts';
+import { openJobStatus } from './job-status.ts';
 import { openOrderedStore } from './open-ordered-store.ts';
-import { readKey } from './read-secrets.ts';
-import { reasonOf } from './report-backup.ts';
-import { StatusWriter } from './status-writer.ts';
+import { readBackupStatus } from './read-backup-status.ts';
+import { folderOfOrder } from './report-catalog.ts';
 
-/** Rejects with what went wrong, once the object says so. */
-export async function runDrill(
-  environment: Readonly<Record<string, string | undefined>>,
-  logger: Logger,
-  signal: AbortSignal,
-): Promise<void> {
+/** Rejects with the error after the status reports it. */
+export async function runDrill(environment: Environment, logger: Logger, signal: AbortSignal): Promise<void> {
   const order = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
-  const { generation, ...object } = order.backup;
-  const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
-  const api = createHttpObjectApi({ transport, fieldManager: 'quorate-drill' });
-  const nowMs = () => performance.now();
-  const status = new StatusWriter<EtcdBackupStatus>({ api, type: ETCD_BACKUP, object, logger, nowMs });
-  const conditionOf = async (
+  await using status = openJobStatus(environment, logger);
+  const before = await readBackupStatus(status.api, order.backup, signal);
+  const report = (
     verdict: Condition['status'],
-    reason: string,
-    message: string,
-  ): Promise<Condition> => {
+    problem: Problem,
+    lastVerifiedTime: string | undefined,
+  ): Promise<void> => {
     const verified = { type: 'Verified', status: verdict };
-    const before = await conditionsOf(api, object, signal);
-    const lastTransitionTime = transitionTime(before, verified, timestampOf(Date.now()));
-    return { ...verified, reason, message, observedGeneration: generation, lastTransitionTime };
+    const lastTransitionTime = transitionTime(before.conditions, verified, timestampOf(Date.now()));
+    const conditions = [
+      { ...verified, ...problem, observedGeneration: order.backup.generation, lastTransitionTime },
+    ];
+    // Server-side apply removes a field that its owner leaves out, so a failure repeats the last success.
+    const fields = { conditions, ...(lastVerifiedTime === undefined ? {} : { lastVerifiedTime }) };
+    return status.writerOf(order.backup, STATUS_OWNERS.drill).settle(fields, signal);
   };
   try {
-    const message = await drill(order, signal);
+    const message = await drill(order, before, signal);
     logger.info(message);
-    const verified = await conditionOf('True', 'Restored', message);
-    await status.settle({ lastVerifiedTime: timestampOf(Date.now()), conditions: [verified] }, signal);
+    await report('True', { reason: 'Restored', message }, timestampOf(Date.now()));
   } catch (error) {
-    const failed = await conditionOf('False', reasonOf(errorCode(error)), `${errorText(error)}.`);
-    await status.settle({ conditions: [failed] }, signal);
+    if (errorCode(error) === 'BACKUP_MISSING' && before.lastSuccessfulTime === undefined) {
+      await report(
+        'Unknown',
+        { reason: 'BackupAwaited', message: 'The schedule has not stored a backup yet.' },
+        undefined,
+      );
+      return;
+    }
+    await report('False', problemOf(error), before.lastVerifiedTime).catch(() => undefined);
     throw error;
-  } finally {
-    await transport.close();
   }
 }
 
-async function drill(order: BackupOrder, signal: AbortSignal): Promise<string> {
-  const { backup, cluster, isEncrypted } = order;
-  const key = isEncrypted ? readKey() : undefined;
+async function drill(order: BackupOrder, status: EtcdBackupStatus, signal: AbortSignal): Promise<string> {
+  await using opened = await openOrderedStore(order);
   const programs = await findEtcdPrograms(signal);
-  const store = await openOrderedStore(order);
-  try {
-    const folder = folderOf({ namespace: backup.namespace, name: cluster.name });
-    const manifest = await pickBackup(store, { kind: 'newest', folder, schedule: backup.name }, signal);
-    const deps = { store, key, programs, clock: systemClock };
-    await proveBackup(deps, manifest, WORK_PATH, signal);
-    return `The backup of ${manifest.takenAt} was restored into an etcd of its own, which serves the keys that the cluster had at revision ${manifest.etcd.revision}.`;
-  } finally {
-    await store.close();
-  }
+  const pick = {
+    ...schedulePickOf(folderOfOrder(order), order.backup.name, status),
+    clusterUid: order.cluster.uid,
+  };
+  const deps = { ...opened, programs, clock: systemClock };
+  const { manifest, revision } = await proveBackup(deps, pick, order.cluster.version, WORK_PATH, signal);
+  const replayed = revision - BigInt(manifest.etcd.revision);
+  const changes = replayed === 0n ? '' : `, and ${replayed} later revisions were replayed`;
+  return `The backup of ${manifest.takenAt} was restored into a separate etcd${changes}. That etcd served revision ${revision}.`;
 }

@@ -1,4 +1,5 @@
 /** The Job of an EtcdRestore: prepares the data for the cluster's first member, and serves it until it is removed. */
+
 import { once } from 'node:events';
 import type { EtcdRestoreStatus, RestoreJobReport } from '../../api/etcd-restore.ts';
 import { ETCD_RESTORE } from '../../api/own-kinds.ts';
@@ -17,13 +18,13 @@ import {
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { serveData } from '../../transfer/serve-data.ts';
+import { historyIdOf } from '../catalog/backup-names.ts';
+import type { Environment } from './job-status.ts';
 import { type PreparedCopy, prepareCopy } from './prepare-copy.ts';
 import { readIdentity } from './read-identity.ts';
 import { errorReportOf } from './restore-errors.ts';
 import { StatusWriter } from './status-writer.ts';
 import { whatIsLost } from './what-is-lost.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Never resolves: the operator deletes the Job when it is done. A Pod that is evicted must fail, to be replaced. */
 export async function runRestoreJob(
@@ -53,11 +54,12 @@ export async function runRestoreJob(
     const { listSha256, bytes } = served;
     const { clusterId: clusterID, revision, startRevision } = copy;
     const member = order.pick.kind === 'survivor' ? { member: order.pick.member } : {};
+    const history = copy.manifest === undefined ? {} : { history: historyIdOf(copy.manifest.cluster) };
     logger.info({ backup: copy.manifest?.stored.name, url, bytes }, 'data ready');
     await status.settle(
       {
         job: { reason: 'DataReady', message: await summaryOf(order, copy, signal) },
-        data: { url, listSha256, bytes, podUID, clusterID, revision, startRevision, ...member },
+        data: { url, listSha256, bytes, podUID, clusterID, revision, startRevision, ...member, ...history },
       },
       signal,
     );
@@ -80,7 +82,9 @@ async function summaryOf(
   signal: AbortSignal,
 ): Promise<string> {
   const source =
-    pick.kind === 'survivor' ? `the data of ${pick.member}` : `the backup of ${manifest?.takenAt}`;
+    pick.kind === 'survivor'
+      ? `the data of ${pick.member}`
+      : `the backup of ${manifest?.takenAt} in history ${manifest && historyIdOf(manifest.cluster)}`;
   const ready = `Revision ${revision} was prepared from ${source}.`;
   if (replaces === null || manifest === undefined) {
     return ready;

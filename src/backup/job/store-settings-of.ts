@@ -1,47 +1,35 @@
+import { join } from 'node:path';
 import type { OrderedStore } from '../../resources/backup/backup-order.ts';
-import { BACKUPS_PATH, type SecretFile } from '../../resources/backup/secret-files.ts';
+import { BACKUPS_PATH } from '../../resources/backup/secret-files.ts';
 import type { StoreSettings } from '../store/store-settings.ts';
+import type { Secrets } from './read-secrets.ts';
 
-/** What a mounted file holds; undefined where there is none. */
-type ReadSecret = (file: SecretFile) => string | undefined;
-
-/** The settings of an ordered store, with the secrets that are mounted for it. */
-export function storeSettingsOf(store: OrderedStore, secret: ReadSecret): StoreSettings {
+/** Returns the settings of a Job's store. */
+export function storeSettingsOf(store: OrderedStore, secrets: Secrets): StoreSettings {
   switch (store.storageType) {
     case 'S3': {
-      const { bucket, region, endpoint, path = '', forcePathStyle = false } = store.s3;
-      const accessKeyId = secret('accessKey');
-      const secretAccessKey = secret('secretKey');
+      const { bucket, region, endpoint, path = '', forcePathStyle = false, kmsKeyID } = store.s3;
+      const { serverSideEncryption: algorithm = kmsKeyID === undefined ? undefined : 'aws:kms' } = store.s3;
+      const { accessKey: accessKeyId, secretKey: secretAccessKey, sessionToken } = secrets;
       return {
-        kind: 's3',
-        bucket,
-        path,
-        region,
-        endpoint,
-        forcePathStyle,
+        ...{ kind: 's3', bucket, path, region, endpoint, forcePathStyle, ca: secrets['ca.crt'] },
         credentials:
           accessKeyId === undefined || secretAccessKey === undefined
             ? undefined
-            : { accessKeyId, secretAccessKey },
-        ca: secret('ca.crt'),
+            : { accessKeyId, secretAccessKey, ...(sessionToken === undefined ? {} : { sessionToken }) },
+        encryption: algorithm && { algorithm, kmsKeyId: kmsKeyID },
       };
     }
     case 'GCS': {
-      const { bucket, path = '' } = store.gcs;
-      return { kind: 'gcs', bucket, path, endpoint: undefined, serviceAccount: secret('serviceAccount') };
+      const { bucket, path = '', endpoint, kmsKeyName } = store.gcs;
+      return { kind: 'gcs', bucket, path, endpoint, kmsKeyName, serviceAccount: secrets.serviceAccount };
     }
     case 'Azure': {
-      const { account, container, path = '' } = store.azure;
-      return {
-        kind: 'azure',
-        account,
-        container,
-        path,
-        endpoint: undefined,
-        accountKey: secret('accountKey'),
-      };
+      const { account, container, path = '', endpoint, encryptionScope } = store.azure;
+      const { accountKey, sasToken } = secrets;
+      return { kind: 'azure', account, container, path, endpoint, encryptionScope, accountKey, sasToken };
     }
     case 'Local':
-      return { kind: 'folder', folder: `${BACKUPS_PATH}/${store.local.path ?? ''}` };
+      return { kind: 'folder', folder: join(BACKUPS_PATH, store.local.path ?? '') };
   }
 }

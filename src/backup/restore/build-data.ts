@@ -1,15 +1,17 @@
 /** Makes the data directory of a cluster's only member out of a stored backup. */
+
 import { createWriteStream } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { hashDatabase, restoreSnapshot, type SnapshotRestore } from '../../etcd/etcdutl.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
+import { BackupDamagedError } from '../catalog/read-manifest.ts';
 import type { BackupKey } from '../format/key.ts';
 import type { BackupManifest } from '../format/manifest.ts';
 import type { BackupStore } from '../store/backup-store.ts';
 import { BackupTooNewError } from './backup-too-new.ts';
-import { BackupDamagedError, readSnapshot } from './read-snapshot.ts';
+import { readSnapshot } from './read-snapshot.ts';
 import { type Replay, replayChanges } from './replay-changes.ts';
 
 export type BuildDataDeps = {

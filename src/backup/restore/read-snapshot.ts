@@ -1,22 +1,16 @@
 /** A stored snapshot, unpacked, and held against its manifest to the last byte. */
+
 import { errorText } from '../../runtime/error-text.ts';
+import { BackupDamagedError } from '../catalog/read-manifest.ts';
+import { BackupKeyError } from '../catalog/routes.ts';
 import type { ByteStream, StreamFacts } from '../format/byte-stream.ts';
 import { decompressed, isDecompressionError } from '../format/compression.ts';
 import { DecryptionError, decrypted } from '../format/encryption.ts';
 import type { BackupKey } from '../format/key.ts';
+import { keysOf } from '../format/key.ts';
 import type { BackupManifest } from '../format/manifest.ts';
 import { measured } from '../format/measured.ts';
 import type { BackupStore } from '../store/backup-store.ts';
-
-/** What the store gives is not what its manifest says. */
-export class BackupDamagedError extends Error {
-  readonly code = 'BACKUP_DAMAGED';
-}
-
-/** It cannot be opened with what was given; nothing was read. */
-class BackupKeyError extends Error {
-  readonly code = 'BACKUP_KEY_WRONG';
-}
 
 /**
  * The snapshot as etcd gave it. Whoever reads it must not use any of it before the end was reached: that is where a
@@ -25,12 +19,13 @@ class BackupKeyError extends Error {
 export async function readSnapshot(
   store: BackupStore,
   manifest: BackupManifest,
-  key: BackupKey | undefined,
+  keyring: BackupKey | undefined,
   signal: AbortSignal,
 ): Promise<ByteStream> {
   const { stored, snapshot, compression, encryption } = manifest;
-  if (encryption !== null && key?.id !== encryption.keyId) {
-    const given = key === undefined ? 'no key was given' : `the key that was given is ${key.id}`;
+  const key = keysOf(keyring).find(({ id }) => id === encryption?.keyId);
+  if (encryption !== null && key === undefined) {
+    const given = keyring === undefined ? 'no key was given' : `the key that was given is ${keyring.id}`;
     throw new BackupKeyError(
       `${stored.name} is encrypted with key ${encryption.keyId}, and ${given}: name the Secret that has that key`,
     );

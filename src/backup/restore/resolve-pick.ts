@@ -1,8 +1,9 @@
 /** Accepts a backup's path in every form that a user may copy: as the status shows it, relative, or as a folder. */
+
 import type { BackupPick } from '../../resources/restore/restore-order.ts';
+import { ENDINGS, readSnapshotName } from '../catalog/backup-names.ts';
+import { NoBackupError } from '../catalog/read-manifest.ts';
 import type { BackupStore } from '../store/backup-store.ts';
-import { ENDINGS, readSnapshotName } from '../take/backup-names.ts';
-import { NoBackupError } from './pick-backup.ts';
 
 /** Returns `pick` with a path relative to the store. A folder selects its newest backup. */
 export async function resolvePick(
@@ -15,8 +16,12 @@ export async function resolvePick(
   }
   const name = relativePath(store, pick.name);
   return !ENDINGS.test(name) && (await holdsBackups(store, asFolder(name), signal))
-    ? { kind: 'newest', folder: asFolder(name) }
-    : { kind: 'named', name };
+    ? {
+        kind: 'newest',
+        folder: asFolder(name),
+        ...(pick.history === undefined ? {} : { history: pick.history }),
+      }
+    : { ...pick, name };
 }
 
 function relativePath({ place }: BackupStore, path: string): string {

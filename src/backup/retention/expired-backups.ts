@@ -14,13 +14,13 @@ type Period = 'hourly' | 'daily' | 'weekly' | 'monthly';
 
 type Dated = { readonly takenAtMs: number };
 
-/** What of `backups` may go: never the newest, whatever the policy says. */
+/** Returns the backups that may be deleted. `backups` are ordered newest first, and the first one is always kept. */
 export function expiredBackups<B extends Dated>(
   backups: readonly B[],
   { maxBackups, maxAgeMs, keep }: RetentionPolicy,
   nowMs: number,
 ): readonly B[] {
-  const [newest, ...older] = backups.toSorted((a, b) => b.takenAtMs - a.takenAtMs);
+  const [newest, ...older] = backups;
   if (newest === undefined) {
     return [];
   }

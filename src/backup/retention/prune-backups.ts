@@ -1,74 +1,72 @@
-/** Removes what a schedule has stored and nobody wants any more, and nothing else. */
-import { storedHistories } from '../archive/stored-history.ts';
+/** Deletes what retention has expired. A failure here never fails the backup that was just stored. */
+
+import { errorCode, errorText } from '../../runtime/error-text.ts';
+import { MANIFEST_ENDING } from '../catalog/backup-names.ts';
+import type { StoredSnapshot } from '../catalog/history.ts';
+import type { ManifestCache } from '../catalog/read-catalog.ts';
+import { readCatalog } from '../catalog/read-catalog.ts';
 import type { BackupStore } from '../store/backup-store.ts';
-import { StoreError } from '../store/store-error.ts';
-import { MANIFEST_ENDING, type NamedBackup, readSnapshotName } from '../take/backup-names.ts';
-import { expiredBackups, type RetentionPolicy } from './expired-backups.ts';
-import { needlessChanges } from './needless-changes.ts';
-import { removeUnfinished } from './remove-unfinished.ts';
+import type { RetentionPolicy } from './expired-backups.ts';
+import type { RetentionOwner } from './plan-retention.ts';
+import { expiredSnapshots, leftoversOf, obsoleteSegments } from './plan-retention.ts';
 
 export type Pruned = {
-  /** Stems of backups that are gone, and names of changes that led on from them. */
+  /** The stems of deleted snapshots, and the names of other deleted objects. */
   readonly removed: readonly string[];
-  /** Why others are still there, such as an object lock. */
+  /** Why expired objects remain, such as an object lock. */
   readonly refused: string | undefined;
 };
 
-type Stored = NamedBackup & { readonly names: string[]; isComplete: boolean };
+/** A day of changes can be 17,000 segments. */
+const PARALLEL_DELETES = 8;
 
-/** `folder` is that of the cluster; see `folderOf`. */
+/** `folder` is the cluster's folder; see `folderOf`. */
 export async function pruneBackups(
   store: BackupStore,
   folder: string,
-  schedule: string,
+  owner: RetentionOwner,
   policy: RetentionPolicy,
   nowMs: number,
   signal: AbortSignal,
+  cache?: ManifestCache,
 ): Promise<Pruned> {
-  const backups = await storedBackups(store, folder, schedule, signal);
-  const complete = backups.filter(({ isComplete }) => isComplete);
   const removed: string[] = [];
-  try {
-    removed.push(...(await removeUnfinished(store, folder, nowMs, signal)));
-    for (const { stem, names } of expiredBackups(complete, policy, nowMs)) {
-      // The manifest first: without it the rest is no backup, and goes with the next run if this one is cut off.
-      for (const name of names.toSorted(manifestFirst)) {
+  let refused: string | undefined;
+  // A locked object does not keep the others from being deleted.
+  const remove = async (label: string, names: readonly string[]): Promise<boolean> => {
+    try {
+      for (const name of names) {
         await store.remove(name, signal);
       }
-      removed.push(stem);
+      removed.push(label);
+      return true;
+    } catch (error) {
+      if (errorCode(error) !== 'STORE_OBJECT_LOCKED') {
+        throw error;
+      }
+      refused ??= errorText(error);
+      return false;
     }
-    for (const { name } of needlessChanges(await storedHistories(store, folder, signal))) {
-      await store.remove(name, signal);
-      removed.push(name);
+  };
+  try {
+    const catalog = await readCatalog(store, folder, signal, cache);
+    const gone = new Set<StoredSnapshot>();
+    for (const snapshot of expiredSnapshots(catalog, owner, policy, nowMs)) {
+      // Without its manifest, the data is a leftover that a later run removes.
+      if (
+        await remove(snapshot.stem, [`${snapshot.stem}${MANIFEST_ENDING}`, snapshot.manifest.stored.name])
+      ) {
+        gone.add(snapshot);
+      }
+    }
+    const segments = owner.schedule === null ? [] : obsoleteSegments(catalog, owner, gone);
+    const names = [...segments.map((segment) => segment.name), ...leftoversOf(catalog, owner, nowMs)];
+    for (let at = 0; at < names.length; at += PARALLEL_DELETES) {
+      await Promise.all(names.slice(at, at + PARALLEL_DELETES).map((name) => remove(name, [name])));
     }
   } catch (error) {
-    if (error instanceof StoreError && !error.isPassing) {
-      return { removed, refused: error.message };
-    }
-    throw error;
+    signal.throwIfAborted();
+    return { removed, refused: errorText(error) };
   }
-  return { removed, refused: undefined };
-}
-
-async function storedBackups(
-  store: BackupStore,
-  folder: string,
-  schedule: string,
-  signal: AbortSignal,
-): Promise<readonly Stored[]> {
-  const found = new Map<string, Stored>();
-  for await (const { name } of store.list(folder, signal)) {
-    const read = readSnapshotName(name);
-    if (read?.schedule === schedule) {
-      const stored = found.get(read.stem) ?? { ...read, names: [], isComplete: false };
-      stored.names.push(name);
-      stored.isComplete ||= name.endsWith(MANIFEST_ENDING);
-      found.set(read.stem, stored);
-    }
-  }
-  return [...found.values()];
-}
-
-function manifestFirst(a: string, b: string): number {
-  return Number(b.endsWith(MANIFEST_ENDING)) - Number(a.endsWith(MANIFEST_ENDING));
+  return { removed, refused };
 }

@@ -1,36 +1,54 @@
-import { remoteErrorOf, type Verdict } from './remote-error.ts';
+import type { Verdict } from './remote-error.ts';
+import { ARCHIVED, LOCKED, noIdentity, remoteErrorOf } from './remote-error.ts';
 import type { AzureSettings } from './store-settings.ts';
 
+const DENIED: Verdict = [
+  'STORE_FORBIDDEN',
+  'the store denies access; grant the role Storage Blob Data Contributor, or a SAS with the permissions rwdl',
+];
+
 const BY_WORD: Readonly<Record<string, Verdict>> = {
-  ContainerNotFound: ['STORE_PLACE_MISSING', 'there is no such container: create it, or correct its name'],
+  ContainerNotFound: [
+    'STORE_PLACE_MISSING',
+    'the container does not exist; create it, or correct azure.container',
+  ],
+  ContainerBeingDeleted: ['STORE_PLACE_MISSING', 'the container is being deleted; correct azure.container'],
+  BlobAlreadyExists: ['STORE_OBJECT_EXISTS', 'an object of this name already exists'],
+  BlobImmutableDueToPolicy: LOCKED,
+  BlobImmutableDueToLegalHold: LOCKED,
+  BlobArchived: ARCHIVED,
+  BlobBeingRehydrated: ARCHIVED,
   AuthenticationFailed: [
     'STORE_FORBIDDEN',
-    'the account key is wrong, or the clock of this machine is off by more than 15 minutes',
+    'the account key or SAS is wrong or has expired, or the clock of the node is wrong; correct the Secret of azure.credentialsSecret',
   ],
-  CredentialUnavailableError: [
+  AuthorizationFailure: [
     'STORE_FORBIDDEN',
-    'there are no credentials: name a Secret, or give the Pod an identity',
+    'the storage account rejects the request; allow this network in its firewall, or correct azure.credentialsSecret',
   ],
-  AggregateAuthenticationError: [
-    'STORE_FORBIDDEN',
-    'there are no credentials: name a Secret, or give the Pod an identity',
-  ],
+  AuthorizationPermissionMismatch: DENIED,
+  CredentialUnavailableError: noIdentity('azure'),
+  AggregateAuthenticationError: noIdentity('azure'),
+  AuthenticationRequiredError: noIdentity('azure'),
 };
 
-/** What an error of Azure's library means to us. */
+/** Translates an error of Azure's library. */
 export function azureErrorOf(error: unknown, settings: AzureSettings, name: string): unknown {
   const {
     code,
     statusCode,
     name: word,
+    details,
   } = (error ?? {}) as {
     readonly code?: unknown;
     readonly statusCode?: number;
     readonly name?: string;
+    readonly details?: { readonly errorCode?: unknown };
   };
-  const words = [code, word].filter((each): each is string => typeof each === 'string');
+  const words = [code, details?.errorCode, word].filter((each): each is string => typeof each === 'string');
   return remoteErrorOf(error, {
     what: `azure://${settings.account}/${settings.container}/${name}`,
+    field: 'azure',
     endpoint: settings.endpoint,
     word: words.find((each) => each in BY_WORD) ?? '',
     status: statusCode,

@@ -1,12 +1,13 @@
 import { Readable } from 'node:stream';
-import { DefaultAzureCredential } from '@azure/identity';
+import { DefaultAzureCredential, WorkloadIdentityCredential } from '@azure/identity';
 import { BlobServiceClient, type ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
-import type { ByteStream } from '../format/byte-stream.ts';
 import { azureErrorOf } from './azure-error.ts';
 import type { BackupStore, StoredObject } from './backup-store.ts';
+import { mapErrors } from './map-errors.ts';
 import { type PrefixedNames, prefixedNames } from './prefixed-names.ts';
+import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
+import { stallGuardedStore, withGuard } from './stall-guard.ts';
 import type { AzureSettings } from './store-settings.ts';
-import { telling } from './telling.ts';
 
 /** 50,000 of them are 195 GiB. */
 const BLOCK_BYTES = 4 * 1_024 * 1_024;
@@ -14,57 +15,84 @@ const BLOCKS_AT_ONCE = 2;
 const ATTEMPTS_MAX = 5;
 
 /** A container of Azure Blob Storage. */
-export function createAzureStore(settings: AzureSettings): BackupStore {
+export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX): BackupStore {
   const container = clientOf(settings);
   const names = prefixedNames(settings.path);
-  const told = telling((error, name) => azureErrorOf(error, settings, name));
-  return {
-    place: `${container.url}/${names.keyOf('')}`,
-    write: async (name, bytes, signal) => {
+  const mapped = mapErrors((error, name) => azureErrorOf(error, settings, name));
+  const { encryptionScope } = settings;
+  const store: BackupStore = {
+    // The URL of the client may contain a SAS.
+    place: `${endpointOf(settings)}/${settings.container}/${names.keyOf('')}`,
+    write: async (name, bytes, abortSignal) => {
       const blob = container.getBlockBlobClient(names.keyOf(name));
-      // Blocks are seen by nobody until the list of them is written, on the condition that there is no such blob.
-      const options = { abortSignal: signal, conditions: { ifNoneMatch: '*' } };
+      // Blocks are invisible until their list is committed, which fails if the blob exists.
+      const options = {
+        abortSignal,
+        conditions: { ifNoneMatch: '*' },
+        ...(encryptionScope === undefined ? {} : { encryptionScope }),
+      };
       const body = Readable.from(bytes, { objectMode: false });
-      await told(name, () => blob.uploadStream(body, BLOCK_BYTES, BLOCKS_AT_ONCE, options));
+      await mapped(name, () => blob.uploadStream(body, BLOCK_BYTES, BLOCKS_AT_ONCE, options));
     },
     read: async (name, signal) => {
       const blob = container.getBlobClient(names.keyOf(name));
-      const { readableStreamBody } = await told(name, () =>
-        blob.download(0, undefined, { abortSignal: signal, maxRetryRequests: ATTEMPTS_MAX }),
+      const get = (offset: number, ifMatch: string | undefined, abortSignal: AbortSignal) =>
+        mapped(name, () =>
+          blob.download(offset, undefined, {
+            abortSignal,
+            conditions: ifMatch === undefined ? {} : { ifMatch },
+          }),
+        );
+      const { readableStreamBody, contentLength, etag } = await get(0, undefined, signal);
+      const reopen = (offset: number): Promise<Readable> =>
+        withGuard(
+          idleMs,
+          name,
+          async (guard) =>
+            (await get(offset, etag, AbortSignal.any([signal, guard.signal]))).readableStreamBody as Readable,
+        );
+      const errorOf = (error: unknown): unknown => azureErrorOf(error, settings, name);
+      return resumableRead(
+        { body: readableStreamBody as Readable, bytes: contentLength, reopen, errorOf, idleMs },
+        signal,
       );
-      return readAll(readableStreamBody as Readable, (error) => azureErrorOf(error, settings, name));
     },
     list: (prefix, signal) => listIn(container, settings, prefix, names, signal),
-    remove: async (name, signal) => {
-      await told(name, () =>
-        container.getBlobClient(names.keyOf(name)).deleteIfExists({ abortSignal: signal }),
-      );
+    remove: async (name, abortSignal) => {
+      await mapped(name, () => container.getBlobClient(names.keyOf(name)).deleteIfExists({ abortSignal }));
     },
-    // Azure itself forgets blocks that are of no blob after a week.
+    // Azure discards uncommitted blocks after a week.
     tidy: async () => {},
     close: async () => {},
   };
+  return stallGuardedStore(store, idleMs);
 }
 
-function clientOf({ account, container, endpoint, accountKey }: AzureSettings): ContainerClient {
-  const url = endpoint ?? `https://${account}.blob.core.windows.net`;
-  const identity =
-    accountKey === undefined
-      ? new DefaultAzureCredential()
-      : new StorageSharedKeyCredential(account, accountKey);
+function endpointOf({ account, endpoint }: AzureSettings): string {
+  return endpoint?.replace(/\/+$/, '') ?? `https://${account}.blob.core.windows.net`;
+}
+
+function clientOf(settings: AzureSettings): ContainerClient {
+  const { account, container, accountKey, sasToken } = settings;
+  const url = endpointOf(settings);
   const options = { retryOptions: { maxTries: ATTEMPTS_MAX } };
+  if (accountKey === undefined && sasToken !== undefined) {
+    return new BlobServiceClient(
+      `${url}?${sasToken.replace(/^\?/, '')}`,
+      undefined,
+      options,
+    ).getContainerClient(container);
+  }
+  const identity =
+    accountKey === undefined ? podIdentity() : new StorageSharedKeyCredential(account, accountKey);
   return new BlobServiceClient(url, identity, options).getContainerClient(container);
 }
 
-async function* readAll(
-  body: Readable,
-  errorOf: (error: unknown) => unknown,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  try {
-    yield* body as ByteStream;
-  } catch (error) {
-    throw errorOf(error);
-  }
+/** A Pod that has a workload identity never falls back to the identity of its node. */
+function podIdentity(): DefaultAzureCredential | WorkloadIdentityCredential {
+  return !process.env['AZURE_FEDERATED_TOKEN_FILE'] || !process.env['AZURE_CLIENT_ID']
+    ? new DefaultAzureCredential()
+    : new WorkloadIdentityCredential({ disableInstanceDiscovery: true });
 }
 
 async function* listIn(

@@ -7,6 +7,13 @@ export type StoredObject = {
   readonly modifiedAtMs: number;
 };
 
+/** Limits a clean-up to old writes of our own objects. */
+export type TidyScope = {
+  readonly prefix: string;
+  readonly isOwn: (name: string) => boolean;
+  readonly olderThanMs: number;
+};
+
 export type BackupStore = {
   /** For people, such as `s3://bucket/path`. */
   readonly place: string;
@@ -21,7 +28,7 @@ export type BackupStore = {
   list(prefix: string, signal: AbortSignal): AsyncIterable<StoredObject>;
   /** One that is gone already is no error. @throws StoreError */
   remove(name: string, signal: AbortSignal): Promise<void>;
-  /** Removes what writes that were killed have left behind and nobody sees, if it is older than that. */
-  tidy(olderThanMs: number, signal: AbortSignal): Promise<void>;
+  /** Removes the invisible remains of interrupted writes. @throws StoreError */
+  tidy(scope: TidyScope, signal: AbortSignal): Promise<void>;
   close(): Promise<void>;
 };

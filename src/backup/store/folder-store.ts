@@ -1,12 +1,13 @@
 import { createReadStream } from 'node:fs';
-import { link, open, readdir, stat, unlink } from 'node:fs/promises';
-import { dirname, join, relative, sep } from 'node:path';
+import { link, open, readdir, rename, stat, unlink } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { makeFolder } from '../../runtime/make-folder.ts';
 import type { ByteStream } from '../format/byte-stream.ts';
-import type { BackupStore, StoredObject } from './backup-store.ts';
+import type { BackupStore, StoredObject, TidyScope } from './backup-store.ts';
+import { mapErrors } from './map-errors.ts';
+import type { Verdict } from './remote-error.ts';
 import { StoreError, type StoreErrorCode } from './store-error.ts';
-import { telling } from './telling.ts';
 
 /** Marks what is still being written. */
 const PART = '.part';
@@ -14,16 +15,16 @@ const FOLDER_MODE = 0o750;
 const FILE_MODE = 0o640;
 
 /** Backups in a folder, such as a mounted volume. */
-export function createFolderStore(folder: string): BackupStore {
-  const told = telling(storeErrorOf);
+export function createFolderStore(folder: string, hardLink: typeof link = link): BackupStore {
+  const mapped = mapErrors(storeErrorOf);
   const pathOf = (name: string): string => join(folder, ...safeSegments(name));
   return {
     place: folder.endsWith('/') ? folder : `${folder}/`,
-    write: (name, bytes, signal) => told(name, () => writeWhole(pathOf(name), bytes, signal)),
-    read: (name, signal) => told(name, () => openToRead(pathOf(name), name, signal)),
+    write: (name, bytes, signal) => mapped(name, () => writeWhole(pathOf(name), bytes, hardLink, signal)),
+    read: (name, signal) => mapped(name, () => openToRead(pathOf(name), name, signal)),
     list: (prefix, signal) => listIn(folder, prefix, signal),
-    remove: (name) => told(name, () => removeAt(pathOf(name))),
-    tidy: (olderThanMs, signal) => removeParts(folder, olderThanMs, signal),
+    remove: (name) => mapped(name, () => removeAt(pathOf(name))),
+    tidy: (scope, signal) => mapped(scope.prefix, () => removeParts(folder, scope, signal)),
     close: async () => {},
   };
 }
@@ -41,7 +42,12 @@ function safeSegments(name: string): readonly string[] {
 }
 
 /** Beside it first, flushed, and then under its name, unless that is taken. */
-async function writeWhole(path: string, bytes: ByteStream, signal: AbortSignal): Promise<void> {
+async function writeWhole(
+  path: string,
+  bytes: ByteStream,
+  hardLink: typeof link,
+  signal: AbortSignal,
+): Promise<void> {
   makeFolder(dirname(path), FOLDER_MODE);
   const aside = `${path}.${crypto.randomUUID()}${PART}`;
   try {
@@ -55,18 +61,37 @@ async function writeWhole(path: string, bytes: ByteStream, signal: AbortSignal):
     } finally {
       await file.close();
     }
-    // Unlike a rename it fails where something has the name.
-    await link(aside, path);
+    await publish(aside, path, hardLink);
   } finally {
     await unlink(aside).catch(() => undefined);
   }
   await flush(dirname(path));
 }
 
+/** Unlike a rename, a link fails if the name is taken. Without hard links, the name is checked first. */
+async function publish(aside: string, path: string, hardLink: typeof link): Promise<void> {
+  try {
+    await hardLink(aside, path);
+  } catch (error) {
+    if (errorCode(error) === 'EEXIST') {
+      throw error;
+    }
+    if ((await stat(path).catch(() => undefined)) !== undefined) {
+      throw new StoreError('STORE_OBJECT_EXISTS', `an object of this name already exists (${path})`);
+    }
+    await rename(aside, path);
+  }
+}
+
 async function flush(folder: string): Promise<void> {
   const handle = await open(folder, 'r');
   try {
     await handle.sync();
+  } catch (error) {
+    // Some network file systems cannot flush a directory.
+    if (!['EINVAL', 'ENOTSUP'].includes(errorCode(error) ?? '')) {
+      throw error;
+    }
   } finally {
     await handle.close();
   }
@@ -101,52 +126,72 @@ async function* listIn(
   prefix: string,
   signal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
-  for (const path of await filesIn(folder)) {
+  for (const name of await filesIn(folder, prefix)) {
     signal.throwIfAborted();
-    const name = relative(folder, path).split(sep).join('/');
-    if (name.startsWith(prefix) && !name.endsWith(PART)) {
-      const facts = await stat(path).catch(() => undefined);
-      if (facts !== undefined) {
-        yield { name, bytes: facts.size, modifiedAtMs: facts.mtimeMs };
-      }
+    const facts = name.endsWith(PART) ? undefined : await stat(join(folder, name)).catch(() => undefined);
+    if (facts !== undefined) {
+      yield { name, bytes: facts.size, modifiedAtMs: facts.mtimeMs };
     }
   }
 }
 
-async function removeParts(folder: string, olderThanMs: number, signal: AbortSignal): Promise<void> {
-  for (const path of await filesIn(folder)) {
+async function removeParts(
+  folder: string,
+  { prefix, isOwn, olderThanMs }: TidyScope,
+  signal: AbortSignal,
+): Promise<void> {
+  for (const name of await filesIn(folder, prefix)) {
     signal.throwIfAborted();
-    const facts = path.endsWith(PART) ? await stat(path).catch(() => undefined) : undefined;
+    const [, target] = /^(.+)\.[0-9a-f-]{36}\.part$/.exec(name) ?? [];
+    const facts =
+      target !== undefined && isOwn(target)
+        ? await stat(join(folder, name)).catch(() => undefined)
+        : undefined;
     if (facts !== undefined && Date.now() - facts.mtimeMs > olderThanMs) {
-      await removeAt(path);
+      await removeAt(join(folder, name));
     }
   }
 }
 
-/** Sorted; none where there is no folder yet. */
-async function filesIn(folder: string): Promise<readonly string[]> {
-  try {
-    const entries = await readdir(folder, { recursive: true, withFileTypes: true });
-    return entries
-      .filter((entry) => entry.isFile())
-      .map((entry) => join(entry.parentPath, entry.name))
-      .toSorted();
-  } catch (error) {
+/** Returns the sorted names that start with `prefix`. Other directories are not opened, because they may be unreadable. */
+async function filesIn(folder: string, prefix: string, directory = ''): Promise<readonly string[]> {
+  const entries = await readdir(join(folder, directory), { withFileTypes: true }).catch((error: unknown) => {
     if (errorCode(error) === 'ENOENT') {
       return [];
     }
-    throw storeErrorOf(error, folder);
+    throw storeErrorOf(error, join(folder, directory));
+  });
+  const lists: (readonly string[])[] = [];
+  for (const entry of entries) {
+    const name = `${directory}${entry.name}`;
+    if (
+      entry.isDirectory() &&
+      entry.name !== 'lost+found' &&
+      (prefix.startsWith(`${name}/`) || name.startsWith(prefix))
+    ) {
+      lists.push(await filesIn(folder, prefix, `${name}/`));
+    } else if (entry.isFile() && name.startsWith(prefix)) {
+      lists.push([name]);
+    }
   }
+  return lists.flat().toSorted();
 }
 
+const DENIED: Verdict = [
+  'STORE_FORBIDDEN',
+  'the user of this process may not read and write the directory; change its owner, or securityContext in podTemplate',
+];
+
 const VERDICTS: Readonly<Record<string, readonly [code: StoreErrorCode, remedy: string]>> = {
-  ENOENT: ['STORE_OBJECT_MISSING', 'it is not there: correct the name, or restore another backup'],
-  EEXIST: ['STORE_OBJECT_EXISTS', 'there is something of this name already: use another path'],
-  EACCES: ['STORE_FORBIDDEN', 'let this process read and write there'],
-  EPERM: ['STORE_FORBIDDEN', 'let this process read and write there'],
-  EROFS: ['STORE_FORBIDDEN', 'the volume can only be read: mount one that can be written'],
-  ENOSPC: ['STORE_FULL', 'the volume is full: enlarge it, or keep fewer backups'],
-  EDQUOT: ['STORE_FULL', 'the quota of the volume is used up: enlarge it, or keep fewer backups'],
+  ENOENT: ['STORE_OBJECT_MISSING', 'the file does not exist; correct the name, or restore another backup'],
+  EEXIST: ['STORE_OBJECT_EXISTS', 'an object of this name already exists'],
+  EACCES: DENIED,
+  EPERM: DENIED,
+  EROFS: ['STORE_FORBIDDEN', 'the volume is read-only; name a writable one in local.claimName'],
+  ENOSPC: ['STORE_FULL', 'the volume is full; enlarge it, or keep fewer backups'],
+  EDQUOT: ['STORE_FULL', 'the quota of the volume is used up; enlarge it, or keep fewer backups'],
+  EIO: ['STORE_BUSY', 'the volume reports an I/O error'],
+  ESTALE: ['STORE_BUSY', 'the file handle of the volume is stale'],
 };
 
 /** Errors of whoever gives the bytes stay what they are. */
@@ -155,6 +200,9 @@ function storeErrorOf(error: unknown, name: string): unknown {
   if (!isOfSystem) {
     return error;
   }
-  const [code, remedy] = VERDICTS[errorCode(error) ?? ''] ?? ['STORE_REFUSED', 'the volume refuses it'];
-  return new StoreError(code, `${name}: ${remedy} (${errorText(error)})`, error);
+  const [code, remedy] = VERDICTS[errorCode(error) ?? ''] ?? [
+    'STORE_REFUSED',
+    'the volume rejects the operation',
+  ];
+  return new StoreError(code, `${remedy} (${name}: ${errorText(error)})`, error);
 }

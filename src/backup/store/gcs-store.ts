@@ -1,76 +1,86 @@
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { type Bucket, IdempotencyStrategy, Storage } from '@google-cloud/storage';
-import type { ByteStream } from '../format/byte-stream.ts';
+import { parseJson } from '../../runtime/parse-json.ts';
 import type { BackupStore, StoredObject } from './backup-store.ts';
 import { gcsErrorOf } from './gcs-error.ts';
+import { mapErrors } from './map-errors.ts';
 import { type PrefixedNames, prefixedNames } from './prefixed-names.ts';
+import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
+import { stallGuardedStore } from './stall-guard.ts';
+import { StoreError } from './store-error.ts';
 import type { GcsSettings } from './store-settings.ts';
-import { telling } from './telling.ts';
 
 /** Sent at once, and kept until it is confirmed; a multiple of 256 KiB, as GCS wants it. */
 const CHUNK_BYTES = 8 * 1_024 * 1_024;
 const RETRY_SECONDS_MAX = 120;
 
 /** A bucket of Google Cloud Storage. */
-export function createGcsStore(settings: GcsSettings): BackupStore {
+export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): BackupStore {
   const bucket = clientOf(settings).bucket(settings.bucket);
   const names = prefixedNames(settings.path);
-  const told = telling((error, name) => gcsErrorOf(error, settings, name));
-  return {
+  const mapped = mapErrors((error, name) => gcsErrorOf(error, settings, name));
+  const mappedUpload = mapErrors((error, name) => gcsErrorOf(error, settings, name, true));
+  const store: BackupStore = {
     place: `gs://${settings.bucket}/${names.keyOf('')}`,
-    write: (name, bytes, signal) => told(name, () => upload(bucket, names.keyOf(name), bytes, signal)),
+    write: (name, bytes, signal) =>
+      mappedUpload(name, () => {
+        const { kmsKeyName } = settings;
+        const target = bucket
+          .file(names.keyOf(name), kmsKeyName === undefined ? {} : { kmsKeyName })
+          .createWriteStream({
+            resumable: true,
+            chunkSize: CHUNK_BYTES,
+            // Generation 0 means that no object of this name exists.
+            preconditionOpts: { ifGenerationMatch: 0 },
+          });
+        return pipeline(Readable.from(bytes, { objectMode: false }), target, { signal });
+      }),
     read: async (name, signal) => {
-      const file = bucket.file(names.keyOf(name));
-      // A stream tells of a missing object only once it is read.
-      await told(name, () => file.getMetadata());
-      return readAll(file.createReadStream(), signal, (error) => gcsErrorOf(error, settings, name));
+      const key = names.keyOf(name);
+      // A stream would report a missing object only when it is read.
+      const [{ size, generation }] = await mapped(name, () => bucket.file(key).getMetadata());
+      const version = bucket.file(key, generation === undefined ? {} : { generation });
+      // Manifests and segments have their own checksums.
+      const reopen = async (start: number): Promise<Readable> =>
+        version.createReadStream({ validation: false, ...(start === 0 ? {} : { start }) });
+      const errorOf = (error: unknown): unknown => gcsErrorOf(error, settings, name);
+      return resumableRead(
+        { body: await reopen(0), bytes: Number(size ?? 0), reopen, errorOf, idleMs },
+        signal,
+      );
     },
     list: (prefix, signal) => listIn(bucket, settings, prefix, names, signal),
     remove: async (name) => {
-      await told(name, () => bucket.file(names.keyOf(name)).delete({ ignoreNotFound: true }));
+      await mapped(name, () => bucket.file(names.keyOf(name)).delete({ ignoreNotFound: true }));
     },
-    // GCS itself forgets uploads that were not finished within a week, and charges nothing for them.
+    // GCS discards unfinished uploads after a week, and does not charge for them.
     tidy: async () => {},
     close: async () => {},
   };
+  return stallGuardedStore(store, idleMs);
 }
 
 function clientOf({ endpoint, serviceAccount }: GcsSettings): Storage {
   return new Storage({
-    ...(endpoint === undefined ? {} : { apiEndpoint: endpoint }),
-    ...(serviceAccount === undefined ? {} : { credentials: JSON.parse(serviceAccount) }),
-    retryOptions: {
-      idempotencyStrategy: IdempotencyStrategy.RetryConditional,
-      totalTimeout: RETRY_SECONDS_MAX,
-    },
+    // Uploads ignore this option, and are authenticated only at hosts below googleapis.com.
+    ...(endpoint === undefined ? {} : { apiEndpoint: endpoint, useAuthWithCustomEndpoint: true }),
+    ...(serviceAccount === undefined ? {} : { credentials: credentialsIn(serviceAccount) }),
+    // Every call may be repeated, because objects never change and uploads have a precondition.
+    retryOptions: { idempotencyStrategy: IdempotencyStrategy.RetryAlways, totalTimeout: RETRY_SECONDS_MAX },
   });
 }
 
-async function upload(bucket: Bucket, key: string, bytes: ByteStream, signal: AbortSignal): Promise<void> {
-  const target = bucket.file(key).createWriteStream({
-    resumable: true,
-    chunkSize: CHUNK_BYTES,
-    // Generation 0: only where there is no object of this name.
-    preconditionOpts: { ifGenerationMatch: 0 },
-  });
-  await pipeline(Readable.from(bytes, { objectMode: false }), target, { signal });
-}
-
-async function* readAll(
-  stream: Readable,
-  signal: AbortSignal,
-  errorOf: (error: unknown) => unknown,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  const stop = (): void => void stream.destroy(signal.reason);
-  signal.addEventListener('abort', stop, { once: true });
-  try {
-    yield* stream as ByteStream;
-  } catch (error) {
-    throw errorOf(error);
-  } finally {
-    signal.removeEventListener('abort', stop);
+/** The error of the JSON parser is not passed on, because it would quote the Secret. */
+function credentialsIn(text: string): object {
+  const credentials = parseJson(text);
+  if (typeof credentials !== 'object' || credentials === null) {
+    throw new StoreError(
+      'STORE_FORBIDDEN',
+      'the service account key is not JSON; correct the Secret of gcs.credentialsSecret',
+    );
   }
+  return credentials;
 }
 
 async function* listIn(
@@ -87,6 +97,6 @@ async function* listIn(
       yield { name: nameOf(file.name), bytes: Number(size), modifiedAtMs: Date.parse(updated) || 0 };
     }
   } catch (error) {
-    throw gcsErrorOf(error, settings, prefix);
+    throw gcsErrorOf(error, settings, prefix, true);
   }
 }

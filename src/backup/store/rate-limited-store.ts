@@ -10,7 +10,7 @@ export function rateLimitedStore(store: BackupStore, bytesPerSecond: number): Ba
     read: async (name, signal) => limited(await store.read(name, signal), bytesPerSecond, signal),
     list: (prefix, signal) => store.list(prefix, signal),
     remove: (name, signal) => store.remove(name, signal),
-    tidy: (olderThanMs, signal) => store.tidy(olderThanMs, signal),
+    tidy: (scope, signal) => store.tidy(scope, signal),
     close: () => store.close(),
   };
 }

@@ -1,50 +1,102 @@
-import { remoteErrorOf, type Verdict } from './remote-error.ts';
+import { errorCode } from '../../runtime/error-text.ts';
+import type { Verdict } from './remote-error.ts';
+import { ARCHIVED, LOCKED, noIdentity, remoteErrorOf } from './remote-error.ts';
 import type { S3Settings } from './store-settings.ts';
 
-/** What S3 and its kin answer, by their own names for it. */
+const WRONG_REGION: Verdict = ['STORE_PLACE_MISSING', 'the bucket is in another region; correct s3.region'];
+const EXPIRED: Verdict = [
+  'STORE_FORBIDDEN',
+  'the session token is invalid or has expired; renew the Secret of s3.credentialsSecret',
+];
+const KMS: Verdict = [
+  'STORE_FORBIDDEN',
+  'the KMS key cannot be used; correct s3.kmsKeyID, or the policy of that key',
+];
+
+/** By the error names of S3 and of compatible stores. */
 const BY_WORD: Readonly<Record<string, Verdict>> = {
-  NoSuchBucket: ['STORE_PLACE_MISSING', 'there is no such bucket: create it, or correct its name'],
-  PermanentRedirect: ['STORE_PLACE_MISSING', 'the bucket is in another region: correct the region'],
-  AuthorizationHeaderMalformed: [
+  NoSuchBucket: ['STORE_PLACE_MISSING', 'the bucket does not exist; create it, or correct s3.bucket'],
+  InvalidBucketName: [
     'STORE_PLACE_MISSING',
-    'the bucket is in another region: correct the region',
+    'the store does not accept the name of the bucket; correct s3.bucket',
   ],
-  IllegalLocationConstraintException: [
-    'STORE_PLACE_MISSING',
-    'the bucket is in another region: correct the region',
+  PermanentRedirect: WRONG_REGION,
+  AuthorizationHeaderMalformed: WRONG_REGION,
+  IllegalLocationConstraintException: WRONG_REGION,
+  InvalidAccessKeyId: [
+    'STORE_FORBIDDEN',
+    'the store does not know the access key; correct the Secret of s3.credentialsSecret',
   ],
-  InvalidAccessKeyId: ['STORE_FORBIDDEN', 'the access key is not known there: correct the Secret'],
   SignatureDoesNotMatch: [
     'STORE_FORBIDDEN',
-    'the secret key does not fit the access key: correct the Secret',
+    'the secret key does not match the access key; correct the Secret of s3.credentialsSecret',
   ],
-  ExpiredToken: ['STORE_FORBIDDEN', 'the credentials have expired: renew them'],
-  CredentialsProviderError: [
-    'STORE_FORBIDDEN',
-    'there are no credentials: name a Secret, or give the Pod an identity',
-  ],
+  ExpiredToken: EXPIRED,
+  InvalidToken: EXPIRED,
+  InvalidTokenId: EXPIRED,
+  CredentialsProviderError: noIdentity('s3'),
+  InvalidIdentityTokenException: noIdentity('s3'),
+  InvalidObjectState: ARCHIVED,
+  ObjectLocked: LOCKED,
   RequestTimeTooSkewed: [
     'STORE_CLOCK_SKEWED',
-    'the clock of this machine and that of the store differ by more than S3 allows: set the clock of the node',
+    'the clock of the node differs from that of the store by more than S3 allows; synchronise the clock of the node',
   ],
-  XMinioStorageFull: ['STORE_FULL', 'the store is full'],
-  QuotaExceeded: ['STORE_FULL', 'the quota of the bucket is used up'],
-  SlowDown: ['STORE_BUSY', 'the store asks for patience'],
-  TimeoutError: ['STORE_UNREACHABLE', 'the store does not answer'],
+  XMinioStorageFull: ['STORE_FULL', 'the store is full; enlarge it, or keep fewer backups'],
+  XMinioAdminBucketQuotaExceeded: [
+    'STORE_FULL',
+    'the quota of the bucket is used up; raise it, or keep fewer backups',
+  ],
+  QuotaExceeded: ['STORE_FULL', 'the quota of the bucket is used up; raise it, or keep fewer backups'],
+  SlowDown: ['STORE_BUSY', 'the store limits the request rate'],
+  RequestTimeout: ['STORE_BUSY', 'the store timed out'],
+  TimeoutError: [
+    'STORE_UNREACHABLE',
+    'the store does not respond; check s3.endpoint, network policies and the proxy',
+  ],
 };
 
-/** What an error of the AWS SDK means to us. */
-export function s3ErrorOf(error: unknown, { bucket, endpoint }: S3Settings, name: string): unknown {
+/** Translates an error of the AWS SDK. */
+export function s3ErrorOf(error: unknown, settings: S3Settings, name: string): unknown {
+  const { bucket, endpoint } = settings;
+  const word = error instanceof Error && error.name !== 'Error' ? error.name : '';
+  const special = error instanceof Error ? verdictOfMessage(error, settings) : undefined;
   return remoteErrorOf(error, {
-    what: `s3://${bucket}/${name}`,
-    endpoint,
-    word: error instanceof Error && error.name !== 'Error' ? error.name : '',
-    status: statusOf(error),
-    byWord: BY_WORD,
+    ...{ what: `s3://${bucket}/${name}`, field: 's3', endpoint, word, status: statusOf(error) },
+    byWord: special === undefined ? BY_WORD : { [word]: special },
   });
 }
 
-function statusOf(error: unknown): number | undefined {
+function verdictOfMessage(
+  error: Error,
+  { bucket, endpoint, forcePathStyle, encryption }: S3Settings,
+): Verdict | undefined {
+  const { name, message } = error;
+  if (/^kms[.:]/i.test(name) || /\bkms:\w+|KMS is not configured/.test(message)) {
+    return KMS;
+  }
+  if (message.includes('AssumeRoleWithWebIdentity')) {
+    return noIdentity('s3');
+  }
+  if (name === 'AccessDenied' && encryption === undefined && /s3:PutObject.*explicit deny/.test(message)) {
+    return [
+      'STORE_FORBIDDEN',
+      'a policy denies the upload; if it requires encryption, set s3.serverSideEncryption',
+    ];
+  }
+  if (message.includes('HTTP request to an HTTPS server')) {
+    return ['STORE_REFUSED', 'the store requires TLS; use https:// in s3.endpoint'];
+  }
+  const isBucketHost = endpoint !== undefined && !forcePathStyle && message.includes(`${bucket}.`);
+  return isBucketHost && errorCode(error) === 'ENOTFOUND'
+    ? [
+        'STORE_UNREACHABLE',
+        'the bucket has no host name of its own; set s3.forcePathStyle to true, or correct s3.endpoint',
+      ]
+    : undefined;
+}
+
+export function statusOf(error: unknown): number | undefined {
   const { $metadata } = (error ?? {}) as { readonly $metadata?: { readonly httpStatusCode?: number } };
   return $metadata?.httpStatusCode;
 }

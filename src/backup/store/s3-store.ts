@@ -6,21 +6,22 @@ import {
   AbortMultipartUploadCommand,
   DeleteObjectCommand,
   GetObjectCommand,
+  HeadObjectCommand,
   paginateListObjectsV2,
   S3Client,
 } from '@aws-sdk/client-s3';
 import type { BackupStore, StoredObject } from './backup-store.ts';
+import { mapErrors } from './map-errors.ts';
 import { multipartUploads } from './multipart-uploads.ts';
 import { type PrefixedNames, prefixedNames } from './prefixed-names.ts';
-import { readOn } from './read-on.ts';
-import { s3ErrorOf } from './s3-error.ts';
-import { uploadToS3 } from './s3-upload.ts';
+import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
+import { s3ErrorOf, statusOf } from './s3-error.ts';
+import type { S3Place } from './s3-upload.ts';
+import { S3Uploader } from './s3-upload.ts';
+import { StoreError } from './store-error.ts';
 import type { S3Settings } from './store-settings.ts';
-import { telling } from './telling.ts';
 
 const CONNECT_MS_MAX = 5_000;
-/** A socket on which nothing moves for so long is dead. */
-const IDLE_MS_MAX = 60_000;
 const ATTEMPTS_MAX = 5;
 
 /** A bucket of S3, or of anything that speaks its protocol. */
@@ -28,45 +29,68 @@ export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): Ba
   const client = clientOf(settings, idleMsMax);
   const { bucket: Bucket } = settings;
   const names = prefixedNames(settings.path);
-  const told = telling((error, name) => s3ErrorOf(error, settings, name));
+  const mapped = mapErrors((error, name) => s3ErrorOf(error, settings, name));
+  const uploader = new S3Uploader(client, settings.encryption);
   return {
     place: `s3://${Bucket}/${names.keyOf('')}`,
     write: (name, bytes, signal) =>
-      told(name, () => uploadToS3(client, { Bucket, Key: names.keyOf(name) }, bytes, signal)),
+      mapped(name, () => uploader.upload({ Bucket, Key: names.keyOf(name) }, bytes, signal)),
     read: async (name, signal) => {
       const Key = names.keyOf(name);
-      const get = (wish: { readonly IfMatch?: string | undefined; readonly Range?: string }) =>
-        told(name, () =>
-          client.send(new GetObjectCommand({ Bucket, Key, ...wish }), { abortSignal: signal }),
+      const get = (options: { readonly IfMatch?: string | undefined; readonly Range?: string }) =>
+        mapped(name, () =>
+          client.send(new GetObjectCommand({ Bucket, Key, ...options }), { abortSignal: signal }),
         );
-      const { Body, ETag } = await get({});
-      return readOn(Body as Readable, {
-        open: async (from) => (await get({ IfMatch: ETag, Range: `bytes=${from}-` })).Body as Readable,
-        errorOf: (error) => s3ErrorOf(error, settings, name),
-      });
+      const { Body, ETag, ContentLength } = await get({});
+      return resumableRead(
+        {
+          ...{ body: Body as Readable, bytes: ContentLength, idleMs: idleMsMax },
+          reopen: async (offset) =>
+            (await get({ IfMatch: ETag, Range: `bytes=${offset}-` })).Body as Readable,
+          errorOf: (error) => s3ErrorOf(error, settings, name),
+        },
+        signal,
+      );
     },
     list: (prefix, signal) => listIn(client, { ...settings, prefix }, names, signal),
-    remove: async (name, signal) => {
-      const Key = names.keyOf(name);
-      await told(name, () => client.send(new DeleteObjectCommand({ Bucket, Key }), { abortSignal: signal }));
-    },
-    tidy: (olderThanMs, signal) =>
-      told('', async () => {
+    remove: (name, signal) =>
+      mapped(name, () => removeUnlessLocked(client, { Bucket, Key: names.keyOf(name) }, signal)),
+    tidy: ({ prefix, isOwn, olderThanMs }, abortSignal) =>
+      mapped(prefix, async () => {
         for await (const { Key, UploadId, startedAtMs } of multipartUploads(
           client,
           Bucket,
-          names.keyOf(''),
-          signal,
+          names.keyOf(prefix),
+          abortSignal,
         )) {
-          if (Date.now() - startedAtMs > olderThanMs) {
-            await client.send(new AbortMultipartUploadCommand({ Bucket, Key, UploadId }), {
-              abortSignal: signal,
-            });
+          if (isOwn(names.nameOf(Key)) && Date.now() - startedAtMs > olderThanMs) {
+            await client.send(new AbortMultipartUploadCommand({ Bucket, Key, UploadId }), { abortSignal });
           }
         }
       }),
     close: async () => client.destroy(),
   };
+}
+
+/** S3 accepts the deletion of a locked object: it adds a delete marker, which would hide the backup from restores. */
+async function removeUnlessLocked(client: S3Client, place: S3Place, abortSignal: AbortSignal): Promise<void> {
+  const head = await client.send(new HeadObjectCommand(place), { abortSignal }).catch((error: unknown) => {
+    if (statusOf(error) !== 404) {
+      throw error;
+    }
+  });
+  if (head === undefined) {
+    return;
+  }
+  const { ObjectLockRetainUntilDate: until, ObjectLockLegalHoldStatus: hold } = head;
+  if (hold === 'ON' || (until?.getTime() ?? 0) > Date.now()) {
+    const lock =
+      hold === 'ON'
+        ? 'a legal hold protects the object'
+        : `an object lock protects the object until ${until?.toISOString()}`;
+    throw new StoreError('STORE_OBJECT_LOCKED', `${lock} (s3://${place.Bucket}/${place.Key})`);
+  }
+  await client.send(new DeleteObjectCommand(place), { abortSignal });
 }
 
 function clientOf(

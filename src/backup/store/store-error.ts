@@ -4,6 +4,8 @@ const STORE_ERRORS = {
   STORE_BUSY: { isPassing: true },
   STORE_OBJECT_MISSING: { isPassing: false },
   STORE_OBJECT_EXISTS: { isPassing: false },
+  STORE_OBJECT_LOCKED: { isPassing: false },
+  STORE_OBJECT_ARCHIVED: { isPassing: false },
   STORE_FORBIDDEN: { isPassing: false },
   STORE_PLACE_MISSING: { isPassing: false },
   STORE_FULL: { isPassing: false },

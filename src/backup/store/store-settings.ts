@@ -10,9 +10,15 @@ export type S3Settings = {
   readonly endpoint: string | undefined;
   readonly forcePathStyle: boolean;
   /** Undefined: whoever the Pod is, by the usual chain of AWS. */
-  readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string } | undefined;
+  readonly credentials:
+    | { readonly accessKeyId: string; readonly secretAccessKey: string; readonly sessionToken?: string }
+    | undefined;
   /** In PEM, trusted beside those of the system. */
   readonly ca: string | undefined;
+  /** Server-side encryption. Without it, the default of the bucket applies. */
+  readonly encryption?:
+    | { readonly algorithm: 'AES256' | 'aws:kms' | 'aws:kms:dsse'; readonly kmsKeyId: string | undefined }
+    | undefined;
 };
 
 export type GcsSettings = {
@@ -22,6 +28,7 @@ export type GcsSettings = {
   readonly endpoint: string | undefined;
   /** The JSON of a service account's key. Undefined: whoever the Pod is. */
   readonly serviceAccount: string | undefined;
+  readonly kmsKeyName?: string | undefined;
 };
 
 export type AzureSettings = {
@@ -31,8 +38,10 @@ export type AzureSettings = {
   readonly path: string;
   /** Undefined: `https://ACCOUNT.blob.core.windows.net`. */
   readonly endpoint: string | undefined;
-  /** Undefined: whoever the Pod is. */
+  /** Without a key and a SAS, the identity of the Pod is used. */
   readonly accountKey: string | undefined;
+  readonly sasToken?: string | undefined;
+  readonly encryptionScope?: string | undefined;
 };
 
 type FolderSettings = { readonly kind: 'folder'; readonly folder: string };

@@ -10,7 +10,7 @@ import type { BackupStore } from '../store/backup-store.ts';
 import { storeWhole } from './store-whole.ts';
 
 /** What is known of a snapshot before its first byte has come. */
-export type SnapshotOrigin = Pick<BackupManifest, 'takenAt' | 'cluster' | 'schedule' | 'etcd'>;
+export type SnapshotOrigin = Pick<BackupManifest, 'takenAt' | 'cluster' | 'schedule' | 'continuous' | 'etcd'>;
 
 export type StoreSnapshotDeps = {
   readonly store: BackupStore;

@@ -1,6 +1,8 @@
 /** One backup: the member to take it from, its snapshot, and the store it goes to. */
+
 import type { MaintenanceApi } from '../../etcd/member-api.ts';
 import type { SnapshotApi } from '../../etcd/snapshot-api.ts';
+import type { EtcdId } from '../../model/member.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { BackupManifest } from '../format/manifest.ts';
 import { type FindMemberDeps, findMember, NoMemberError, type Source } from './find-member.ts';
@@ -12,6 +14,8 @@ export type TakeBackupDeps = FindMemberDeps &
     readonly snapshots: SnapshotApi;
     /** How the backup is to be called; see `snapshotNameOf`. */
     readonly nameOf: (origin: SnapshotOrigin) => string;
+    /** Returns the timeline that the backup belongs to. Without it, the timeline is 1. */
+    readonly timelineOf?: (source: Source) => Promise<number>;
     /** The wall clock. */
     readonly nowMs: () => number;
     /** Hears which member it is, before the first byte. */
@@ -19,7 +23,10 @@ export type TakeBackupDeps = FindMemberDeps &
   };
 
 /** What is known of the cluster before anybody was asked. */
-export type BackedUpCluster = Omit<BackupManifest['cluster'], 'id'> & {
+export type BackedUpCluster = Omit<BackupManifest['cluster'], 'id' | 'timeline'> & {
+  /** The cluster ID that `generation` and `parent` belong to. */
+  readonly id?: string;
+  readonly isContinuous?: boolean;
   readonly clientUrls: readonly string[];
   readonly schedule: string | null;
 };
@@ -27,12 +34,13 @@ export type BackedUpCluster = Omit<BackupManifest['cluster'], 'id'> & {
 /** Takes and stores a backup of `cluster`. What it returns was read back from the store. */
 export async function takeBackup(
   deps: TakeBackupDeps,
-  { clientUrls, schedule, ...cluster }: BackedUpCluster,
+  { clientUrls, schedule, isContinuous, ...cluster }: BackedUpCluster,
   signal: AbortSignal,
 ): Promise<BackupManifest> {
   const source = await findMember(deps, clientUrls, signal);
   deps.onMember(source);
   const { clientUrl, clusterId, status } = source;
+  const timeline = (await deps.timelineOf?.(source)) ?? 1;
   const hash = await deps.maintenance.hashKv(clientUrl, 0n, signal);
   const snapshot = await deps.snapshots.snapshot(clientUrl, signal);
   if (snapshot.kind === 'unknown') {
@@ -41,8 +49,9 @@ export async function takeBackup(
   const { bytes, revision } = snapshot.value;
   const origin: SnapshotOrigin = {
     takenAt: timestampOf(deps.nowMs()),
-    cluster: { ...cluster, id: clusterId },
+    cluster: { ...identityOf(cluster, clusterId), ...(timeline === 1 ? {} : { timeline }) },
     schedule,
+    ...(isContinuous === true ? { continuous: true } : {}),
     etcd: {
       version: status.version,
       memberId: status.memberId,
@@ -58,4 +67,14 @@ export async function takeBackup(
     },
   };
   return storeSnapshot(deps, deps.nameOf(origin), bytes, origin, signal);
+}
+
+/** A Pod that was started before a restore completed meets the next generation, and does not know its parent. */
+function identityOf(
+  { name, namespace, uid, generation, parent, id: known }: Omit<BackedUpCluster, 'clientUrls' | 'schedule'>,
+  id: EtcdId,
+): BackupManifest['cluster'] {
+  return known === undefined || known === id
+    ? { name, namespace, uid, generation, id, ...(parent === undefined ? {} : { parent }) }
+    : { name, namespace, uid, generation: generation + 1, id };
 }

@@ -49,6 +49,6 @@ export function manualBackup(
     apiVersion: 'etcd.etcd.io/v1alpha1',
     kind: 'EtcdBackup',
     metadata: { name: lastBackupName(cluster, `now-${momentText(atMs)}`), namespace },
-    spec: onceLike(model.spec, cluster),
+    spec: onceLike(model, cluster),
   };
 }

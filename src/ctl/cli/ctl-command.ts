@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander';
 import { backupCommand } from './backup-command.ts';
+import { backupsCommand } from './backups-command.ts';
 import { defragCommand } from './defrag-command.ts';
 import { doctorCommand } from './doctor-command.ts';
 import { membersCommand } from './members-command.ts';
@@ -36,6 +37,7 @@ function commands(): readonly Command[] {
     moveLeaderCommand(),
     defragCommand(),
     backupCommand(),
+    backupsCommand(),
     restoreCommand(),
     recoverCommand(),
     upgradeCommand(),

@@ -20,6 +20,11 @@ export function recoverCommand(): Command {
         'go on with a backup; that of the schedule unless named',
       ).conflicts('survivor'),
     )
+    .addOption(
+      new Option('--history <id>', 'the history to restore, if several fit; implies --from-backup')
+        .implies({ fromBackup: true })
+        .conflicts('survivor'),
+    )
     .option('--yes', 'do not ask', false)
     .option('--no-wait', 'do not wait until it serves')
     .addHelpText('after', HELP)

@@ -33,6 +33,7 @@ export function restoreCommand(): Command {
         .argParser(wholeNumber(1, Number.MAX_SAFE_INTEGER))
         .conflicts('time'),
     )
+    .option('--history <id>', 'the history to restore, if several fit; `backups` lists them')
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (name: string, options: RestoreArguments, command: Command) => {

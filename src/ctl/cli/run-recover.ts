@@ -19,6 +19,7 @@ import { withAccess } from './with-access.ts';
 export type RecoverArguments = {
   readonly survivor?: string;
   readonly fromBackup?: string | true;
+  readonly history?: string;
   readonly yes: boolean;
   readonly wait: boolean;
 };
@@ -47,9 +48,13 @@ export function runRecover(name: string, options: RecoverArguments, command: Com
   });
 }
 
-function wishOf(seen: SeenCluster, { survivor, fromBackup }: RecoverArguments): RecoveryWish {
+function wishOf(seen: SeenCluster, { survivor, fromBackup, history }: RecoverArguments): RecoveryWish {
   if (fromBackup !== undefined) {
-    return { from: 'Backup', ...(fromBackup === true ? {} : { backupName: fromBackup }) };
+    return {
+      from: 'Backup',
+      ...(fromBackup === true ? {} : { backupName: fromBackup }),
+      ...(history === undefined ? {} : { history }),
+    };
   }
   return { from: 'Survivor', ...(survivor === undefined ? {} : { survivor: memberNamed(seen, survivor) }) };
 }

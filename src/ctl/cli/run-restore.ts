@@ -20,6 +20,7 @@ export type RestoreArguments = {
   readonly backup?: string;
   readonly time?: string;
   readonly revision?: number;
+  readonly history?: string;
   readonly new: boolean;
   readonly dryRun: boolean;
   readonly yes: boolean;
@@ -80,6 +81,7 @@ async function planOf(
   const sourceOf = async () => ({
     ...chooseSource(await findBackups(access, signal), name, options.backup, hint),
     pointInTime,
+    history: options.history,
   });
   if (!options.new) {
     const { cluster } = await findNamed(access, name, signal);

@@ -66,7 +66,14 @@ function good(message: string): Verdict {
   return { verdict: 'good', message, remedy: null };
 }
 
-const OF_BACKUPS = ['BackupLate', 'BackupRetried', 'ArchiveInterrupted', 'RestoreWaits'];
+const OF_BACKUPS = [
+  'BackupLate',
+  'BackupRetried',
+  'BackupFailed',
+  'PredecessorBackups',
+  'ArchiveInterrupted',
+  'RestoreWaits',
+];
 
 /** Told by other checks. */
 const TOLD_ELSEWHERE: ReadonlySet<string> = new Set([

@@ -42,8 +42,8 @@ export function findTroubles(observation: Observation, member?: string): readonl
     // What an old status says may be over.
     ...(silence.length > 0 ? [] : conditions(observation, ofMembers)),
     ...waitingRestores(observation),
-    ...warnings(observation),
     ...failingBackups(observation),
+    ...warnings(observation),
     ...interruptedArchives(observation),
   ]);
 }
@@ -197,14 +197,18 @@ function conditions({ cluster, pods = [] }: Observation, known: readonly Trouble
 }
 
 /** Where all is well, what will not stay so by itself. */
-function warnings({ cluster }: Observation): readonly Trouble[] {
+function warnings({ cluster, backups }: Observation): readonly Trouble[] {
   const { members = [], conditions: all = [] } = cluster.status ?? {};
   return [
     ...members.flatMap(({ name: member, reason = '', message = '' }) =>
       warns(reason) ? [{ reason, member, message: withRemedy(withoutRole(message)) }] : [],
     ),
     ...all.flatMap(({ type, status, reason, message }) =>
-      (type === 'BackupReady' && status === 'False') ||
+      // A schedule that can be read reports its problem itself.
+      (type === 'BackupReady' &&
+        status === 'False' &&
+        !backups.some((each) => each.isSchedule && each.status.phase === 'Failed')) ||
+      type === 'PredecessorFound' ||
       reason === 'KnownBugs' ||
       reason === 'CertificateExpiring'
         ? [{ reason, message }]

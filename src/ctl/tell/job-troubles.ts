@@ -1,25 +1,51 @@
-/** Backups, archives and restores that do not get on. The status of their cluster does not tell of them. */
-import { failedAttemptOf } from '../../operator/backups/failed-attempt.ts';
+/** Problems of backups, archives and restores, from their own status. */
+
+import type { Condition } from '../../api/kubernetes.ts';
+import type { KeptBackup } from '../../operator/backups/read-backup.ts';
 import type { Observation } from '../observe/observation.ts';
 import type { Trouble } from './trouble.ts';
 
-/** Kubernetes tries a Job for a quarter of an hour before it has failed. */
-export function failingBackups({ backups }: Observation): readonly Trouble[] {
-  return backups.flatMap(({ name, status }) => {
-    const attempt = status.phase === 'Running' ? failedAttemptOf(status) : undefined;
-    if (attempt === undefined) {
-      return [];
-    }
-    const message = `EtcdBackup ${name} has failed and is tried again: ${attempt.message}`;
-    return [{ reason: 'BackupRetried', message, object: `etcdbackup ${name}` }];
-  });
+/** A single backup that has failed is worth mentioning for this long. */
+const RECENT_MS = 3_600_000;
+
+/** A schedule reports the problems of its runs and of its archive itself. */
+export function failingBackups({ backups, atMs }: Observation): readonly Trouble[] {
+  return backups
+    .filter(({ schedule }) => backups.every(({ name }) => name !== schedule))
+    .toSorted((a, b) => Number(b.isSchedule) - Number(a.isSchedule))
+    .flatMap(({ name, status, isSchedule, createdAtMs }) => {
+      const ready = status.conditions?.find((each) => each.type === 'Ready' && each.status === 'False');
+      const isOver =
+        status.phase === 'Failed' &&
+        !isSchedule &&
+        (atMs - createdAtMs > RECENT_MS || backups.some((each) => succeededAfter(each, createdAtMs)));
+      if (ready === undefined || isOver || ready.reason === 'Running' || ready.reason === 'ClusterMissing') {
+        return [];
+      }
+      const isRetried = status.phase === 'Running';
+      const message = `EtcdBackup ${name}${isRetried ? ' has failed and is retried' : ''}: ${ready.message}`;
+      return [
+        { reason: reasonOfTrouble(ready, isSchedule, isRetried), message, object: `etcdbackup ${name}` },
+      ];
+    });
 }
 
-/** What an archive said before it was suspended stays in the status. */
+function succeededAfter({ status }: KeptBackup, ms: number): boolean {
+  return Date.parse(status.completionTime ?? '') > ms;
+}
+
+function reasonOfTrouble({ reason }: Condition, isSchedule: boolean, isRetried: boolean): string {
+  if (isSchedule) {
+    return reason === 'ArchiveInterrupted' ? reason : 'BackupLate';
+  }
+  return isRetried ? 'BackupRetried' : 'BackupFailed';
+}
+
+/** An interruption that has not exceeded `maxLag` yet is only in the condition `Archiving`. */
 export function interruptedArchives({ backups }: Observation): readonly Trouble[] {
   return backups.flatMap(({ name, spec, status }) => {
     const archiving = status.conditions?.find(({ type }) => type === 'Archiving');
-    if (archiving?.status !== 'False' || spec.suspend === true) {
+    if (archiving?.reason !== 'Interrupted' || spec.suspend === true) {
       return [];
     }
     const message = `EtcdBackup ${name}: ${archiving.message}`;

@@ -28,10 +28,12 @@ const PLAIN: readonly (readonly [says: RegExp, words: Words])[] = [
 
 /** Nobody reads more of it at a glance. */
 const CHARS_MAX = 200;
+/** The sentence about a backup names several objects, and Kubernetes states the cause last. */
+const OBJECT_CHARS_MAX = 400;
 
 export function plainWords({ reason, message, member, object }: Trouble, cluster: string): string {
   if (object !== undefined) {
-    return firstSentence(message);
+    return firstSentence(message, OBJECT_CHARS_MAX);
   }
   const said = `${reason}: ${message}`.replaceAll(/\s+/g, ' ');
   for (const [says, words] of PLAIN) {
@@ -44,8 +46,8 @@ export function plainWords({ reason, message, member, object }: Trouble, cluster
   return member === undefined || first.includes(member) ? first : `${member}: ${first}`;
 }
 
-function firstSentence(message: string): string {
+function firstSentence(message: string, charsMax = CHARS_MAX): string {
   const words = message.replaceAll(/\s+/g, ' ').trim();
   const sentence = /^.+?[.!?](?= |$)/.exec(words)?.[0] ?? words;
-  return sentence.length <= CHARS_MAX ? sentence : `${sentence.slice(0, CHARS_MAX - 1)}…`;
+  return sentence.length <= charsMax ? sentence : `${sentence.slice(0, charsMax - 1)}…`;
 }

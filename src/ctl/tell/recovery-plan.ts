@@ -13,7 +13,7 @@ type RecoveryPlan =
   /** `why` is a sentence. */
   | { readonly kind: 'needless'; readonly why: string };
 
-export type RecoveryWish = Pick<RecoverySpec, 'from' | 'survivor' | 'backupName'>;
+export type RecoveryWish = Pick<RecoverySpec, 'from' | 'survivor' | 'backupName' | 'history'>;
 
 export function planRecovery({ metadata, spec, status = {} }: EtcdCluster, wish: RecoveryWish): RecoveryPlan {
   const { name } = metadata;

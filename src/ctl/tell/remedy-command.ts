@@ -59,7 +59,10 @@ const REMEDIES: readonly Remedy[] = [
     command: ours('status', '--watch'),
   },
   // What the operator says ends with the command; what it quotes of others is no command.
-  { against: ['SecretsForbidden', 'BackupLate'], command: told(/^.*: (kubectl [\w .:=/-]+)$/s) },
+  {
+    against: ['SecretsForbidden', 'BackupLate', 'PredecessorBackups'],
+    command: told(/^.*: (kubectl [\w .:=/-]+)$/s),
+  },
   { against: /`kubectl [^`]+`/, command: told(/`(kubectl [^`]+)`/) },
   { against: /./s, command: onPod('describe pod') },
   { against: /./s, command: plain('describe etcd', 'NAME') },

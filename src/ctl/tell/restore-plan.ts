@@ -5,6 +5,7 @@ import type { EtcdRestore, EtcdRestoreSpec } from '../../api/etcd-restore.ts';
 import type { PointInTime } from '../../api/times.ts';
 import type { KeptBackup } from '../../operator/backups/read-backup.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
+import { podSettingsOf, storeOf } from '../../resources/backup/store-identity.ts';
 import { momentText } from './moment-text.ts';
 
 export type RestorePlan = {
@@ -18,6 +19,7 @@ type Source = {
   /** If set, `backup` only provides the store and the key. */
   readonly path?: string;
   readonly pointInTime: PointInTime | undefined;
+  readonly history?: string | undefined;
 };
 
 type Place = { readonly name: string; readonly namespace: string };
@@ -58,14 +60,11 @@ export function planNewCluster(
 
 function manifestOf(
   { name, namespace }: Place,
-  { backup, path, pointInTime }: Source,
+  { backup, path, pointInTime, history }: Source,
   fields: Partial<EtcdRestoreSpec>,
   nowMs: number,
 ): EtcdRestore {
-  const { storageType, s3, gcs, azure, local, encryption } = backup.spec;
-  const store = Object.entries({ s3, gcs, azure, local, encryption }).filter(
-    ([, value]) => value !== undefined,
-  );
+  const { encryption } = backup.spec;
   return {
     apiVersion: 'etcd.etcd.io/v1alpha1',
     kind: 'EtcdRestore',
@@ -74,15 +73,22 @@ function manifestOf(
     spec: {
       ...(path === undefined
         ? { backupName: backup.name }
-        : { source: { storageType, ...Object.fromEntries(store), path } }),
+        : {
+            source: { ...storeOf(backup.spec), ...(encryption && { encryption }), path },
+            ...podSettingsOf(backup),
+          }),
       clusterName: name,
       ...fields,
+      ...(history === undefined ? {} : { history }),
       ...(pointInTime === undefined ? {} : { pointInTime }),
     },
   };
 }
 
-function sourceText({ backup, path, pointInTime }: Source): string {
+function sourceText({ backup, path, pointInTime, history }: Source): string {
+  if (history !== undefined) {
+    return `the data of history ${history}${pointText(pointInTime)}, from the store of EtcdBackup ${backup.name}`;
+  }
   return path === undefined
     ? `the data of EtcdBackup ${backup.name}${pointText(pointInTime)}: ${whatIsStored(backup)}`
     : `the data of ${path}${pointText(pointInTime)}, from the store of EtcdBackup ${backup.name}`;

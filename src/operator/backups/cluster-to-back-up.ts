@@ -1,5 +1,6 @@
 import { storageClassOf, volumeSizeOf } from '../../api/storage-rules.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../model/etcd-version.ts';
+import type { RestoreRecord } from '../../model/restore-record.ts';
 import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
 import { blueprintOf } from '../../resources/blueprint.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
@@ -28,6 +29,11 @@ export function clusterToBackUp(
         name,
         uid,
         generation: record.record.generation,
+        clusterId: record.record.clusterId,
+        parent: parentOf(record.restores, record.record.clusterId),
+        createdAtMs: Date.parse(cluster.metadata.creationTimestamp ?? '') || 0,
+        isHibernated: statefulSet.replicas === 0,
+        jobPodTemplate: cluster.spec.jobPodTemplate,
         version,
         tls: statefulSet.tls,
         podTemplate: cluster.spec.podTemplate,
@@ -36,4 +42,12 @@ export function clusterToBackUp(
         volumeSize: String(volumeSizeOf(cluster.spec.storage)),
         storageClassName: storageClassOf(cluster.spec.storage),
       };
+}
+
+/** Returns the history that the data with this cluster ID was restored from. */
+function parentOf(restores: RestoreRecord | undefined, clusterId: string): string | undefined {
+  const { active, history = [] } = restores ?? {};
+  return [...(active?.offered ?? []), ...history.map(({ data }) => data)].find(
+    (data) => data?.clusterId === clusterId,
+  )?.parent;
 }

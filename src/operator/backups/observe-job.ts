@@ -2,11 +2,6 @@
 import * as v from 'valibot';
 import { maybe, podStatusSchema, problemIn } from '../observe/pod-problem.ts';
 
-export type ObservedJob = {
-  /** Kubernetes tries it no more, and says why. */
-  readonly failure: string | undefined;
-};
-
 const jobSchema = v.object({
   status: maybe(
     v.object({
@@ -20,15 +15,15 @@ const podSchema = v.object({ status: maybe(podStatusSchema) });
 
 /** A Job fails for good when Kubernetes has given it up (batch/v1 JobCondition). */
 export function failureOf(job: unknown): string | undefined {
-  const failed = conditionOf(job, 'Failed');
+  const failed = trueConditionOf(job, 'Failed');
   return failed === undefined ? undefined : (failed.message ?? 'Kubernetes does not say why');
 }
 
 export function isComplete(job: unknown): boolean {
-  return conditionOf(job, 'Complete') !== undefined;
+  return trueConditionOf(job, 'Complete') !== undefined;
 }
 
-function conditionOf(job: unknown, wanted: string) {
+export function trueConditionOf(job: unknown, wanted: string) {
   const parsed = v.safeParse(jobSchema, job);
   const conditions = parsed.success ? parsed.output.status?.conditions : undefined;
   return conditions?.find(({ type, status }) => type === wanted && status === 'True');

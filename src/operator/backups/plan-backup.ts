@@ -1,105 +1,103 @@
-/** What is to be done about one EtcdBackup that is made once. Pure. */
-import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/etcd-backup.ts';
-import type { Condition } from '../../api/kubernetes.ts';
+/** Decides the next step for an EtcdBackup without a schedule. */
+
+import type { BackupPhase, EtcdBackupSpec, EtcdBackupStatus } from '../../api/etcd-backup.ts';
 import { timeSpanMs } from '../../api/time-span.ts';
 import { transitionTime } from '../../api/transition-time.ts';
+import type { Problem } from '../../model/problem.ts';
 import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { failedAttemptOf } from './failed-attempt.ts';
-import type { ObservedJob } from './observe-job.ts';
+import type { CachedJob } from './read-workloads.ts';
+import { sentenceOf } from './workload-problems.ts';
 
 export type ObservedBackup = {
-  /** Wall clock, in milliseconds since 1970. */
+  /** The wall clock, in milliseconds since 1970. */
   readonly nowMs: number;
+  readonly createdAtMs: number;
   readonly generation: number;
   readonly spec: EtcdBackupSpec;
-  /** Why the spec cannot be carried out, as a sentence. */
+  /** Why the spec is invalid. */
   readonly invalid: string | undefined;
   readonly status: EtcdBackupStatus;
-  /** Of a backup that is done once. */
-  readonly job: ObservedJob | undefined;
-  /** Whether a schedule has made this object, whose Job carries it out already. */
+  readonly job: Pick<CachedJob, 'failure' | 'isComplete'> | undefined;
+  /** Why its Job cannot be created, cannot start, or has failed. */
+  readonly problem: Problem | undefined;
+  /** Whether the Job of a schedule created this object, and so is its Job. */
   readonly isCarriedOut: boolean;
-  /** Undefined: there is none that could be backed up, for now. */
+  /** Undefined if the cluster cannot be backed up yet. */
   readonly cluster: BackupBlueprint['cluster'] | undefined;
 };
 
-export type BackupPlan =
-  /** `againAtMs`: when the clock alone will change that. */
-  | { readonly kind: 'nothing'; readonly againAtMs?: number }
+type BackupPlan =
+  /** The backup has finished. `deleteAtMs` is the end of its `ttl`. */
+  | { readonly kind: 'finished'; readonly deleteAtMs?: number }
+  | { readonly kind: 'wait' }
   | { readonly kind: 'report'; readonly status: EtcdBackupStatus }
   | { readonly kind: 'start'; readonly cluster: BackupBlueprint['cluster'] }
-  | { readonly kind: 'schedule'; readonly cluster: BackupBlueprint['cluster']; readonly schedule: string }
   | { readonly kind: 'delete' };
 
+/** The cache of Jobs may lag behind that of EtcdBackups. */
+const JOB_SEEN_MS_MAX = 60_000;
+
 export function planBackup(observed: ObservedBackup): BackupPlan {
-  const { spec, status, job, cluster, nowMs } = observed;
-  if (spec.schedule !== undefined && observed.invalid === undefined) {
-    return cluster === undefined
-      ? clusterMissing(observed)
-      : { kind: 'schedule', cluster, schedule: spec.schedule };
-  }
+  const { spec, status, job, cluster, problem, nowMs } = observed;
   if (status.phase === 'Completed' || status.phase === 'Failed') {
     return planEnd(spec, status, nowMs);
   }
   if (observed.invalid !== undefined) {
-    return tell(observed, 'Failed', 'SpecInvalid', `${observed.invalid}.`);
+    return planReport(observed, 'Failed', { reason: 'SpecInvalid', message: `${observed.invalid}.` });
   }
   if (job?.failure !== undefined) {
-    const last = failedAttemptOf(status);
-    const why = last === undefined ? '' : ` ${last.message}`;
-    const reason = last?.reason ?? 'JobFailed';
-    return tell(
-      observed,
-      'Failed',
-      reason,
-      `No backup was made, and nobody tries again: ${job.failure}.${why}`,
-    );
+    const cause = problem ?? { reason: 'JobFailed', message: sentenceOf(job.failure) };
+    return planReport(observed, 'Failed', {
+      ...cause,
+      message: `${cause.message} Kubernetes has stopped retrying.`,
+    });
   }
-  if (job !== undefined || observed.isCarriedOut) {
-    return { kind: 'nothing' };
+  const isJobGone =
+    job === undefined && observed.isCarriedOut && nowMs - observed.createdAtMs > JOB_SEEN_MS_MAX;
+  if (job?.isComplete === true || isJobGone) {
+    const message =
+      `The Job ended without storing a backup. ${failedAttemptOf(status)?.message ?? ''}`.trim();
+    return planReport(observed, 'Failed', { reason: 'JobFailed', message });
   }
-  return cluster === undefined ? clusterMissing(observed) : { kind: 'start', cluster };
+  if (job === undefined && !observed.isCarriedOut) {
+    return cluster === undefined
+      ? planReport(observed, 'Pending', clusterMissing(spec))
+      : { kind: 'start', cluster };
+  }
+  // A Pod that has started reports its errors itself.
+  return problem !== undefined && (problem.reason === 'PodWaits' || status.phase !== 'Running')
+    ? planReport(observed, 'Pending', problem)
+    : { kind: 'wait' };
 }
 
-function clusterMissing(observed: ObservedBackup): BackupPlan {
-  const { clusterName } = observed.spec;
-  return tell(
-    observed,
-    'Pending',
-    'ClusterMissing',
-    `There is no EtcdCluster ${clusterName} in this namespace that was formed; the backup begins once there is.`,
-  );
+export function clusterMissing({ clusterName }: EtcdBackupSpec): Problem {
+  const message = `The EtcdCluster ${clusterName} does not exist in this namespace, or has not formed yet. Backups start when it has.`;
+  return { reason: 'ClusterMissing', message };
 }
 
-/** The object goes after its time; what is stored stays. */
-function planEnd({ ttl }: EtcdBackupSpec, { completionTime }: EtcdBackupStatus, nowMs: number): BackupPlan {
-  const lastsMs = ttl === undefined ? undefined : timeSpanMs(ttl);
-  if (lastsMs === undefined || completionTime === undefined) {
-    return { kind: 'nothing' };
+/** The object is deleted after its `ttl`. The stored backup stays. */
+function planEnd({ ttl }: EtcdBackupSpec, status: EtcdBackupStatus, nowMs: number): BackupPlan {
+  if (ttl === undefined || status.completionTime === undefined) {
+    return { kind: 'finished' };
   }
-  const againAtMs = Date.parse(completionTime) + lastsMs;
-  return nowMs >= againAtMs ? { kind: 'delete' } : { kind: 'nothing', againAtMs };
+  const deleteAtMs = Date.parse(status.completionTime) + timeSpanMs(ttl);
+  return nowMs >= deleteAtMs ? { kind: 'delete' } : { kind: 'finished', deleteAtMs };
 }
 
-/** Nothing, where it is said already. */
-function tell(
-  { generation, status, nowMs }: ObservedBackup,
-  phase: NonNullable<EtcdBackupStatus['phase']>,
-  reason: string,
-  message: string,
+/** Returns a status update, or no action if the status already matches. */
+export function planReport(
+  { generation, status, nowMs }: Pick<ObservedBackup, 'generation' | 'status' | 'nowMs'>,
+  phase: BackupPhase,
+  { reason, message }: Problem,
 ): BackupPlan {
-  const said = status.conditions?.find(({ type }) => type === 'Ready');
-  if (status.phase === phase && said?.reason === reason && said.message === message) {
-    return { kind: 'nothing' };
+  const current = status.conditions?.find(({ type }) => type === 'Ready');
+  if (status.phase === phase && current?.reason === reason && current.message === message) {
+    return { kind: 'wait' };
   }
   const ready = { type: 'Ready', status: 'False' } as const;
-  const condition: Condition = {
-    ...ready,
-    reason,
-    message,
-    observedGeneration: generation,
-    lastTransitionTime: transitionTime(status.conditions, ready, timestampOf(nowMs)),
-  };
+  const lastTransitionTime = transitionTime(status.conditions, ready, timestampOf(nowMs));
+  const condition = { ...ready, reason, message, observedGeneration: generation, lastTransitionTime };
   return { kind: 'report', status: { phase, conditions: [condition], observedGeneration: generation } };
 }

@@ -1,19 +1,28 @@
 /** What is kept in memory of EtcdBackups and their Jobs. */
+
+import { IGNORE_PREDECESSOR_ANNOTATION } from '../../api/annotations.ts';
 import { BACKUP_RULES } from '../../api/backup-rules.ts';
 import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/etcd-backup.ts';
 import { ETCD_BACKUP_SCHEMA } from '../../api/etcd-backup-schema.ts';
 import { fittingFields } from '../../api/object-schema.ts';
 import { brokenRule, type Judged } from '../../api/rule.ts';
+import { valueAt } from '../../api/value-at.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
 import { jobNameOf } from '../../resources/backup/backup-blueprint.ts';
 import { JOB_ANNOTATION, SCHEDULE_LABEL } from '../../resources/backup/backup-order.ts';
-import { failureOf, type ObservedJob } from './observe-job.ts';
+import { whyNoJobPod } from '../../resources/backup/job-pod-settings.ts';
 import type { ObservedBackup } from './plan-backup.ts';
 
 export type KeptBackup = Pick<ObservedBackup, 'generation' | 'spec' | 'invalid' | 'status'> & {
   readonly name: string;
   readonly namespace: string;
   readonly uid: string;
+  readonly resourceVersion: string;
+  /** The same as `spec.clusterName`. */
+  readonly cluster: string;
+  /** True even if `spec.schedule` is invalid. */
+  readonly isSchedule: boolean;
+  readonly ignoredPredecessor: string | undefined;
   readonly createdAtMs: number;
   readonly isDeleted: boolean;
   /** Name of the schedule whose run it is. */
@@ -26,12 +35,21 @@ export type KeptBackup = Pick<ObservedBackup, 'generation' | 'spec' | 'invalid' 
 export function readBackup({ metadata, spec = {}, status }: LiveObject): KeptBackup {
   const { fields, fault } = fittingFields(ETCD_BACKUP_SCHEMA, 'spec', spec);
   const broken =
-    fault === undefined ? brokenRule(BACKUP_RULES, { metadata, spec } as Judged<EtcdBackupSpec>) : undefined;
+    fault === undefined
+      ? brokenRule(
+          BACKUP_RULES.filter(({ ofNew }) => ofNew !== true),
+          { metadata, spec } as Judged<EtcdBackupSpec>,
+        )
+      : undefined;
   const job = metadata.annotations?.[JOB_ANNOTATION];
   return {
     name: metadata.name,
     namespace: metadata.namespace ?? '',
     uid: metadata.uid,
+    resourceVersion: metadata.resourceVersion,
+    cluster: String(fields['clusterName']),
+    isSchedule: valueAt(spec, 'schedule') !== undefined,
+    ignoredPredecessor: metadata.annotations?.[IGNORE_PREDECESSOR_ANNOTATION],
     generation: metadata.generation ?? 1,
     createdAtMs: Date.parse(metadata.creationTimestamp ?? ''),
     isDeleted: metadata.deletionTimestamp !== undefined,
@@ -39,11 +57,10 @@ export function readBackup({ metadata, spec = {}, status }: LiveObject): KeptBac
     jobName: job ?? jobNameOf({ backup: metadata }),
     isCarriedOut: job !== undefined,
     spec: fields as unknown as EtcdBackupSpec,
-    invalid: fault === undefined ? broken?.message : `${fault.field} ${fault.message}; correct the spec`,
+    invalid:
+      fault === undefined
+        ? (broken?.message ?? whyNoJobPod('podTemplate', (fields as Partial<EtcdBackupSpec>).podTemplate))
+        : `${fault.field} ${fault.message}; correct the spec`,
     status: fittingFields(ETCD_BACKUP_SCHEMA, 'status', status).fields as EtcdBackupStatus,
   };
-}
-
-export function readJob(object: LiveObject): ObservedJob {
-  return { failure: failureOf(object) };
 }

@@ -1,6 +1,9 @@
 /** Backups that are made before something which cannot be taken back. Pure. */
+
 import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/etcd-backup.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
+import { podSettingsOf, storeOf } from '../../resources/backup/store-identity.ts';
+import type { KeptBackup } from '../backups/read-backup.ts';
 
 export type LastBackup =
   | { readonly kind: 'complete' }
@@ -28,12 +31,13 @@ export function judgeLastBackup(
     : { kind: 'given-up', why: `it was not complete after ${LAST_BACKUP_MS_MAX / 60_000} minutes: ${said}` };
 }
 
-/** A backup that is made once, where `spec` stores its own and as it does. */
-export function onceLike(spec: EtcdBackupSpec, clusterName: string): EtcdBackupSpec {
-  const { storageType, s3, gcs, azure, local, compression, encryption, rateLimit, serviceAccountName } = spec;
-  const given = { s3, gcs, azure, local, compression, encryption, rateLimit, serviceAccountName };
-  const present = Object.entries(given).filter(([, value]) => value !== undefined);
-  return { clusterName, storageType, ...Object.fromEntries(present) } as EtcdBackupSpec;
+/** Returns the spec of a single backup with the store, the encryption and the Pod settings of `model`. */
+export function onceLike(model: Pick<KeptBackup, 'name' | 'spec'>, clusterName: string): EtcdBackupSpec {
+  const { compression, encryption, rateLimit, resources } = model.spec;
+  const present = Object.entries({ compression, encryption, rateLimit, resources }).filter(
+    ([, value]) => value !== undefined,
+  );
+  return { clusterName, ...storeOf(model.spec), ...Object.fromEntries(present), ...podSettingsOf(model) };
 }
 
 /** Such as `demo-before-3-7-g4`. */

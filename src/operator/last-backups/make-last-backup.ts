@@ -1,9 +1,10 @@
 /** Has a backup made before something that cannot be taken back, where a store is known, and tells how it stands. */
-import type { EtcdBackupSpec } from '../../api/etcd-backup.ts';
+
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
 import type { ObjectReader, RecordKeeper } from '../../kube/object-api.ts';
 import { type Failure, failureText, type Outcome } from '../../kube/outcome.ts';
+import type { KeptBackup } from '../backups/read-backup.ts';
 import { readBackup } from '../backups/read-backup.ts';
 import { judgeLastBackup, type LastBackup, lastBackupName, onceLike } from './judge-last-backup.ts';
 
@@ -40,7 +41,7 @@ export async function makeLastBackup(
   if (found.kind !== 'not-found') {
     return givenUp(found);
   }
-  const known = await knownSpec(reader, { namespace, cluster, like }, signal);
+  const known = await findModel(reader, { namespace, cluster, like }, signal);
   if (known === undefined || 'kind' in known) {
     return known;
   }
@@ -57,11 +58,11 @@ function givenUp(failure: Failure): LastBackup {
     : { kind: 'under-way' };
 }
 
-async function knownSpec(
+async function findModel(
   reader: LastBackupDeps['reader'],
   { namespace, cluster, like }: Pick<LastBackupWish, 'namespace' | 'cluster' | 'like'>,
   signal: AbortSignal,
-): Promise<EtcdBackupSpec | LastBackup | undefined> {
+): Promise<KeptBackup | LastBackup | undefined> {
   if (like !== undefined) {
     const found = await reader.read(ETCD_BACKUP, { namespace, name: like }, signal);
     return found.kind === 'not-found'
@@ -69,7 +70,7 @@ async function knownSpec(
           kind: 'given-up',
           why: `there is no EtcdBackup ${like} in this namespace, whose store was to be used`,
         }
-      : specIn(found);
+      : modelIn(found);
   }
   const page = await reader.list(ETCD_BACKUP, { namespace, limit: BACKUPS_MAX }, signal);
   if (page.kind !== 'done') {
@@ -83,15 +84,16 @@ async function knownSpec(
         spec.schedule !== undefined &&
         spec.suspend !== true &&
         spec.clusterName === cluster,
-    )?.spec;
+    );
 }
 
-function specIn(found: Outcome<LiveObject>): EtcdBackupSpec | LastBackup {
+function modelIn(found: Outcome<LiveObject>): KeptBackup | LastBackup {
   if (found.kind !== 'done') {
     return givenUp(found);
   }
-  const { spec, invalid, name } = readBackup(found.value);
+  const backup = readBackup(found.value);
+  const { invalid, name } = backup;
   return invalid === undefined
-    ? spec
+    ? backup
     : { kind: 'given-up', why: `EtcdBackup ${name} cannot be used: ${invalid}` };
 }

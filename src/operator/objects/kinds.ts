@@ -60,7 +60,7 @@ export function keyOfRecord(name: string): ObjectKey {
 
 /** The type of an object that names its kind. @throws TypeError for a kind the operator does not apply */
 export function appliedKindOf(object: { readonly apiVersion: string; readonly kind: string }): ResourceType {
-  const type = APPLIED_KINDS.find(
+  const type = [...APPLIED_KINDS, JOB, DEPLOYMENT].find(
     ({ kind, apiVersion }) => kind === object.kind && apiVersion === object.apiVersion,
   );
   if (type === undefined) {

@@ -5,10 +5,10 @@ export type ObservedSchedule = {
   readonly name: string;
   readonly lastSuccessMs: number | undefined;
   readonly lastVerifiedMs: number | undefined;
-  /** Why a backup that was due is missing, as a clause; undefined while none is. */
+  /** Why the schedule does not keep its promise, as a sentence. */
   readonly late: string | undefined;
-  /** Name of the EtcdBackup of that run, which has the reason. A Job whose Pod never ran has made none. */
-  readonly lateRun?: string;
+  /** The sentences that point to the backups of an earlier cluster of this name. */
+  readonly predecessor?: string;
   readonly createdAtMs?: number;
   /** Whether it stores the changes between its backups, too. */
   readonly isContinuous?: boolean;

@@ -2,9 +2,11 @@ import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
 import type { ObjectReader } from '../../kube/object-api.ts';
 import type { AppliedObject } from '../../resources/applied-object.ts';
 import { clusterObjects, surplusObjects } from '../../resources/cluster-objects.ts';
+import { defragCronJob } from '../../resources/maintenance/defrag-cron-job.ts';
+import { wantsDefrag } from '../../resources/maintenance/defrag-wish.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { isOurs, ownerUidOf } from '../objects/is-ours.ts';
-import { appliedKindOf } from '../objects/kinds.ts';
+import { appliedKindOf, CRON_JOB } from '../objects/kinds.ts';
 import type { ObservedCluster } from '../observe/observed-cluster.ts';
 import { volumesToDelete } from '../plan/scaled-volumes.ts';
 import { nameTaken } from './name-taken.ts';
@@ -27,12 +29,19 @@ export const applyObjects: ReconcileStep = {
       triedAt: triedAtOf(observed),
     };
     const objects = clusterObjects(blueprint, wish);
-    const needed = objects.slice(0, -1);
+    const needed = objects.slice(0, -1).filter(({ kind }) => kind !== CRON_JOB.kind);
     const ends = await Promise.all(needed.map((object) => applyOne(context, object, signal)));
     const stopped = ends.find((end) => end.kind !== 'continue');
     const set = objects.at(-1);
     return stopped ?? (set === undefined ? CONTINUE : await applyOne(context, set, signal));
   },
+};
+
+/** No other step waits for the CronJob that defragments the cluster. */
+export const applyDefragSchedule: ReconcileStep = {
+  name: 'defrag',
+  run: async (context, signal) =>
+    wantsDefrag(context.blueprint) ? applyOne(context, defragCronJob(context.blueprint), signal) : CONTINUE,
 };
 
 /**

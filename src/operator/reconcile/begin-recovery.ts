@@ -49,7 +49,7 @@ export const beginRecovery: ReconcileStep = {
 
 function restoreSpecOf(
   target: Pick<EtcdRestoreSpec, 'clusterName' | 'clusterID'>,
-  { from, survivor = 'Newest', backupName, pointInTime }: RecoverySpec,
+  { from, survivor = 'Newest', backupName, pointInTime, history }: RecoverySpec,
   /** An EtcdBackup that backs it up regularly. */
   schedule: string | undefined,
 ): EtcdRestoreSpec | undefined {
@@ -60,5 +60,10 @@ function restoreSpecOf(
   const named = backupName ?? schedule;
   return named === undefined
     ? undefined
-    : { ...common, backupName: named, ...(pointInTime === undefined ? {} : { pointInTime }) };
+    : {
+        ...common,
+        backupName: named,
+        ...(pointInTime === undefined ? {} : { pointInTime }),
+        ...(history === undefined ? {} : { history }),
+      };
 }

@@ -4,12 +4,12 @@ import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../kube/object
 import { blueprintOf } from '../../resources/blueprint.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import { specOfVersion } from '../../resources/spec-of-version.ts';
+import type { AppliedObjects } from '../objects/applied-objects.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { OwnWrites } from '../observe/own-writes.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import { bytesWhileGrowing } from '../plan/volume-growth.ts';
-import type { AppliedObjects } from './applied-objects.ts';
-import { applyObjects, removeSurplus } from './apply-objects.ts';
+import { applyDefragSchedule, applyObjects, removeSurplus } from './apply-objects.ts';
 import { awaitRestore, freezeForRestore } from './await-restore.ts';
 import { backUpBeforeUpgrade } from './back-up-before-upgrade.ts';
 import { beginRecovery } from './begin-recovery.ts';
@@ -52,8 +52,8 @@ export type CarriedOut = {
 };
 
 /**
- * In this order, so that every object finds what it needs, and agents find a formation record. Growing volumes is
- * last, since it may fail for good.
+ * In this order, so that every object finds what it needs, and agents find a formation record. Growing volumes and
+ * the defragmentation schedule are last, because they may fail permanently.
  */
 const STEPS: readonly ReconcileStep[] = [
   claimCluster,
@@ -73,6 +73,7 @@ const STEPS: readonly ReconcileStep[] = [
   leaveLostNodes,
   growVolumes,
   vouchForVolumes,
+  applyDefragSchedule,
 ];
 
 /** Each step does what can be done now; the next reconcile does the rest. */

@@ -1,9 +1,9 @@
 import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../kube/object-api.ts';
 import type { Blueprint } from '../../resources/blueprint.ts';
+import type { AppliedObjects } from '../objects/applied-objects.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { OwnWrites } from '../observe/own-writes.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
-import type { AppliedObjects } from './applied-objects.ts';
 import type { Step } from './step.ts';
 
 /** What the steps of a reconcile work with: the observation and the plan from before the first step. */

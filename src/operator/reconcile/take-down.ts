@@ -2,15 +2,15 @@
  * Deletes a cluster in order: the StatefulSet with its Pods, then the formation record, and the finalizer last. Who
  * deletes with `--cascade=orphan` keeps all of it, and only the finalizer goes.
  */
+
 import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
 import type { ObjectWriter } from '../../kube/object-api.ts';
-import { LAST_BACKUP_MS_MAX, occasionOf } from '../last-backups/judge-last-backup.ts';
-import { type LastBackupDeps, makeLastBackup } from '../last-backups/make-last-backup.ts';
-import { formationOf } from '../members/formation.ts';
+import type { LastBackupDeps } from '../last-backups/make-last-backup.ts';
 import { ownerUidOf } from '../objects/is-ours.ts';
 import { CONFIG_MAP, keyOfRecord, STATEFUL_SET } from '../objects/kinds.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { FINALIZER } from './claim-cluster.ts';
+import { awaitFinalBackup, deleteBackedUpVolumes } from './final-backup.ts';
 import type { Announce } from './reconcile-step.ts';
 import { CONTINUE, failed, runSteps, type Step, type StepEnd, unlessChanged } from './step.ts';
 
@@ -23,34 +23,8 @@ type TakeDownContext = LastBackupDeps & {
 /** Once this step has run, or may have run, the cluster may be gone. */
 export const LAST_STEP = 'finalizer';
 
-const BACKUP_AWAITED_MS = 2_000;
 /** Pods end within their grace period, and each that is gone brings a reconcile. */
 const PODS_END_MS = 30_000;
-
-/** Where the spec asks for it, as long as there is a member that can be asked. */
-const backUpBeforeEnd: Step<TakeDownContext> = {
-  name: 'last-backup',
-  run: async ({ observed, announce, ...deps }, signal) => {
-    const { statefulSet, cluster, namespace, name, uid, nowMs } = observed;
-    const like = cluster.spec.backupBeforeDelete?.backupName;
-    const isServing = statefulSet !== undefined && !statefulSet.deleting && statefulSet.replicas > 0;
-    if (like === undefined || !isServing || formationOf(observed) !== 'Formed') {
-      return CONTINUE;
-    }
-    const occasion = occasionOf('end', uid);
-    const wish = { namespace, cluster: name, occasion, like, nowMs };
-    const backup = await makeLastBackup(deps, wish, signal);
-    const askedAtMs = Date.parse(cluster.metadata.deletionTimestamp ?? '');
-    if (backup?.kind === 'under-way' && nowMs - askedAtMs < LAST_BACKUP_MS_MAX) {
-      return { kind: 'wait', why: 'its last backup is made', afterMs: BACKUP_AWAITED_MS };
-    }
-    if (backup?.kind !== 'complete') {
-      const why = backup?.kind === 'given-up' ? backup.why : 'nobody can tell how it stands';
-      announce('WithoutBackup', `The cluster is deleted without its last backup: ${why}`);
-    }
-    return CONTINUE;
-  },
-};
 
 const removeSet: Step<TakeDownContext> = {
   name: 'statefulset',
@@ -60,7 +34,12 @@ const removeSet: Step<TakeDownContext> = {
       return CONTINUE;
     }
     const place = { namespace: observed.namespace, name: observed.name };
-    const options = { uid: statefulSet.uid, propagation: 'Foreground' } as const;
+    // Without Pods, Kubernetes does not update the owners of the volumes when the retention policy changes.
+    const keepsVolumes =
+      statefulSet.replicas === 0 &&
+      observed.pods.length === 0 &&
+      observed.cluster.spec.backupBeforeDelete !== undefined;
+    const options = { uid: statefulSet.uid, propagation: keepsVolumes ? 'Orphan' : 'Foreground' } as const;
     const outcome = await writer.remove(STATEFUL_SET, place, options, signal);
     return unlessChanged('the StatefulSet', outcome);
   },
@@ -121,9 +100,10 @@ const letGo: Step<TakeDownContext> = {
 };
 
 const TAKE_DOWN: readonly Step<TakeDownContext>[] = [
-  backUpBeforeEnd,
+  awaitFinalBackup,
   removeSet,
   awaitPods,
+  deleteBackedUpVolumes,
   removeRecord,
   letGo,
 ];

@@ -56,6 +56,7 @@ export function restoreBlueprint({
   }
   const memberName = 'survivor' in chosen ? chosen.survivor : podNameOf(name, 0);
   const host = memberHostOf(objectNamesOf(name), memberName, namespace, settings.clusterDomain);
+  const inherited = 'survivor' in chosen ? undefined : chosen.inherited;
   return {
     restore: { name: restoreName, namespace, uid: restoreUid, generation },
     ...('survivor' in chosen
@@ -73,6 +74,8 @@ export function restoreBlueprint({
           },
         }
       : chosen),
+    serviceAccountName: spec.serviceAccountName ?? inherited?.serviceAccountName,
+    templates: [cluster.spec.jobPodTemplate, inherited?.podTemplate, spec.podTemplate],
     isReplacing: spec.restoreType === 'Replace',
     resources: spec.resources,
     target: {

@@ -9,6 +9,7 @@ import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
 import { RESTORE_RULES } from '../../api/restore-rules.ts';
 import { brokenRule, type Judged } from '../../api/rule.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
+import { whyNoJobPod } from '../../resources/backup/job-pod-settings.ts';
 
 export type CachedRestore = {
   readonly namespace: string;
@@ -42,7 +43,10 @@ export function readRestore({ metadata, spec = {}, status }: LiveObject): Cached
     finalizers: metadata.finalizers ?? [],
     isOwnedByCluster: metadata.ownerReferences?.some(({ kind }) => kind === ETCD_CLUSTER.kind) === true,
     spec: fields as unknown as EtcdRestoreSpec,
-    invalid: fault === undefined ? broken?.message : `${fault.field} ${fault.message}; correct the spec`,
+    invalid:
+      fault === undefined
+        ? (broken?.message ?? whyNoJobPod('podTemplate', (fields as Partial<EtcdRestoreSpec>).podTemplate))
+        : `${fault.field} ${fault.message}; correct the spec`,
     status: fittingFields(ETCD_RESTORE_SCHEMA, 'status', status).fields as EtcdRestoreStatus,
   };
 }
@@ -69,10 +73,12 @@ export function specDigestOf({
   pointInTime,
   clusterID,
   dryRun,
+  history,
 }: EtcdRestoreSpec): string {
   const parts = [
     ...[restoreType ?? 'New', backupName, source?.path, survivor],
     ...[pointInTime?.time, pointInTime?.revision, clusterID, dryRun === true],
+    ...(history === undefined ? [] : [history]),
   ];
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, DIGEST_CHARS);
 }

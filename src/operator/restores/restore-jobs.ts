@@ -86,7 +86,13 @@ function progressOf({ status }: CachedRestore, pods: readonly LiveObject[]): Job
     const clusterId = etcdIdOfHex(data.clusterID ?? '');
     const { url, listSha256, bytes = 0, revision = status.restoredRevision ?? 0 } = data;
     const { startRevision = revision + REVISION_MARGIN } = data;
-    const prepared = { revision, startRevision, bytes, ...(clusterId === undefined ? {} : { clusterId }) };
+    const prepared = {
+      revision,
+      startRevision,
+      bytes,
+      ...(clusterId === undefined ? {} : { clusterId }),
+      ...(data.history === undefined ? {} : { parent: data.history }),
+    };
     return { kind: 'serving', url, listSha256, data: prepared, summary: report?.message ?? '' };
   }
   const obstacle = obstacleIn(pods);
@@ -124,11 +130,7 @@ export async function startJob(
     return blueprint;
   }
   for (const object of restoreObjects(blueprint)) {
-    const outcome = await writer.apply(
-      object.kind === JOB.kind ? JOB : appliedKindOf(object),
-      object,
-      signal,
-    );
+    const outcome = await writer.apply(appliedKindOf(object), object, signal);
     if (outcome.kind !== 'done') {
       return `Failed to create ${object.kind} ${object.metadata.name}: ${failureText(outcome)}. Retrying.`;
     }
@@ -136,17 +138,16 @@ export async function startJob(
   return undefined;
 }
 
-/** With `keepsFailed`, a Job that Kubernetes has marked as failed stays, so that its logs can be read. */
+/** Removes the Job, and with its Pods their work volumes. The cause of a failure is in the status by then. */
 export async function stopJob(
   { reader, writer }: RestoreDeps,
   { namespace, name: restore }: CachedRestore,
   signal: AbortSignal,
-  keepsFailed = false,
 ): Promise<void> {
   const place = { namespace, name: restoreJobNameOf(restore) };
   const what = `Job ${place.name}`;
   const job = valueOrRetry(what, await reader.read(JOB, place, signal));
-  if (job !== undefined && !(keepsFailed && failureOf(job) !== undefined)) {
+  if (job !== undefined) {
     valueOrRetry(
       what,
       await writer.remove(JOB, place, { uid: job.metadata.uid, propagation: 'Background' }, signal),

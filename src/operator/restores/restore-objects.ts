@@ -38,7 +38,7 @@ export async function reportRestore(
   const { writer, clock } = deps;
   const { name, namespace, uid } = restore;
   if (isFinished(restore)) {
-    await stopJob(deps, restore, signal, true);
+    await stopJob(deps, restore, signal);
     await removeEmptyCluster(deps, restore, observed, signal);
     const outcome = await writer.removeFinalizer(ETCD_RESTORE, restore, RESTORE_FINALIZER, signal);
     valueOrRetry(`the finalizer of EtcdRestore ${name}`, outcome);

@@ -67,7 +67,12 @@ function ownPart(
   { lastBackupTime: _, lastUpdateTime: __, ...own }: EtcdClusterStatus,
   after: EtcdClusterStatus,
 ): EtcdClusterStatus {
-  const types = new Set(after.conditions?.map(({ type }) => type));
+  // These two conditions are removed when they no longer apply, which is a change too.
+  const types = new Set([
+    'BackupReady',
+    'PredecessorFound',
+    ...(after.conditions ?? []).map(({ type }) => type),
+  ]);
   return own.conditions === undefined
     ? own
     : { ...own, conditions: own.conditions.filter(({ type }) => types.has(type)) };

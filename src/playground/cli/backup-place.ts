@@ -1,7 +1,9 @@
 /** Where a person says that a backup is: a file, or an object in a bucket. */
+
 import { basename, dirname, resolve } from 'node:path';
+import { ENDINGS } from '../../backup/catalog/backup-names.ts';
+import { bucketOf } from '../../backup/store/store-of-url.ts';
 import type { StoreSettings } from '../../backup/store/store-settings.ts';
-import { ENDINGS } from '../../backup/take/backup-names.ts';
 
 type BackupPlace = {
   readonly settings: StoreSettings;
@@ -23,28 +25,4 @@ export function backupPlaceOf(text: string, environment: Environment): BackupPla
   return /^\w+:\/\//.test(text) || text.endsWith('/')
     ? undefined
     : { settings: { kind: 'folder', folder: dirname(path) }, name: basename(path).replace(ENDINGS, '') };
-}
-
-/** The folder, or the part of a bucket, that holds backups and all changes between them; undefined: `text` names none. */
-export function archivePlaceOf(text: string, environment: Environment): StoreSettings | undefined {
-  const [, bucket, path = ''] = /^s3:\/\/([^/]+)(?:\/(.*))?$/.exec(text) ?? [];
-  if (bucket !== undefined) {
-    return bucketOf(bucket, path, environment);
-  }
-  return /^\w+:\/\//.test(text) ? undefined : { kind: 'folder', folder: resolve(text) };
-}
-
-function bucketOf(bucket: string, path: string, environment: Environment): StoreSettings {
-  const endpoint = environment['AWS_ENDPOINT_URL_S3'] ?? environment['AWS_ENDPOINT_URL'];
-  return {
-    kind: 's3',
-    bucket,
-    path,
-    region: environment['AWS_REGION'],
-    endpoint,
-    // Stores other than AWS seldom have a host name for each bucket.
-    forcePathStyle: endpoint !== undefined,
-    credentials: undefined,
-    ca: undefined,
-  };
 }

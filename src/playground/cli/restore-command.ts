@@ -33,6 +33,7 @@ export function restoreCommand(): Command {
         parseTime,
       ),
     )
+    .option('--history <id>', 'the history to restore, if several fit; `quorate ctl backups` lists them')
     .addOption(stateOption())
     .addOption(outputOption())
     .addHelpText('after', HELP)

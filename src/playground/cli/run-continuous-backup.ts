@@ -1,13 +1,14 @@
 /** What `quorate backup --continuous` does once its command line is read. */
+
 import type { Command } from 'commander';
 import { afterNews, NO_ARCHIVE } from '../../backup/archive/archive-state.ts';
 import type { ArchiveNews } from '../../backup/archive/record-changes.ts';
 import { openStore } from '../../backup/store/open-store.ts';
+import { storeOfUrl } from '../../backup/store/store-of-url.ts';
 import { EXIT } from '../../cli/exit-code.ts';
 import { interruptible } from '../../terminal/interruptible.ts';
 import { printResult } from '../../terminal/print-result.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
-import { archivePlaceOf } from './backup-place.ts';
 import { recordLocalCluster } from './record-local-cluster.ts';
 import type { BackupArguments } from './run-backup.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
@@ -22,7 +23,7 @@ export function runContinuousBackup(
   options: BackupArguments,
   command: Command,
 ): Promise<number> {
-  const settings = archivePlaceOf(text, process.env);
+  const settings = storeOfUrl(text, process.env);
   if (settings === undefined) {
     command.error(`"${text}" is no place for changes; give a folder, or s3://BUCKET/PATH`, {
       exitCode: EXIT.usage,
@@ -36,7 +37,7 @@ export function runContinuousBackup(
     let state = NO_ARCHIVE;
     try {
       const onNews = (news: ArchiveNews): void => {
-        state = afterNews(state, news, Date.now());
+        state = afterNews(state, news);
         const line = lineOf(news);
         if (line !== undefined) {
           process.stderr.write(`${line}\n`);
@@ -63,9 +64,9 @@ function lineOf(news: ArchiveNews): string | undefined {
     case 'follows':
       return `Every change is stored as it comes, from ${news.member.clientUrl}; Ctrl-C ends it.`;
     case 'gap':
-      return `What happened after revision ${news.after} and before ${news.before} is lost: ${news.why}.`;
+      return `What happened after revision ${news.after} and before ${news.before} was not archived, and cannot be restored.`;
     case 'needs-snapshot':
-      return 'A snapshot is taken, which changes can be added to.';
+      return `Taking a snapshot, because ${news.why}.`;
     case 'interrupted':
       return `Interrupted, and tried again: ${news.why}.`;
     default:

@@ -1,9 +1,11 @@
 /** What `quorate restore` does once its command line is read. */
+
 import { statSync } from 'node:fs';
 import type { Command } from 'commander';
+import { folderOf } from '../../backup/catalog/backup-names.ts';
 import { openStore } from '../../backup/store/open-store.ts';
+import { storeOfUrl } from '../../backup/store/store-of-url.ts';
 import type { StoreSettings } from '../../backup/store/store-settings.ts';
-import { folderOf } from '../../backup/take/backup-names.ts';
 import { EXIT } from '../../cli/exit-code.ts';
 import { interruptible } from '../../terminal/interruptible.ts';
 import type { OutputFormat } from '../../terminal/output-option.ts';
@@ -11,7 +13,7 @@ import { isInstallProblem } from '../install/etcd-binaries.ts';
 import { pathsOf } from '../local/cluster-layout.ts';
 import { checkEtcdVersion, openState } from '../local/open-state.ts';
 import { type NewData, type RestoreDataDeps, restoreData } from '../local/restore-data.ts';
-import { archivePlaceOf, backupPlaceOf } from './backup-place.ts';
+import { backupPlaceOf } from './backup-place.ts';
 import { type BackupPick, buildLocalData } from './build-local-data.ts';
 import { ensureEtcd } from './ensure-etcd.ts';
 import { memberControls } from './member-controls.ts';
@@ -21,16 +23,17 @@ export type RestoreArguments = {
   readonly revision?: number;
   /** In milliseconds since 1970. */
   readonly time?: number;
+  readonly history?: string;
   readonly state?: string;
   readonly output: OutputFormat;
 };
 
 /** Gives the exit code. @throws whatever makes the backup unusable; the cluster is as it was then */
 export async function runRestore(text: string, options: RestoreArguments, command: Command): Promise<number> {
-  const { revision, time } = options;
-  const isPoint = revision !== undefined || time !== undefined;
+  const { revision, time, history } = options;
+  const isPoint = revision !== undefined || time !== undefined || history !== undefined;
   const backup = backupPlaceOf(text, process.env);
-  const settings = isPoint ? archivePlaceOf(text, process.env) : backup?.settings;
+  const settings = isPoint ? storeOfUrl(text, process.env) : backup?.settings;
   if (settings === undefined) {
     command.error(`"${text}" names no backup; give a file, or s3://BUCKET/NAME`, { exitCode: EXIT.usage });
   }
@@ -47,6 +50,7 @@ export async function runRestore(text: string, options: RestoreArguments, comman
           folder: folderOf({ namespace: null, name: cluster }),
           ...(revision === undefined ? {} : { untilRevision: revision }),
           ...(time === undefined ? {} : { untilMs: time }),
+          ...(history === undefined ? {} : { history }),
         }
       : { kind: 'named', name: backup.name };
   const isRestored = await interruptible((signal) =>

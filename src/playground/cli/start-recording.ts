@@ -1,9 +1,10 @@
 /** Stores what becomes of a demo's cluster, as `quorate backup --continuous` does, and brings any moment of it back. */
+
 import { join } from 'node:path';
 import { afterNews, NO_ARCHIVE } from '../../backup/archive/archive-state.ts';
 import type { ArchiveNews } from '../../backup/archive/record-changes.ts';
+import { folderOf } from '../../backup/catalog/backup-names.ts';
 import { openStore } from '../../backup/store/open-store.ts';
-import { folderOf } from '../../backup/take/backup-names.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { Recording } from '../demo/recording.ts';
 import { unlessAborted } from '../demo/unless-aborted.ts';
@@ -26,7 +27,7 @@ export function startRecording(folder: string, version: EtcdVersion, etcd: EtcdB
   let state = NO_ARCHIVE;
   let news = Promise.withResolvers<void>();
   const onNews = (each: ArchiveNews): void => {
-    state = afterNews(state, each, Date.now());
+    state = afterNews(state, each);
     if (each.kind === 'follows') {
       begun.resolve(state.newestRevision ?? 0n);
     }

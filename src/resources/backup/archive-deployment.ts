@@ -1,6 +1,6 @@
 import type { PassThrough } from '../../api/kubernetes.ts';
 import type { AppliedObject } from '../applied-object.ts';
-import { type BackupBlueprint, backupLabels, backupMetadata } from './backup-blueprint.ts';
+import { type BackupBlueprint, backupLabels, backupMetadata, isPaused } from './backup-blueprint.ts';
 import { backupPod } from './backup-job.ts';
 import { ARCHIVE_PORT } from './backup-order.ts';
 import { podOf } from './job-pod.ts';
@@ -43,7 +43,7 @@ export function archiveDeployment(blueprint: BackupBlueprint): Deployment {
     kind: 'Deployment',
     metadata: { ...metadata, name, labels },
     spec: {
-      replicas: blueprint.backup.spec.suspend === true ? 0 : 1,
+      replicas: isPaused(blueprint) ? 0 : 1,
       // Two would do no harm, but a volume may take only one at a time; etcd keeps what comes meanwhile.
       strategy: { type: 'Recreate' },
       selector: {
@@ -51,9 +51,7 @@ export function archiveDeployment(blueprint: BackupBlueprint): Deployment {
       },
       template: podOf(
         {
-          ...backupPod(blueprint),
-          task: 'archive',
-          labels,
+          ...backupPod(blueprint, 'archive'),
           ports: [{ name: 'metrics', containerPort: ARCHIVE_PORT, protocol: 'TCP' }],
           livenessProbe: LIVENESS,
         },

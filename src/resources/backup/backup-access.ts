@@ -5,11 +5,11 @@ import { type BackupBlueprint, backupMetadata, jobNameOf } from './backup-bluepr
 type Access = AppliedObject & Readonly<Record<string, unknown>>;
 
 /** Somebody's own ServiceAccount gets the right, too: it may be one that a cloud knows. */
-export function serviceAccountOf(blueprint: BackupBlueprint): string {
+export function serviceAccountOf(blueprint: Pick<BackupBlueprint, 'backup'>): string {
   return blueprint.backup.spec.serviceAccountName ?? jobNameOf(blueprint);
 }
 
-export function backupAccess(blueprint: BackupBlueprint): readonly Access[] {
+export function backupAccess(blueprint: Pick<BackupBlueprint, 'backup'>): readonly Access[] {
   const { backup } = blueprint;
   const metadata = backupMetadata(blueprint);
   const group = 'rbac.authorization.k8s.io';

@@ -1,4 +1,5 @@
 import type { EtcdBackupSpec } from '../../api/etcd-backup.ts';
+import type { JobPodTemplate } from '../../api/job-pod-template.ts';
 import type { ResourceRequirements } from '../../api/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/pod-template-spec.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
@@ -21,6 +22,11 @@ export type BackupBlueprint = {
     readonly uid: string;
     /** Of its formation record. */
     readonly generation: number;
+    readonly clusterId?: string | undefined;
+    /** The history that its data was restored from. */
+    readonly parent?: string | undefined;
+    readonly createdAtMs?: number;
+    readonly isHibernated?: boolean;
     readonly version: EtcdVersion;
     readonly tls: TlsMode;
     /** etcd's. */
@@ -30,6 +36,7 @@ export type BackupBlueprint = {
     readonly storageClassName: string | undefined;
     /** Where its Pods may run, and who pulls their images: a backup's Pod is treated alike. */
     readonly podTemplate: PodTemplateSpec | undefined;
+    readonly jobPodTemplate?: JobPodTemplate | undefined;
     /** What its owner says of etcd's containers. */
     readonly resources?: ResourceRequirements | undefined;
   };
@@ -42,7 +49,7 @@ export function jobNameOf({ backup }: { readonly backup: { readonly name: string
 }
 
 /** All objects of a backup are removed after its EtcdBackup. Nobody has to wait for that. */
-export function backupMetadata(blueprint: BackupBlueprint): AppliedMetadata {
+export function backupMetadata(blueprint: Pick<BackupBlueprint, 'backup'>): AppliedMetadata {
   const { backup } = blueprint;
   return {
     name: jobNameOf(blueprint),
@@ -61,12 +68,18 @@ export function backupMetadata(blueprint: BackupBlueprint): AppliedMetadata {
   };
 }
 
-export function backupLabels({ cluster }: BackupBlueprint): Readonly<Record<string, string>> {
+export function backupLabels({ backup }: Pick<BackupBlueprint, 'backup'>): Readonly<Record<string, string>> {
+  const { clusterName } = backup.spec;
   return {
     'app.kubernetes.io/name': 'etcd',
-    'app.kubernetes.io/instance': cluster.name,
+    'app.kubernetes.io/instance': clusterName,
     'app.kubernetes.io/component': 'backup',
     'app.kubernetes.io/managed-by': MANAGED_BY,
-    [CLUSTER_LABEL]: cluster.name,
+    [CLUSTER_LABEL]: clusterName,
   };
+}
+
+/** A hibernated cluster has no member to back up, and its data does not change. */
+export function isPaused({ backup, cluster }: Pick<BackupBlueprint, 'backup' | 'cluster'>): boolean {
+  return backup.spec.suspend === true || cluster.isHibernated === true;
 }

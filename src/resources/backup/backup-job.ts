@@ -1,16 +1,22 @@
+import { parseCronLine } from '../../api/cron-line.ts';
 import type { EtcdBackupSpec } from '../../api/etcd-backup.ts';
 import { numberOf } from '../../api/quantity.ts';
 import { timeSpanMs } from '../../api/time-span.ts';
+import { formatEtcdVersion } from '../../model/etcd-version.ts';
 import type { AppliedObject } from '../applied-object.ts';
 import { BACKUP_RESOURCES } from '../container-resources.ts';
+import { jobPodLabelsOf } from '../labels.ts';
 import { objectNamesOf } from '../names.ts';
 import { PORTS } from '../ports.ts';
 import { serviceAccountOf } from './backup-access.ts';
-import { type BackupBlueprint, backupLabels, backupMetadata } from './backup-blueprint.ts';
+import { type BackupBlueprint, backupLabels, backupMetadata, isPaused } from './backup-blueprint.ts';
 import { type BackupOrder, JOB_VARIABLE, ORDER_VARIABLE, type OrderedStore } from './backup-order.ts';
 import { type CronJobSpec, cronJobSpec } from './cron-job.ts';
-import { type JobPod, type JobSpec, jobSpecOf } from './job-pod.ts';
+import { type JobPod, type JobSpec, jobSpecOf, jsonVariable } from './job-pod.ts';
+import type { JobTask } from './job-pod-settings.ts';
 import { storeVolumes, tlsVolumes } from './job-volumes.ts';
+import { secretSourcesOf } from './secret-files.ts';
+import { identityTemplateOf, podSettingsOf, storeOf } from './store-identity.ts';
 
 type Job = AppliedObject & { readonly apiVersion: 'batch/v1'; readonly kind: 'Job'; readonly spec: JobSpec };
 
@@ -48,54 +54,67 @@ export function cronJob(
   schedule: string,
   jobTemplate: CronJobSpec['jobTemplate'],
 ): CronJob {
-  const { spec } = blueprint.backup;
+  const { schedule: own = '', timeZone = parseCronLine(own).timeZone } = blueprint.backup.spec;
   return {
     apiVersion: 'batch/v1',
     kind: 'CronJob',
     metadata: { ...backupMetadata(blueprint), name, labels: jobTemplate.metadata.labels },
-    spec: cronJobSpec({ schedule, timeZone: spec.timeZone, suspend: spec.suspend }, jobTemplate),
+    spec: cronJobSpec(
+      { schedule, timeZone, suspend: isPaused(blueprint), catchesUp: true },
+      jobTemplate,
+      blueprint.settings,
+    ),
   };
 }
 
 function jobSpec(blueprint: BackupBlueprint): JobSpec {
-  const pod = backupPod(blueprint);
+  const pod = backupPod(blueprint, 'backup');
   const job = { name: JOB_VARIABLE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['job-name']" } } };
   return jobSpecOf({ ...pod, environment: [...pod.environment, job] });
 }
 
 /** The Pod that reads a cluster and writes to the store of its backups. */
-export function backupPod(blueprint: BackupBlueprint): JobPod {
+export function backupPod(blueprint: BackupBlueprint, task: JobTask): JobPod {
   const {
     cluster,
-    backup: { spec },
+    backup: { name, spec },
   } = blueprint;
   return {
-    task: 'backup',
-    labels: backupLabels(blueprint),
+    task,
+    labels: jobPodLabelsOf(cluster.name, `${name}-${task}`, task),
     serviceAccount: serviceAccountOf(blueprint),
-    environment: [{ name: ORDER_VARIABLE, value: JSON.stringify(orderOf(blueprint)) }],
+    environment: [jsonVariable(ORDER_VARIABLE, orderOf(blueprint))],
     // No room for the snapshot, which is never kept on its way.
     volumes: [...storeVolumes(spec, spec.encryption), ...tlsVolumes(cluster.name, cluster.tls)],
     needs: BACKUP_RESOURCES,
     stated: { own: spec.resources, ofEtcd: cluster.resources },
     podTemplate: cluster.podTemplate,
+    templates: [identityTemplateOf(spec), cluster.jobPodTemplate, spec.podTemplate],
     settings: blueprint.settings,
   };
 }
 
 function orderOf({ backup, cluster, settings }: BackupBlueprint): BackupOrder {
   const { name, namespace, uid, generation, spec } = backup;
-  const { storageType, s3, gcs, azure, local } = spec;
+  const { clusterId: id, parent } = cluster;
   return {
     backup: { name, namespace, uid, generation },
-    cluster: { name: cluster.name, uid: cluster.uid, generation: cluster.generation },
+    cluster: {
+      name: cluster.name,
+      uid: cluster.uid,
+      generation: cluster.generation,
+      version: formatEtcdVersion(cluster.version),
+      ...(id === undefined ? {} : { id }),
+      ...(parent === undefined ? {} : { parent }),
+    },
     members: membersOf(cluster, settings),
     // The rules of the API have made sure that the part which the type names is there.
-    store: { storageType, s3, gcs, azure, local } as OrderedStore,
+    store: storeOf(spec) as OrderedStore,
+    secrets: secretSourcesOf(spec, spec.encryption),
     compression: spec.compression ?? false,
     isEncrypted: spec.encryption !== undefined,
     ...(spec.rateLimit === undefined ? {} : { bytesPerSecond: Math.floor(Number(numberOf(spec.rateLimit))) }),
-    schedule: spec.schedule === undefined ? null : scheduleOf(spec),
+    schedule: spec.schedule === undefined ? null : scheduleOf(backup),
   };
 }
 
@@ -112,7 +131,7 @@ export function membersOf(
   };
 }
 
-function scheduleOf(spec: EtcdBackupSpec): NonNullable<BackupOrder['schedule']> {
+function scheduleOf(backup: BackupBlueprint['backup']): NonNullable<BackupOrder['schedule']> {
   const {
     schedule: _,
     timeZone: _zone,
@@ -121,11 +140,11 @@ function scheduleOf(spec: EtcdBackupSpec): NonNullable<BackupOrder['schedule']> 
     continuous,
     drill: _drill,
     ...runSpec
-  } = spec;
+  } = backup.spec;
   const { maxBackups, maxAge, keep } = retentionPolicy;
   return {
     ...(continuous === undefined ? {} : { maxLagMs: maxLagMsOf(continuous) }),
-    runSpec,
+    runSpec: { ...runSpec, ...podSettingsOf(backup) },
     retention: {
       ...(maxBackups === undefined ? {} : { maxBackups }),
       ...(maxAge === undefined ? {} : { maxAgeMs: timeSpanMs(maxAge) }),
@@ -134,6 +153,6 @@ function scheduleOf(spec: EtcdBackupSpec): NonNullable<BackupOrder['schedule']> 
   };
 }
 
-function maxLagMsOf({ maxLag }: NonNullable<EtcdBackupSpec['continuous']>): number {
+export function maxLagMsOf({ maxLag }: NonNullable<EtcdBackupSpec['continuous']>): number {
   return maxLag === undefined ? MAX_LAG_MS : Math.max(MAX_LAG_MS_MIN, timeSpanMs(maxLag));
 }

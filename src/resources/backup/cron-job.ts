@@ -1,11 +1,14 @@
+import { parseCronLine } from '../../api/cron-line.ts';
+import type { ResourceSettings } from '../resource-settings.ts';
+import { KNOWN_SINCE } from '../resource-settings.ts';
 import type { JobSpec } from './job-pod.ts';
 
 export type CronJobSpec = {
   readonly schedule: string;
-  readonly timeZone: string;
+  readonly timeZone?: string;
   readonly suspend: boolean;
   readonly concurrencyPolicy: 'Forbid';
-  readonly startingDeadlineSeconds: number;
+  readonly startingDeadlineSeconds?: number;
   readonly successfulJobsHistoryLimit: number;
   readonly failedJobsHistoryLimit: number;
   readonly jobTemplate: {
@@ -18,23 +21,27 @@ type When = {
   readonly schedule: string;
   readonly timeZone?: string | undefined;
   readonly suspend?: boolean | undefined;
+  /** Whether a missed run is started however late it is. Otherwise it is started within an hour, or skipped. */
+  readonly catchesUp?: boolean;
 };
 
-/** A run that was missed, since no controller ran at its time, is made up for within this. */
 const LATE_SECONDS_MAX = 3_600;
 
-/** Runs `jobTemplate` by the clock of a time zone, one at a time. */
+/** Runs `jobTemplate` on a schedule, one Job at a time. */
 export function cronJobSpec(
-  { schedule, timeZone, suspend }: When,
+  { schedule, timeZone, suspend, catchesUp }: When,
   jobTemplate: CronJobSpec['jobTemplate'],
+  { kubernetesMinor }: Pick<ResourceSettings, 'kubernetesMinor'>,
 ): CronJobSpec {
+  const { line, timeZone: zone = timeZone } = parseCronLine(schedule);
   return {
-    schedule,
-    // Without one it would be that of the controller, which nobody sees.
-    timeZone: timeZone ?? 'Etc/UTC',
+    // Without a zone, Kubernetes uses the zone of its controller manager. Before the field existed, a prefix set it.
+    ...(kubernetesMinor >= KNOWN_SINCE.cronTimeZone
+      ? { schedule: line, timeZone: zone ?? 'Etc/UTC' }
+      : { schedule: `CRON_TZ=${zone ?? 'UTC'} ${line}` }),
     suspend: suspend ?? false,
     concurrencyPolicy: 'Forbid',
-    startingDeadlineSeconds: LATE_SECONDS_MAX,
+    ...(catchesUp === true ? {} : { startingDeadlineSeconds: LATE_SECONDS_MAX }),
     successfulJobsHistoryLimit: 1,
     failedJobsHistoryLimit: 1,
     jobTemplate,

@@ -1,25 +1,32 @@
 import { RESTORE_RESOURCES } from '../container-resources.ts';
-import { type BackupBlueprint, backupLabels } from './backup-blueprint.ts';
-import { backupPod, type CronJob, cronJob } from './backup-job.ts';
+import type { BackupBlueprint } from './backup-blueprint.ts';
+import { backupLabels } from './backup-blueprint.ts';
+import type { CronJob } from './backup-job.ts';
+import { backupPod, cronJob } from './backup-job.ts';
 import { jobSpecOf } from './job-pod.ts';
 import { workVolume } from './job-volumes.ts';
+import { uniqueNameEndingWith } from './run-name.ts';
 
-/** Name of what restores the newest backup of a schedule now and then, to see that it can be done. */
+/** The work volume is deleted with the Pod. The result of a restore test is in the status of its schedule. */
+const KEPT_SECONDS = 60;
+
+/** Returns the name of the CronJob that runs the restore tests of a schedule. */
 export function drillNameOf(backup: { readonly name: string }): string {
-  return `${backup.name}-drill`;
+  return uniqueNameEndingWith(backup.name, '-drill');
 }
 
 export function drillCronJob(blueprint: BackupBlueprint, schedule: string): CronJob {
   const { backup, cluster } = blueprint;
   const labels = { ...backupLabels(blueprint), 'app.kubernetes.io/component': 'drill' };
-  const pod = backupPod(blueprint);
-  const spec = jobSpecOf({
-    ...pod,
-    task: 'drill',
-    labels,
-    volumes: [...pod.volumes, workVolume(cluster)],
-    needs: RESTORE_RESOURCES,
-    etcdImage: cluster.image,
-  });
+  const pod = backupPod(blueprint, 'drill');
+  const spec = {
+    ...jobSpecOf({
+      ...pod,
+      volumes: [...pod.volumes, workVolume(cluster)],
+      needs: RESTORE_RESOURCES,
+      etcdImage: cluster.image,
+    }),
+    ttlSecondsAfterFinished: KEPT_SECONDS,
+  };
   return cronJob(blueprint, drillNameOf(backup), schedule, { metadata: { labels }, spec });
 }

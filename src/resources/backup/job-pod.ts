@@ -1,37 +1,48 @@
 /** The Pod of a Job, or of a Deployment, that moves data between a cluster and a store. */
+
+import type { JobPodTemplate } from '../../api/job-pod-template.ts';
 import type { EnvironmentVariable, PassThrough } from '../../api/kubernetes.ts';
-import { CONTAINER_SECURITY, type Container, type Resources } from '../container.ts';
-import { resourcesBesideEtcd, type StatedResources } from '../container-resources.ts';
+import type { PodTemplateSpec } from '../../api/pod-template-spec.ts';
+import type { Container, Resources } from '../container.ts';
+import { CONTAINER_SECURITY } from '../container.ts';
+import type { StatedResources } from '../container-resources.ts';
+import { resourcesBesideEtcd } from '../container-resources.ts';
 import { BACKUP_PROGRAM, IMAGE_NODE } from '../paths.ts';
-import { POD_MERGE_KEYS } from '../pod-merge-keys.ts';
 import { POD_SECURITY } from '../pod-security.ts';
 import type { ResourceSettings } from '../resource-settings.ts';
+import { KNOWN_SINCE } from '../resource-settings.ts';
 import { LENT_VOLUMES, withEtcdPrograms } from '../restore/etcd-programs.ts';
-import { strategicMerge } from '../strategic-merge.ts';
-import type { BackupBlueprint } from './backup-blueprint.ts';
-import { type MountedVolume, mountsOf } from './job-volumes.ts';
+import type { JobTask } from './job-pod-settings.ts';
+import { inheritedTemplates, withTemplate } from './job-pod-settings.ts';
+import type { MountedVolume } from './job-volumes.ts';
+import { mountsOf } from './job-volumes.ts';
 
 export type JobSpec = {
   readonly backoffLimit: number;
   readonly activeDeadlineSeconds: number;
+  readonly ttlSecondsAfterFinished?: number;
+  readonly podFailurePolicy?: PassThrough;
   readonly template: PassThrough;
 };
 
 export type JobPod = {
-  /** Of its only container, and of what the program is to do. */
-  readonly task: 'backup' | 'restore' | 'archive' | 'drill' | 'defrag';
+  /** The name of the main container, and the command that it runs. */
+  readonly task: JobTask;
   readonly labels: Readonly<Record<string, string>>;
   readonly serviceAccount: string;
   readonly environment: readonly EnvironmentVariable[];
   readonly volumes: readonly MountedVolume[];
-  /** What that container needs where nobody says otherwise. */
+  /** The default resources of the main container. */
   readonly needs: Resources;
   readonly stated: StatedResources;
   readonly ports?: NonNullable<Container['ports']>;
-  /** Undefined: it needs no program of etcd. */
+  /** Set if the task needs the programs of etcd. */
   readonly etcdImage?: string;
   readonly livenessProbe?: NonNullable<Container['livenessProbe']>;
-  readonly podTemplate: BackupBlueprint['cluster']['podTemplate'];
+  /** The template of the members. */
+  readonly podTemplate: PodTemplateSpec | undefined;
+  /** The templates for Jobs. A later one takes precedence. */
+  readonly templates: readonly (JobPodTemplate | undefined)[];
   readonly settings: ResourceSettings;
 };
 
@@ -45,62 +56,59 @@ export const JOB_NODE_FLAGS: readonly string[] = [
   '--optimize-for-size',
 ];
 
-/** With the kubelet's pauses in between, they take a quarter of an hour: whoever is away for longer is told. */
+/** The exit code of a task that failed with an error that no retry can cure. */
+export const PERMANENT_EXIT_CODE = 3;
+
+/** With the backoff of Kubernetes, these retries take about a quarter of an hour. */
 const RETRIES_MAX = 6;
+
 /** 8 GiB, the largest quota that etcd advises, take as long over 3 Mbit/s. */
 const SECONDS_MAX = 6 * 3_600;
 
-/** Kubernetes tries it again when its Pod, or the node below it, fails. */
+/** Kubernetes retries the Job if its Pod or its node fails. */
 export function jobSpecOf(pod: JobPod): JobSpec {
+  const onExitCodes = { containerName: pod.task, operator: 'In', values: [PERMANENT_EXIT_CODE] };
   return {
     backoffLimit: RETRIES_MAX,
     activeDeadlineSeconds: SECONDS_MAX,
+    ...(pod.settings.kubernetesMinor >= KNOWN_SINCE.podFailurePolicy
+      ? { podFailurePolicy: { rules: [{ action: 'FailJob', onExitCodes }] } }
+      : {}),
     template: podOf(pod, 'Never'),
   };
 }
 
-/** What of the members' Pods is about where and as whom they run. Their containers and volumes are no Job's. */
-const SHARED_FIELDS = [
-  'nodeSelector',
-  'tolerations',
-  'priorityClassName',
-  'imagePullSecrets',
-  'securityContext',
-  'runtimeClassName',
-  'schedulerName',
-  'dnsPolicy',
-  'dnsConfig',
-  'hostAliases',
-] as const;
-
-/** It runs where the cluster's own Pods may. */
 export function podOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PassThrough {
-  const { spec: piece = {} } = pod.podTemplate ?? {};
-  const shared = SHARED_FIELDS.filter((name) => Object.hasOwn(piece, name)).map((name) => [
-    name,
-    piece[name],
-  ]);
+  const templates = [
+    ...inheritedTemplates(pod.podTemplate),
+    ...pod.templates.filter((each) => each !== undefined),
+  ];
+  const labels = Object.assign({}, ...templates.map(({ metadata }) => metadata?.labels), pod.labels);
+  const annotations = Object.assign({}, ...templates.map(({ metadata }) => metadata?.annotations));
   return {
-    metadata: { labels: pod.labels },
-    spec: strategicMerge(specOf(pod, restartPolicy), Object.fromEntries(shared), POD_MERGE_KEYS),
+    metadata: { labels, ...(Object.keys(annotations).length === 0 ? {} : { annotations }) },
+    spec: templates.reduce(
+      (spec, template) => withTemplate(spec, template, pod.task),
+      specOf(pod, restartPolicy),
+    ),
   };
 }
 
+/** The kubelet would expand `$(NAME)` and `$$` in the value of a variable, so `$` is escaped. */
+export function jsonVariable(name: string, value: unknown): EnvironmentVariable {
+  return { name, value: JSON.stringify(value).replaceAll('$', '\\u0024') };
+}
+
 function specOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PassThrough {
-  const { podTemplate = {}, serviceAccount, volumes } = pod;
-  const { nodeSelector, tolerations, priorityClassName, imagePullSecrets } = podTemplate;
+  const { serviceAccount, volumes } = pod;
   return {
     restartPolicy,
     serviceAccountName: serviceAccount,
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    securityContext: { ...POD_SECURITY, ...podTemplate.securityContext },
+    securityContext: POD_SECURITY,
     ...containersOf(pod),
     volumes: [...volumes.map(({ volume }) => volume), ...(pod.etcdImage === undefined ? [] : LENT_VOLUMES)],
-    ...(nodeSelector === undefined ? {} : { nodeSelector }),
-    ...(tolerations === undefined ? {} : { tolerations }),
-    ...(priorityClassName === undefined ? {} : { priorityClassName }),
-    ...(imagePullSecrets === undefined ? {} : { imagePullSecrets }),
   };
 }
 

@@ -1,4 +1,5 @@
 /** Volumes of the Pods of Jobs that move data between a cluster and a store. */
+
 import type { BackupEncryption, BackupStore } from '../../api/backup-store.ts';
 import type { PassThrough } from '../../api/kubernetes.ts';
 import type { VolumeMount } from '../container.ts';
@@ -7,7 +8,7 @@ import { API_ACCESS_PATH, TLS_PATH } from '../paths.ts';
 import { WORK_PATH } from '../restore/restore-order.ts';
 import { mountedSecretOf, type TlsMode } from '../tls-mode.ts';
 import { apiAccess } from '../volumes.ts';
-import { BACKUPS_PATH, SECRETS_PATH, secretSourcesOf } from './secret-files.ts';
+import { BACKUPS_PATH, SECRETS_PATH, secretPathOf, secretSourcesOf } from './secret-files.ts';
 
 /** A volume of the Pod, and where it is mounted. */
 export type MountedVolume = {
@@ -27,10 +28,14 @@ export function storeVolumes(
   store: BackupStore,
   encryption: BackupEncryption | undefined,
 ): readonly MountedVolume[] {
-  const sources = secretSourcesOf(store, encryption).map(({ file, secret }) =>
-    // Optional: a Pod that cannot be started says less than a program that misses a file.
-    ({ secret: { name: secret, optional: true, items: [{ key: file, path: file }] } }),
-  );
+  // They are optional, because the Job names a missing Secret or key more clearly than a Pod that cannot start.
+  const sources = secretSourcesOf(store, encryption).map(({ file, secret, keys }) => ({
+    secret: {
+      name: secret,
+      optional: true,
+      items: keys.map((key, index) => ({ key, path: secretPathOf(file, index) })),
+    },
+  }));
   return [
     API_VOLUME,
     ...(sources.length === 0 ? [] : [{ volume: projected('store', sources), mountPath: SECRETS_PATH }]),

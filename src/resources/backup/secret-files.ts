@@ -1,31 +1,99 @@
-/** Secrets of a store, as files in the Pod of a Job: one folder, whichever Secrets they come from. */
+/** The Secrets of a store, as files in one directory of a Job's Pod. */
 import type { BackupEncryption, BackupStore } from '../../api/backup-store.ts';
 
 export const SECRETS_PATH = '/etc/quorate/store';
-/** Where a volume for `Local` backups is mounted. */
+
+/** Where the volume of a `Local` store is mounted. */
 export const BACKUPS_PATH = '/backups';
 
-/** The name of each file, which is that of the key in its Secret. */
-const SECRET_FILES = ['accessKey', 'secretKey', 'serviceAccount', 'accountKey', 'ca.crt', 'key'] as const;
+export const SECRET_FILES = [
+  ...['accessKey', 'secretKey', 'sessionToken', 'serviceAccount', 'accountKey', 'sasToken', 'ca.crt', 'key'],
+] as const;
 
 export type SecretFile = (typeof SECRET_FILES)[number];
 
-/** Where one file comes from. */
-type SecretSource = { readonly file: SecretFile; readonly secret: string };
+/** One value that a Job reads from a Secret. */
+export type SecretSource = {
+  readonly file: SecretFile;
+  readonly secret: string;
+  /** The keys that may hold the value, in order of preference. */
+  readonly keys: string[];
+  /** The field that names the Secret. */
+  readonly field: string;
+  /** At least one source of each group must have a value. A source without a group is optional. */
+  readonly group?: string;
+};
 
-/** All files that this store and this encryption want; none where the Pod itself is who it is. */
+/** The key names that are tried if the user states none: ours, and those of the providers' tools. */
+const USUAL_KEYS: Readonly<Record<SecretFile, readonly string[]>> = {
+  accessKey: ['accessKey', 'AWS_ACCESS_KEY_ID', 'ACCESS_KEY_ID'],
+  secretKey: ['secretKey', 'AWS_SECRET_ACCESS_KEY', 'SECRET_ACCESS_KEY'],
+  sessionToken: ['sessionToken', 'AWS_SESSION_TOKEN'],
+  serviceAccount: ['serviceAccount', 'credentials.json', 'key.json'],
+  accountKey: ['accountKey', 'AZURE_STORAGE_KEY', 'AZURE_STORAGE_ACCOUNT_KEY'],
+  sasToken: ['sasToken', 'AZURE_STORAGE_SAS_TOKEN'],
+  'ca.crt': ['ca.crt'],
+  key: ['key'],
+};
+
+/** Returns the name of the file that holds the value of the key with this index. */
+export function secretPathOf(file: SecretFile, index: number): string {
+  return index === 0 ? file : `${file}.${index}`;
+}
+
 export function secretSourcesOf(
   { s3, gcs, azure }: BackupStore,
   encryption: BackupEncryption | undefined,
-): readonly SecretSource[] {
-  const from = (file: SecretFile, secret: string | undefined): readonly SecretSource[] =>
-    secret === undefined ? [] : [{ file, secret }];
+): SecretSource[] {
+  const { name: aws, keys: awsKeys } = s3?.credentialsSecret ?? {};
+  const { name: blob, keys: blobKeys } = azure?.credentialsSecret ?? {};
+  const s3Field = (other: string): string => (aws === undefined ? other : 's3.credentialsSecret');
+  // If the user states the name of one Azure key, the other one is not guessed.
+  const ofAzure = (file: 'accountKey' | 'sasToken'): SecretSource[] =>
+    blobKeys?.[file] === undefined && (blobKeys?.accountKey ?? blobKeys?.sasToken) !== undefined
+      ? []
+      : source(file, 'azure.credentialsSecret', blob, blobKeys?.[file], 'azure');
   return [
-    ...from('accessKey', s3?.credentialsSecret?.name ?? s3?.accessKeySecret),
-    ...from('secretKey', s3?.credentialsSecret?.name ?? s3?.secretKeySecret),
-    ...from('ca.crt', s3?.caSecret?.name),
-    ...from('serviceAccount', gcs?.credentialsSecret?.name),
-    ...from('accountKey', azure?.credentialsSecret?.name),
-    ...from('key', encryption?.keySecret.name),
+    ...source('accessKey', s3Field('s3.accessKeySecret'), aws ?? s3?.accessKeySecret, awsKeys?.accessKey),
+    ...source('secretKey', s3Field('s3.secretKeySecret'), aws ?? s3?.secretKeySecret, awsKeys?.secretKey),
+    ...source(
+      'sessionToken',
+      's3.credentialsSecret',
+      aws,
+      awsKeys?.sessionToken,
+      awsKeys?.sessionToken ?? null,
+    ),
+    ...source('ca.crt', 's3.caSecret', s3?.caSecret?.name, s3?.caSecret?.key),
+    ...source(
+      'serviceAccount',
+      'gcs.credentialsSecret',
+      gcs?.credentialsSecret?.name,
+      gcs?.credentialsSecret?.key,
+    ),
+    ...ofAzure('accountKey'),
+    ...ofAzure('sasToken'),
+    ...source('key', 'encryption.keySecret', encryption?.keySecret.name, encryption?.keySecret.key),
   ];
+}
+
+function source(
+  file: SecretFile,
+  field: string,
+  secret: string | undefined,
+  stated: string | undefined,
+  group: string | null = file,
+): SecretSource[] {
+  const keys = stated === undefined ? [...USUAL_KEYS[file]] : [stated];
+  return secret === undefined ? [] : [{ file, secret, keys, field, ...(group === null ? {} : { group }) }];
+}
+
+/** Returns whether the store is reached with the cloud identity of the Pod, because no Secret is named. */
+export function usesPodIdentity({ s3, gcs, azure, local }: BackupStore): boolean {
+  return (
+    (local ??
+      s3?.credentialsSecret ??
+      s3?.accessKeySecret ??
+      gcs?.credentialsSecret ??
+      azure?.credentialsSecret) === undefined
+  );
 }

@@ -3,8 +3,10 @@ import { membersOf } from '../backup/backup-job.ts';
 import { type CronJobSpec, cronJobSpec } from '../backup/cron-job.ts';
 import { jobSpecOf } from '../backup/job-pod.ts';
 import { API_VOLUME, tlsVolumes } from '../backup/job-volumes.ts';
+import { uniqueNameEndingWith } from '../backup/run-name.ts';
 import type { Blueprint } from '../blueprint.ts';
 import { BACKUP_RESOURCES } from '../container-resources.ts';
+import { jobPodLabelsOf } from '../labels.ts';
 import { objectMetadata } from '../object-metadata.ts';
 import { PLAIN } from '../tls-mode.ts';
 import { DEFRAG_ORDER_VARIABLE, type DefragOrder } from './defrag-order.ts';
@@ -27,19 +29,20 @@ export function defragCronJob(blueprint: Blueprint): DefragCronJob {
     freeRatio: freeRatioOf(blueprint),
     restarts: freeRatioAtStart(blueprint) !== undefined,
   };
-  const metadata = objectMetadata(blueprint, `${names.cluster}-defrag`, 'defrag');
+  const metadata = objectMetadata(blueprint, uniqueNameEndingWith(names.cluster, '-defrag'), 'defrag');
   const { 'app.kubernetes.io/version': _version, ...labels } = metadata.labels ?? {};
   const template = {
     metadata: { labels },
     spec: jobSpecOf({
       task: 'defrag',
-      labels,
+      labels: jobPodLabelsOf(names.cluster, metadata.name, 'defrag'),
       serviceAccount: names.agent,
       environment: [{ name: DEFRAG_ORDER_VARIABLE, value: JSON.stringify(order) }],
       volumes: [API_VOLUME, ...tlsVolumes(names.cluster, tls)],
       needs: BACKUP_RESOURCES,
       stated: { own: undefined, ofEtcd: spec.resources },
       podTemplate: spec.podTemplate,
+      templates: [spec.jobPodTemplate],
       settings,
     }),
   };
@@ -48,6 +51,6 @@ export function defragCronJob(blueprint: Blueprint): DefragCronJob {
     kind: 'CronJob',
     metadata,
     // A cluster that hibernates has nobody to ask.
-    spec: cronJobSpec({ schedule, suspend: spec.size === 0 }, template),
+    spec: cronJobSpec({ schedule, suspend: spec.size === 0 }, template, settings),
   };
 }

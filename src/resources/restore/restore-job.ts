@@ -4,10 +4,13 @@ import type { PodTemplateSpec } from '../../api/pod-template-spec.ts';
 import type { AppliedObject } from '../applied-object.ts';
 import { membersOf } from '../backup/backup-job.ts';
 import type { OrderedStore } from '../backup/backup-order.ts';
-import { type JobSpec, jobSpecOf } from '../backup/job-pod.ts';
+import type { JobPod } from '../backup/job-pod.ts';
+import { type JobSpec, jobSpecOf, jsonVariable } from '../backup/job-pod.ts';
 import { API_VOLUME, storeVolumes, tlsVolumes, workVolume } from '../backup/job-volumes.ts';
+import { secretSourcesOf } from '../backup/secret-files.ts';
+import { identityTemplateOf, storeOf } from '../backup/store-identity.ts';
 import { RESTORE_RESOURCES } from '../container-resources.ts';
-import { MANAGED_BY, restoreLabelsOf } from '../labels.ts';
+import { jobPodLabelsOf, MANAGED_BY, restoreLabelsOf } from '../labels.ts';
 import type { ResourceSettings } from '../resource-settings.ts';
 import type { TlsMode } from '../tls-mode.ts';
 import {
@@ -27,6 +30,10 @@ export type RestoreBlueprint = {
   readonly pick: RestoreOrder['pick'];
   readonly target: RestoreOrder['target'];
   readonly isReplacing: boolean;
+  /** Without it, the Job gets a ServiceAccount of its own. */
+  readonly serviceAccountName?: string | undefined;
+  /** The templates of the cluster, the EtcdBackup and the EtcdRestore. */
+  readonly templates?: JobPod['templates'];
   /** What the EtcdRestore says of its containers. */
   readonly resources?: ResourceRequirements | undefined;
   readonly cluster: {
@@ -64,7 +71,9 @@ export function restoreObjects(blueprint: RestoreBlueprint): readonly AppliedObj
   const metadata = metadataOf(blueprint);
   const group = 'rbac.authorization.k8s.io';
   const access: readonly (AppliedObject & Readonly<Record<string, unknown>>)[] = [
-    { apiVersion: 'v1', kind: 'ServiceAccount', metadata, automountServiceAccountToken: false },
+    ...(blueprint.serviceAccountName === undefined
+      ? [{ apiVersion: 'v1', kind: 'ServiceAccount', metadata, automountServiceAccountToken: false }]
+      : []),
     {
       apiVersion: `${group}/v1`,
       kind: 'Role',
@@ -76,7 +85,7 @@ export function restoreObjects(blueprint: RestoreBlueprint): readonly AppliedObj
       kind: 'RoleBinding',
       metadata,
       roleRef: { apiGroup: group, kind: 'Role', name: metadata.name },
-      subjects: [{ kind: 'ServiceAccount', name: metadata.name }],
+      subjects: [{ kind: 'ServiceAccount', name: blueprint.serviceAccountName ?? metadata.name }],
     },
   ];
   return [...access, jobOf(blueprint)];
@@ -116,17 +125,13 @@ function labelsOf(cluster: string): Readonly<Record<string, string>> {
   return { ...restoreLabelsOf(cluster), 'app.kubernetes.io/managed-by': MANAGED_BY };
 }
 
-/** Without the names of Secrets. */
-function orderedStoreOf({ storageType, s3, gcs, azure, local }: BackupStore): OrderedStore {
-  return { storageType, s3, gcs, azure, local } as OrderedStore;
-}
-
 function jobOf(blueprint: RestoreBlueprint): Job {
   const { cluster, encryption, pick, restore, settings, target } = blueprint;
   const isSecure = cluster.tls.client !== 'plain';
   const order: RestoreOrder = {
     restore,
-    store: blueprint.store === undefined ? null : orderedStoreOf(blueprint.store),
+    store: blueprint.store === undefined ? null : (storeOf(blueprint.store) as OrderedStore),
+    secrets: blueprint.store === undefined ? [] : secretSourcesOf(blueprint.store, encryption),
     isEncrypted: encryption !== undefined,
     pick,
     target,
@@ -139,10 +144,10 @@ function jobOf(blueprint: RestoreBlueprint): Job {
     metadata: { ...metadataOf(blueprint), annotations: { [TARGET_ANNOTATION]: targetDigestOf(blueprint) } },
     spec: jobSpecOf({
       task: 'restore',
-      labels: labelsOf(cluster.name),
-      serviceAccount: restoreJobNameOf(restore.name),
+      labels: jobPodLabelsOf(cluster.name, restoreJobNameOf(restore.name), 'restore'),
+      serviceAccount: blueprint.serviceAccountName ?? restoreJobNameOf(restore.name),
       environment: [
-        { name: RESTORE_ORDER_VARIABLE, value: JSON.stringify(order) },
+        jsonVariable(RESTORE_ORDER_VARIABLE, order),
         { name: POD_ADDRESS_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
         { name: POD_UID_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'metadata.uid' } } },
       ],
@@ -156,6 +161,7 @@ function jobOf(blueprint: RestoreBlueprint): Job {
       stated: { own: blueprint.resources, ofEtcd: cluster.resources },
       etcdImage: cluster.image,
       podTemplate: cluster.podTemplate,
+      templates: [identityTemplateOf(blueprint.store), ...(blueprint.templates ?? [])],
       settings,
     }),
   };

@@ -1,6 +1,8 @@
 /** What the operator tells the Job of a restore: everything but secrets, which are mounted. */
+
 import * as v from 'valibot';
-import { membersSchema, storeSchema } from '../backup/backup-order.ts';
+import type { EtcdBackupStatus } from '../../api/etcd-backup.ts';
+import { membersSchema, secretsSchema, storeSchema } from '../backup/backup-order.ts';
 
 const text = v.string();
 const count = v.pipe(v.number(), v.integer(), v.minValue(1));
@@ -9,19 +11,25 @@ const orderSchema = v.object({
   restore: v.object({ name: text, namespace: text, uid: text, generation: count }),
   /** Null where no backup is restored. */
   store: v.nullable(storeSchema),
+  secrets: secretsSchema,
   isEncrypted: v.boolean(),
   /**
    * Which backup: one by its name below the path of the store, or the newest in a folder that is not past a point. Or the
    * data of a member that is left, which its agent serves.
    */
   pick: v.variant('kind', [
-    v.object({ kind: v.literal('named'), name: text }),
+    v.object({ kind: v.literal('named'), name: text, history: v.exactOptional(text) }),
     v.object({
       kind: v.literal('newest'),
       folder: text,
       schedule: v.exactOptional(text),
       untilMs: v.exactOptional(count),
       untilRevision: v.exactOptional(count),
+      history: v.exactOptional(text),
+      /** If set, the histories of other clusters are ignored. */
+      clusterUid: v.exactOptional(text),
+      /** What the archive last reported: it had stored `revision`, and nothing newer existed at `timeMs`. */
+      archived: v.exactOptional(v.object({ history: text, revision: count, timeMs: v.exactOptional(count) })),
     }),
     v.object({ kind: v.literal('survivor'), member: text, url: text, maxLearners: count }),
   ]),
@@ -43,6 +51,19 @@ export type RestoreOrder = v.InferOutput<typeof orderSchema>;
 
 /** What names a backup. */
 export type BackupPick = Exclude<RestoreOrder['pick'], { readonly kind: 'survivor' }>;
+
+/** Returns the pick for the latest state of a schedule. */
+export function schedulePickOf(
+  folder: string,
+  schedule: string,
+  { archive }: EtcdBackupStatus,
+): Extract<BackupPick, { readonly kind: 'newest' }> {
+  const { history, newestRevision: revision, confirmedTime } = archive ?? {};
+  const timeMs = confirmedTime === undefined ? {} : { timeMs: Date.parse(confirmedTime) };
+  const archived =
+    history === undefined || revision === undefined ? {} : { archived: { history, revision, ...timeMs } };
+  return { kind: 'newest', folder, schedule, ...archived };
+}
 
 /** The variable that it is in. */
 export const RESTORE_ORDER_VARIABLE = 'QUORATE_RESTORE_ORDER';

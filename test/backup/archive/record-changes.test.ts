@@ -1,289 +1,202 @@
 import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
 import { describe, it } from 'node:test';
-import { chainOf } from '../../../src/backup/archive/change-chain.ts';
+import { lagMsOf } from '../../../src/backup/archive/archive-state.ts';
 import { readChanges } from '../../../src/backup/archive/read-changes.ts';
-import {
-  type ArchiveNews,
-  type RecordDeps,
-  recordChanges,
-} from '../../../src/backup/archive/record-changes.ts';
-import { type StoredHistory, storedHistories } from '../../../src/backup/archive/stored-history.ts';
+import type { History } from '../../../src/backup/catalog/history.ts';
+import { rangesOf } from '../../../src/backup/catalog/ranges.ts';
 import type { BackupStore } from '../../../src/backup/store/backup-store.ts';
-import { createFolderStore } from '../../../src/backup/store/folder-store.ts';
+import type { StoreErrorCode } from '../../../src/backup/store/store-error.ts';
 import { StoreError } from '../../../src/backup/store/store-error.ts';
-import { snapshotNameOf } from '../../../src/backup/take/backup-names.ts';
-import { CompactedError } from '../../../src/etcd/changes-api.ts';
-import type { EtcdId } from '../../../src/model/member.ts';
-import { systemClock } from '../../../src/runtime/clock.ts';
-import { aStoreFolder } from '../a-store-folder.ts';
-import { inChunks } from '../some-bytes.ts';
+import { allOf } from '../some-bytes.ts';
+import { aKey, BackupWorld } from '../support/backup-world.ts';
 
-const ID = 'cdf818194e3a8c32' as EtcdId;
-const CLUSTER = { namespace: 'team', name: 'demo' };
 const NEVER = new AbortController().signal;
 
-/** An etcd with revisions up to `revision`, of which those before `compacted` are gone. */
-class Etcd {
-  revision = 1n;
-  compacted = 0n;
-  #wake = Promise.withResolvers<void>();
-  #isBroken = false;
+async function aRecording(
+  t: TestContext,
+  prepare: (world: BackupWorld) => unknown = () => {},
+): Promise<BackupWorld> {
+  const world = new BackupWorld();
+  t.after(() => world.stopArchive().catch(() => undefined));
+  await prepare(world);
+  await world.startArchive();
+  return world;
+}
 
-  writeUpTo(revision: bigint): void {
-    this.revision = revision;
-    this.#stir();
-  }
+/** Returns each history as `ID: FIRST-LAST …`, and the number of snapshots. */
+async function stored(world: BackupWorld): Promise<readonly (string | number)[]> {
+  const histories = await world.histories();
+  const ranges = (history: History) =>
+    rangesOf(history).map(({ first, last }) => `${first.revision}-${last.revision}`);
+  return [
+    ...histories.map((each) => `${each.id}: ${ranges(each).join(' ')}`).toSorted(),
+    histories.flatMap(({ snapshots }) => snapshots).length,
+  ];
+}
 
-  breakConnections(): void {
-    this.#isBroken = true;
-    this.#stir();
-  }
+/** Lets the backoff of the archive pass, and waits until it has reconnected. */
+async function reconnected(world: BackupWorld, from: number): Promise<void> {
+  await world.heard('interrupted', from);
+  await world.pass(1);
+  await world.heard('follows', from);
+  await world.synced();
+}
 
-  async *changes(_: string, first: bigint, signal: AbortSignal) {
-    this.#isBroken = false;
-    signal.addEventListener('abort', () => this.#stir(), { once: true });
-    if (first < this.compacted) {
-      throw new CompactedError(this.compacted);
-    }
-    for (let revision = first; !signal.aborted; ) {
-      if (this.#isBroken) {
-        throw new Error('the connection broke');
+describe('the archive', () => {
+  it('starts with a snapshot, and stores every later revision', async (t) => {
+    const world = await aRecording(t);
+    await world.put('a');
+    await world.put('b');
+    assert.deepEqual(await stored(world), ['a1: 1-3', 1]);
+  });
+
+  it('continues where it ended after a connection broke', async (t) => {
+    const world = await aRecording(t);
+    await world.put('a');
+    const from = world.news.length;
+    world.etcd.breakConnections();
+    world.etcd.put('b', 'x');
+    await reconnected(world, from);
+    assert.deepEqual(await stored(world), ['a1: 1-3', 1]);
+  });
+
+  it('takes a snapshot if etcd has compacted changes that were not stored, and reports the gap', async (t) => {
+    const world = await aRecording(t, async (before) => {
+      await before.backUp();
+      await before.put('a');
+      await before.put('b');
+      before.etcd.compactRevision = before.etcd.put('c', 'x');
+    });
+    await world.put('d');
+    assert.deepEqual(world.state.gap, { after: 1n, before: 4n });
+    assert.deepEqual(await stored(world), ['a1: 1-1 4-5', 2]);
+  });
+
+  it('fills the interval up to a snapshot that was taken while it was stopped', async (t) => {
+    const world = await aRecording(t);
+    await world.put('a');
+    await world.stopArchive();
+    await world.put('b');
+    await world.backUp();
+    await world.put('c');
+    await world.startArchive();
+    assert.deepEqual(await stored(world), ['a1: 1-4', 2]);
+  });
+
+  for (const [name, writes] of [
+    ['is behind', 0],
+    ['has the same revision', 2],
+    ['is ahead', 4],
+  ] as const) {
+    it(`starts a new history after a rollback, if the cluster ${name}`, async (t) => {
+      const world = await aRecording(t);
+      await world.put('base');
+      await world.put('undone');
+      await world.put('heartbeat');
+      const [old, from] = [world.etcd, world.news.length];
+      world.etcd = old.rolledBackTo(2n);
+      // Revision 4 is the same change in both histories.
+      for (const key of ['new', 'heartbeat', 'later', 'last'].slice(0, writes)) {
+        world.etcd.put(key, 'x');
       }
-      if (revision <= this.revision) {
-        yield { revision, events: [{ kind: 'delete' as const, key: Buffer.from(`${revision}`) }] };
-        revision += 1n;
-      } else {
-        await this.#wake.promise;
-      }
-    }
+      old.breakConnections();
+      await reconnected(world, from);
+      await world.put('after');
+      assert.deepEqual(await stored(world), [`a1.2: ${2 + writes}-${3 + writes}`, 'a1: 1-4', 2]);
+      assert.deepEqual(await world.restore(), world.etcd.keys);
+      assert.equal(await world.names({ history: 'a1' }), 'base heartbeat undone');
+    });
   }
 
-  #stir(): void {
-    this.#wake.resolve();
-    this.#wake = Promise.withResolvers<void>();
-  }
-}
-
-type Recording = {
-  readonly etcd: Etcd;
-  readonly store: BackupStore;
-  readonly news: readonly ArchiveNews[];
-  readonly snapshots: readonly bigint[];
-  /** Resolves once that revision is stored. */
-  stored(revision: bigint): Promise<void>;
-  heard(kind: ArchiveNews['kind']): Promise<void>;
-  /** Ends it, and gives what is stored. */
-  end(): Promise<StoredHistory>;
-  readonly over: Promise<void>;
-};
-
-function record(etcd: Etcd, store: BackupStore, changes: Partial<RecordDeps> = {}): Recording {
-  const stop = new AbortController();
-  const news: ArchiveNews[] = [];
-  const snapshots: bigint[] = [];
-  const waiting = new Set<() => void>();
-  const until = async (isSo: () => boolean): Promise<void> => {
-    while (!isSo()) {
-      await new Promise<void>((resolve) => waiting.add(resolve));
-    }
-  };
-  const over = recordChanges(
-    {
-      changes: { changes: (...args) => etcd.changes(...args), ttlOf: async () => undefined },
-      clock: systemClock,
-      random: () => 0,
-      wallMs: Date.now,
-      maxLagMs: 20,
-      store,
-      key: undefined,
-      isCurrent: async () => true,
-      findMember: async () => ({ clientUrl: 'http://m0', clusterId: ID }),
-      takeSnapshot: async () => {
-        snapshots.push(etcd.revision);
-        await addSnapshot(store, etcd.revision);
-      },
-      onNews: (each) => {
-        news.push(each);
-        for (const wake of waiting) {
-          wake();
-        }
-        waiting.clear();
-      },
-      ...changes,
-    },
-    CLUSTER,
-    stop.signal,
-  );
-  return {
-    etcd,
-    store,
-    news,
-    snapshots,
-    over,
-    stored: (revision) =>
-      until(() => news.some((each) => each.kind === 'stored' && each.segment.last >= revision)),
-    heard: (kind) => until(() => news.some((each) => each.kind === kind)),
-    end: async () => {
-      stop.abort();
-      await over;
-      const [history] = await storedHistories(store, 'team/demo/', NEVER);
-      return history ?? assert.fail('nothing is stored');
-    },
-  };
-}
-
-async function addSnapshot(store: BackupStore, revision: bigint): Promise<void> {
-  const name = snapshotNameOf({
-    cluster: { ...CLUSTER, uid: null, id: ID, generation: 1 },
-    takenAt: '2026-03-01T00:00:00Z',
-    schedule: 'nightly',
-    etcd: { version: '3.6.16', memberId: ID, revision: Number(revision), hash: null },
-  });
-  await store.write(`${name}.json`, inChunks(Buffer.from('{}')), NEVER);
-}
-
-function aStore(): BackupStore {
-  return createFolderStore(aStoreFolder());
-}
-
-describe('recording', () => {
-  it('begins with a snapshot where there is none, and stores every revision behind it', async () => {
-    const recording = record(new Etcd(), aStore());
-    await recording.heard('follows');
-    recording.etcd.writeUpTo(40n);
-    await recording.stored(40n);
-    const { segments } = await recording.end();
-    assert.deepEqual(recording.snapshots, [1n]);
-    assert.equal(chainOf(segments, 1n).reached, 40n);
+  it('starts a new chain with a snapshot when the key changes', async (t) => {
+    const world = await aRecording(t, (before) => Object.assign(before, { key: aKey('one') }));
+    await world.put('before');
+    await world.stopArchive();
+    world.key = aKey('two');
+    await world.startArchive();
+    await world.put('after');
+    assert.equal(await world.names(), 'after before');
+    await assert.rejects(world.plan({ untilRevision: 1 }), {
+      code: 'BACKUP_KEY_WRONG',
+      message: new RegExp(aKey('one').id),
+    });
+    assert.equal(await world.names({ untilRevision: 1 }, aKey('two', 'one')), '');
   });
 
-  it('goes on where it ended after a connection broke, and loses nothing of what came before', async () => {
-    const recording = record(new Etcd(), aStore());
-    await recording.heard('follows');
-    recording.etcd.writeUpTo(5n);
-    recording.etcd.breakConnections();
-    await recording.heard('interrupted');
-    recording.etcd.writeUpTo(9n);
-    await recording.stored(9n);
-    const { segments } = await recording.end();
-    assert.equal(chainOf(segments, 1n).reached, 9n);
-    assert.deepEqual(recording.snapshots, [1n]);
-  });
-
-  it('takes a snapshot at once where etcd has compacted what was not stored, and says what is lost', async () => {
-    const store = aStore();
-    await addSnapshot(store, 3n);
-    const etcd = new Etcd();
-    etcd.revision = 20n;
-    etcd.compacted = 10n;
-    const recording = record(etcd, store);
-    await recording.heard('needs-snapshot');
-    await recording.heard('follows');
-    etcd.writeUpTo(25n);
-    await recording.stored(25n);
-    const { segments } = await recording.end();
-    const [gap] = recording.news.filter((news) => news.kind === 'gap');
-    assert.deepEqual([gap?.after, gap?.before], [3n, 10n]);
-    assert.deepEqual(recording.snapshots, [20n]);
-    assert.equal(chainOf(segments, 20n).reached, 25n);
-  });
-
-  it('fills what happened between its own end and a snapshot that was taken since', async () => {
-    const store = aStore();
-    const before = record(new Etcd(), store);
-    await before.heard('follows');
-    before.etcd.writeUpTo(5n);
-    await before.stored(5n);
-    await before.end();
-    await addSnapshot(store, 30n);
-    before.etcd.revision = 33n;
-    const after = record(before.etcd, store);
-    await after.stored(33n);
-    const { segments } = await after.end();
-    assert.equal(chainOf(segments, 1n).reached, 33n);
-    assert.deepEqual(after.snapshots, []);
-  });
-
-  it('takes no harm from another one at the same time', async () => {
-    const store = aStore();
-    await addSnapshot(store, 1n);
-    const etcd = new Etcd();
-    const both = [record(etcd, store), record(etcd, store)];
-    await Promise.all(both.map((each) => each.heard('follows')));
-    for (let revision = 10n; revision <= 50n; revision += 10n) {
-      etcd.writeUpTo(revision);
-      await Promise.race(both.map((each) => each.stored(revision)));
-    }
-    const [, { segments }] = (await Promise.all(both.map((each) => each.end()))) as [
-      StoredHistory,
-      StoredHistory,
-    ];
-    const chain = chainOf(segments, 1n);
-    assert.equal(chain.reached, 50n);
-    const read = await Array.fromAsync(readChanges({ store, key: undefined }, ID, chain.segments, 1n, NEVER));
+  it('marks changes as late that it reads after its process stood still', async (t) => {
+    const world = await aRecording(t);
+    await world.put('live');
+    world.etcd.put('late', 'x');
+    world.jump(10_000);
+    await world.synced();
+    await world.pass(1);
+    await world.put('live again');
     assert.deepEqual(
-      read.map(({ revision }) => revision),
-      Array.from({ length: 49 }, (_, index) => BigInt(index + 2)),
+      (await world.histories())[0]?.segments.map(({ isLate }) => isLate),
+      [false, true, false],
     );
   });
 
-  it('stores at its end what it has seen', async () => {
-    const recording = record(new Etcd(), aStore(), { maxLagMs: 3_600_000 });
-    await recording.heard('follows');
-    recording.etcd.writeUpTo(4n);
-    await recording.heard('seen');
-    const { segments } = await recording.end();
-    assert.ok(chainOf(segments, 1n).reached > 1n);
+  it('takes no harm from a second archive that runs at the same time', async (t) => {
+    const world = await aRecording(t, (first) => Object.assign(first, { key: aKey('one') }));
+    const { etcd, store, key, nowMs } = world;
+    const other = await aRecording(t, (second) => Object.assign(second, { etcd, store, key, nowMs }));
+    world.jump(other.nowMs - world.nowMs);
+    for (const name of ['a', 'b', 'c']) {
+      await Promise.all([world.put(name), other.synced()]);
+    }
+    assert.equal(await world.names(), 'a b c');
   });
 
-  it('leaves a member that was cut off from its cluster', async () => {
-    const asked = Promise.withResolvers<void>();
-    const clock = {
-      ...systemClock,
-      pause: async () => new Promise<void>((resolve) => setImmediate(resolve)),
-    };
-    const recording = record(new Etcd(), aStore(), {
-      clock,
-      isCurrent: async () => {
-        asked.resolve();
-        return false;
-      },
+  it('stores what it has received when it is stopped', async (t) => {
+    const world = await aRecording(t, (before) => Object.assign(before, { maxLagMs: 3_600_000 }));
+    await world.put('a');
+    assert.equal(world.state.newestRevision, 1n);
+    assert.equal(lagMsOf(world.state, world.nowMs), 1_000);
+    await world.stopArchive();
+    assert.equal(await world.names(), 'a');
+  });
+
+  it('leaves a member that has lost its quorum', async (t) => {
+    const world = await aRecording(t);
+    t.mock.method(world.apis.changes, 'revisionOf', () => Promise.reject(new Error('no quorum')));
+    await world.pass(1);
+    await world.heard('interrupted');
+    assert.equal(world.state.problem, 'no quorum');
+  });
+
+  it('names the TTL of a lease in each segment, and a replay grants it before its first use', async (t) => {
+    const world = await aRecording(t);
+    world.etcd.put('lock', 'x', 42n);
+    world.etcd.put('lock', undefined);
+    world.etcd.put('lock', 'x', 42n);
+    await world.synced();
+    const [{ segments } = assert.fail()] = await world.histories();
+    const changes = await Array.fromAsync(readChanges(world, world.etcd.clusterId, segments, 3n, NEVER));
+    assert.deepEqual(
+      changes.map(({ leases }) => leases),
+      [[{ id: 42n, ttlSeconds: 600n }]],
+    );
+  });
+
+  for (const code of ['STORE_BUSY', 'STORE_OBJECT_EXISTS'] as const) {
+    it(`counts nothing as stored after ${code}, retries, and ends on a permanent error`, async (t) => {
+      const codes: StoreErrorCode[] = [code, 'STORE_FORBIDDEN'];
+      const world = await aRecording(t, (before) => {
+        const write: BackupStore['write'] = async (name, bytes, signal) => {
+          if (!name.includes('/changes/')) {
+            return before.memory.write(name, bytes, signal);
+          }
+          await allOf(bytes);
+          throw new StoreError(codes.shift() ?? assert.fail(), 'no');
+        };
+        before.store = { ...before.memory, write };
+      });
+      world.etcd.put('a', 'x');
+      await world.heard('interrupted');
+      await world.pass(1);
+      await assert.rejects(world.heard('stored'), { code: 'STORE_FORBIDDEN' });
     });
-    await asked.promise;
-    await recording.heard('interrupted');
-    await recording.end();
-  });
-
-  it('takes up a snapshot that somebody else has stored in the same second', async () => {
-    const store = aStore();
-    const recording = record(new Etcd(), store, {
-      takeSnapshot: async () => {
-        await addSnapshot(store, 1n);
-        await addSnapshot(store, 1n);
-      },
-    });
-    await recording.heard('interrupted');
-    await recording.heard('follows');
-    await recording.end();
-  });
-
-  it('ends where the store refuses for good, and tries again where it is only busy', async () => {
-    const store = aStore();
-    let writes = 0;
-    const failing: BackupStore = {
-      ...store,
-      write: (name, bytes, signal) => {
-        writes += 1;
-        return name.includes('/changes/')
-          ? Promise.reject(new StoreError(writes < 3 ? 'STORE_BUSY' : 'STORE_FORBIDDEN', 'no'))
-          : store.write(name, bytes, signal);
-      },
-    };
-    const recording = record(new Etcd(), failing);
-    const ended = assert.rejects(recording.over, { code: 'STORE_FORBIDDEN' });
-    await recording.heard('follows');
-    recording.etcd.writeUpTo(2n);
-    await ended;
-    assert.equal(writes, 3);
-  });
+  }
 });

@@ -50,10 +50,10 @@ describe('retention', () => {
     const times = fc.array(fc.integer({ min: 0, max: NOW_MS }), { minLength: 1, maxLength: 50 });
     fc.assert(
       fc.property(times, policy, (taken, rules) => {
-        const backups = taken.map((takenAtMs) => ({ takenAtMs }));
+        const backups = taken.toSorted((a, b) => b - a).map((takenAtMs) => ({ takenAtMs }));
         const expired = expiredBackups(backups, rules, NOW_MS);
         assert.ok(expired.length < backups.length);
-        assert.ok(expired.every(({ takenAtMs }) => takenAtMs <= Math.max(...taken)));
+        assert.ok(expired.every((backup) => backup !== backups[0]));
       }),
     );
   });

@@ -1,77 +1,117 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { pruneBackups } from '../../../src/backup/retention/prune-backups.ts';
 import type { BackupStore } from '../../../src/backup/store/backup-store.ts';
-import { createFolderStore } from '../../../src/backup/store/folder-store.ts';
+import type { StoreErrorCode } from '../../../src/backup/store/store-error.ts';
 import { StoreError } from '../../../src/backup/store/store-error.ts';
-import { aStoreFolder } from '../a-store-folder.ts';
 import { inChunks } from '../some-bytes.ts';
+import { BackupWorld, FOLDER } from '../support/backup-world.ts';
+import { ModelEtcd } from '../support/model-etcd.ts';
 
+const DAY_MS = 86_400_000;
 const NEVER = new AbortController().signal;
-const NOW_MS = Date.parse('2026-03-10T00:00:00Z');
-const ONE = { maxBackups: 1, maxAgeMs: undefined, keep: undefined };
 
-const stem = (day: number, schedule = '-nightly'): string =>
-  `team/demo/c1/snapshots/000000000000000000${day}-2026030${day}T020000Z${schedule}`;
+/** Returns the remaining snapshots as `HISTORY@REVISION`. */
+async function kept(world: BackupWorld): Promise<readonly string[]> {
+  return (await world.histories())
+    .flatMap(({ id, snapshots }) => snapshots.map(({ revision }) => `${id}@${revision}`))
+    .toSorted();
+}
 
-async function aStore(names: readonly string[]): Promise<BackupStore> {
-  const store = createFolderStore(aStoreFolder());
-  for (const name of names) {
-    await store.write(name, inChunks(Buffer.from(name)), NEVER);
+async function writeAndBackUp(world: BackupWorld, ...schedules: readonly (string | null)[]): Promise<void> {
+  for (const schedule of schedules) {
+    await world.put('key', String(world.etcd.revision));
+    await world.backUp(schedule);
   }
-  return store;
 }
 
-async function namesIn(store: BackupStore): Promise<readonly string[]> {
-  return (await Array.fromAsync(store.list('', NEVER))).map(({ name }) => name);
-}
-
-describe('pruning', () => {
-  it('removes what its schedule has stored, with its manifest, and nobody else’s', async () => {
-    const others = [
-      `${stem(1, '')}.json`,
-      `${stem(1, '')}.db.zst`,
-      `${stem(1, '-weekly')}.json`,
-      'team/demo/c1/changes/1-2',
-      'team/demo/readme.txt',
-    ];
-    const own = [1, 2, 3].flatMap((day) => [`${stem(day)}.json`, `${stem(day)}.db.zst.enc`]);
-    const store = await aStore([...others, ...own]);
-    const pruned = await pruneBackups(store, 'team/demo/', 'nightly', ONE, NOW_MS, NEVER);
-    assert.deepEqual(pruned, { removed: [stem(2), stem(1)], refused: undefined });
-    const kept = [...others, `${stem(3)}.json`, `${stem(3)}.db.zst.enc`];
-    assert.deepEqual(await namesIn(store), kept.toSorted());
+describe('retention', () => {
+  it('deletes the older backups of its schedule, and no other objects', async () => {
+    const world = new BackupWorld();
+    await writeAndBackUp(world, null, 'weekly', 'nightly', 'nightly', 'nightly');
+    await world.store.write(`${FOLDER}readme.txt`, inChunks(Buffer.of(1)), NEVER);
+    assert.equal((await world.prune({ maxBackups: 1 })).removed.length, 2);
+    assert.deepEqual(await kept(world), ['a1@2', 'a1@3', 'a1@6']);
+    assert.equal(world.memory.objects.size, 7);
   });
 
-  it('removes what a killed run has left, a day later, and counts it for nothing', async () => {
-    const left = [`${stem(2)}.db`, `${stem(3, '')}.db.zst`];
-    const store = await aStore([`${stem(1)}.json`, `${stem(1)}.db`, ...left]);
-    const soon = Date.parse('2026-03-02T12:00:00Z');
-    await pruneBackups(store, 'team/demo/', 'nightly', ONE, soon, NEVER);
-    assert.equal((await namesIn(store)).length, 4);
-    await pruneBackups(store, 'team/demo/', 'nightly', ONE, NOW_MS, NEVER);
-    assert.deepEqual(await namesIn(store), [`${stem(1)}.db`, `${stem(1)}.json`]);
+  it('never deletes the backups of an earlier cluster of the same name', async () => {
+    const world = new BackupWorld();
+    await writeAndBackUp(world, 'nightly', 'nightly');
+    [world.etcd, world.cluster] = [new ModelEtcd('b2'), { uid: 'uid-2', generation: 1 }];
+    world.jump(400 * DAY_MS);
+    await writeAndBackUp(world, 'nightly', 'nightly');
+    await world.prune({ maxBackups: 1, maxAgeMs: DAY_MS, keep: { daily: 1 } });
+    assert.deepEqual(await kept(world), ['a1@2', 'a1@3', 'b2@3']);
   });
 
-  it('removes changes that lead on from no snapshot any more, whose ever it is', async () => {
-    const changes = (first: number, last: number, id = 'c1'): string =>
-      `team/demo/${id}/changes/${`${first}`.padStart(19, '0')}-${`${last}`.padStart(19, '0')}-20260305T000000.000Z.changes.zst`;
-    const needless = [changes(1, 2), changes(1, 2, 'c2')];
-    const needed = [changes(2, 3), changes(3, 9)];
-    const own = [1, 2, 4].map((day) => `${stem(day)}.json`);
-    const store = await aStore([...needless, ...needed, ...own, `${stem(2, '')}.json`]);
-    const pruned = await pruneBackups(store, 'team/demo/', 'nightly', ONE, NOW_MS, NEVER);
-    assert.deepEqual(pruned.removed, [stem(2), stem(1), ...needless]);
-    assert.deepEqual(await namesIn(store), [...needed, `${stem(4)}.json`, `${stem(2, '')}.json`].toSorted());
+  it('keeps the last point of each history of its own cluster', async () => {
+    const world = new BackupWorld();
+    await writeAndBackUp(world, 'nightly', 'nightly', 'nightly');
+    world.etcd = world.etcd.rolledBackTo(1n);
+    await writeAndBackUp(world, 'nightly', 'nightly');
+    await world.prune({ maxBackups: 1 });
+    assert.deepEqual(await kept(world), ['a1.2@3', 'a1@4']);
   });
 
-  it('says why something stays, such as a lock', async () => {
-    const store = await aStore([1, 2].flatMap((day) => [`${stem(day)}.json`, `${stem(day)}.db`]));
-    const locked: BackupStore = {
-      ...store,
-      remove: () => Promise.reject(new StoreError('STORE_FORBIDDEN', 'the object is locked')),
+  it('keeps the highest revision although an older backup is dated in the future', async () => {
+    const world = new BackupWorld();
+    world.skewMs = DAY_MS;
+    await writeAndBackUp(world, 'nightly');
+    world.skewMs = 0;
+    await writeAndBackUp(world, 'nightly');
+    await world.prune({ maxBackups: 1 });
+    assert.deepEqual(await kept(world), ['a1@3']);
+  });
+
+  it('does not expire backups because the clock of its node is ahead', async () => {
+    const world = new BackupWorld();
+    await writeAndBackUp(world, 'nightly', 'nightly');
+    world.skewMs = 400 * DAY_MS;
+    await writeAndBackUp(world, 'nightly');
+    assert.deepEqual((await world.prune({ maxAgeMs: 30 * DAY_MS })).removed, []);
+  });
+
+  it('deletes the data of an interrupted backup after a day, but only in its own histories', async () => {
+    const world = new BackupWorld();
+    const leftovers = ['a1', 'ff'].map(
+      (id) => `${FOLDER}${id}/snapshots/${'9'.padStart(19, '0')}-20260301T110000Z.db`,
+    );
+    for (const name of leftovers) {
+      await world.store.write(name, inChunks(Buffer.of(1)), NEVER);
+    }
+    await world.backUp();
+    assert.deepEqual((await world.prune({}, null)).removed, []);
+    world.jump(DAY_MS);
+    await world.backUp();
+    assert.deepEqual((await world.prune({}, null)).removed, leftovers.slice(0, 1));
+  });
+
+  it('deletes the changes before the oldest remaining snapshot, whichever backup took it', async () => {
+    const world = new BackupWorld();
+    await world.startArchive();
+    await writeAndBackUp(world, null, 'nightly', 'nightly');
+    await world.stopArchive();
+    await world.prune({ maxBackups: 1 });
+    assert.deepEqual(
+      (await world.histories())[0]?.segments.map(({ last }) => last),
+      [3n, 4n],
+    );
+  });
+
+  it('continues past a locked backup, and reports any failure instead of throwing', async () => {
+    const world = new BackupWorld();
+    await writeAndBackUp(world, 'nightly', 'nightly', 'nightly');
+    const refuse = (code: StoreErrorCode): void => {
+      const remove: BackupStore['remove'] = (name, signal) =>
+        name.includes('3-2026')
+          ? Promise.reject(new StoreError(code, 'no'))
+          : world.memory.remove(name, signal);
+      world.store = { ...world.memory, remove };
     };
-    const pruned = await pruneBackups(locked, 'team/demo/', 'nightly', ONE, NOW_MS, NEVER);
-    assert.deepEqual(pruned, { removed: [], refused: 'the object is locked' });
+    refuse('STORE_BUSY');
+    assert.deepEqual(await world.prune({ maxBackups: 1 }), { removed: [], refused: 'no (STORE_BUSY)' });
+    refuse('STORE_OBJECT_LOCKED');
+    assert.equal((await world.prune({ maxBackups: 1 })).refused, 'no (STORE_OBJECT_LOCKED)');
+    assert.deepEqual(await kept(world), ['a1@3', 'a1@4']);
   });
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { createFolderStore } from '../../../src/backup/store/folder-store.ts';
 import { aStoreFolder } from '../a-store-folder.ts';
@@ -18,10 +19,47 @@ describe('a folder as a store', () => {
     assert.equal(readFileSync(`${store.place}a/b`, 'utf8'), 'c');
   });
 
+  it('removes only old unfinished files that have our names', async () => {
+    const folder = aStoreFolder();
+    const part = `.${crypto.randomUUID()}.part`;
+    const files = [
+      `other/ours.db${part}`,
+      'team/download.part',
+      `team/notes.txt${part}`,
+      `team/ours.db${part}`,
+    ];
+    for (const file of files) {
+      mkdirSync(dirname(join(folder, file)), { recursive: true });
+      writeFileSync(join(folder, file), '');
+    }
+    const remainingAfter = async (olderThanMs: number) => {
+      await createFolderStore(folder).tidy(
+        { prefix: 'team/', isOwn: (name) => name.endsWith('.db'), olderThanMs },
+        NEVER,
+      );
+      return files.filter((file) => existsSync(join(folder, file)));
+    };
+    assert.deepEqual(await remainingAfter(3_600_000), files);
+    assert.deepEqual(await remainingAfter(-60_000), files.slice(0, 3));
+  });
+
+  it('does not enter lost+found, which only root may read', async () => {
+    const folder = aStoreFolder();
+    mkdirSync(join(folder, 'lost+found'));
+    writeFileSync(join(folder, 'lost+found', '#12'), '');
+    assert.deepEqual(await Array.fromAsync(createFolderStore(folder).list('', NEVER)), []);
+  });
+
   it('is never left by a name', async () => {
     const store = createFolderStore(aStoreFolder());
     for (const name of ['../x', 'a/../../x', '/x', 'a//b', '.']) {
       await assert.rejects(store.write(name, inChunks(Buffer.of(1)), NEVER), { code: 'STORE_REFUSED' });
     }
   });
+});
+
+describe('a volume without hard links, such as Azure Files', () => {
+  const unsupported = () =>
+    Promise.reject(Object.assign(new Error('link'), { code: 'ENOTSUP', syscall: 'link' }));
+  itIsAStore(async () => createFolderStore(aStoreFolder(), unsupported));
 });

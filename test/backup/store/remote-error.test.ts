@@ -3,7 +3,14 @@ import { describe, it } from 'node:test';
 import { remoteErrorOf } from '../../../src/backup/store/remote-error.ts';
 import { StoreError } from '../../../src/backup/store/store-error.ts';
 
-const ASKED = { what: 's3://backups/a', endpoint: undefined, word: '', status: undefined, byWord: {} };
+const ASKED = {
+  field: 's3' as const,
+  what: 's3://backups/a',
+  endpoint: undefined,
+  word: '',
+  status: undefined,
+  byWord: {},
+};
 
 describe('an error without an answer of the store', () => {
   for (const code of ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EAI_FAIL']) {

@@ -5,6 +5,7 @@ import type { KeptBackup } from '../../../src/operator/backups/read-backup.ts';
 
 function aBackup(name: string, spec: object, status: object = {}): KeptBackup {
   const common = {
+    ...{ resourceVersion: '1', cluster: 'demo', isSchedule: false, ignoredPredecessor: undefined },
     namespace: 'prod',
     uid: name,
     generation: 1,

@@ -3,13 +3,16 @@ import { describe, it } from 'node:test';
 import { explain } from '../../../src/ctl/tell/explanation.ts';
 import { readBackup } from '../../../src/operator/backups/read-backup.ts';
 import { readRestore } from '../../../src/operator/restores/read-restore.ts';
-import { aCondition, anExamination } from '../../support/an-observation.ts';
+import { aCondition, ago, anExamination } from '../../support/an-observation.ts';
 
 const PROGRAMS = { program: 'kubectl etcd -n prod', kubectl: 'kubectl -n prod' };
 
 function anObject(phase: string, reason: string, message = 'It is so.') {
   const conditions = [aCondition('Ready', phase === 'Completed' ? 'True' : 'False', reason, message)];
-  return { metadata: { name: 'one', uid: 'u', resourceVersion: '1' }, status: { phase, conditions } };
+  return {
+    metadata: { name: 'one', uid: 'u', resourceVersion: '1', creationTimestamp: ago(7_200) },
+    status: { phase, conditions },
+  };
 }
 
 function said(parts: Parameters<typeof anExamination>[0]): readonly (readonly string[])[] {
@@ -24,10 +27,35 @@ describe('why, of a cluster whose members all serve', () => {
     );
     assert.deepEqual(said({ backups: [backup] }), [
       [
-        'EtcdBackup one has failed and is tried again: s3://b: the store cannot be reached.',
+        'EtcdBackup one has failed and is retried: s3://b: the store cannot be reached.',
         'kubectl -n prod describe etcdbackup one',
       ],
     ]);
+  });
+
+  it('names the cause that a schedule reports, once', () => {
+    const object = anObject(
+      'Failed',
+      'SecretMissing',
+      'The store check one-check failed: the Secret aws does not exist.',
+    );
+    const conditions = [
+      aCondition(
+        'BackupReady',
+        'False',
+        'BackupLate',
+        'EtcdBackup one: … See: kubectl describe etcdbackup one',
+      ),
+    ];
+    assert.deepEqual(
+      said({ backups: [readBackup({ ...object, spec: { schedule: '@daily' } })], status: { conditions } }),
+      [
+        [
+          'EtcdBackup one: The store check one-check failed: the Secret aws does not exist.',
+          'kubectl -n prod describe etcdbackup one',
+        ],
+      ],
+    );
   });
 
   it('names an archive that stores nothing, unless it is suspended', () => {

@@ -44,12 +44,12 @@ export async function getOut(
   { prometheus, terminal }: { readonly prometheus: Prometheus; readonly terminal: Terminal },
 ): Promise<void> {
   const { ground, space, name } = cluster;
-  const { what, alert, triesMinutes = 0, cause, answer, shown, mend, settled } = trouble;
+  const { what, alert, cause, answer, shown, mend, settled } = trouble;
   const startedMs = performance.now();
   const since = (ms: number): string => seconds(performance.now() - ms);
   const tell = (line: string): void => ground.note(`${what}: ${line}`);
   const labels = { alertname: alert, namespace: space.namespace, cluster: name };
-  await prometheus.untilFiring(labels, waitOf(alert) + triesMinutes * MINUTE_MS + NOTICED_MS_MAX);
+  await prometheus.untilFiring(labels, waitOf(alert) + NOTICED_MS_MAX);
   tell(`${alert} fired after ${since(startedMs)}; by itself it waits for ${waitOf(alert) / 1_000} s`);
 
   const line = await terminal.why(space.namespace, name);

@@ -19,8 +19,6 @@ export type Trouble = {
   readonly prepare?: (space: Space) => Promise<unknown>;
   readonly begin?: (cluster: TestCluster) => Promise<unknown>;
   readonly alert: string;
-  /** How long Kubernetes tries by itself before anything is wrong; at once unless given. */
-  readonly triesMinutes?: number;
   /** The first line of `kubectl etcd why`, up to the command. */
   readonly cause: RegExp;
   /** To what the command asks. */
@@ -55,8 +53,7 @@ export const TROUBLES: readonly Trouble[] = [
       });
     },
     alert: 'EtcdBackupStale',
-    triesMinutes: 17,
-    cause: /^EtcdBackup nightly is behind: the one of \S+ has failed \(StoreUnreachable\)/,
+    cause: /^EtcdBackup nightly: The (backup Job|store check) \S+ failed: \S+ cannot be reached/,
     shown: /cannot be reached/,
     mend: async ({ ground, space }) => {
       await startS3Store(ground);
@@ -76,7 +73,7 @@ export const TROUBLES: readonly Trouble[] = [
         encryption: { keySecret: { name: 'typed' } },
       }),
     alert: 'EtcdArchiveBehind',
-    cause: /^EtcdBackup always: No changes are stored now: .*not 32 bytes in base64/,
+    cause: /^EtcdBackup always: .*not 32 bytes in base64/,
     shown: /openssl rand/,
     mend: ({ space }) =>
       space.kubectl.must(['patch', 'secret', 'typed', '-p', JSON.stringify({ stringData: KEY.stringData })]),

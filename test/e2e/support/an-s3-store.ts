@@ -4,18 +4,24 @@ import { bareContainer, barePod } from './bare-pod.ts';
 import type { Ground, Space } from './ground.ts';
 
 const PORT = 7070;
-const CREDENTIALS = { accessKey: 'tester', secretKey: 'tester-secret' };
+export const S3_CREDENTIALS = { accessKey: 'tester', secretKey: 'tester-secret' };
 const BUCKET = 'backups';
 const NAME = 'store';
 
 /** Starts it, and gives what the spec of a backup says of it; the Secret has to be in the namespace of the backup. */
 export async function startS3Store(ground: Ground): Promise<object> {
   const { backstage, kubectl } = ground;
-  const command = ['versitygw', '--port', `:${PORT}`, '--access', CREDENTIALS.accessKey];
+  const command = ['versitygw', '--port', `:${PORT}`, '--access', S3_CREDENTIALS.accessKey];
   const pod = barePod(NAME, {
     containers: [
       {
-        ...bareContainer(NAME, S3_IMAGE, [...command, '--secret', CREDENTIALS.secretKey, 'posix', '/data']),
+        ...bareContainer(NAME, S3_IMAGE, [
+          ...command,
+          '--secret',
+          S3_CREDENTIALS.secretKey,
+          'posix',
+          '/data',
+        ]),
         readinessProbe: { tcpSocket: { port: PORT }, periodSeconds: 1 },
         volumeMounts: [
           { name: 'data', mountPath: '/data' },
@@ -53,7 +59,7 @@ export async function giveS3Credentials({ kubectl }: Space): Promise<void> {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { name: 's3-credentials' },
-    stringData: CREDENTIALS,
+    stringData: S3_CREDENTIALS,
   };
   await kubectl.must(['apply', '-f', '-'], { input: JSON.stringify(secret) });
 }

@@ -19,6 +19,8 @@ const CLUSTER = {
 function observed(changes: Partial<ObservedBackup> = {}): ObservedBackup {
   return {
     nowMs: NOW_MS,
+    createdAtMs: NOW_MS,
+    problem: undefined,
     generation: 1,
     spec: { clusterName: 'demo', storageType: 'Local', local: { claimName: 'backups' } },
     invalid: undefined,
@@ -41,17 +43,33 @@ function told(changes: Partial<ObservedBackup>): readonly (string | undefined)[]
 describe('an EtcdBackup', () => {
   it('gets its Job as soon as there is a cluster, and then nothing more', () => {
     assert.deepEqual(planBackup(observed()), { kind: 'start', cluster: CLUSTER });
-    assert.deepEqual(planBackup(observed({ job: { failure: undefined } })), { kind: 'nothing' });
+    assert.deepEqual(planBackup(observed({ job: { failure: undefined, isComplete: false } })), {
+      kind: 'wait',
+    });
   });
 
   it('that a schedule has made is left to the Job that made it', () => {
-    assert.deepEqual(planBackup(observed({ isCarriedOut: true })), { kind: 'nothing' });
+    assert.deepEqual(planBackup(observed({ isCarriedOut: true })), { kind: 'wait' });
   });
 
-  it('with a schedule is left to Kubernetes’ CronJob, whatever became of its last run', () => {
-    const spec = { ...observed().spec, schedule: '0 2 * * *' };
-    const plan = planBackup(observed({ spec, status: { phase: 'Completed' } }));
-    assert.deepEqual(plan, { kind: 'schedule', cluster: CLUSTER, schedule: '0 2 * * *' });
+  it('has failed if its Job ends or disappears without a result', () => {
+    assert.deepEqual(told({ job: { failure: undefined, isComplete: true } }).slice(0, 2), [
+      'Failed',
+      'JobFailed',
+    ]);
+    assert.deepEqual(told({ isCarriedOut: true, createdAtMs: NOW_MS - 61_000 }).slice(0, 2), [
+      'Failed',
+      'JobFailed',
+    ]);
+  });
+
+  it('says why its Pod cannot start', () => {
+    const problem = { reason: 'PodWaits', message: 'No node.' };
+    assert.deepEqual(told({ job: { failure: undefined, isComplete: false }, problem }), [
+      'Pending',
+      'PodWaits',
+      'No node.',
+    ]);
   });
 
   it('waits for a cluster that is not there, and says so once', () => {
@@ -59,7 +77,7 @@ describe('an EtcdBackup', () => {
     assert.deepEqual([phase, reason], ['Pending', 'ClusterMissing']);
     const plan = planBackup(observed({ cluster: undefined }));
     assert.ok(plan.kind === 'report');
-    assert.deepEqual(planBackup(observed({ cluster: undefined, status: plan.status })), { kind: 'nothing' });
+    assert.deepEqual(planBackup(observed({ cluster: undefined, status: plan.status })), { kind: 'wait' });
   });
 
   it('has failed once nobody tries again, with the last reason that its Job gave', () => {
@@ -70,10 +88,14 @@ describe('an EtcdBackup', () => {
       message: 's3://backups/x: the access key is not known there: correct the Secret.',
       lastTransitionTime: '2026-03-01T11:59:00Z',
     } as const;
-    const job = { failure: 'Job has reached the specified backoff limit' };
-    const [phase, reason, message] = told({ job, status: { phase: 'Running', conditions: [refused] } });
+    const job = { failure: 'Job has reached the specified backoff limit', isComplete: false };
+    const [phase, reason, message] = told({
+      job,
+      problem: refused,
+      status: { phase: 'Running', conditions: [refused] },
+    });
     assert.deepEqual([phase, reason], ['Failed', 'StoreForbidden']);
-    assert.match(message ?? '', /nobody tries again: .*backoff limit\. s3:.*correct the Secret\.$/);
+    assert.match(message ?? '', /correct the Secret\. Kubernetes has stopped retrying\.$/);
     assert.deepEqual(told({ job }).slice(0, 2), ['Failed', 'JobFailed']);
     const plan = planBackup(observed({ job, status: { phase: 'Running', conditions: [refused] } }));
     const [condition] = (plan.kind === 'report' && plan.status.conditions) || [];
@@ -91,11 +113,11 @@ describe('an EtcdBackup', () => {
   it('goes after its ttl, counted from when it was complete, and not before', () => {
     const { spec } = observed();
     const status = { phase: 'Completed', completionTime: '2026-03-01T11:00:00Z' } as const;
-    assert.deepEqual(planBackup(observed({ status })), { kind: 'nothing' });
+    assert.deepEqual(planBackup(observed({ status })), { kind: 'finished' });
     assert.deepEqual(planBackup(observed({ status, spec: { ...spec, ttl: '1h' } })), { kind: 'delete' });
     assert.deepEqual(planBackup(observed({ status, spec: { ...spec, ttl: '2h' } })), {
-      kind: 'nothing',
-      againAtMs: NOW_MS + 3_600_000,
+      kind: 'finished',
+      deleteAtMs: NOW_MS + 3_600_000,
     });
   });
 });

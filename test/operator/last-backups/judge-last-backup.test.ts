@@ -38,7 +38,8 @@ describe('a backup before something that cannot be taken back', () => {
       retentionPolicy: { maxBackups: 3 },
       ttl: '1h',
     };
-    assert.deepEqual(onceLike(nightly, 'demo'), {
+    assert.deepEqual(onceLike({ name: 'nightly', spec: nightly }, 'demo'), {
+      serviceAccountName: 'nightly-backup',
       clusterName: 'demo',
       storageType: 'S3',
       s3: { bucket: 'backups' },

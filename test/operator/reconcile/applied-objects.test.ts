@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { KubeObject, LiveObject } from '../../../src/kube/kube-object.ts';
 import type { Outcome } from '../../../src/kube/outcome.ts';
+import { AppliedObjects } from '../../../src/operator/objects/applied-objects.ts';
 import { markOf } from '../../../src/operator/objects/live-mark.ts';
-import { AppliedObjects } from '../../../src/operator/reconcile/applied-objects.ts';
 import type { AppliedObject } from '../../../src/resources/applied-object.ts';
 
 const KEY = 'ns/demo';

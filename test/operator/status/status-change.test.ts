@@ -101,7 +101,7 @@ describe('a status', () => {
 
   it('is compared without what others write, and in any order', () => {
     const others = {
-      type: 'BackupReady',
+      type: 'example.com/Audited',
       status: 'True',
       reason: 'Done',
       message: 'It is.',
@@ -114,6 +114,10 @@ describe('a status', () => {
       conditions: [others, ...(fresh.conditions?.toReversed() ?? [])],
     };
     assert.equal(changeAfter(0, fresh, before), 'none');
+    for (const type of ['BackupReady', 'PredecessorFound']) {
+      const conditions = [{ ...others, type }, ...(fresh.conditions ?? [])];
+      assert.equal(changeAfter(0, fresh, { ...before, conditions }), 'write', `${type} no longer applies`);
+    }
   });
 
   it('counts as old where it does not say when it was written, and as new where its clock is ahead', () => {

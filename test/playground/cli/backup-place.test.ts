@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { describe, it } from 'node:test';
-import { archivePlaceOf, backupPlaceOf } from '../../../src/playground/cli/backup-place.ts';
+import { storeOfUrl } from '../../../src/backup/store/store-of-url.ts';
+import { backupPlaceOf } from '../../../src/playground/cli/backup-place.ts';
 
 const ENVIRONMENT = { AWS_REGION: 'eu-central-1', AWS_ENDPOINT_URL: 'https://minio:9000' };
 
@@ -19,15 +20,15 @@ describe('a place for backups', () => {
   });
 
   it('is a folder, or a part of a bucket, for all changes', () => {
-    assert.deepEqual(archivePlaceOf('backups/', {}), { kind: 'folder', folder: resolve('backups') });
+    assert.deepEqual(storeOfUrl('backups/', {}), { kind: 'folder', folder: resolve('backups') });
     for (const [text, path] of [
       ['s3://bucket', ''],
       ['s3://bucket/etcd/demo', 'etcd/demo'],
     ] as const) {
-      const settings = archivePlaceOf(text, ENVIRONMENT);
+      const settings = storeOfUrl(text, ENVIRONMENT);
       assert.ok(settings?.kind === 's3');
       assert.deepEqual([settings.bucket, settings.path, settings.region], ['bucket', path, 'eu-central-1']);
     }
-    assert.equal(archivePlaceOf('ftp://host/path', {}), undefined);
+    assert.equal(storeOfUrl('ftp://host/path', {}), undefined);
   });
 });

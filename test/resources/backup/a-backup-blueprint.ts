@@ -1,6 +1,7 @@
 import type { EtcdBackupSpec } from '../../../src/api/etcd-backup.ts';
 import type { BackupBlueprint } from '../../../src/resources/backup/backup-blueprint.ts';
 import { versionOf } from '../../support/a-render-input.ts';
+import { someSettings } from '../a-blueprint.ts';
 
 const SPEC: EtcdBackupSpec = {
   clusterName: 'demo',
@@ -25,9 +26,6 @@ export function aBackupBlueprint(spec: Partial<EtcdBackupSpec> = {}): BackupBlue
       volumeSize: '10Gi',
       storageClassName: undefined,
     },
-    settings: {
-      clusterDomain: 'cluster.local',
-      agent: { image: 'quorate:1', pullPolicy: 'IfNotPresent' },
-    } as unknown as BackupBlueprint['settings'],
+    settings: someSettings(),
   };
 }

@@ -25,6 +25,7 @@ function aPod(podTemplate: PodTemplateSpec = {}, stated: Partial<JobPod['stated'
     stated: { own: undefined, ofEtcd: undefined, ...stated },
     etcdImage: 'quay.io/coreos/etcd:v3.6.16',
     podTemplate,
+    templates: [],
     settings: someSettings(),
   };
   return v.parse(podSchema, podOf(pod, 'Never')).spec;

@@ -303,6 +303,10 @@ spec:
               etcd.etcd.io/cluster: demo
         - podSelector:
             matchLabels:
+              etcd.etcd.io/target-cluster: demo
+              app.kubernetes.io/component: restore
+        - podSelector:
+            matchLabels:
               app.kubernetes.io/name: etcd
               app.kubernetes.io/instance: demo
               app.kubernetes.io/component: restore

@@ -102,7 +102,8 @@ function createRun(seed: number, focus: Focus, trace: ((line: string) => void) |
       world,
       isEphemeral,
       store: new ObjectStore(() => world.nowMs),
-      trouble: NO_TROUBLE,
+      // Volumes never shrink, so the agents' first reports already have this size.
+      trouble: { ...NO_TROUBLE, areVolumesSmall: true },
       mayLoseQuorum: false,
     },
     ...{ boards: new WeakMap(), copies: new Map(), copiedData: new Set(), downSinceMs: new Map() },

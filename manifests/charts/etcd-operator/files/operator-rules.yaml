@@ -30,7 +30,7 @@
 # One for each schedule that stores the changes between its backups, too.
 - apiGroups: [apps]
   resources: [deployments]
-  verbs: [get, create, patch, delete]
+  verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [etcd.etcd.io]
   resources: [etcdclusters/status, etcdbackups/status, etcdrestores/status]
   verbs: [patch]

@@ -16,14 +16,20 @@ spec:
     {{- end }}
   selector:
     matchExpressions:
-      - {key: etcd.etcd.io/cluster, operator: Exists}
+      - {key: app.kubernetes.io/name, operator: In, values: [etcd, etcd-archive]}
       - {key: app.kubernetes.io/component, operator: In, values: [database, archive]}
-  jobLabel: app.kubernetes.io/name
   podMetricsEndpoints:
     - port: metrics
       path: /metrics
       interval: {{ .Values.metrics.podMonitor.interval }}
       relabelings:
+        # kube-prometheus-stack applies its rules for the control plane to every job with "etcd" in its name.
+        - targetLabel: job
+          replacement: quorate-member
+        - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component]
+          regex: archive
+          targetLabel: job
+          replacement: quorate-archive
         {{- include "operator.metricNames" . | nindent 8 }}
     # The agents, whose port Pods do not declare.
     - port: metrics
@@ -44,8 +50,15 @@ spec:
 
 {{/* Labels by the names that the operator's metrics have, so that alerts can join the two. */}}
 {{- define "operator.metricNames" -}}
-- sourceLabels: [__meta_kubernetes_pod_label_etcd_etcd_io_cluster]
+- sourceLabels: [__meta_kubernetes_pod_label_etcd_etcd_io_cluster, __meta_kubernetes_pod_label_etcd_etcd_io_target_cluster]
+  regex: (.*);(.*)
   targetLabel: cluster
+  replacement: ${1}${2}
+- sourceLabels: [cluster]
+  regex: .+
+  action: keep
+- sourceLabels: [cluster]
+  targetLabel: etcd_cluster
 - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component, __meta_kubernetes_pod_name]
   regex: database;(.+)
   targetLabel: member

@@ -16,4 +16,11 @@ spec:
       interval: {{ .Values.metrics.serviceMonitor.interval }}
       # Gauges of clusters carry the cluster's own namespace.
       honorLabels: true
+      relabelings:
+        # The default, the name of the Service, may contain "etcd"; see the PodMonitor.
+        - targetLabel: job
+          replacement: quorate-operator
+      metricRelabelings:
+        - sourceLabels: [cluster]
+          targetLabel: etcd_cluster
 {{- end }}

@@ -1,4 +1,5 @@
 /** All conditions of a cluster, derived from what was observed, planned and done. */
+
 import { formatEtcdVersion } from '../../../model/etcd-version.ts';
 import { servesClients } from '../../members/member-health.ts';
 import { mayVote, membershipOf } from '../../members/membership.ts';
@@ -9,7 +10,7 @@ import { wantedSize } from '../../plan/plan-size.ts';
 import { isSameVersion } from '../../plan/plan-version.ts';
 import type { Reconciled } from '../../reconcile/reconciled.ts';
 import { authVerdict } from './auth-condition.ts';
-import { backupVerdict } from './backup-condition.ts';
+import { backupVerdict, predecessorVerdict } from './backup-condition.ts';
 import type { Finding } from './conditions.ts';
 import { degraded } from './degraded.ts';
 import { failureOf, lossOfData } from './failure.ts';
@@ -23,6 +24,7 @@ import { tlsVerdict } from './tls-condition.ts';
 export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonly Finding[] {
   const auth = authVerdict(observed, plan.auth);
   const backup = backupVerdict(observed);
+  const predecessor = predecessorVerdict(observed);
   return [
     available(observed, plan),
     ready(observed, plan),
@@ -34,6 +36,7 @@ export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonl
     { type: 'TLSReady', ...tlsVerdict(observed, plan) },
     { type: 'AuthReady', status: auth.status, reason: auth.reason, message: auth.message },
     ...(backup === undefined ? [] : [{ type: 'BackupReady' as const, ...backup }]),
+    ...(predecessor === undefined ? [] : [{ type: 'PredecessorFound' as const, ...predecessor }]),
   ];
 }
 

@@ -134,6 +134,7 @@ const TELLING: readonly {
   { type: 'AuthReady', is: ({ reason }) => reason === 'PasswordUnusable', reason: 'PasswordUnusable' },
   { type: 'UpgradeBlocked', is: ({ status }) => status === 'True', reason: 'UpgradeBlocked' },
   { type: 'BackupReady', is: ({ status }) => status === 'False', reason: 'BackupLate' },
+  { type: 'PredecessorFound', is: ({ status }) => status === 'True', reason: 'PredecessorBackups' },
   { type: 'UpgradeBlocked', is: ({ reason }) => reason === 'KnownBugs', reason: 'VersionHasKnownBugs' },
 ];
 

@@ -38,6 +38,11 @@ export const EVENT_REASONS = {
     meaning: 'An object that the cluster needs exists already and belongs to somebody else.',
   },
   BackupLate: { type: 'Warning', meaning: 'A backup that was due is missing, or could not be restored.' },
+  PredecessorBackups: {
+    type: 'Warning',
+    meaning:
+      'The store has backups of an earlier cluster of this name, and this cluster was not restored from them.',
+  },
   VolumeGivenUp: {
     type: 'Warning',
     meaning: 'A local volume was lost with its node, so that its member gets another one.',

@@ -21,12 +21,11 @@ describe('whether a cluster has its backups', () => {
     assert.match(verdict?.message ?? '', /weekly .* 2026-03-01T02:01:00/);
   });
 
-  it('points to the run that has the reason, where there is one', () => {
-    const late = { ...NIGHTLY, late: 'the one of Monday has failed' };
-    assert.match(verdictOf(late)?.message ?? '', /describe etcdbackup nightly$/);
-    assert.match(
-      verdictOf({ ...late, lateRun: 'nightly-7' })?.message ?? '',
-      /describe etcdbackup nightly-7$/,
+  it('names the cause, and points to the schedule', () => {
+    const late = { ...NIGHTLY, late: 'The bucket does not exist.' };
+    assert.equal(
+      verdictOf(late)?.message,
+      'EtcdBackup nightly: The bucket does not exist. See: kubectl describe etcdbackup nightly',
     );
   });
 

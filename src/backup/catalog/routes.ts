@@ -1,0 +1,68 @@
+/** Finds the snapshots and changes that lead to a revision of a history. */
+
+import { chainOf } from './change-chain.ts';
+import type { History, StoredSnapshot, UsableSnapshot } from './history.ts';
+import { isUsable, keyIdOf, mayOpen } from './history.ts';
+import { describePoint, rangesOf } from './ranges.ts';
+import type { Segment } from './segment-names.ts';
+import { PointMissingError } from './select-history.ts';
+
+/** The given keys cannot open a backup that is needed. */
+export class BackupKeyError extends Error {
+  readonly code = 'BACKUP_KEY_WRONG';
+}
+
+export type Route = { readonly snapshot: UsableSnapshot; readonly segments: readonly Segment[] };
+
+/** Each route downloads a snapshot, so a restore gives up after this many. */
+const ROUTES_MAX = 5;
+
+/**
+ * Returns the routes to `revision`, shortest first. The others are alternatives to a snapshot that is damaged, or that
+ * holds more revisions than its name says. @throws BackupKeyError, PointMissingError, or the defect of a snapshot
+ */
+export function routesTo(history: History, revision: bigint, keyIds: readonly string[]): readonly Route[] {
+  const earlier = history.snapshots.filter((each) => each.revision <= revision);
+  const segments = history.segments.filter(({ keyId }) => mayOpen(keyIds, keyId));
+  const routes = earlier
+    .filter(isUsable)
+    .filter((snapshot) => mayOpen(keyIds, keyIdOf(snapshot)))
+    .slice(-ROUTES_MAX)
+    .toReversed()
+    .flatMap((snapshot) => {
+      const chain = chainOf(segments, BigInt(snapshot.revision), revision);
+      return chain.reached === revision ? [{ snapshot, segments: chain.segments }] : [];
+    });
+  if (routes.length === 0) {
+    throw whyUnreachable(history, earlier.at(-1), revision, keyIds);
+  }
+  return routes;
+}
+
+function whyUnreachable(
+  history: History,
+  nearest: StoredSnapshot | undefined,
+  revision: bigint,
+  keyIds: readonly string[],
+): Error {
+  const chain = nearest && chainOf(history.segments, BigInt(nearest.revision), revision);
+  if (nearest === undefined || chain?.reached !== revision) {
+    const ranges = rangesOf(history);
+    const neighbours = [
+      ranges.findLast(({ last }) => last.revision < revision)?.last,
+      ranges.find(({ first }) => first.revision > revision)?.first,
+    ].flatMap((point) => (point === undefined ? [] : describePoint(point)));
+    const remedy =
+      neighbours.length === 0 ? 'it has no usable snapshot' : `restore ${neighbours.join(' or ')}`;
+    return new PointMissingError(`history ${history.id} does not lead to revision ${revision}; ${remedy}`);
+  }
+  if (!isUsable(nearest)) {
+    return nearest.manifest as Error;
+  }
+  const needed = [...new Set([keyIdOf(nearest), ...chain.segments.map(({ keyId }) => keyId)])];
+  const missing = needed.filter((keyId) => !mayOpen(keyIds, keyId));
+  const given = keyIds.length === 0 ? 'no key was given' : `the given key is ${keyIds.join(', ')}`;
+  return new BackupKeyError(
+    `revision ${revision} of history ${history.id} is encrypted with key ${missing.join(' and ')}, and ${given}: name the Secret that has that key`,
+  );
+}

@@ -1,0 +1,25 @@
+/** Separates the errors that a retry may cure from those that need a change by the user. */
+import type { Problem } from '../../model/problem.ts';
+import { errorCode, errorText } from '../../runtime/error-text.ts';
+
+const PERMANENT_CODES: readonly string[] = [
+  ...['SECRET_MISSING', 'BACKUP_KEY_UNUSABLE', 'BACKUP_KEY_WRONG', 'BACKUP_UNDECIPHERABLE'],
+  ...['STORE_FORBIDDEN', 'STORE_PLACE_MISSING', 'STORE_FULL', 'STORE_REFUSED', 'STORE_OBJECT_ARCHIVED'],
+  ...['BACKUP_MISSING', 'BACKUP_DAMAGED', 'BACKUP_TOO_NEW', 'BACKUP_UNFIT', 'BACKUP_NEEDS_TLS'],
+  ...['CHANGES_UNREADABLE', 'POINT_MISSING', 'HISTORY_AMBIGUOUS', 'DRILL_FAILED'],
+];
+
+export function isPermanent(error: unknown): boolean {
+  return PERMANENT_CODES.includes(errorCode(error) ?? '');
+}
+
+/** Returns the code of an error in CamelCase, as reasons of conditions are written. */
+export function reasonOf(code: string | undefined): string {
+  return code === undefined
+    ? 'BackupFailed'
+    : code.toLowerCase().replaceAll(/(^|_)([a-z])/g, (_, _gap, letter: string) => letter.toUpperCase());
+}
+
+export function problemOf(error: unknown): Problem {
+  return { reason: reasonOf(errorCode(error)), message: `${errorText(error)}.` };
+}

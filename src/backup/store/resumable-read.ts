@@ -1,0 +1,89 @@
+import type { Readable } from 'node:stream';
+import { errorCode } from '../../runtime/error-text.ts';
+import { StoreError } from './store-error.ts';
+
+/** A store that sends a little on each connection could otherwise keep a download going indefinitely. */
+const BREAKS_MAX = 8;
+
+/** A connection on which nothing moves for this long is dead. */
+export const IDLE_MS_MAX = 60_000;
+
+type Download = {
+  readonly body: Readable;
+  /** The size of the object, if the store has reported it. */
+  readonly bytes: number | undefined;
+  /** Opens the same version of the object again, at this offset. */
+  readonly reopen: (offset: number) => Promise<Readable>;
+  readonly errorOf: (error: unknown) => unknown;
+  readonly idleMs: number;
+};
+
+/**
+ * Yields a whole object, and resumes if the connection breaks, stalls or ends early. Some client libraries report none
+ * of these. @throws StoreError
+ */
+export async function* resumableRead(
+  { body: first, bytes, reopen, errorOf, idleMs }: Download,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  let count = 0;
+  for (let [body, breaks] = [first, 1]; ; breaks++) {
+    try {
+      for await (const chunk of untilIdle(body, idleMs, signal)) {
+        count += chunk.length;
+        yield chunk;
+      }
+      if (count < (bytes ?? 0)) {
+        throw connectionError(`the download ended after ${count} of ${bytes} bytes`, 'ECONNRESET');
+      }
+      return;
+    } catch (error) {
+      signal.throwIfAborted();
+      const mapped = errorOf(
+        isCut(error) ? connectionError('the connection was closed', 'ECONNRESET') : error,
+      );
+      if (!(mapped instanceof StoreError && mapped.isPassing) || breaks === BREAKS_MAX) {
+        throw mapped;
+      }
+    }
+    if (count === bytes) {
+      return;
+    }
+    body = await reopen(count);
+  }
+}
+
+/** Azure's library reports a closed socket as if the caller had aborted. */
+function isCut(error: unknown): boolean {
+  return (
+    error instanceof Error &&
+    (error.name === 'AbortError' || errorCode(error) === 'ERR_STREAM_PREMATURE_CLOSE')
+  );
+}
+
+/** Time that the consumer takes does not count as idle. */
+async function* untilIdle(body: Readable, idleMs: number, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+  let isWaiting = true;
+  const timer = setTimeout(() => {
+    if (isWaiting) {
+      body.destroy(connectionError(`no data arrived for ${idleMs / 1_000} s`, 'ETIMEDOUT'));
+    }
+  }, idleMs);
+  const stop = (): void => void body.destroy(signal.reason);
+  signal.addEventListener('abort', stop, { once: true });
+  try {
+    for await (const chunk of body) {
+      isWaiting = false;
+      yield chunk;
+      isWaiting = true;
+      timer.refresh();
+    }
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener('abort', stop);
+  }
+}
+
+function connectionError(message: string, code: string): Error {
+  return Object.assign(new Error(message), { code });
+}

@@ -1,0 +1,34 @@
+import type { AppliedObject } from '../applied-object.ts';
+import type { BackupBlueprint } from './backup-blueprint.ts';
+import { backupLabels, backupMetadata } from './backup-blueprint.ts';
+import { backupPod } from './backup-job.ts';
+import type { JobSpec } from './job-pod.ts';
+import { jobSpecOf } from './job-pod.ts';
+import { storeVolumes } from './job-volumes.ts';
+
+/** After a failed check, the operator starts another one when Kubernetes has removed the Job. */
+const KEPT_SECONDS = 60;
+
+export function checkNameOf(backup: { readonly name: string }): string {
+  return `${backup.name}-check`;
+}
+
+/** On the Job: the generation of the schedule and the UID of the cluster that it checks. */
+export const CHECKED_ANNOTATION = 'etcd.etcd.io/checks';
+
+/** Lists the store when a schedule is created or changed, so that a mistake shows before the first backup is due. */
+export function checkJob(blueprint: BackupBlueprint): AppliedObject & { readonly spec: JobSpec } {
+  const { backup, cluster } = blueprint;
+  const labels = { ...backupLabels(blueprint), 'app.kubernetes.io/component': 'check' };
+  const annotations = { [CHECKED_ANNOTATION]: `${backup.generation} ${cluster.uid}` };
+  const pod = {
+    ...backupPod(blueprint, 'check'),
+    volumes: storeVolumes(backup.spec, backup.spec.encryption),
+  };
+  return {
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { ...backupMetadata(blueprint), name: checkNameOf(backup), labels, annotations },
+    spec: { ...jobSpecOf(pod), backoffLimit: 1, ttlSecondsAfterFinished: KEPT_SECONDS },
+  };
+}

@@ -1,0 +1,106 @@
+/** Applies the settings of users to the Pod of a Job: first what it inherits from the members, then its own templates. */
+
+import { isDeepStrictEqual } from 'node:util';
+import type { JobPodTemplate } from '../../api/job-pod-template.ts';
+import type { PassThrough } from '../../api/kubernetes.ts';
+import type { PodTemplateSpec } from '../../api/pod-template-spec.ts';
+import { valueAt } from '../../api/value-at.ts';
+import { CLUSTER_LABEL, jobPodLabelsOf } from '../labels.ts';
+import { POD_MERGE_KEYS } from '../pod-merge-keys.ts';
+import { patchFault, strategicMerge } from '../strategic-merge.ts';
+
+const JOB_TASKS = ['backup', 'restore', 'archive', 'check', 'drill', 'defrag'] as const;
+
+export type JobTask = (typeof JOB_TASKS)[number];
+
+/** In a template, this name stands for the main container of any task. */
+const MAIN_CONTAINER = 'job';
+
+/** The fields of the members' Pod spec that say where, and as which user, Pods run. */
+const INHERITED_FIELDS = [
+  ...['nodeSelector', 'tolerations', 'priorityClassName', 'imagePullSecrets', 'securityContext'],
+  ...['runtimeClassName', 'schedulerName', 'dnsPolicy', 'dnsConfig', 'hostAliases'],
+];
+
+/** Only the settings of service meshes are inherited. Other labels would make Job Pods match the selectors of members. */
+const MESH_KEY =
+  /^([a-z0-9.-]+\.)?(istio\.io|linkerd\.io|kuma\.io|consul\.hashicorp\.com|openservicemesh\.io)\//;
+
+/** Returns the settings that the Pods of Jobs inherit from the members, as two templates in order of precedence. */
+export function inheritedTemplates(members: PodTemplateSpec = {}): readonly JobPodTemplate[] {
+  const ofMesh = (entries: Readonly<Record<string, string>> = {}) =>
+    Object.fromEntries(Object.entries(entries).filter(([key]) => MESH_KEY.test(key)));
+  const placementOf = (fields: object): PassThrough => {
+    const nodeAffinity = valueAt(fields, 'affinity.nodeAffinity');
+    return {
+      ...Object.fromEntries(Object.entries(fields).filter(([name]) => INHERITED_FIELDS.includes(name))),
+      ...(nodeAffinity === undefined ? {} : { affinity: { nodeAffinity } }),
+    };
+  };
+  const metadata = {
+    labels: ofMesh(members.metadata?.labels),
+    annotations: ofMesh(members.metadata?.annotations),
+  };
+  return [{ metadata, spec: placementOf(members) }, { spec: placementOf(members.spec ?? {}) }];
+}
+
+/** The named fields of a template replace inherited values, and its `spec` is merged. */
+export function withTemplate(spec: PassThrough, template: JobPodTemplate, task: JobTask): PassThrough {
+  const { metadata: _metadata, spec: patch = {}, ...fields } = template;
+  return strategicMerge({ ...spec, ...fields }, patchFor(task, patch), POD_MERGE_KEYS);
+}
+
+function patchFor(task: JobTask, patch: PassThrough): PassThrough {
+  const { containers } = patch;
+  if (!Array.isArray(containers)) {
+    return patch;
+  }
+  const own = (containers as readonly PassThrough[])
+    .filter(({ name }) => name === task || !JOB_TASKS.some((other) => other === name))
+    .map((container) => (container['name'] === MAIN_CONTAINER ? { ...container, name: task } : container));
+  return { ...patch, containers: own };
+}
+
+/** Returns why a template cannot be used, as a sentence that starts with `field`, or undefined if it can. */
+export function whyNoJobPod(field: string, template: JobPodTemplate | undefined): string | undefined {
+  const { spec: patch = {}, metadata } = template ?? {};
+  const fault = patchFault(patch, POD_MERGE_KEYS);
+  if (fault !== undefined) {
+    return `${field}.spec cannot be merged: ${fault.slice(0, 500)}`;
+  }
+  const label = Object.keys(metadata?.labels ?? {}).find(
+    (key) => key in jobPodLabelsOf('', '', 'backup') || key === CLUSTER_LABEL,
+  );
+  if (label !== undefined) {
+    return `${field}.metadata.labels cannot set ${label}, which the operator uses to find Pods: remove it`;
+  }
+  const changed = JOB_TASKS.flatMap((task) => protectedChanges(task, patch))[0];
+  return changed && `${field}.spec cannot change ${changed}: remove it`;
+}
+
+function protectedChanges(task: JobTask, patch: PassThrough): readonly string[] {
+  const main = { name: task, command: ['node'] };
+  const own = {
+    restartPolicy: 'Never',
+    serviceAccountName: 'own',
+    shareProcessNamespace: true,
+    containers: [main],
+  };
+  const merged = withTemplate(own, { spec: patch }, task);
+  const containers = Array.isArray(merged['containers'])
+    ? (merged['containers'] as readonly PassThrough[])
+    : [];
+  const container = containers.find(({ name }) => name === task);
+  const isMainIntact =
+    isDeepStrictEqual(container?.['command'], main.command) && container?.['args'] === undefined;
+  return [
+    ...('restartPolicy' in patch ? ['restartPolicy'] : []),
+    ...(merged['serviceAccountName'] === own.serviceAccountName
+      ? []
+      : ['serviceAccountName; use spec.serviceAccountName of the EtcdBackup or EtcdRestore']),
+    ...(merged['shareProcessNamespace'] === true
+      ? []
+      : ['shareProcessNamespace, which restores need to run etcdutl']),
+    ...(isMainIntact ? [] : ['the command of the main container, or delete that container']),
+  ];
+}

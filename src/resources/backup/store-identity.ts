@@ -1,0 +1,38 @@
+/** Gives every Pod that uses the store of an EtcdBackup the same cloud identity. */
+import type { BackupStore } from '../../api/backup-store.ts';
+import type { EtcdBackupSpec } from '../../api/etcd-backup.ts';
+import type { JobPodTemplate } from '../../api/job-pod-template.ts';
+import { jobNameOf } from './backup-blueprint.ts';
+import { usesPodIdentity } from './secret-files.ts';
+
+/** The fields of an EtcdBackup or an EtcdRestore that determine the identity of its Pods. */
+export type PodSettings = Pick<EtcdBackupSpec, 'serviceAccountName' | 'podTemplate'>;
+
+/** Returns the settings for a run, a safety backup or a restore that uses the store of this EtcdBackup. */
+export function podSettingsOf(backup: { readonly name: string; readonly spec: EtcdBackupSpec }): PodSettings {
+  const { podTemplate, ...spec } = backup.spec;
+  // A cloud binds permissions to the name of a ServiceAccount, which may be the one that the operator created.
+  const { serviceAccountName = usesPodIdentity(spec) ? jobNameOf({ backup }) : undefined } = spec;
+  return {
+    ...(serviceAccountName === undefined ? {} : { serviceAccountName }),
+    ...(podTemplate === undefined ? {} : { podTemplate }),
+  };
+}
+
+/** Azure injects a workload identity only into Pods with this label. */
+export function identityTemplateOf(store: BackupStore | undefined): JobPodTemplate | undefined {
+  return store?.azure !== undefined && usesPodIdentity(store)
+    ? { metadata: { labels: { 'azure.workload.identity/use': 'true' } } }
+    : undefined;
+}
+
+/** Returns the fields that say where backups are stored. */
+export function storeOf({ storageType, s3, gcs, azure, local }: BackupStore): BackupStore {
+  return {
+    storageType,
+    ...(s3 && { s3 }),
+    ...(gcs && { gcs }),
+    ...(azure && { azure }),
+    ...(local && { local }),
+  };
+}

@@ -1,0 +1,83 @@
+/** Every store resumes a download that is cut or stalls, and gives up on a transfer that makes no progress. */
+
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { createAzureStore } from '../../src/backup/store/azure-store.ts';
+import type { BackupStore } from '../../src/backup/store/backup-store.ts';
+import { createGcsStore } from '../../src/backup/store/gcs-store.ts';
+import { createS3Store } from '../../src/backup/store/s3-store.ts';
+import { allOf, inChunks } from '../backup/some-bytes.ts';
+import type { SeenRequest } from '../support/faulty-http-proxy.ts';
+import { seededBytes } from '../support/test-seed.ts';
+import { startAzureServer } from './azure-server.ts';
+import { startGcsServer } from './gcs-server.ts';
+import { startS3Server } from './s3-server.ts';
+import { behindProxy } from './server-process.ts';
+
+const NEVER = new AbortController().signal;
+/** Google's library does not report a closed connection, so that is also noticed by this limit. */
+const IDLE_MS = 2_000;
+const BYTES = seededBytes(400_000);
+
+const STORES = {
+  S3: (t: TestContext) => stageOf(t, startS3Server(t), createS3Store),
+  GCS: (t: TestContext) => stageOf(t, startGcsServer(t), createGcsStore),
+  Azure: (t: TestContext) => stageOf(t, startAzureServer(t), createAzureStore),
+};
+
+async function stageOf<Settings extends { readonly endpoint: string | undefined }>(
+  t: TestContext,
+  started: Promise<Settings>,
+  create: (settings: Settings, idleMs?: number) => BackupStore,
+) {
+  const { settings, proxy } = await behindProxy(t, await started);
+  const [setUp, store] = [create(settings), create(settings, IDLE_MS)];
+  t.after(() => Promise.all([setUp.close(), store.close()]));
+  await setUp.write('a.db', inChunks(BYTES), NEVER);
+  return { proxy, store };
+}
+
+/** GCS reads the metadata of an object with a request of its own. */
+function isDownload({ method, url }: SeenRequest): boolean {
+  return method === 'GET' && (!url.includes('/storage/v1/') || url.includes('alt=media'));
+}
+
+describe('a transfer', { concurrency: true }, () => {
+  for (const [name, open] of Object.entries(STORES)) {
+    describe(`with ${name}`, { concurrency: false }, () => {
+      for (const kind of ['cut-answer', 'stuck-answer'] as const) {
+        it(`resumes a download: ${kind}`, async (t) => {
+          const { proxy, store } = await open(t);
+          let downloads = 0;
+          proxy.meet('', (seen) =>
+            isDownload(seen) && ++downloads <= 2 ? { kind, afterBytes: 100_000 } : { kind: 'none' },
+          );
+          assert.ok(BYTES.equals(await allOf(await store.read('a.db', NEVER))));
+          assert.ok(downloads >= 3);
+        });
+      }
+
+      it('fails with a code if every download is cut', async (t) => {
+        const { proxy, store } = await open(t);
+        proxy.meet('', (seen) =>
+          isDownload(seen) ? { kind: 'cut-answer', afterBytes: 1_000 } : { kind: 'none' },
+        );
+        await assert.rejects(async () => allOf(await store.read('a.db', NEVER)), {
+          code: 'STORE_UNREACHABLE',
+        });
+      });
+
+      it('fails with a code if the store never responds', async (t) => {
+        const { proxy, store } = await open(t);
+        proxy.meet('', () => ({ kind: 'silence' }));
+        const calls = [
+          store.write('b.db', inChunks(BYTES), NEVER),
+          store.read('a.db', NEVER),
+          store.remove('a.db', NEVER),
+          Array.fromAsync(store.list('', NEVER)),
+        ];
+        await Promise.all(calls.map((call) => assert.rejects(call, { code: 'STORE_UNREACHABLE' })));
+      });
+    });
+  }
+});

@@ -1,0 +1,101 @@
+/** A real etcd member whose data directory can be rolled back, and restores of what was stored from it. */
+
+import assert from 'node:assert/strict';
+import { cpSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { folderOf } from '../../src/backup/catalog/backup-names.ts';
+import { buildPicked } from '../../src/backup/restore/build-picked.ts';
+import { spawnedEtcd } from '../../src/backup/restore/spawn-private-etcd.ts';
+import type { BackupPick } from '../../src/resources/restore/restore-order.ts';
+import { systemClock } from '../../src/runtime/clock.ts';
+import { aStoreFolder } from '../backup/a-store-folder.ts';
+import { versionOf } from '../support/a-render-input.ts';
+import { startEtcd } from '../support/etcd-process.ts';
+import { etcdutlOf, installedEtcd, installedHasher } from '../support/installed-etcd.ts';
+import { claimLoopbackAddresses } from '../support/loopback-address.ts';
+import type { Packing } from './a-stored-cluster.ts';
+import { apisOf, NAMED, openClients } from './a-stored-cluster.ts';
+
+export async function startLoneMember(t: TestContext, version: string) {
+  const addresses = await claimLoopbackAddresses();
+  const dataDirectory = join(aStoreFolder(), 'data');
+  const start = () => startEtcd({ version, address: addresses.of(0), dataDirectory, signal: t.signal });
+  const clients = openClients();
+  let etcd = await start();
+  const url = etcd.clientUrl;
+  t.after(async () => {
+    clients.close();
+    await etcd.stop('SIGKILL');
+    await addresses[Symbol.asyncDispose]();
+  });
+  // The HTTP gateway keeps no connection that a restart would break.
+  const call = async (path: string, body: object) => {
+    const response = await fetch(`${url}/v3/${path}`, {
+      method: 'POST',
+      body: JSON.stringify(body),
+      headers: { connection: 'close' },
+    });
+    assert.equal(response.status, 200, path);
+    return BigInt(((await response.json()) as { header: { revision: string } }).header.revision);
+  };
+  const apis = apisOf(clients);
+  const whileStopped = async (work: () => void): Promise<void> => {
+    await etcd.stop();
+    work();
+    etcd = await start();
+    // The gRPC channel reconnects after a backoff.
+    while ((await apis.maintenance.status(url, t.signal)).kind !== 'answered') {
+      await systemClock.pause(20, t.signal);
+    }
+  };
+  return {
+    ...{ url, clients, apis, call },
+    put: (key: string, lease = 0) => call('kv/put', { key: btoa(key), value: btoa('x'), lease }),
+    compact: (revision: bigint) => call('kv/compaction', { revision: String(revision), physical: true }),
+    copy: async () => {
+      await whileStopped(() => cpSync(dataDirectory, `${dataDirectory}.copy`, { recursive: true }));
+      return () =>
+        whileStopped(() => {
+          rmSync(dataDirectory, { recursive: true });
+          renameSync(`${dataDirectory}.copy`, dataDirectory);
+        });
+    },
+  };
+}
+
+/** Restores as the Job does, starts etcd on the result, and returns its keys separated by spaces. */
+export async function restoredKeys(
+  t: TestContext,
+  version: string,
+  source: Pick<Packing, 'store' | 'key'>,
+  pick: Partial<Extract<BackupPick, { kind: 'newest' }>> = {},
+): Promise<string> {
+  await using addresses = await claimLoopbackAddresses();
+  const [folder, address, { signal }] = [aStoreFolder(), addresses.of(0), t];
+  const dataDirectory = join(folder, 'data');
+  const tools = {
+    etcdutl: await etcdutlOf(version, signal),
+    hasher: await installedHasher(signal),
+    etcd: spawnedEtcd(await installedEtcd(version, signal)),
+  };
+  const options = {
+    version: versionOf(version),
+    dataDirectory,
+    memberName: 'm0',
+    peerUrl: `http://${address}:2380`,
+    token: 'restored',
+    bumpsRevision: true,
+  };
+  await buildPicked(
+    { ...source, ...tools },
+    { kind: 'newest', folder: folderOf(NAMED), ...pick },
+    options,
+    join(folder, 'work'),
+    signal,
+  );
+  await using etcd = await startEtcd({ version, address, dataDirectory, signal });
+  const clients = openClients();
+  t.after(() => clients.close());
+  return (await clients.of(etcd.clientUrl).getAll().keys()).join(' ');
+}

@@ -1,0 +1,97 @@
+/** Git re-creates a lost cluster without its data, and its schedule continues. */
+
+import assert from 'node:assert/strict';
+import { applyBackup, beginRestore, keysOf, put } from './support/a-backup.ts';
+import type { TestCluster } from './support/a-cluster.ts';
+import { applyCluster } from './support/a-cluster.ts';
+import { REPLACE, resultOf } from './support/a-restore.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { renewCertificates } from './support/program-pod.ts';
+import { openTerminal } from './support/terminal.ts';
+
+const LONG = { timeoutMs: 130_000 };
+
+e2eTest(
+  'a re-created cluster is pointed to the backups of its predecessor, which retention keeps',
+  { minutes: 12 },
+  async (ground) => {
+    const { space } = ground;
+    const { kubectl, view, namespace } = space;
+    const applyFromGit = async (): Promise<TestCluster> => {
+      const cluster = await applyCluster(ground, { spec: { size: 1 } });
+      await applyBackup(cluster, 'nightly', { schedule: '@yearly', retentionPolicy: { maxBackups: 1 } });
+      await cluster.untilSettled({ size: 1 });
+      await kubectl.must(['wait', 'cronjob/nightly', '--for=create']);
+      return cluster;
+    };
+    const runSchedule = async (job: string): Promise<void> => {
+      await kubectl.must(['create', 'job', job, '--from=cronjob/nightly']);
+      await kubectl.must(['wait', `job/${job}`, '--for=condition=Complete', '--timeout=120s'], LONG);
+    };
+    const lost = await applyFromGit();
+    await put(lost, 'shop/kept', 'yes');
+    await runSchedule('night-1');
+    const { clusterID } = lost.status();
+    await kubectl.must(
+      ['delete', 'etcdbackups,etcdclusters', '--all', '--cascade=foreground', '--timeout=120s'],
+      LONG,
+    );
+    await kubectl.must(['delete', 'pvc', 'data-demo-0', '--timeout=120s'], LONG);
+    await view.until('the cluster is gone', () => view.cluster('demo') === undefined);
+
+    const cluster = await applyFromGit();
+    await renewCertificates(cluster);
+    const found = () => cluster.status().conditions?.find(({ type }) => type === 'PredecessorFound');
+    const { message } = await view.until('the predecessor is reported before any backup', found);
+    await runSchedule('night-2');
+    await runSchedule('night-3');
+    const terminal = openTerminal(ground, ground.folder);
+    assert.match(await terminal.why(namespace, 'demo'), /earlier cluster named demo/);
+    const listing = await terminal.type(`kubectl etcd -n ${namespace} backups demo`);
+    assert.match(listing, new RegExp(`History ${clusterID}: .*another cluster of this name.* 1 snapshot`));
+    assert.match(listing, /\(this cluster\), 1 snapshot/);
+
+    await beginRestore(space, 'guess', { ...REPLACE, backupName: 'nightly' });
+    assert.equal(await resultOf(space, 'guess'), 'Failed HistoryAmbiguous');
+    const command = /kubectl etcd restore .*$/.exec(message)?.[0] ?? assert.fail(message);
+    await terminal.type(command, 'demo');
+    await cluster.untilSettled({ size: 1 });
+    assert.deepEqual(await keysOf(cluster, 'shop/'), { 'shop/kept': 'yes' });
+    await view.until('the predecessor is no longer reported', () => found() === undefined);
+  },
+);
+
+e2eTest('volumes are deleted with a cluster only after its final backup', { minutes: 8 }, async (ground) => {
+  const { kubectl } = ground.space;
+  const storage = { size: '1Gi', retentionPolicy: { whenDeleted: 'Delete' } } as const;
+  for (const name of ['running', 'hibernated']) {
+    const cluster = await applyCluster(ground, {
+      name,
+      spec: { size: 1, storage, backupBeforeDelete: { backupName: name } },
+    });
+    await applyBackup(cluster, name, { schedule: '@yearly' });
+    await cluster.untilSettled({ size: 1 });
+    if (name === 'hibernated') {
+      await cluster.edit({ size: 0 });
+      await cluster.waitFor('jsonpath={.status.phase}=Stopped', 120);
+    }
+    await kubectl.must(['delete', 'etcdcluster', name, '--timeout=120s'], LONG);
+  }
+  await kubectl.must(['wait', 'pvc/data-running-0', '--for=delete', '--timeout=120s'], LONG);
+  const claim = JSON.parse(await kubectl.must(['get', 'pvc', 'data-hibernated-0', '-o', 'json']));
+  assert.deepEqual(
+    [claim.metadata.deletionTimestamp, claim.metadata.ownerReferences],
+    [undefined, undefined],
+  );
+  const events = await kubectl.must([
+    'get',
+    'events',
+    '--field-selector=reason=WithoutBackup',
+    '-o',
+    'jsonpath={.items[*].message}',
+  ]);
+  assert.match(
+    events,
+    /^hibernated is deleted without its final backup: it is hibernated.*Its volumes are kept\.$/,
+  );
+});
