@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -13,7 +13,6 @@ import { loneEtcd } from '../../src/backup/restore/spawn-private-etcd.ts';
 import { createEtcd3Clients, type Etcd3Clients } from '../../src/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../src/etcd/etcd3-maintenance-api.ts';
 import { readLastEntry } from '../../src/etcd/last-entry.ts';
-import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import { isNewer } from '../../src/model/last-entry.ts';
 import { type EtcdProcess, startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd } from '../support/installed-etcd.ts';
@@ -34,11 +33,22 @@ for (const version of TRIED_ETCD_VERSIONS) {
   }
 }
 
-/** Later minors leave the others out before they have dialled anybody, as a rule. */
-const DIALLING_VERSION = TESTED_ETCD_VERSIONS[0];
+for (const version of TRIED_ETCD_VERSIONS) {
+  test(`etcd ${version} on the data of a lost cluster dials its old members only through the proxy`, (t) =>
+    assertDialsProxy(t, version));
+}
 
-test('an etcd on the data of a lost cluster dials its old members by way of a proxy, where nobody is', async (t) => {
-  const version = DIALLING_VERSION;
+/**
+ * Wraps etcd so that it keeps the old members. With `--force-new-cluster`, etcd removes them at about the same time as it
+ * first dials them, so a test could wait for a connection that never comes.
+ */
+function wrapToKeepMembers(program: string, folder: string): string {
+  const wrapper = join(folder, 'etcd-keeping-members');
+  writeFileSync(wrapper, `#!/bin/sh\nexec '${program}' "$@" --force-new-cluster=false\n`, { mode: 0o755 });
+  return wrapper;
+}
+
+async function assertDialsProxy(t: TestContext, version: string): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-survivor-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   await using addresses = await claimLoopbackAddresses();
@@ -58,14 +68,14 @@ test('an etcd on the data of a lost cluster dials its old members by way of a pr
   await member.stop('SIGKILL');
   proxy.listen(2380, addresses.of(1));
   await once(proxy, 'listening');
-  const program = await installedEtcd(version, t.signal);
+  const program = wrapToKeepMembers(await installedEtcd(version, t.signal), folder);
   const alone = await loneEtcd(program, limitsOf(version), `http://${addresses.of(1)}:2380`).run(
     folder,
     t.signal,
   );
   await dialled.promise;
   await alone.stop();
-});
+}
 
 /** As of a cluster that nobody has told anything else. */
 function limitsOf(version: string): Parameters<typeof loneEtcd>[1] {
