@@ -8,6 +8,7 @@ COPY package.json package-lock.json .npmrc ./
 COPY src/package.json src/
 RUN npm ci --ignore-scripts --loglevel=error
 COPY LICENSE tsconfig.json ./
+COPY bench bench
 COPY scripts scripts
 COPY src src
 ARG SOURCE_DATE_EPOCH=0

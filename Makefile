@@ -8,7 +8,7 @@ IMAGE ?= quorate:$(VERSION)
 KIND_CLUSTER ?= quorate
 KUBECTL ?= kubectl
 RUN_GROUPS := $(NODE) scripts/run-test-groups.ts
-SOURCES := $(shell find src -name '*.ts' 2>/dev/null)
+SOURCES := $(shell find src bench -name '*.ts' 2>/dev/null)
 
 .PHONY: help
 help: ## List the targets
@@ -44,7 +44,7 @@ bundle: dist/bin/playground.cjs ## Bundle the sources: the product into one file
 dist/bin/playground.cjs: node_modules/.installed scripts/bundle.ts $(wildcard scripts/slim/* scripts/supply/*) $(SOURCES)
 	@$(NODE) scripts/bundle.ts
 
-dist/api/index.d.ts: node_modules/.installed scripts/build-api-types.ts scripts/api/type-files.ts $(wildcard src/api/*.ts)
+dist/api/index.d.ts: node_modules/.installed scripts/build-api-types.ts scripts/api/type-files.ts $(wildcard src/api/types/*.ts)
 	@$(NODE) scripts/build-api-types.ts
 
 .PHONY: image
@@ -179,16 +179,16 @@ bench: bundle ## Measure against bare etcd driven by hand (for contributors, abo
 
 .PHONY: bench-kube
 bench-kube: bundle etcd ## Measure against a plain StatefulSet on the cluster of KUBECONFIG, set up as for test-e2e
-	@$(NODE) scripts/bench-kube/run-kube-bench.ts $(ARGS)
+	@$(NODE) bench/kube/run-kube-bench.ts $(ARGS)
 
 .PHONY: bench-operator
 bench-operator: bundle manifests etcd ## Measure the operator with many clusters against a real API server; ARGS="--clusters 5,50,1000"
 	@$(NODE) scripts/tools/ensure-kubernetes.ts
-	@$(NODE) scripts/bench-operator/run-operator-bench.ts $(ARGS)
+	@$(NODE) bench/operator/run-operator-bench.ts $(ARGS)
 
 .PHONY: bench-data
 bench-data: deps etcd ## Measure backups, restores and the archive against etcd's own tools; ARGS="--megabytes 100 --runs 1"; needs Go
-	@$(NODE) scripts/bench-data/run-data-bench.ts $(ARGS)
+	@$(NODE) bench/data/run-data-bench.ts $(ARGS)
 
 # == On a Kubernetes cluster
 

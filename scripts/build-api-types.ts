@@ -30,8 +30,8 @@ execFileSync(
       '--strict',
       '--exactOptionalPropertyTypes',
     ],
-    ...['--rootDir', join(root, 'src', 'api'), '--outDir', folder],
-    ...API_FILES.map((name) => join(root, 'src', 'api', `${name}.ts`)),
+    ...['--rootDir', join(root, 'src', 'api', 'types'), '--outDir', folder],
+    ...API_FILES.map((name) => join(root, 'src', 'api', 'types', `${name}.ts`)),
   ],
   { stdio: 'inherit' },
 );

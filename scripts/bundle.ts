@@ -22,9 +22,9 @@ const root = join(import.meta.dirname, '..');
 
 await Promise.all([
   bundle('src/main.ts', 'quorate.cjs', 'LICENSES-OF-OTHERS'),
-  bundle('src/backup/main.ts', 'backup.cjs', 'LICENSES-OF-OTHERS-BACKUP'),
+  bundle('src/jobs/main.ts', 'backup.cjs', 'LICENSES-OF-OTHERS-BACKUP'),
   bundle('src/playground/main.ts', 'playground.cjs', 'LICENSES-OF-OTHERS-PLAYGROUND'),
-  bundle('src/ctl/main.ts', 'kubectl-etcd.cjs', 'LICENSES-OF-OTHERS-KUBECTL-ETCD'),
+  bundle('src/plugin/main.ts', 'kubectl-etcd.cjs', 'LICENSES-OF-OTHERS-KUBECTL-ETCD'),
 ]);
 
 async function bundle(entry: string, program: string, notices: string): Promise<void> {

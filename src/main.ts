@@ -1,6 +1,6 @@
 /** The product: what runs in Pods. What people play with on their machine starts at `playground/main.ts`. */
-import { agentCommand } from './cli/agent-command.ts';
-import { runCommandLine } from './cli/command-line.ts';
-import { operatorCommand } from './cli/operator-command.ts';
+import { agentCommand } from './agent/command.ts';
+import { operatorCommand } from './operator/command.ts';
+import { runCommandLine } from './runtime/cli/command-line.ts';
 
 runCommandLine('An etcd that organises itself on Kubernetes.', [agentCommand(), operatorCommand()]);

@@ -1,4 +1,4 @@
-import { given } from '../../src/api/cel.ts';
+import { given } from '../../src/api/validation/cel.ts';
 import type { Kind, KindRule } from './kind.ts';
 import type { Types } from './read-types.ts';
 import { fieldsOf, isRequired, type Schema, schemaOf } from './schema.ts';

@@ -1,5 +1,5 @@
 /** What the doc comment of a kind says about it, and the rules that belong to it. */
-import { KIND_RULES, type KindName } from '../../src/api/kind-rules.ts';
+import { KIND_RULES, type KindName } from '../../src/api/validation/kind-rules.ts';
 import { tagOf, tagsOf } from './doc-comment.ts';
 import type { Types } from './read-types.ts';
 

@@ -8,7 +8,7 @@ import { readTypes } from './read-types.ts';
 import { schemaModule, schemaModulePath } from './schema-module.ts';
 import { API_FILES, PART_FILES } from './type-files.ts';
 
-const SOURCES = [...API_FILES, ...PART_FILES].map((name) => `src/api/${name}.ts`);
+const SOURCES = [...API_FILES, ...PART_FILES].map((name) => `src/api/types/${name}.ts`);
 
 const HEADER = '# Generated from src/api by `make manifests`; do not edit.\n';
 const LINE_CHARS_MAX = 110;

@@ -25,7 +25,7 @@ const OF_EVERY_OBJECT: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'met
 
 /** Path of the module of `kind`, from the checkout's root. */
 export function schemaModulePath({ name }: Kind): string {
-  return `src/api/${wordsOf(name).join('-').toLowerCase()}-schema.ts`;
+  return `src/api/generated/${wordsOf(name).join('-').toLowerCase()}-schema.ts`;
 }
 
 /** Its text. */
@@ -35,7 +35,7 @@ export function schemaModule(types: Types, kind: Kind): string {
     .flatMap(({ name, shape, doc }) => pathsIn(schemaOf(types, shape, doc), name));
   return `/** What the CRD of ${kind.name} says of its fields. Generated from src/api by \`make manifests\`; do not edit. */
 // biome-ignore-all format: a line for each field
-import type { ObjectSchema } from './object-schema.ts';
+import type { ObjectSchema } from '../validation/object-schema.ts';
 
 export const ${wordsOf(kind.name).join('_').toUpperCase()}_SCHEMA: ObjectSchema = {
 ${fields.map(([path, field]) => `  ${textLiteral(path)}: ${literal(field)},\n`).join('')}};
@@ -48,7 +48,7 @@ function wordsOf(name: string): readonly string[] {
 
 type FieldSchema = Readonly<Record<string, unknown>>;
 
-/** Every part of `schema`, which stands at `path`: as `src/api/object-schema.ts` has them. */
+/** Every part of `schema`, which stands at `path`: as `src/api/validation/object-schema.ts` has them. */
 function pathsIn(schema: Schema, path: string): readonly (readonly [string, FieldSchema])[] {
   const { properties = {}, additionalProperties, items } = schema;
   const own = Object.fromEntries(Object.entries(schema).filter(([name]) => CHECKED.has(name)));

@@ -1,9 +1,9 @@
 /** What a ValidatingAdmissionPolicy (Kubernetes 1.30) says of our kinds: all that a schema cannot. */
 
-import { ifGiven } from '../../src/api/cel.ts';
-import { LIMITS, SIZE_DEFAULT } from '../../src/api/cluster-request-rules.ts';
-import { KIND_RULES } from '../../src/api/kind-rules.ts';
-import { celVolumeSize } from '../../src/api/storage-rules.ts';
+import { ifGiven } from '../../src/api/validation/cel.ts';
+import { LIMITS, SIZE_DEFAULT } from '../../src/api/validation/cluster-request-rules.ts';
+import { KIND_RULES } from '../../src/api/validation/kind-rules.ts';
+import { celVolumeSize } from '../../src/api/validation/storage-rules.ts';
 import { JOB_ANNOTATION } from '../../src/resources/backup/backup-order.ts';
 
 /** The `spec` of a policy, as far as it is made of the rules. */

@@ -3,19 +3,14 @@
  * the operator sets the variables; on a laptop the local cluster does.
  */
 import * as v from 'valibot';
-import { type NameServer, parseServers } from '../dns/resolv-conf.ts';
+import { type NameServer, parseServers } from '../adapters/dns/resolv-conf.ts';
 import { type EtcdOptions, parseEtcdOptions } from '../model/etcd-options.ts';
 import { type EtcdVersion, isSupported, parseEtcdVersion, SUPPORTED_MINORS } from '../model/etcd-version.ts';
 import { type ClusterNames, ORDINAL_MAX, ordinalOfPodName } from '../model/naming.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 import { LOG_LEVELS, type LogLevel } from '../runtime/log-level.ts';
-import {
-  missingFolders,
-  TLS_ENVIRONMENT,
-  type TlsSettings,
-  tlsSettingsOf,
-} from './certificates/tls-settings.ts';
 import { type PodAddresses, podAddresses } from './pod-addresses.ts';
+import { missingFolders, TLS_ENVIRONMENT, type TlsSettings, tlsSettingsOf } from './tls/tls-settings.ts';
 
 export type AgentConfig = {
   readonly names: ClusterNames;

@@ -1,28 +1,29 @@
 /** Puts the loop and the preStop hook of an agent together: the same on a node and in the simulator. */
-import { RULES, type Rules } from '../decide/rules.ts';
-import type { EtcdGate } from '../etcd/etcd-gate.ts';
+
+import type { EtcdGate } from '../adapters/etcd/etcd-gate.ts';
 import type { Decision } from '../model/decision.ts';
 import type { MemberView, Self } from '../model/member-view.ts';
 import { clientUrlOf } from '../model/naming.ts';
 import { QUOTA_BYTES_DEFAULT } from '../model/space-budget.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { Log } from '../runtime/logger.ts';
+import { createMembershipCalls } from './act/membership-calls.ts';
+import { perform } from './act/perform.ts';
 import type { AgentMetrics } from './agent-metrics.ts';
-import type { MemberCertificates } from './certificates/member-certificates.ts';
 import { ChangeTimer } from './change-timer.ts';
 import type { AgentConfig } from './config.ts';
 import { Cycle } from './cycle.ts';
+import { RULES, type Rules } from './decide/rules.ts';
+import { mayTakeClients } from './http/startup.ts';
 import { waitForEnd } from './leave/ending.ts';
 import { leave } from './leave/leave.ts';
 import { removalNote } from './leave/removal-note.ts';
 import { type SingleFlight, singleFlight } from './leave/single-flight.ts';
-import { HashComparison } from './look/hash-comparison.ts';
-import { LocalEtcdProbe } from './look/local-etcd-probe.ts';
-import { Observer } from './look/observer.ts';
-import { createMembershipCalls } from './membership-calls.ts';
+import { HashComparison } from './observe/hash-comparison.ts';
+import { LocalEtcdProbe } from './observe/local-etcd-probe.ts';
+import { Observer } from './observe/observer.ts';
 import type { Ports } from './open-ports.ts';
-import { perform } from './perform.ts';
-import { mayTakeClients } from './serve/startup.ts';
+import type { MemberCertificates } from './tls/member-certificates.ts';
 import type { Waker } from './waker.ts';
 
 /** Everything through which the two reach the world. */

@@ -1,17 +1,17 @@
-import { isComparisonOfUse } from '../decide/housekeeping.ts';
-import { emptyHistory } from '../decide/remember.ts';
-import type { Rules } from '../decide/rules.ts';
 import { type Decision, isSameDecision } from '../model/decision.ts';
 import type { History, MemberView } from '../model/member-view.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { errorText } from '../runtime/error-text.ts';
 import type { Log } from '../runtime/logger.ts';
+import type { Performed } from './act/perform.ts';
 import type { AgentMetrics } from './agent-metrics.ts';
+import { emptyHistory } from './decide/remember.ts';
+import type { Rules } from './decide/rules.ts';
+import { isComparisonOfUse } from './decide/running/housekeeping.ts';
 import { failureAfter, type LastingFailure, tellFailure } from './lasting-failure.ts';
-import type { HashComparison } from './look/hash-comparison.ts';
-import type { Observer } from './look/observer.ts';
+import type { HashComparison } from './observe/hash-comparison.ts';
+import type { Observer } from './observe/observer.ts';
 import { paceOf, pauseAfterRefusal } from './pace.ts';
-import type { Performed } from './perform.ts';
 import type { Waker } from './waker.ts';
 
 type CycleDeps = {

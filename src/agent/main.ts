@@ -2,27 +2,27 @@
 
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { placeForRecovery } from '../decide/held-data.ts';
-import { GateUnusableError } from '../etcd/etcd-gate.ts';
-import { NamedPipeGate } from '../etcd/named-pipe-gate.ts';
-import { unreadSettings } from '../etcd/unread-settings.ts';
+import { GateUnusableError } from '../adapters/etcd/etcd-gate.ts';
+import { NamedPipeGate } from '../adapters/etcd/named-pipe-gate.ts';
+import { unreadSettings } from '../adapters/etcd/unread-settings.ts';
 import { clientUrlOf, SCHEMES } from '../model/naming.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { errorText } from '../runtime/error-text.ts';
 import { createLogger, type Logger } from '../runtime/logger.ts';
 import { createAgentMetrics } from './agent-metrics.ts';
-import { MemberCertificates } from './certificates/member-certificates.ts';
 import type { AgentConfig } from './config.ts';
 import { createLoop, selfOf } from './create-loop.ts';
-import { takenPort } from './look/taken-port.ts';
-import { WriteProbe } from './look/write-probe.ts';
+import { placeForRecovery } from './decide/restore/held-data.ts';
+import { HeldData } from './http/held-data.ts';
+import { Pages } from './http/pages.ts';
+import { canReach } from './http/reach.ts';
+import { readinessOf } from './http/readiness.ts';
+import { StatusBoard } from './http/status-board.ts';
+import type { StatusServerDeps } from './http/status-server.ts';
+import { takenPort } from './observe/taken-port.ts';
+import { WriteProbe } from './observe/write-probe.ts';
 import { openPorts, type Ports } from './open-ports.ts';
-import { HeldData } from './serve/held-data.ts';
-import { Pages } from './serve/pages.ts';
-import { canReach } from './serve/reach.ts';
-import { readinessOf } from './serve/readiness.ts';
-import { StatusBoard } from './serve/status-board.ts';
-import type { StatusServerDeps } from './serve/status-server.ts';
+import { MemberCertificates } from './tls/member-certificates.ts';
 import { Waker } from './waker.ts';
 
 /** Runs the agent until `signal` fires. Rejects when it cannot start: a port in use, a gate that cannot be. */

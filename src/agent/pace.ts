@@ -1,4 +1,4 @@
-import type { Refusal } from '../etcd/member-api.ts';
+import type { Refusal } from '../adapters/etcd/member-api.ts';
 import type { Decision } from '../model/decision.ts';
 
 /** A settled member looks once a second, so that its status is never older than that. */

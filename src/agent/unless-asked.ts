@@ -1,4 +1,4 @@
-import type { EtcdGate } from '../etcd/etcd-gate.ts';
+import type { EtcdGate } from '../adapters/etcd/etcd-gate.ts';
 import { stoppable } from '../runtime/abort.ts';
 import type { Clock } from '../runtime/clock.ts';
 

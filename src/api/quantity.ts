@@ -1,6 +1,7 @@
 /** Kubernetes quantities as numbers, in TypeScript and in CEL (whose own are newer than Kubernetes 1.25). */
-import { text } from './cel.ts';
-import type { Quantity } from './kubernetes.ts';
+
+import type { Quantity } from './types/kubernetes.ts';
+import { text } from './validation/cel.ts';
 
 /** What the endings of a quantity stand for (apimachinery's `resource.Quantity`). */
 const FACTORS: Readonly<Record<string, number>> = {

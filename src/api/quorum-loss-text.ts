@@ -1,6 +1,6 @@
 /** Describes `status.quorumLoss` in sentences, for the operator's conditions and for the plugin. */
 import { survivorSummaryText } from '../model/survivor.ts';
-import type { QuorumLossStatus } from './cluster-status.ts';
+import type { QuorumLossStatus } from './types/cluster-status.ts';
 
 export function lossSentences({ lostMembers = [], survivors = [] }: QuorumLossStatus): readonly string[] {
   const lost = lostMembers.map(

@@ -1,4 +1,4 @@
-import type { TimeSpan } from './times.ts';
+import type { TimeSpan } from './types/times.ts';
 
 const UNIT_MS: Readonly<Record<string, number>> = {
   s: 1_000,

@@ -1,4 +1,4 @@
-import type { Condition } from './kubernetes.ts';
+import type { Condition } from './types/kubernetes.ts';
 
 /** Since when a condition has the status that `next` gives it, if it was as in `before`: it moves with a change only. */
 export function transitionTime(

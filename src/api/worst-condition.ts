@@ -1,5 +1,5 @@
-import type { ClusterConditionType } from './cluster-status.ts';
-import type { Condition } from './kubernetes.ts';
+import type { ClusterConditionType } from './types/cluster-status.ts';
+import type { Condition } from './types/kubernetes.ts';
 
 /** Conditions that report a problem or work under way, the worst first. */
 const WORST_FIRST: readonly (readonly [ClusterConditionType, Condition['status']])[] = [

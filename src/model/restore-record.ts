@@ -11,7 +11,7 @@ export const RESTORES_KEY = 'restores';
 /** Format 1 had no record of its own: it used the keys `restore`, `return` and `hold`, and the EtcdRestore's status. */
 const FORMAT = 2;
 
-/** `src/restore/plan-restores.ts` has the diagram. */
+/** `src/model/restore/plan-restores.ts` has the diagram. */
 const RESTORE_STATES = [
   'Fencing',
   'Preparing',

@@ -2,7 +2,7 @@
  * The domain of the cluster's DNS, which every member's name ends in. Under a wrong one no member finds another, so the
  * flag is compared with what DNS says before anything is named after it.
  */
-import type { Lookup, Resolver } from '../dns/resolver.ts';
+import type { Lookup, Resolver } from '../adapters/dns/resolver.ts';
 
 /** What the flag says where nobody has set it. */
 const AUTO = 'auto';

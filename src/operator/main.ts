@@ -2,19 +2,22 @@
 import { readFile } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { hostname } from 'node:os';
-import { type LeadingEnd, leadWhenElected } from '../controller/election/lead-when-elected.ts';
-import { type Pages, plain, servePages } from '../controller/pages/page-server.ts';
-import type { WorkQueue } from '../controller/queue/work-queue.ts';
-import { dnsPacketResolver } from '../dns/dns-packet-resolver.ts';
-import { parseResolvConf } from '../dns/resolv-conf.ts';
-import { openAuthDoor } from '../etcd/lazy-auth-door.ts';
-import type { ApiTransport } from '../kube/api-transport.ts';
-import { createHttpObjectApi } from '../kube/http-object-api.ts';
-import { createHttpTransport } from '../kube/http-transport.ts';
-import { findCredentials } from '../kube/kube-config-credentials.ts';
-import { pluralInPath } from '../kube/resource-type.ts';
-import { NATIVE_SIDECARS_SINCE, untilServerMinor } from '../kube/server-version.ts';
-import { lazyIssuer } from '../pki/lazy-issuer.ts';
+import {
+  type LeadingEnd,
+  leadWhenElected,
+} from '../adapters/controller-runtime/election/lead-when-elected.ts';
+import { type Pages, plain, servePages } from '../adapters/controller-runtime/pages/page-server.ts';
+import type { WorkQueue } from '../adapters/controller-runtime/queue/work-queue.ts';
+import { dnsPacketResolver } from '../adapters/dns/dns-packet-resolver.ts';
+import { parseResolvConf } from '../adapters/dns/resolv-conf.ts';
+import { openAuthDoor } from '../adapters/etcd/lazy-auth-door.ts';
+import type { ApiTransport } from '../adapters/kube/api-transport.ts';
+import { createHttpObjectApi } from '../adapters/kube/http-object-api.ts';
+import { createHttpTransport } from '../adapters/kube/http-transport.ts';
+import { findCredentials } from '../adapters/kube/kube-config-credentials.ts';
+import { pluralInPath } from '../adapters/kube/resource-type.ts';
+import { NATIVE_SIDECARS_SINCE, untilServerMinor } from '../adapters/kube/server-version.ts';
+import { lazyIssuer } from '../adapters/pki/lazy-issuer.ts';
 import { IMAGE_NODE, IMAGE_PROGRAM } from '../resources/paths.ts';
 import { PORTS } from '../resources/ports.ts';
 import type { ResourceSettings } from '../resources/resource-settings.ts';

@@ -1,32 +1,39 @@
 /** What the operator does while it leads: it follows objects and agents, and reconciles each cluster that changes. */
 
-import type { FollowNews } from '../controller/cache/follow-scope.ts';
-import { createEventRecorder, type EventRecorder } from '../controller/events/event-recorder.ts';
-import { createWorkQueue, type QueueNews, type WorkQueue } from '../controller/queue/work-queue.ts';
-import type { ObjectReader, ObjectWriter, RecordKeeper } from '../kube/object-api.ts';
-import type { ResourceType } from '../kube/resource-type.ts';
+import type { FollowNews } from '../adapters/controller-runtime/cache/follow-scope.ts';
+import {
+  createEventRecorder,
+  type EventRecorder,
+} from '../adapters/controller-runtime/events/event-recorder.ts';
+import {
+  createWorkQueue,
+  type QueueNews,
+  type WorkQueue,
+} from '../adapters/controller-runtime/queue/work-queue.ts';
+import type { ObjectReader, ObjectWriter, RecordKeeper } from '../adapters/kube/object-api.ts';
+import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import type { ResourceSettings } from '../resources/resource-settings.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { HttpClient } from '../runtime/http-client.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { AuthKeeper, type OpenAuthDoor } from './auth/auth-keeper.ts';
-import { clusterToBackUp } from './backups/cluster-to-back-up.ts';
-import { createBackupController } from './backups/controller.ts';
-import { CertificateKeeper } from './certificates/certificate-keeper.ts';
-import type { Issuer } from './certificates/issuer.ts';
-import { OperatorIdentities } from './certificates/operator-identities.ts';
+import { clusterToBackUp } from './backup/cluster-to-back-up.ts';
+import { createBackupController } from './backup/controller.ts';
+import { type ReconcileDeps, reconcileCluster } from './cluster/controller.ts';
+import { AgentWatch } from './cluster/observe/agent-watch.ts';
+import { type ClusterViews, createClusterViews } from './cluster/observe/cluster-views.ts';
+import { Incarnations } from './cluster/observe/incarnations.ts';
+import { KnownSchedules } from './cluster/observe/known-schedules.ts';
+import { observeCluster } from './cluster/observe/observe-cluster.ts';
+import { OwnWrites } from './cluster/observe/own-writes.ts';
+import { Warnings } from './cluster/observe/warnings.ts';
+import type { SecretsAccess } from './cluster/reconcile/certificate-problem.ts';
 import { AppliedObjects } from './objects/applied-objects.ts';
-import { AgentWatch } from './observe/agent-watch.ts';
-import { type ClusterViews, createClusterViews } from './observe/cluster-views.ts';
-import { Incarnations } from './observe/incarnations.ts';
-import { KnownSchedules } from './observe/known-schedules.ts';
-import { observeCluster } from './observe/observe-cluster.ts';
-import { OwnWrites } from './observe/own-writes.ts';
-import { Warnings } from './observe/warnings.ts';
 import type { OperatorMetrics } from './operator-metrics.ts';
-import type { SecretsAccess } from './reconcile/certificate-problem.ts';
-import { type ReconcileDeps, reconcileCluster } from './reconcile-cluster.ts';
-import { createRestoreController } from './restores/controller.ts';
+import { createRestoreController } from './restore/controller.ts';
+import { CertificateKeeper } from './tls/certificate-keeper.ts';
+import type { Issuer } from './tls/issuer.ts';
+import { OperatorIdentities } from './tls/operator-identities.ts';
 
 type OperateDeps = {
   readonly api: ObjectReader & ObjectWriter & RecordKeeper;

@@ -1,7 +1,7 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { QueueNews } from '../controller/queue/work-queue.ts';
+import type { QueueNews } from '../adapters/controller-runtime/queue/work-queue.ts';
 import { describeProcess } from '../runtime/process-metrics.ts';
-import { clusterMetrics, type MetricsOfClusters } from './cluster-metrics.ts';
+import { clusterMetrics, type MetricsOfClusters } from './cluster/cluster-metrics.ts';
 
 /** The metrics of the operator and of its clusters. */
 export type OperatorMetrics = MetricsOfClusters & {

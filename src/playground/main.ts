@@ -1,21 +1,21 @@
 /** `quorate` on somebody's machine: the product's commands, those of clusters to play with, and `kubectl etcd`. */
-import { benchCommand } from '../bench/bench-command.ts';
-import { agentCommand } from '../cli/agent-command.ts';
-import { runCommandLine } from '../cli/command-line.ts';
-import { operatorCommand } from '../cli/operator-command.ts';
-import { ctlCommand } from '../ctl/cli/ctl-command.ts';
-import { backupCommand } from './cli/backup-command.ts';
-import { demoCommand } from './cli/demo-command.ts';
-import { downCommand } from './cli/down-command.ts';
-import { etcdCommand } from './cli/etcd-command.ts';
-import { formCommand } from './cli/form-command.ts';
-import { killCommand } from './cli/kill-command.ts';
-import { recoverCommand } from './cli/recover-command.ts';
-import { restoreCommand } from './cli/restore-command.ts';
-import { scaleCommand } from './cli/scale-command.ts';
-import { statusCommand } from './cli/status-command.ts';
-import { upCommand } from './cli/up-command.ts';
-import { wipeCommand } from './cli/wipe-command.ts';
+import { benchCommand } from '../../bench/local/bench-command.ts';
+import { agentCommand } from '../agent/command.ts';
+import { operatorCommand } from '../operator/command.ts';
+import { ctlCommand } from '../plugin/commands/ctl-command.ts';
+import { runCommandLine } from '../runtime/cli/command-line.ts';
+import { backupCommand } from './commands/backup-command.ts';
+import { demoCommand } from './commands/demo-command.ts';
+import { downCommand } from './commands/down-command.ts';
+import { etcdCommand } from './commands/etcd-command.ts';
+import { formCommand } from './commands/form-command.ts';
+import { killCommand } from './commands/kill-command.ts';
+import { recoverCommand } from './commands/recover-command.ts';
+import { restoreCommand } from './commands/restore-command.ts';
+import { scaleCommand } from './commands/scale-command.ts';
+import { statusCommand } from './commands/status-command.ts';
+import { upCommand } from './commands/up-command.ts';
+import { wipeCommand } from './commands/wipe-command.ts';
 
 runCommandLine('An etcd that organises itself: on Kubernetes, and on this machine.', [
   demoCommand(),

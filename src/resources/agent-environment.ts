@@ -1,4 +1,4 @@
-import type { EnvironmentVariable } from '../api/kubernetes.ts';
+import type { EnvironmentVariable } from '../api/types/kubernetes.ts';
 import { formatEtcdVersion } from '../model/etcd-version.ts';
 import type { Blueprint } from './blueprint.ts';
 import { API_ACCESS_PATH, GATE_PATH, VOLUME_PATH } from './paths.ts';

@@ -1,5 +1,5 @@
-import type { EtcdClusterSpec } from '../api/etcd-cluster.ts';
-import { REPOSITORY_DEFAULT } from '../api/image-rules.ts';
+import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
+import { REPOSITORY_DEFAULT } from '../api/validation/image-rules.ts';
 import {
   DEFAULT_ETCD_VERSION,
   type EtcdVersion,

@@ -1,4 +1,4 @@
-import type { ResourceRequirements } from '../api/kubernetes.ts';
+import type { ResourceRequirements } from '../api/types/kubernetes.ts';
 import type { Resources } from './container.ts';
 import { quantityTexts } from './quantity-texts.ts';
 

@@ -1,5 +1,5 @@
 /** The part of a container (core/v1) that our Pods set. */
-import type { EnvironmentVariable } from '../api/kubernetes.ts';
+import type { EnvironmentVariable } from '../api/types/kubernetes.ts';
 
 type HttpGet = { readonly path: string; readonly port: number };
 

@@ -1,6 +1,6 @@
-import type { EtcdOptionsSpec } from '../api/etcd-cluster.ts';
-import type { Quantity } from '../api/kubernetes.ts';
 import { numberOf } from '../api/quantity.ts';
+import type { EtcdOptionsSpec } from '../api/types/etcd-cluster.ts';
+import type { Quantity } from '../api/types/kubernetes.ts';
 import { parseEtcdOptions } from '../model/etcd-options.ts';
 import type { EtcdVersion } from '../model/etcd-version.ts';
 import type { Problem } from '../model/problem.ts';

@@ -2,7 +2,7 @@
  * Two sets of labels: the ones by which Pods are selected never change, and objects carry more, such as the version.
  * Selectors and claim templates are immutable, so they may only use the first set.
  */
-import type { Labels } from '../api/kubernetes.ts';
+import type { Labels } from '../api/types/kubernetes.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../model/etcd-version.ts';
 
 /** `app.kubernetes.io/managed-by` of everything the operator makes. */

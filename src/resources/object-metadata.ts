@@ -1,4 +1,4 @@
-import type { Annotations } from '../api/kubernetes.ts';
+import type { Annotations } from '../api/types/kubernetes.ts';
 import type { AppliedMetadata, OwnerReference } from './applied-object.ts';
 import type { Blueprint } from './blueprint.ts';
 import { type Component, labelsOf } from './labels.ts';

@@ -1,5 +1,5 @@
 /** Where Pods run if the spec does not say: spread out, but never at the price of not running. */
-import type { PassThrough } from '../api/kubernetes.ts';
+import type { PassThrough } from '../api/types/kubernetes.ts';
 import { selectorLabelsOf } from './labels.ts';
 
 /** Not on one node, if possible. */

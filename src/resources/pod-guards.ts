@@ -1,9 +1,15 @@
-/** Whether an owner's piece of a Pod's spec leaves what `src/api/members-pods.ts` keeps, however it is written. */
+/** Whether an owner's piece of a Pod's spec leaves what `src/api/validation/members-pods.ts` keeps, however it is written. */
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { PassThrough } from '../api/kubernetes.ts';
-import { CONTAINER_FIELDS, MEMBERS_VOLUMES, POD_FIELDS, type Reasons, START } from '../api/members-pods.ts';
-import { valueAt } from '../api/value-at.ts';
+import type { PassThrough } from '../api/types/kubernetes.ts';
+import {
+  CONTAINER_FIELDS,
+  MEMBERS_VOLUMES,
+  POD_FIELDS,
+  type Reasons,
+  START,
+} from '../api/validation/members-pods.ts';
+import { valueAt } from '../api/validation/value-at.ts';
 import { ETCD_CONTAINER } from './etcd-container.ts';
 import { DATA_VOLUME } from './names.ts';
 import { GATE_VOLUME } from './volumes.ts';

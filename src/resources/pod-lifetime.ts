@@ -1,4 +1,4 @@
-import type { EtcdClusterSpec } from '../api/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
 
 /** The default in the schema. Most of it is for a member that leaves but has to wait until the others can do without it. */
 const GRACE_SECONDS_DEFAULT = 60;

@@ -1,4 +1,4 @@
-import type { PassThrough } from '../api/kubernetes.ts';
+import type { PassThrough } from '../api/types/kubernetes.ts';
 
 /**
  * The user of distroless images, `nonroot`. Kubernetes only changes the files of a volume if it does not belong to

@@ -1,4 +1,4 @@
-import type { Annotations, Labels, LocalReference, PassThrough } from '../api/kubernetes.ts';
+import type { Annotations, Labels, LocalReference, PassThrough } from '../api/types/kubernetes.ts';
 import { agentNextToEtcd, agentSidecar, pipeMaker, statedForAgent } from './agent-container.ts';
 import type { Blueprint } from './blueprint.ts';
 import type { Container } from './container.ts';

@@ -1,4 +1,4 @@
-import type { Quantity } from '../api/kubernetes.ts';
+import type { Quantity } from '../api/types/kubernetes.ts';
 
 type Quantities = Readonly<Record<string, Quantity>>;
 

@@ -1,4 +1,4 @@
-import type { Labels } from '../api/kubernetes.ts';
+import type { Labels } from '../api/types/kubernetes.ts';
 
 /**
  * How the agent runs beside etcd. `native`: an init container that keeps running (Kubernetes 1.29 and

@@ -1,4 +1,4 @@
-import type { Labels } from '../api/kubernetes.ts';
+import type { Labels } from '../api/types/kubernetes.ts';
 import type { AppliedObject } from './applied-object.ts';
 import type { Blueprint } from './blueprint.ts';
 import { selectorLabelsOf } from './labels.ts';

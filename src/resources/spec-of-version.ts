@@ -1,4 +1,4 @@
-import type { EtcdClusterSpec } from '../api/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
 import { DEFAULT_ETCD_VERSION, type EtcdVersion, formatEtcdVersion } from '../model/etcd-version.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { Annotations, Labels, PassThrough } from '../api/kubernetes.ts';
+import type { Annotations, Labels, PassThrough } from '../api/types/kubernetes.ts';
 import { DEFRAG_ANNOTATION } from '../model/defrag-start.ts';
 import type { AppliedObject } from './applied-object.ts';
 import type { Blueprint } from './blueprint.ts';

@@ -2,7 +2,7 @@
  * Kubernetes' strategic merge: what `kubectl patch` does (apimachinery's `strategicpatch`, 1.34). Maps are merged field by
  * field, and lists by a key where they have one; `null` removes a field, and `$patch` says `delete` or `replace`.
  */
-import type { PassThrough } from '../api/kubernetes.ts';
+import type { PassThrough } from '../api/types/kubernetes.ts';
 
 /** Keys of lists by their path, such as `containers.env`. */
 export type MergeKeys = ReadonlyMap<string, string>;

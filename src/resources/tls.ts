@@ -1,5 +1,5 @@
 /** What a Pod needs for TLS: the Secrets, where they are mounted, and the agent's configuration. */
-import type { Annotations, EnvironmentVariable } from '../api/kubernetes.ts';
+import type { Annotations, EnvironmentVariable } from '../api/types/kubernetes.ts';
 import type { Blueprint } from './blueprint.ts';
 import type { VolumeMount } from './container.ts';
 import { TLS_PATH } from './paths.ts';

@@ -1,7 +1,7 @@
-import type { EtcdClusterSpec } from '../api/etcd-cluster.ts';
-import type { Quantity } from '../api/kubernetes.ts';
 import { numberOf } from '../api/quantity.ts';
-import { volumeSizeOf } from '../api/storage-rules.ts';
+import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
+import type { Quantity } from '../api/types/kubernetes.ts';
+import { volumeSizeOf } from '../api/validation/storage-rules.ts';
 import { LOG_AHEAD_BYTES, QUOTA_BYTES_DEFAULT, quotaFitting } from '../model/space-budget.ts';
 
 /**

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import type { Answer, HashKv, MaintenanceApi } from '../../src/adapters/etcd/member-api.ts';
+import type { Performed } from '../../src/agent/act/perform.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
 import { Cycle } from '../../src/agent/cycle.ts';
-import { HashComparison } from '../../src/agent/look/hash-comparison.ts';
-import type { Performed } from '../../src/agent/perform.ts';
+import { emptyHistory } from '../../src/agent/decide/remember.ts';
+import { RULES } from '../../src/agent/decide/rules.ts';
+import { HashComparison } from '../../src/agent/observe/hash-comparison.ts';
 import { Waker } from '../../src/agent/waker.ts';
-import { emptyHistory } from '../../src/decide/remember.ts';
-import { RULES } from '../../src/decide/rules.ts';
-import type { Answer, HashKv, MaintenanceApi } from '../../src/etcd/member-api.ts';
 import type { Decision } from '../../src/model/decision.ts';
 import { formatFormationRecord } from '../../src/model/formation-record.ts';
 import type { MemberView } from '../../src/model/member-view.ts';

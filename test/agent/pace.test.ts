@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { REFUSALS } from '../../src/adapters/etcd/member-api.ts';
 import { paceOf, pauseAfterRefusal } from '../../src/agent/pace.ts';
-import { REFUSALS } from '../../src/etcd/member-api.ts';
 import { type Decision, STAGES, type Stage } from '../../src/model/decision.ts';
 
 const HOUR_MS = 3_600_000;

@@ -1,16 +1,16 @@
 /** F66: a process that stood still between looking and acting looks again, whatever it was about to do. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import type { VolumeStore } from '../../src/adapters/volume/volume-store.ts';
+import { createMembershipCalls } from '../../src/agent/act/membership-calls.ts';
+import { perform } from '../../src/agent/act/perform.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
 import { Cycle } from '../../src/agent/cycle.ts';
-import { createMembershipCalls } from '../../src/agent/membership-calls.ts';
-import { perform } from '../../src/agent/perform.ts';
+import { emptyHistory } from '../../src/agent/decide/remember.ts';
+import { RULES } from '../../src/agent/decide/rules.ts';
 import { Waker } from '../../src/agent/waker.ts';
-import { emptyHistory } from '../../src/decide/remember.ts';
-import { RULES } from '../../src/decide/rules.ts';
 import { formatFormationRecord } from '../../src/model/formation-record.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
-import type { VolumeStore } from '../../src/volume/volume-store.ts';
 import { aMarker, CLUSTER, formed, forming, memberId, SEED_TOKEN } from '../support/a-member-view.ts';
 import { anAgentConfig } from '../support/an-agent-config.ts';
 import { anObservedAgent } from '../support/an-observed-agent.ts';

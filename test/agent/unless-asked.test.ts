@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import type { GateState } from '../../src/adapters/etcd/etcd-gate.ts';
 import { unlessAsked } from '../../src/agent/unless-asked.ts';
-import type { GateState } from '../../src/etcd/etcd-gate.ts';
 
 const IDLE: GateState = { kind: 'idle' };
 const ASKED: GateState = { kind: 'asked', sinceMs: 0 };

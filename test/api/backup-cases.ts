@@ -1,5 +1,5 @@
-import type { S3Store } from '../../src/api/backup-store.ts';
-import type { EtcdBackupSpec } from '../../src/api/etcd-backup.ts';
+import type { S3Store } from '../../src/api/types/backup-store.ts';
+import type { EtcdBackupSpec } from '../../src/api/types/etcd-backup.ts';
 import { cronCases } from './cron-cases.ts';
 import { casesOf, changesOf, namesOf, type RuleCase, type TransitionCase } from './rule-case.ts';
 import { aStoreWith, storeCases, textCases } from './store-cases.ts';

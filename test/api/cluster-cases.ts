@@ -1,6 +1,10 @@
-import type { ClientServiceSpec, EtcdClusterSpec, EtcdOptionsSpec } from '../../src/api/etcd-cluster.ts';
-import type { AuthSpec, TlsSpec } from '../../src/api/security-spec.ts';
-import type { VolumeClaimSpec } from '../../src/api/storage-spec.ts';
+import type {
+  ClientServiceSpec,
+  EtcdClusterSpec,
+  EtcdOptionsSpec,
+} from '../../src/api/types/etcd-cluster.ts';
+import type { AuthSpec, TlsSpec } from '../../src/api/types/security-spec.ts';
+import type { VolumeClaimSpec } from '../../src/api/types/storage-spec.ts';
 import { cronCases } from './cron-cases.ts';
 import { casesOf, changesOf, namesOf, type RuleCase, type TransitionCase } from './rule-case.ts';
 

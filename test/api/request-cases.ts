@@ -1,12 +1,12 @@
 /** Requests, beside the objects and changes of the other tables, for the rules that no schema can say. */
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION, PROTECTION_ANNOTATION } from '../../src/api/annotations.ts';
-import type { EtcdBackupSpec } from '../../src/api/etcd-backup.ts';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
-import type { EtcdRestoreSpec } from '../../src/api/etcd-restore.ts';
-import type { KindName } from '../../src/api/kind-rules.ts';
-import type { PassThrough } from '../../src/api/kubernetes.ts';
-import type { Asked } from '../../src/api/request-rule.ts';
-import type { Judged } from '../../src/api/rule.ts';
+import type { EtcdBackupSpec } from '../../src/api/types/etcd-backup.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
+import type { EtcdRestoreSpec } from '../../src/api/types/etcd-restore.ts';
+import type { PassThrough } from '../../src/api/types/kubernetes.ts';
+import type { KindName } from '../../src/api/validation/kind-rules.ts';
+import type { Asked } from '../../src/api/validation/request-rule.ts';
+import type { Judged } from '../../src/api/validation/rule.ts';
 import { NAMESPACE } from './rule-case.ts';
 
 /** A request and the rule it breaks; `undefined` for one that may pass. */

@@ -1,4 +1,4 @@
-import type { EtcdRestoreSpec } from '../../src/api/etcd-restore.ts';
+import type { EtcdRestoreSpec } from '../../src/api/types/etcd-restore.ts';
 import { casesOf, changesOf, namesOf, type RuleCase, type TransitionCase } from './rule-case.ts';
 import { storeCases } from './store-cases.ts';
 

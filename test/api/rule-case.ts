@@ -1,4 +1,4 @@
-import type { Judged } from '../../src/api/rule.ts';
+import type { Judged } from '../../src/api/validation/rule.ts';
 
 /** An object and the rule it breaks; `undefined` for one that keeps all rules. */
 export type RuleCase<Spec> = {

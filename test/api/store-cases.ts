@@ -1,4 +1,4 @@
-import type { BackupStore } from '../../src/api/backup-store.ts';
+import type { BackupStore } from '../../src/api/types/backup-store.ts';
 import type { RuleCase } from './rule-case.ts';
 import { casesOf } from './rule-case.ts';
 

@@ -1,5 +1,5 @@
 /** Specs with a part of another type than the schema wants, and where that part is. */
-import type { KindName } from '../../src/api/kind-rules.ts';
+import type { KindName } from '../../src/api/validation/kind-rules.ts';
 
 export type TypeCase = {
   readonly kind: KindName;

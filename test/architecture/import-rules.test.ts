@@ -50,7 +50,7 @@ const DIRECTIONS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Where the programs start: the product, and what people run on their machine. */
-const ENTRIES = ['src/main.ts', 'src/playground/main.ts', 'src/ctl/main.ts'];
+const ENTRIES = ['src/main.ts', 'src/playground/main.ts', 'src/plugin/main.ts'];
 
 /**
  * The same for the rooms of the operator. Data flows from what is observed over what is planned and carried out to what
@@ -72,7 +72,7 @@ const DIRECTIONS_OF_THE_OPERATOR: Readonly<Record<string, readonly string[]>> = 
 };
 
 /** All that the operator knows of etcd itself: users and roles. Who is a member is for agents alone to change. */
-const ETCD_OF_THE_OPERATOR = ['src/etcd/auth-api.ts', 'src/etcd/lazy-auth-door.ts'];
+const ETCD_OF_THE_OPERATOR = ['src/adapters/etcd/auth-api.ts', 'src/adapters/etcd/lazy-auth-door.ts'];
 
 /** The only files that may import a library: adapters, so that the rest never learns its words. */
 const LIBRARIES: Readonly<Record<string, readonly string[]>> = {
@@ -81,28 +81,28 @@ const LIBRARIES: Readonly<Record<string, readonly string[]>> = {
   '@grpc/grpc-js': ['src/**/etcd3-*.ts'],
   'dns-packet': ['src/dns/*.ts', 'src/playground/local/dns-*.ts'],
   undici: ['src/playground/install/*.ts'],
-  croner: ['src/operator/backups/next-run.ts'],
+  croner: ['src/operator/backup/next-run.ts'],
   pino: ['src/runtime/logger.ts'],
   'prom-client': [
     'src/agent/agent-metrics.ts',
-    'src/agent/serve/status-server.ts',
+    'src/agent/http/status-server.ts',
     'src/operator/*.ts',
     'src/runtime/process-metrics.ts',
   ],
   commander: [
-    ...['src/cli/*.ts', 'src/terminal/output-option.ts', 'src/ctl/cli/*.ts'],
+    ...['src/cli/*.ts', 'src/runtime/terminal/output-option.ts', 'src/ctl/cli/*.ts'],
     ...['src/playground/cli/*.ts', 'src/bench/*-command.ts'],
   ],
   'cli-table3': ['src/terminal/*.ts', 'src/playground/*/*.ts', 'src/bench/*.ts'],
-  'js-yaml': ['src/terminal/print-result.ts'],
-  '@bomb.sh/tab': ['src/ctl/cli/run-complete.ts'],
-  '@peculiar/x509': ['src/pki/x509-issuer.ts'],
-  'reflect-metadata': ['src/pki/x509-issuer.ts'],
-  '@kubernetes/client-node': ['src/kube/kube-config-credentials.ts'],
-  '@aws-sdk/client-s3': ['src/backup/store/s3-*.ts', 'src/backup/store/multipart-uploads.ts'],
-  '@azure/identity': ['src/backup/store/azure-store.ts'],
-  '@azure/storage-blob': ['src/backup/store/azure-store.ts'],
-  '@google-cloud/storage': ['src/backup/store/gcs-store.ts'],
+  'js-yaml': ['src/runtime/terminal/print-result.ts'],
+  '@bomb.sh/tab': ['src/plugin/commands/run-complete.ts'],
+  '@peculiar/x509': ['src/adapters/pki/x509-issuer.ts'],
+  'reflect-metadata': ['src/adapters/pki/x509-issuer.ts'],
+  '@kubernetes/client-node': ['src/adapters/kube/kube-config-credentials.ts'],
+  '@aws-sdk/client-s3': ['src/backup/store/s3-*.ts', 'src/adapters/storage/multipart-uploads.ts'],
+  '@azure/identity': ['src/adapters/storage/azure-store.ts'],
+  '@azure/storage-blob': ['src/adapters/storage/azure-store.ts'],
+  '@google-cloud/storage': ['src/adapters/storage/gcs-store.ts'],
   valibot: ['src/!(decide|runtime)/**/*.ts', 'src/!(decide|runtime)/*.ts'],
 };
 
@@ -140,7 +140,8 @@ describe('imports', () => {
 
   it('keep the operator away from the membership: of etcd it knows users and roles alone', () => {
     const wrong = eachImport((file, { file: other = '', isType }) => {
-      const isKnown = ETCD_OF_THE_OPERATOR.includes(other) || (isType && other === 'src/etcd/member-api.ts');
+      const isKnown =
+        ETCD_OF_THE_OPERATOR.includes(other) || (isType && other === 'src/adapters/etcd/member-api.ts');
       return folderOf(file.path) === 'operator' && folderOf(other) === 'etcd' && !isKnown
         ? `${file.path} → ${other}`
         : undefined;
@@ -276,7 +277,7 @@ describe('a source file', () => {
   });
 });
 
-/** The folder inside the first one, such as `plan` of `src/operator/plan/plan-size.ts`; empty for a file beside them. */
+/** The folder inside the first one, such as `plan` of `src/operator/cluster/plan/plan-size.ts`; empty for a file beside them. */
 function roomOf(path: string): string {
   const [, , room = '', ...rest] = path.split('/');
   return rest.length === 0 ? '' : room;

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
 import { CONDITION_REASONS } from '../../src/api/condition-reasons.ts';
-import { NO_ARCHIVE } from '../../src/backup/archive/archive-state.ts';
-import { archiveMetricsOf } from '../../src/backup/job/report-archive.ts';
+import { NO_ARCHIVE } from '../../src/jobs/archive/archive-state.ts';
+import { archiveMetricsOf } from '../../src/jobs/archive/report-archive.ts';
+import { EVENT_REASONS } from '../../src/operator/cluster/status/events/event-reasons.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
-import { EVENT_REASONS } from '../../src/operator/status/events/event-reasons.ts';
 import { readText } from './source-files.ts';
 
 const DOCUMENT = readText('docs/operations.md');
@@ -31,7 +31,7 @@ function wordsOf(...titles: readonly string[]): readonly string[] {
 
 /** The words of a union in the API's types. */
 function unionOf(pattern: RegExp): readonly string[] {
-  const [, union = ''] = pattern.exec(readText('src/api/cluster-status.ts')) ?? [];
+  const [, union = ''] = pattern.exec(readText('src/api/types/cluster-status.ts')) ?? [];
   return [...union.matchAll(/'(\w+)'/g)].map(([, word = '']) => word).toSorted();
 }
 

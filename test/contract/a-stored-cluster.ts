@@ -1,16 +1,16 @@
 /** A real cluster in a store: a snapshot, and in several segments what was changed after it. */
 
 import assert from 'node:assert/strict';
-import { recordCluster } from '../../src/backup/archive/record-cluster.ts';
-import type { BackupKey } from '../../src/backup/format/key.ts';
-import type { BackupManifest } from '../../src/backup/format/manifest.ts';
-import type { BackupStore } from '../../src/backup/store/backup-store.ts';
-import { createEtcd3ChangesApi } from '../../src/etcd/etcd3-changes-api.ts';
-import { createEtcd3Clients, SNAPSHOT_WINDOW } from '../../src/etcd/etcd3-clients.ts';
-import { createEtcd3MaintenanceApi } from '../../src/etcd/etcd3-maintenance-api.ts';
-import { createEtcd3MemberApi } from '../../src/etcd/etcd3-member-api.ts';
-import { createEtcd3SnapshotApi } from '../../src/etcd/etcd3-snapshot-api.ts';
-import type { HashKv } from '../../src/etcd/member-api.ts';
+import { createEtcd3ChangesApi } from '../../src/adapters/etcd/etcd3-changes-api.ts';
+import { createEtcd3Clients, SNAPSHOT_WINDOW } from '../../src/adapters/etcd/etcd3-clients.ts';
+import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
+import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
+import { createEtcd3SnapshotApi } from '../../src/adapters/etcd/etcd3-snapshot-api.ts';
+import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
+import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
+import type { BackupManifest } from '../../src/catalog/manifest.ts';
+import { recordCluster } from '../../src/jobs/archive/record-cluster.ts';
+import type { BackupKey } from '../../src/jobs/format/key.ts';
 import { seededBytes } from '../support/test-seed.ts';
 
 export const NAMED = { namespace: 'team', name: 'demo' };

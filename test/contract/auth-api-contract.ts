@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { AuthApi, AuthStatus } from '../../src/etcd/auth-api.ts';
-import type { Answer } from '../../src/etcd/member-api.ts';
+import type { AuthApi, AuthStatus } from '../../src/adapters/etcd/auth-api.ts';
+import type { Answer } from '../../src/adapters/etcd/member-api.ts';
 import { type AuthChange, type KeyRange, type Permission, ROOT } from '../../src/model/etcd-auth.ts';
 
 /** A new cluster of one member without users, roles and authentication; whoever asks has the rights of root. */

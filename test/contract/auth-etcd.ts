@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import type { AuthApi } from '../../src/etcd/auth-api.ts';
-import { createEtcd3AuthApi } from '../../src/etcd/etcd3-auth-api.ts';
-import { createEtcd3Clients } from '../../src/etcd/etcd3-clients.ts';
-import { createEtcd3MaintenanceApi } from '../../src/etcd/etcd3-maintenance-api.ts';
-import { createEtcd3MemberApi } from '../../src/etcd/etcd3-member-api.ts';
-import type { MaintenanceApi, MemberApi } from '../../src/etcd/member-api.ts';
+import type { AuthApi } from '../../src/adapters/etcd/auth-api.ts';
+import { createEtcd3AuthApi } from '../../src/adapters/etcd/etcd3-auth-api.ts';
+import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
+import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
+import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
+import type { MaintenanceApi, MemberApi } from '../../src/adapters/etcd/member-api.ts';
 import { ROOT } from '../../src/model/etcd-auth.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
 import type { EtcdProcess } from '../support/etcd-process.ts';

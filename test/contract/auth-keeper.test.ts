@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { inspect } from 'node:util';
-import { createEtcd3AuthApi } from '../../src/etcd/etcd3-auth-api.ts';
-import { createEtcd3Clients } from '../../src/etcd/etcd3-clients.ts';
-import { openAuthDoor } from '../../src/etcd/lazy-auth-door.ts';
+import { createEtcd3AuthApi } from '../../src/adapters/etcd/etcd3-auth-api.ts';
+import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
+import { openAuthDoor } from '../../src/adapters/etcd/lazy-auth-door.ts';
 import { type AuthChange, ROOT } from '../../src/model/etcd-auth.ts';
 import { clientUrlOf } from '../../src/model/naming.ts';
 import { AuthKeeper, type AuthOf } from '../../src/operator/auth/auth-keeper.ts';
 import { objectNamesOf } from '../../src/resources/names.ts';
-import { fakeRecords } from '../controller/election/fake-records.ts';
+import { fakeRecords } from '../adapters/controller-runtime/election/fake-records.ts';
 import { textOf } from '../support/fake-auth-api.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { aTlsCluster } from './tls-cluster.ts';

@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
 import { ContainerSASPermissions, generateBlobSASQueryParameters } from '@azure/storage-blob';
-import { createAzureStore } from '../../src/backup/store/azure-store.ts';
-import type { AzureSettings } from '../../src/backup/store/store-settings.ts';
-import { aStoreFolder } from '../backup/a-store-folder.ts';
-import { inChunks } from '../backup/some-bytes.ts';
-import { assertRoundTrip, itIsAStore } from '../backup/store-contract.ts';
+import { createAzureStore } from '../../src/adapters/storage/azure-store.ts';
+import type { AzureSettings } from '../../src/adapters/storage/store-settings.ts';
+import { aStoreFolder } from '../adapters/storage/a-store-folder.ts';
+import { assertRoundTrip, itIsAStore } from '../adapters/storage/store-contract.ts';
+import { inChunks } from '../jobs/some-bytes.ts';
 import { AZURE_OWNER, startAzureServer, trustedCertificate } from './azure-server.ts';
 import { behindProxy, setEnvironment, xmlError } from './server-process.ts';
 

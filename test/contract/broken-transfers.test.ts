@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { createAzureStore } from '../../src/backup/store/azure-store.ts';
-import type { BackupStore } from '../../src/backup/store/backup-store.ts';
-import { createGcsStore } from '../../src/backup/store/gcs-store.ts';
-import { createS3Store } from '../../src/backup/store/s3-store.ts';
-import { allOf, inChunks } from '../backup/some-bytes.ts';
+import { createAzureStore } from '../../src/adapters/storage/azure-store.ts';
+import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
+import { createGcsStore } from '../../src/adapters/storage/gcs-store.ts';
+import { createS3Store } from '../../src/adapters/storage/s3-store.ts';
+import { allOf, inChunks } from '../jobs/some-bytes.ts';
 import type { SeenRequest } from '../support/faulty-http-proxy.ts';
 import { seededBytes } from '../support/test-seed.ts';
 import { startAzureServer } from './azure-server.ts';

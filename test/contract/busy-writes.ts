@@ -1,5 +1,5 @@
 import type { Etcd3, IOperation } from 'etcd3';
-import type { HashKv } from '../../src/etcd/member-api.ts';
+import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
 
 const ROUNDS = 400;
 const ROUNDS_BETWEEN_HASHES = 20;

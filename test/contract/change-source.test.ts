@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { MaintenanceApi } from '../../src/etcd/member-api.ts';
-import { ModelEtcd, modelApis } from '../backup/support/model-etcd.ts';
+import type { MaintenanceApi } from '../../src/adapters/etcd/member-api.ts';
+import { ModelEtcd, modelApis } from '../jobs/support/model-etcd.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import type { apisOf } from './a-stored-cluster.ts';
 import { startLoneMember } from './lone-member.ts';

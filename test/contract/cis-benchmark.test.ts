@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { extraEntryOf } from '../../src/model/etcd-extra-args.ts';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
-import { dataIn } from '../../src/operator/certificates/secret-contents.ts';
+import { dataIn } from '../../src/operator/tls/secret-contents.ts';
 import { GATE_PATH, VOLUME_PATH } from '../../src/resources/paths.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { valueAt } from '../support/real-api-server-client.ts';

@@ -14,12 +14,12 @@ import {
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { folderOf } from '../../src/backup/catalog/backup-names.ts';
-import { type BackupKey, parseBackupKey } from '../../src/backup/format/key.ts';
-import { formatManifest, parseManifest } from '../../src/backup/format/manifest.ts';
-import { buildPicked } from '../../src/backup/restore/build-picked.ts';
-import { spawnedEtcd } from '../../src/backup/restore/spawn-private-etcd.ts';
-import { createFolderStore } from '../../src/backup/store/folder-store.ts';
+import { createFolderStore } from '../../src/adapters/storage/folder-store.ts';
+import { folderOf } from '../../src/catalog/backup-names.ts';
+import { formatManifest, parseManifest } from '../../src/catalog/manifest.ts';
+import { type BackupKey, parseBackupKey } from '../../src/jobs/format/key.ts';
+import { buildPicked } from '../../src/jobs/restore/build-picked.ts';
+import { spawnedEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { createPrng } from '../simulation/prng.ts';
 import { versionOf } from '../support/a-render-input.ts';

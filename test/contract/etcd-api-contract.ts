@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { inspect } from 'node:util';
-import type { ChangeOutcome, MaintenanceApi, MemberApi, MemberList } from '../../src/etcd/member-api.ts';
+import type {
+  ChangeOutcome,
+  MaintenanceApi,
+  MemberApi,
+  MemberList,
+} from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdStatus } from '../../src/model/local-etcd.ts';
 import { type EtcdId, learnersOf } from '../../src/model/member.ts';
 import { until } from '../support/until-given.ts';

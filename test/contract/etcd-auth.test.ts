@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { Etcd3 } from 'etcd3';
-import { createPeerHttp } from '../../src/etcd/peer-http.ts';
+import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import { ROOT } from '../../src/model/etcd-auth.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';

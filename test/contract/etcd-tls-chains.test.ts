@@ -1,16 +1,16 @@
 /** Which certificates etcd takes from whom, where CAs were signed by others: what `leadsTo` says, and our own clients. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { createEtcd3Clients } from '../../src/etcd/etcd3-clients.ts';
-import { createEtcd3MemberApi } from '../../src/etcd/etcd3-member-api.ts';
-import { createPeerHttp } from '../../src/etcd/peer-http.ts';
+import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
+import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
+import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
+import type { KeyPair } from '../../src/adapters/pki/certificate.ts';
+import { leadsTo, validCertificatesIn } from '../../src/adapters/pki/read-certificate.ts';
 import { maxLearnersOf } from '../../src/model/etcd-version.ts';
 import { clientUrlOf, hostOf, peerUrlOf } from '../../src/model/naming.ts';
-import type { KeyPair } from '../../src/pki/certificate.ts';
-import { leadsTo, validCertificatesIn } from '../../src/pki/read-certificate.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import type { TlsMaterial } from '../../src/runtime/tls-material.ts';
-import { aForeignCa, aSelfSigned } from '../pki/a-foreign-ca.ts';
+import { aForeignCa, aSelfSigned } from '../adapters/pki/a-foreign-ca.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { aTlsCluster, type TlsCluster } from './tls-cluster.ts';

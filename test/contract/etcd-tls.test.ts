@@ -1,14 +1,14 @@
 /** How real etcd takes the certificates we issue, and what it does when they change. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { createEtcd3Clients } from '../../src/etcd/etcd3-clients.ts';
-import { createEtcd3MaintenanceApi } from '../../src/etcd/etcd3-maintenance-api.ts';
-import { createEtcd3MemberApi } from '../../src/etcd/etcd3-member-api.ts';
-import { createPeerHttp } from '../../src/etcd/peer-http.ts';
-import type { EtcdStart } from '../../src/etcd/render-config.ts';
+import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
+import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
+import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
+import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
+import type { EtcdStart } from '../../src/adapters/etcd/render-config.ts';
+import { issueCa } from '../../src/adapters/pki/x509-issuer.ts';
 import { maxLearnersOf } from '../../src/model/etcd-version.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
-import { issueCa } from '../../src/pki/x509-issuer.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import type { TlsMaterial } from '../../src/runtime/tls-material.ts';
 import { versionOf } from '../support/a-render-input.ts';

@@ -1,5 +1,5 @@
 /** Action lists on a cluster's membership that the model of etcd and real etcd must answer alike. */
-import type { Refusal } from '../../src/etcd/member-api.ts';
+import type { Refusal } from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { isStarted, type Member } from '../../src/model/member.ts';
 

@@ -4,7 +4,7 @@ import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { type EtcdStart, type RenderInput, renderConfig } from '../../src/etcd/render-config.ts';
+import { type EtcdStart, type RenderInput, renderConfig } from '../../src/adapters/etcd/render-config.ts';
 import { EXTRA_ARGS, extraEntryOf } from '../../src/model/etcd-extra-args.ts';
 import { type EtcdVersion, maxLearnersOf } from '../../src/model/etcd-version.ts';
 import { aRenderInputAt, versionOf } from '../support/a-render-input.ts';

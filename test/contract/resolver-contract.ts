@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { Resolver } from '../../src/dns/resolver.ts';
+import type { Resolver } from '../../src/adapters/dns/resolver.ts';
 
 /** Two Pods behind the headless Service `demo-peer` in `default`, whose port `peer` is 2380. */
 export const PUBLISHED = [

@@ -2,13 +2,13 @@
 
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { fetchRestored } from '../../src/agent/restore/fetch-restored.ts';
-import { folderOf } from '../../src/backup/catalog/backup-names.ts';
-import { buildPicked } from '../../src/backup/restore/build-picked.ts';
-import { spawnedEtcd } from '../../src/backup/restore/spawn-private-etcd.ts';
-import { createFolderStore } from '../../src/backup/store/folder-store.ts';
+import { createFolderStore } from '../../src/adapters/storage/folder-store.ts';
+import { takeIn } from '../../src/adapters/volume/move-data.ts';
+import { fetchRestored } from '../../src/agent/act/fetch-restored.ts';
+import { folderOf } from '../../src/catalog/backup-names.ts';
+import { buildPicked } from '../../src/jobs/restore/build-picked.ts';
+import { spawnedEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import type { RestoreSource } from '../../src/model/restore-source.ts';
-import { takeIn } from '../../src/volume/move-data.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { NAMED } from './a-stored-cluster.ts';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CreateMultipartUploadCommand, ListMultipartUploadsCommand } from '@aws-sdk/client-s3';
-import { createS3Store } from '../../src/backup/store/s3-store.ts';
-import type { S3Settings } from '../../src/backup/store/store-settings.ts';
-import { inChunks } from '../backup/some-bytes.ts';
-import { itIsAStore } from '../backup/store-contract.ts';
+import { createS3Store } from '../../src/adapters/storage/s3-store.ts';
+import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
+import { itIsAStore } from '../adapters/storage/store-contract.ts';
+import { inChunks } from '../jobs/some-bytes.ts';
 import { s3ClientOf, startS3Server } from './s3-server.ts';
 import { behindProxy, xmlError } from './server-process.ts';
 

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { createFileVolumeStore } from '../../src/adapters/volume/file-volume-store.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import { createFileVolumeStore } from '../../src/volume/file-volume-store.ts';
 import { aManualClock } from '../support/a-clock.ts';
 import { aFakeVolume } from '../support/fake-volume-store.ts';
 import { encodeSegment } from '../support/wal-segment.ts';

@@ -1,6 +1,6 @@
 /** The volumes of an etcd that somebody ran before, by a StatefulSet written by hand. */
 import assert from 'node:assert/strict';
-import { plainEtcd } from '../../scripts/bench-kube/plain-etcd.ts';
+import { plainEtcd } from '../../bench/kube/plain-etcd.ts';
 import { applyCluster, type TestCluster } from './support/a-cluster.ts';
 import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';

@@ -1,6 +1,6 @@
 /** An EtcdBackup, from `kubectl apply` to what lies in the store, and an EtcdRestore back from there. */
 import assert from 'node:assert/strict';
-import { parseManifest } from '../../src/backup/format/manifest.ts';
+import { parseManifest } from '../../src/catalog/manifest.ts';
 import { backUp, keysOf, put, readFile, restore } from './support/a-backup.ts';
 import { applyCluster, clusterOf, templateOf } from './support/a-cluster.ts';
 import { e2eTest } from './support/e2e-test.ts';

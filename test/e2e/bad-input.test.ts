@@ -1,6 +1,6 @@
 /** Objects that cannot be: refused with a remedy where they are applied, or named in a condition; the good one heals. */
 import assert from 'node:assert/strict';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { applyCluster, manifestOf, type TestCluster } from './support/a-cluster.ts';
 import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';

@@ -1,6 +1,6 @@
 /** Changes of the template and of the version roll through the members while clients write. */
 import assert from 'node:assert/strict';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { applyCluster, type SpecPatch, type TestCluster } from './support/a-cluster.ts';
 import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';

@@ -1,7 +1,7 @@
 /** Everything that is done to a cluster is done over TLS, whoever issues the certificates. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SecuritySpec } from '../../src/api/security-spec.ts';
+import type { SecuritySpec } from '../../src/api/types/security-spec.ts';
 import { applyCluster, type TestCluster } from './support/a-cluster.ts';
 import { startWriter, type Writer } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';

@@ -1,6 +1,6 @@
 /** Volumes are lost, or outlive their cluster. */
 import assert from 'node:assert/strict';
-import type { Condition } from '../../src/api/kubernetes.ts';
+import type { Condition } from '../../src/api/types/kubernetes.ts';
 import { applyCluster, type TestCluster } from './support/a-cluster.ts';
 import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';

@@ -2,16 +2,16 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, it, type TestContext } from 'node:test';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
+import type { ObjectPage, ObjectReader, WatchEvent } from '../../src/adapters/kube/object-api.ts';
 import { ETCD_BACKUP } from '../../src/api/own-kinds.ts';
-import { NO_ARCHIVE } from '../../src/backup/archive/archive-state.ts';
-import { archiveStatusOf } from '../../src/backup/job/report-archive.ts';
-import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
-import { createHttpTransport } from '../../src/kube/http-transport.ts';
-import type { ObjectPage, ObjectReader, WatchEvent } from '../../src/kube/object-api.ts';
-import { createBackupController } from '../../src/operator/backups/controller.ts';
-import { DEPLOYMENT } from '../../src/operator/objects/kinds.ts';
-import { KnownSchedules, type ObservedSchedule } from '../../src/operator/observe/known-schedules.ts';
+import { NO_ARCHIVE } from '../../src/jobs/archive/archive-state.ts';
+import { archiveStatusOf } from '../../src/jobs/archive/report-archive.ts';
+import { createBackupController } from '../../src/operator/backup/controller.ts';
+import { KnownSchedules, type ObservedSchedule } from '../../src/operator/cluster/observe/known-schedules.ts';
 import { JOB_ANNOTATION, SCHEDULE_LABEL, STATUS_OWNERS } from '../../src/resources/backup/backup-order.ts';
+import { DEPLOYMENT } from '../../src/resources/kinds.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { createLogger } from '../../src/runtime/logger.ts';
 import { timestampOf } from '../../src/runtime/timestamp.ts';

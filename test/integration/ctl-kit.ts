@@ -11,7 +11,7 @@ import { type Outcome, runProgram } from '../support/run-program.ts';
 import { kubeconfigFor } from './operator-config.ts';
 
 /** What kubectl runs, from the sources. */
-const PROGRAM = join(import.meta.dirname, '..', '..', 'src', 'ctl', 'main.ts');
+const PROGRAM = join(import.meta.dirname, '..', '..', 'src', 'plugin', 'main.ts');
 const INSTALL = join(import.meta.dirname, '..', '..', 'manifests', 'install.yaml');
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 

@@ -4,13 +4,18 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, type TestContext } from 'node:test';
-import type { ApiCredentials } from '../../src/kube/api-credentials.ts';
-import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
-import { createHttpTransport } from '../../src/kube/http-transport.ts';
-import { findCredentials } from '../../src/kube/kube-config-credentials.ts';
-import type { KubeObject } from '../../src/kube/kube-object.ts';
-import type { ObjectReader, ObjectWriter, PodEvictor, RecordKeeper } from '../../src/kube/object-api.ts';
-import type { ResourceType } from '../../src/kube/resource-type.ts';
+import type { ApiCredentials } from '../../src/adapters/kube/api-credentials.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
+import { findCredentials } from '../../src/adapters/kube/kube-config-credentials.ts';
+import type { KubeObject } from '../../src/adapters/kube/kube-object.ts';
+import type {
+  ObjectReader,
+  ObjectWriter,
+  PodEvictor,
+  RecordKeeper,
+} from '../../src/adapters/kube/object-api.ts';
+import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
 

@@ -4,11 +4,11 @@ import {
   type ElectionEnd,
   runLeaseElection,
   type Term,
-} from '../../src/controller/election/lease-election.ts';
-import { readLease } from '../../src/controller/election/lease-record.ts';
-import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
-import { createHttpTransport } from '../../src/kube/http-transport.ts';
-import { LEASE } from '../../src/kube/resource-type.ts';
+} from '../../src/adapters/controller-runtime/election/lease-election.ts';
+import { readLease } from '../../src/adapters/controller-runtime/election/lease-record.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
+import { LEASE } from '../../src/adapters/kube/resource-type.ts';
 import { pause } from '../../src/runtime/abort.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { seededRandom } from '../support/test-seed.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { FollowNews } from '../../src/controller/cache/follow-scope.ts';
-import type { Change, Kept } from '../../src/controller/cache/object-store.ts';
-import { createReflector, type Reflector } from '../../src/controller/cache/reflector.ts';
-import type { LiveObject } from '../../src/kube/kube-object.ts';
+import type { FollowNews } from '../../src/adapters/controller-runtime/cache/follow-scope.ts';
+import type { Change, Kept } from '../../src/adapters/controller-runtime/cache/object-store.ts';
+import { createReflector, type Reflector } from '../../src/adapters/controller-runtime/cache/reflector.ts';
+import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { seededRandom } from '../support/test-seed.ts';
 import { aConfigMap, aRealServer, backingEtcdOf, CONFIG_MAP, type ObjectApi } from './kube-client-kit.ts';

@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { EVENT } from '../../src/controller/events/event-record.ts';
-import { createEventRecorder, type RecorderNews } from '../../src/controller/events/event-recorder.ts';
-import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
-import { createHttpTransport } from '../../src/kube/http-transport.ts';
-import type { ObjectPage } from '../../src/kube/object-api.ts';
-import type { Outcome } from '../../src/kube/outcome.ts';
-import { POD, type ResourceType } from '../../src/kube/resource-type.ts';
+import { EVENT } from '../../src/adapters/controller-runtime/events/event-record.ts';
+import {
+  createEventRecorder,
+  type RecorderNews,
+} from '../../src/adapters/controller-runtime/events/event-recorder.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
+import type { ObjectPage } from '../../src/adapters/kube/object-api.ts';
+import type { Outcome } from '../../src/adapters/kube/outcome.ts';
+import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
-import { itKeepsRecords } from '../controller/election/record-keeper-contract.ts';
+import { itKeepsRecords } from '../adapters/controller-runtime/election/record-keeper-contract.ts';
 import { seededRandom } from '../support/test-seed.ts';
 import { aConfigMap, aRealServer, CONFIG_MAP, credentialsOf, NAMESPACE } from './kube-client-kit.ts';
 

@@ -1,7 +1,7 @@
 /** Backups and restores on a real API server, where nothing runs: their Jobs' part is played by writing statuses. */
 import assert from 'node:assert/strict';
-import type { EtcdBackupSpec } from '../../src/api/etcd-backup.ts';
-import type { EtcdRestoreSpec } from '../../src/api/etcd-restore.ts';
+import type { EtcdBackupSpec } from '../../src/api/types/etcd-backup.ts';
+import type { EtcdRestoreSpec } from '../../src/api/types/etcd-restore.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { createCluster, type OperatorGround, untilObject } from './operator-kit.ts';
 import { API, anObject, create, messageOf, PLURALS } from './own-objects.ts';

@@ -1,5 +1,5 @@
 import { describe } from 'node:test';
-import { itStoresObjects } from '../kube/object-api-contract.ts';
+import { itStoresObjects } from '../adapters/kube/object-api-contract.ts';
 import { aRealServer } from './kube-client-kit.ts';
 
 const real = aRealServer();

@@ -1,14 +1,14 @@
 /** What the operator does about certificates, on a real API server. Played agents speak no TLS, so there are no Pods. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
-import type { LiveObject } from '../../src/kube/kube-object.ts';
+import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
+import type { KeyPair } from '../../src/adapters/pki/certificate.ts';
+import { readCertificate } from '../../src/adapters/pki/read-certificate.ts';
+import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { podNameOf } from '../../src/model/naming.ts';
-import { dataIn } from '../../src/operator/certificates/secret-contents.ts';
-import { SECRET, STATEFUL_SET } from '../../src/operator/objects/kinds.ts';
-import type { KeyPair } from '../../src/pki/certificate.ts';
-import { readCertificate } from '../../src/pki/read-certificate.ts';
-import { issueCa, issueLeaf } from '../../src/pki/x509-issuer.ts';
+import { dataIn } from '../../src/operator/tls/secret-contents.ts';
+import { SECRET, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
   anOperatorGround,

@@ -1,7 +1,7 @@
 /** The API server fails, refuses or forgets; agents fall silent; specs ask for what cannot be had. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { STATEFUL_SET } from '../../src/operator/objects/kinds.ts';
+import { STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { backingEtcdOf } from './kube-client-kit.ts';
 import {

@@ -1,8 +1,8 @@
 /** What tools that keep a cluster as Git has it do to objects that no Git has. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { POD, resourcePath } from '../../src/kube/resource-type.ts';
-import { APPLIED_KINDS, CLAIM, SECRET } from '../../src/operator/objects/kinds.ts';
+import { POD, resourcePath } from '../../src/adapters/kube/resource-type.ts';
+import { APPLIED_KINDS, CLAIM, SECRET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { anOperatorGround, createCluster, listAt, startOperator, untilObject } from './operator-kit.ts';
 

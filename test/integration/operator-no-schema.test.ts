@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { STATEFUL_SET } from '../../src/operator/objects/kinds.ts';
+import { STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { anOperatorGround, conditionOf, listAt, startOperator, untilObject } from './operator-kit.ts';
 import { API, anObject, create, messageOf } from './own-objects.ts';

@@ -1,7 +1,7 @@
 /** Data that was there before the cluster, and a formation record that is gone. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/operator/objects/kinds.ts';
+import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { PlayedEtcd } from '../support/played-etcd.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { isWrite } from '../support/watched-object-api.ts';

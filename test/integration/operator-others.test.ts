@@ -1,10 +1,10 @@
 /** Somebody else has a hand in a cluster's objects. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../src/api/own-kinds.ts';
-import type { ResourceType } from '../../src/kube/resource-type.ts';
 import { parseFormationRecord } from '../../src/model/formation-record.ts';
-import { APPLIED_KINDS, CONFIG_MAP, STATEFUL_SET } from '../../src/operator/objects/kinds.ts';
+import { APPLIED_KINDS, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
   anOperatorGround,

@@ -1,7 +1,7 @@
 /** The size of a cluster changes. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { STATEFUL_SET } from '../../src/operator/objects/kinds.ts';
+import { STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
   anOperatorGround,

@@ -16,9 +16,9 @@ import { type Permission, permissionText } from '../../scripts/rights/permission
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { HELM } from '../../scripts/tools/go-tools.ts';
 import { runOperator } from '../../src/operator/main.ts';
-import { CONFIG_MAP, STATEFUL_SET } from '../../src/operator/objects/kinds.ts';
 import type { OperatorConfig } from '../../src/operator/operator-config.ts';
 import { agentRole } from '../../src/resources/agent-role.ts';
+import { CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { BACKUP_CASES } from '../api/backup-cases.ts';
 import { RESTORE_CASES } from '../api/restore-cases.ts';
 import { aBlueprint } from '../resources/a-blueprint.ts';

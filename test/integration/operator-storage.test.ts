@@ -1,7 +1,7 @@
 /** Storage that cannot be had, and its correction. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/operator/objects/kinds.ts';
+import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
   anOperatorGround,

@@ -1,5 +1,5 @@
 /** Objects of our kinds on the server of a test. */
-import type { Judged } from '../../src/api/rule.ts';
+import type { Judged } from '../../src/api/validation/rule.ts';
 import { type RealApiAnswer, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 
 export const API = '/apis/etcd.etcd.io/v1alpha1';

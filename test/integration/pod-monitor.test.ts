@@ -4,7 +4,7 @@ import { before, describe, it } from 'node:test';
 import * as v from 'valibot';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { PROMTOOL } from '../../scripts/tools/go-tools.ts';
-import type { Labels } from '../../src/api/kubernetes.ts';
+import type { Labels } from '../../src/api/types/kubernetes.ts';
 import { archiveDeployment } from '../../src/resources/backup/archive-deployment.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
 import { aBlueprint } from '../resources/a-blueprint.ts';

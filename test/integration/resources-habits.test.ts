@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { EtcdCluster } from '../../src/api/etcd-cluster.ts';
+import type { EtcdCluster } from '../../src/api/types/etcd-cluster.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
 import { aBlueprint, aWish } from '../resources/a-blueprint.ts';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import * as v from 'valibot';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
-import type { PassThrough } from '../../src/api/kubernetes.ts';
-import type { PodTemplateSpec } from '../../src/api/pod-template-spec.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
+import type { PassThrough } from '../../src/api/types/kubernetes.ts';
+import type { PodTemplateSpec } from '../../src/api/types/pod-template-spec.ts';
 import { POD_MERGE_KEYS } from '../../src/resources/pod-merge-keys.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
 import { aBlueprint, aWish } from '../resources/a-blueprint.ts';

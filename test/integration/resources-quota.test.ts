@@ -1,7 +1,7 @@
 /** Namespaces whose administrators count and bound what Pods take, on a real API server. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import { serviceAccount } from '../../src/resources/service-account.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';

@@ -1,7 +1,7 @@
 /** The Services of a cluster on a real API server that knows both IP families. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { clientService, peerService } from '../../src/resources/services.ts';
 import { aBlueprint } from '../resources/a-blueprint.ts';
 import { apply } from '../resources/apply-object.ts';

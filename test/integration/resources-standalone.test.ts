@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { kubernetesBinDirectory } from '../../scripts/tools/kubernetes-binaries.ts';
-import { decide } from '../../src/decide/decide.ts';
+import { decide } from '../../src/agent/decide/decide.ts';
 import { parseFormationRecord } from '../../src/model/formation-record.ts';
 import { aMemberView, aSelf, emptyVolume, NAMES, recorded, unformed } from '../support/a-member-view.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { BACKUP_RULES, BACKUP_TRANSITIONS } from '../../src/api/backup-rules.ts';
-import { CLUSTER_RULES, CLUSTER_TRANSITIONS } from '../../src/api/cluster-rules.ts';
-import { RESTORE_RULES, RESTORE_TRANSITIONS } from '../../src/api/restore-rules.ts';
-import { brokenRule, brokenTransition, type Rule, type Transition } from '../../src/api/rule.ts';
+import { BACKUP_RULES, BACKUP_TRANSITIONS } from '../../src/api/validation/backup-rules.ts';
+import { CLUSTER_RULES, CLUSTER_TRANSITIONS } from '../../src/api/validation/cluster-rules.ts';
+import { RESTORE_RULES, RESTORE_TRANSITIONS } from '../../src/api/validation/restore-rules.ts';
+import { brokenRule, brokenTransition, type Rule, type Transition } from '../../src/api/validation/rule.ts';
 import { backupCronJob } from '../../src/resources/backup/backup-job.ts';
 import { BACKUP_CASES, BACKUP_CHANGES } from '../api/backup-cases.ts';
 import { CLUSTER_CASES, CLUSTER_CHANGES } from '../api/cluster-cases.ts';

@@ -1,8 +1,8 @@
 /** What the operator finds wrong with a spec that no schema has checked, a real API server refuses by the schema. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { ETCD_CLUSTER_SCHEMA } from '../../src/api/etcd-cluster-schema.ts';
-import { schemaFault } from '../../src/api/object-schema.ts';
+import { ETCD_CLUSTER_SCHEMA } from '../../src/api/generated/etcd-cluster-schema.ts';
+import { schemaFault } from '../../src/api/validation/object-schema.ts';
 import { NAMESPACE } from '../api/rule-case.ts';
 import { TYPE_CASES } from '../api/type-cases.ts';
 import { valueAt } from '../support/real-api-server-client.ts';

@@ -7,15 +7,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { connect as connectSecurely } from 'node:tls';
+import { plain, servePages } from '../../src/adapters/controller-runtime/pages/page-server.ts';
+import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
-import { StatusBoard } from '../../src/agent/serve/status-board.ts';
+import { StatusBoard } from '../../src/agent/http/status-board.ts';
 import {
   createSecureStatusServer,
   createStatusServer,
   type StatusServerDeps,
-} from '../../src/agent/serve/status-server.ts';
-import { plain, servePages } from '../../src/controller/pages/page-server.ts';
-import { issueCa, issueLeaf } from '../../src/pki/x509-issuer.ts';
+} from '../../src/agent/http/status-server.ts';
 import { startApiStandIn } from '../../src/playground/local/api-stand-in.ts';
 import { createApiState } from '../../src/playground/local/api-state.ts';
 import { createApiStore } from '../../src/playground/local/api-store.ts';

@@ -1,16 +1,16 @@
 /** Whatever the API server lets pass, the operator has an answer to: it builds, or it says why not. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ObservedCluster, TypedCluster } from '../../src/operator/observe/observed-cluster.ts';
-import { readCluster } from '../../src/operator/observe/read-cluster.ts';
-import { planCluster } from '../../src/operator/plan/cluster-plan.ts';
-import { planOldData } from '../../src/operator/plan/old-data.ts';
-import { planVolumeGrowth } from '../../src/operator/plan/volume-growth.ts';
-import { clusterStatus } from '../../src/operator/status/cluster-status.ts';
-import { findingsOf } from '../../src/operator/status/conditions/findings.ts';
-import { clusterEvents } from '../../src/operator/status/events/cluster-events.ts';
+import { planCluster } from '../../src/operator/cluster/plan/cluster-plan.ts';
+import { planOldData } from '../../src/operator/cluster/plan/old-data.ts';
+import { planVolumeGrowth } from '../../src/operator/cluster/plan/volume-growth.ts';
+import { clusterStatus } from '../../src/operator/cluster/status/cluster-status.ts';
+import { findingsOf } from '../../src/operator/cluster/status/conditions/findings.ts';
+import { clusterEvents } from '../../src/operator/cluster/status/events/cluster-events.ts';
 import { blueprintOf } from '../../src/resources/blueprint.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
+import type { ObservedCluster, TypedCluster } from '../../src/resources/read/observed-cluster.ts';
+import { readCluster } from '../../src/resources/read/read-cluster.ts';
 import { aWish, someSettings } from '../resources/a-blueprint.ts';
 import { anySpec } from '../resources/any-spec.ts';
 import { aNewCluster, anObservedCluster, SETTINGS } from '../support/an-observed-cluster.ts';

@@ -1,18 +1,18 @@
 /** Clusters in any state that a reconcile may find them in, beside a namesake in another namespace. */
 
+import type { LiveObject, ObjectMeta } from '../../src/adapters/kube/kube-object.ts';
+import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../src/api/annotations.ts';
-import type { LiveObject, ObjectMeta } from '../../src/kube/kube-object.ts';
-import { POD, type ResourceType } from '../../src/kube/resource-type.ts';
 import { type FormationRecord, formatFormationRecord } from '../../src/model/formation-record.ts';
 import { podNameOf } from '../../src/model/naming.ts';
-import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/operator/objects/kinds.ts';
+import type { ClusterViews } from '../../src/operator/cluster/observe/cluster-views.ts';
+import { keepPart } from '../../src/operator/cluster/observe/keep-parts.ts';
+import { FINALIZER } from '../../src/operator/cluster/reconcile/claim-cluster.ts';
 import { markOf } from '../../src/operator/objects/live-mark.ts';
-import type { ClusterViews } from '../../src/operator/observe/cluster-views.ts';
-import { keepPart } from '../../src/operator/observe/keep-parts.ts';
-import { readCluster } from '../../src/operator/observe/read-cluster.ts';
-import { FINALIZER } from '../../src/operator/reconcile/claim-cluster.ts';
+import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { claimNameOf, objectNamesOf } from '../../src/resources/names.ts';
+import { readCluster } from '../../src/resources/read/read-cluster.ts';
 import { TLS_ANNOTATION } from '../../src/resources/tls-mode.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../src/resources/volumes-to-delete.ts';
 import { anySpec } from '../resources/any-spec.ts';

@@ -2,18 +2,18 @@
 
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
+import type { ApiAnswer, ApiRequest, ApiTransport } from '../../src/adapters/kube/api-transport.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import { RESTORE_ANNOTATION, RESTORE_FINALIZER } from '../../src/api/annotations.ts';
-import type { ApiAnswer, ApiRequest, ApiTransport } from '../../src/kube/api-transport.ts';
-import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
-import type { LiveObject } from '../../src/kube/kube-object.ts';
 import { formatRestoreRecord, RESTORES_KEY } from '../../src/model/restore-record.ts';
-import { clusterToBackUp } from '../../src/operator/backups/cluster-to-back-up.ts';
-import { createBackupController } from '../../src/operator/backups/controller.ts';
-import { makeLastBackup } from '../../src/operator/last-backups/make-last-backup.ts';
-import { CONFIG_MAP } from '../../src/operator/objects/kinds.ts';
-import { observeCluster } from '../../src/operator/observe/observe-cluster.ts';
-import { OwnWrites } from '../../src/operator/observe/own-writes.ts';
-import { createRestoreController } from '../../src/operator/restores/controller.ts';
+import { clusterToBackUp } from '../../src/operator/backup/cluster-to-back-up.ts';
+import { createBackupController } from '../../src/operator/backup/controller.ts';
+import { makeLastBackup } from '../../src/operator/backup/make-last-backup.ts';
+import { observeCluster } from '../../src/operator/cluster/observe/observe-cluster.ts';
+import { OwnWrites } from '../../src/operator/cluster/observe/own-writes.ts';
+import { createRestoreController } from '../../src/operator/restore/controller.ts';
+import { CONFIG_MAP } from '../../src/resources/kinds.ts';
 import { createLogger } from '../../src/runtime/logger.ts';
 import { someSettings } from '../resources/a-blueprint.ts';
 import { aManualClock } from '../support/a-clock.ts';

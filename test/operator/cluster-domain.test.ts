@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Lookup } from '../../src/dns/resolver.ts';
+import type { Lookup } from '../../src/adapters/dns/resolver.ts';
 import { findClusterDomain } from '../../src/operator/cluster-domain.ts';
 
 const SIGNAL = new AbortController().signal;

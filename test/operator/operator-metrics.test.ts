@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { ClusterFigures } from '../../src/operator/cluster/status/cluster-figures.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
-import type { ClusterFigures } from '../../src/operator/status/cluster-figures.ts';
 
 /** The series of a metric, such as `etcd_cluster_size{…} 3`. */
 async function seriesOf(

@@ -17,22 +17,25 @@ import {
   type PolicyRule,
   permissionsOf,
 } from '../../scripts/rights/permission.ts';
+import {
+  createEventRecorder,
+  type EventRecorder,
+} from '../../src/adapters/controller-runtime/events/event-recorder.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
 import { DISCARD_ANNOTATION, RESTORE_ANNOTATION } from '../../src/api/annotations.ts';
-import { createEventRecorder, type EventRecorder } from '../../src/controller/events/event-recorder.ts';
-import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
 import { AuthKeeper } from '../../src/operator/auth/auth-keeper.ts';
-import { CertificateKeeper } from '../../src/operator/certificates/certificate-keeper.ts';
-import type { Issuer } from '../../src/operator/certificates/issuer.ts';
-import { OperatorIdentities } from '../../src/operator/certificates/operator-identities.ts';
+import { type ReconcileDeps, reconcileCluster } from '../../src/operator/cluster/controller.ts';
+import { AgentWatch } from '../../src/operator/cluster/observe/agent-watch.ts';
+import { createClusterViews } from '../../src/operator/cluster/observe/cluster-views.ts';
+import { Incarnations } from '../../src/operator/cluster/observe/incarnations.ts';
+import { OwnWrites } from '../../src/operator/cluster/observe/own-writes.ts';
+import { Warnings } from '../../src/operator/cluster/observe/warnings.ts';
 import { AppliedObjects } from '../../src/operator/objects/applied-objects.ts';
-import { AgentWatch } from '../../src/operator/observe/agent-watch.ts';
-import { createClusterViews } from '../../src/operator/observe/cluster-views.ts';
-import { Incarnations } from '../../src/operator/observe/incarnations.ts';
-import { OwnWrites } from '../../src/operator/observe/own-writes.ts';
-import { Warnings } from '../../src/operator/observe/warnings.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
-import { type ReconcileDeps, reconcileCluster } from '../../src/operator/reconcile-cluster.ts';
-import { lazyIssuer } from '../../src/pki/lazy-issuer.ts';
+import { CertificateKeeper } from '../../src/operator/tls/certificate-keeper.ts';
+import type { Issuer } from '../../src/operator/tls/issuer.ts';
+import { OperatorIdentities } from '../../src/operator/tls/operator-identities.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../src/resources/volumes-to-delete.ts';

@@ -13,7 +13,7 @@ import {
 import { type ChartEntry, readValuesSchema, valuesIn } from '../../scripts/chart/values-schema.ts';
 import { valuesTable, valuesText } from '../../scripts/chart/values-text.ts';
 import { CHART, renderChart } from '../../scripts/generate-chart.ts';
-import { operatorCommand } from '../../src/cli/operator-command.ts';
+import { operatorCommand } from '../../src/operator/command.ts';
 import { IMAGE_NODE, IMAGE_PROGRAM } from '../../src/resources/paths.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { FRUGAL_ENVIRONMENT, frugalNodeFlagsFor } from '../../src/runtime/frugal-process.ts';

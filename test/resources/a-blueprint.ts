@@ -1,5 +1,5 @@
 /** What the builders are tried on. */
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { type Blueprint, blueprintOf, type ClusterSource } from '../../src/resources/blueprint.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import type { SetWish } from '../../src/resources/stateful-set.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as v from 'valibot';
 import { readAgentConfig } from '../../src/agent/config.ts';
-import type { EnvironmentVariable } from '../../src/api/kubernetes.ts';
+import type { EnvironmentVariable } from '../../src/api/types/kubernetes.ts';
 import { peerUrlOf } from '../../src/model/naming.ts';
 import { agentEnvironment } from '../../src/resources/agent-environment.ts';
 import type { Blueprint } from '../../src/resources/blueprint.ts';

@@ -1,6 +1,6 @@
 /** Specs as the API server lets them pass, for properties. */
 
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import type { ClusterSource } from '../../src/resources/blueprint.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import fc from '../support/fast-check.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
 import type { Problem } from '../../src/model/problem.ts';
 import { blueprintOf } from '../../src/resources/blueprint.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
-import type { KubeObject } from '../../src/kube/kube-object.ts';
+import type { KubeObject } from '../../src/adapters/kube/kube-object.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { parseFormationRecord } from '../../src/model/formation-record.ts';
 import { agentRole } from '../../src/resources/agent-role.ts';
 import type { AppliedObject } from '../../src/resources/applied-object.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { etcdResourcesOf } from '../../src/resources/container-resources.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
 import { aBlueprint } from './a-blueprint.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
-import type { PassThrough } from '../../src/api/kubernetes.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
+import type { PassThrough } from '../../src/api/types/kubernetes.ts';
 import { agentRoleBinding } from '../../src/resources/agent-role.ts';
 import { blueprintOf } from '../../src/resources/blueprint.ts';
 import { POD_MERGE_KEYS } from '../../src/resources/pod-merge-keys.ts';

@@ -1,5 +1,5 @@
 /** Pieces of a Pod's spec as owners write them, most of them known from the values of other charts of etcd. */
-import type { PassThrough } from '../../src/api/kubernetes.ts';
+import type { PassThrough } from '../../src/api/types/kubernetes.ts';
 
 export const PIECES: Readonly<Record<string, PassThrough>> = {
   'a sidecar with its volume': {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { emptyDirLimitOf, toldVolumeBytes } from '../../src/resources/volume-bytes.ts';
 
 const GIBIBYTE = 1024 ** 3;

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { before, describe, it, type TestContext } from 'node:test';
-import type { KeyPair } from '../../src/pki/certificate.ts';
-import { issueLeaf } from '../../src/pki/x509-issuer.ts';
+import type { KeyPair } from '../../src/adapters/pki/certificate.ts';
+import { issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import { createBoundedSecureServer } from '../../src/runtime/bounded-server.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import { trustAnchors } from '../../src/runtime/trust-anchors.ts';
-import { aForeignCa, type ForeignCa } from '../pki/a-foreign-ca.ts';
+import { aForeignCa, type ForeignCa } from '../adapters/pki/a-foreign-ca.ts';
 
 const DAY_MS = 86_400_000;
 

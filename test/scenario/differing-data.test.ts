@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readMetrics } from '../../src/etcd/boot-status.ts';
+import { readMetrics } from '../../src/adapters/etcd/boot-status.ts';
 import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';

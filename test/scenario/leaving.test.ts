@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import { createEtcd3MemberApi } from '../../src/etcd/etcd3-member-api.ts';
+import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
 import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { aCluster } from './support/a-cluster.ts';

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import * as v from 'valibot';
-import { createEtcd3Clients } from '../../src/etcd/etcd3-clients.ts';
-import { createEtcd3MaintenanceApi } from '../../src/etcd/etcd3-maintenance-api.ts';
+import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
+import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { createEtcd3KeyValueApi } from '../../src/playground/demo/etcd3-key-value-api.ts';
 import { BUNDLE, type Outcome, runProgram, SOURCES } from '../support/run-program.ts';
 

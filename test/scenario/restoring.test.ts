@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { restoreSnapshot } from '../../src/etcd/etcdutl.ts';
+import { restoreSnapshot } from '../../src/adapters/etcd/etcdutl.ts';
+import { serveData } from '../../src/adapters/transfer/serve-data.ts';
 import { formatDataReturn, RETURN_KEY } from '../../src/model/data-return.ts';
 import {
   type FormationRecord,
@@ -14,7 +15,6 @@ import {
 } from '../../src/model/formation-record.ts';
 import { memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
 import { formatRestoreSource, RESTORE_KEY, type RestoreSource } from '../../src/model/restore-source.ts';
-import { serveData } from '../../src/transfer/serve-data.ts';
 import { etcdutlOf } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { aCluster, type Scenario, temporaryFolder } from './support/a-cluster.ts';

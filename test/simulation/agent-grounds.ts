@@ -1,5 +1,5 @@
 /** What the world knows of an agent's decisions, and so of the grounds on which it acts. */
-import type { Rules } from '../../src/decide/rules.ts';
+import type { Rules } from '../../src/agent/decide/rules.ts';
 import type { Agent, Grounds } from './agent-state.ts';
 import { note } from './base-world.ts';
 import { leaderHeardBy } from './etcd-election.ts';

@@ -2,7 +2,7 @@
 
 import type { AgentConfig } from '../../src/agent/config.ts';
 import { createLoop, type LoopPorts } from '../../src/agent/create-loop.ts';
-import { createAddressBook } from '../../src/agent/look/address-book.ts';
+import { createAddressBook } from '../../src/agent/observe/address-book.ts';
 import { Waker } from '../../src/agent/waker.ts';
 import { DEFAULT_ETCD_OPTIONS } from '../../src/model/etcd-options.ts';
 import { hostOf } from '../../src/model/naming.ts';

@@ -1,8 +1,8 @@
 /** Mistakes on the way back from a restore or with an old copy, each put into the shipped decision table. */
 
-import { decide } from '../../src/decide/decide.ts';
-import { versionedRecordOf } from '../../src/decide/ownership.ts';
-import { decideRolledBack } from '../../src/decide/rolled-back.ts';
+import { decideRolledBack } from '../../src/agent/decide/data/rolled-back.ts';
+import { decide } from '../../src/agent/decide/decide.ts';
+import { versionedRecordOf } from '../../src/agent/decide/startup/ownership.ts';
 import type { Decision } from '../../src/model/decision.ts';
 import { known } from '../../src/model/known.ts';
 import type { MemberView } from '../../src/model/member-view.ts';

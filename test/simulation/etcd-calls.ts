@@ -1,5 +1,5 @@
 /** What clients ask of etcd: lists, status, writes, and changes of the membership with their refusals. */
-import type { ChangeOutcome, Refusal } from '../../src/etcd/member-api.ts';
+import type { ChangeOutcome, Refusal } from '../../src/adapters/etcd/member-api.ts';
 import { type EtcdId, isStarted, type Member } from '../../src/model/member.ts';
 import { schedule } from './base-world.ts';
 import { confirmsLeadership, leaderHeardBy, transferLeadership } from './etcd-election.ts';

@@ -1,5 +1,5 @@
 /** etcd's replicated log and the membership it spells out: pure rules, from etcd 3.5–3.7 `membership`. */
-import type { Refusal } from '../../src/etcd/member-api.ts';
+import type { Refusal } from '../../src/adapters/etcd/member-api.ts';
 import { type EtcdId, etcdIdOfHex, type Member } from '../../src/model/member.ts';
 
 /** A change of the member list, as one log entry carries it. */

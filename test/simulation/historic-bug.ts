@@ -1,4 +1,4 @@
-import { RULES, type Rules } from '../../src/decide/rules.ts';
+import { RULES, type Rules } from '../../src/agent/decide/rules.ts';
 import type { InvariantName } from './invariant.ts';
 import { type Plan, planOf, type Theme } from './plan.ts';
 import { type Code, SHIPPED_CODE } from './run-plan.ts';

@@ -2,7 +2,7 @@
  * Mistakes that real operators, charts and agents have made, each put into the shipped functions or the
  * shell. The simulator must catch every one. Numbers are those of the failure catalogue.
  */
-import { RULES } from '../../src/decide/rules.ts';
+import { RULES } from '../../src/agent/decide/rules.ts';
 import { BUGS_OF_LEAVING } from './bugs-of-leaving.ts';
 import { BUGS_OF_RESTORES } from './bugs-of-restores.ts';
 import { deciding, type HistoricBug, ruling, shellOf } from './historic-bug.ts';

@@ -1,5 +1,5 @@
 /** Mistakes with data that was there before the cluster, each put into the shipped decision table. */
-import { decide } from '../../src/decide/decide.ts';
+import { decide } from '../../src/agent/decide/decide.ts';
 import type { Decision } from '../../src/model/decision.ts';
 import { known } from '../../src/model/known.ts';
 import type { MemberView } from '../../src/model/member-view.ts';

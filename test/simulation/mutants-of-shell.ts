@@ -1,5 +1,5 @@
 /** Mistakes of the shell, each put around the ports that the shipped one uses. */
-import type { ChangeOutcome, MemberApi } from '../../src/etcd/member-api.ts';
+import type { ChangeOutcome, MemberApi } from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import type { AgentPorts } from './agent-process.ts';
 import type { Agent } from './agent-state.ts';

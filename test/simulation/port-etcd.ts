@@ -1,7 +1,7 @@
 /** The etcds as one agent asks them: over client ports, peer ports, and the metrics page of its own. */
-import type { BootStatus, BootStatusApi } from '../../src/etcd/boot-status.ts';
-import type { Answer, MaintenanceApi, MemberApi, MemberList } from '../../src/etcd/member-api.ts';
-import type { PeerHttp } from '../../src/etcd/peer-http.ts';
+import type { BootStatus, BootStatusApi } from '../../src/adapters/etcd/boot-status.ts';
+import type { Answer, MaintenanceApi, MemberApi, MemberList } from '../../src/adapters/etcd/member-api.ts';
+import type { PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import type { PeerContact } from '../../src/model/voters-report.ts';
 import { ask } from './agent-ask.ts';
 import type { Agent } from './agent-state.ts';

@@ -1,5 +1,5 @@
 /** The gate of one Pod: its etcd starts on the very document that the agent renders. */
-import type { EtcdGate } from '../../src/etcd/etcd-gate.ts';
+import type { EtcdGate } from '../../src/adapters/etcd/etcd-gate.ts';
 import { actOf } from './agent-grounds.ts';
 import type { Agent, Grounds } from './agent-state.ts';
 import { bootEtcd, type EtcdStart } from './etcd-boot.ts';

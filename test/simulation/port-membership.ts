@@ -1,5 +1,5 @@
 /** etcd's membership calls as one agent makes them. */
-import type { ChangeOutcome, MemberApi } from '../../src/etcd/member-api.ts';
+import type { ChangeOutcome, MemberApi } from '../../src/adapters/etcd/member-api.ts';
 import { ask } from './agent-ask.ts';
 import { actOf } from './agent-grounds.ts';
 import type { Agent } from './agent-state.ts';

@@ -1,5 +1,5 @@
 /** DNS as one agent asks it. */
-import type { Lookup, Resolver } from '../../src/dns/resolver.ts';
+import type { Lookup, Resolver } from '../../src/adapters/dns/resolver.ts';
 import { dnsNameOf, hostOf, ORDINAL_MAX } from '../../src/model/naming.ts';
 import { ask } from './agent-ask.ts';
 import type { Agent } from './agent-state.ts';

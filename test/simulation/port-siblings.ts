@@ -1,5 +1,5 @@
 /** The other agents, as one of them asks them. */
-import type { AgentAddress, AgentHttp, AgentReport } from '../../src/agent/look/agent-http.ts';
+import type { AgentAddress, AgentHttp, AgentReport } from '../../src/agent/observe/agent-http.ts';
 import { ask } from './agent-ask.ts';
 import type { Agent } from './agent-state.ts';
 import { resolve } from './dns-model.ts';

@@ -1,9 +1,10 @@
 /** The volume of one agent's Pod. */
+
+import { type VolumeStore, VolumeUnwritableError } from '../../src/adapters/volume/volume-store.ts';
 import type { LogEnd } from '../../src/model/last-entry.ts';
 import type { LogTail } from '../../src/model/log-tail.ts';
 import type { Marker } from '../../src/model/marker.ts';
 import type { Volume as VolumeFinding } from '../../src/model/volume.ts';
-import { type VolumeStore, VolumeUnwritableError } from '../../src/volume/volume-store.ts';
 import { actOf } from './agent-grounds.ts';
 import type { Agent } from './agent-state.ts';
 import { agentStep } from './agent-time.ts';

@@ -1,5 +1,5 @@
 /** The whole simulated world and how a run makes one. */
-import type { Rules } from '../../src/decide/rules.ts';
+import type { Rules } from '../../src/agent/decide/rules.ts';
 import type { Decision } from '../../src/model/decision.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import type { FormationRecord } from '../../src/model/formation-record.ts';

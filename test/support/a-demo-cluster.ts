@@ -1,6 +1,6 @@
 /** Stand-ins for what a tour moves: a cluster that only remembers, and etcds that say what they are told. */
 
-import type { MaintenanceApi, MemberApi } from '../../src/etcd/member-api.ts';
+import type { MaintenanceApi, MemberApi } from '../../src/adapters/etcd/member-api.ts';
 import type { AgentStatus } from '../../src/model/agent-status.ts';
 import type { EtcdStatus } from '../../src/model/local-etcd.ts';
 import type { EtcdId } from '../../src/model/member.ts';

@@ -2,8 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { GateState } from '../../src/etcd/etcd-gate.ts';
-import { NamedPipeGate } from '../../src/etcd/named-pipe-gate.ts';
+import type { GateState } from '../../src/adapters/etcd/etcd-gate.ts';
+import { NamedPipeGate } from '../../src/adapters/etcd/named-pipe-gate.ts';
 
 /** A gate in a directory of its own, with what a test wants to know about it. */
 export type GateUnderTest = {

@@ -1,4 +1,4 @@
-import type { LeaveView } from '../../src/decide/leave-verdict.ts';
+import type { LeaveView } from '../../src/agent/decide/leave/leave-verdict.ts';
 import type { ContactedMember, VotersReport } from '../../src/model/voters-report.ts';
 import { aMember, anIntent, aQuorum, aSelf, dataVolume, memberId, NOW_MS, running } from './a-member-view.ts';
 

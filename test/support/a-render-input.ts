@@ -1,4 +1,4 @@
-import type { RenderInput } from '../../src/etcd/render-config.ts';
+import type { RenderInput } from '../../src/adapters/etcd/render-config.ts';
 import { DEFAULT_ETCD_OPTIONS } from '../../src/model/etcd-options.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../src/model/etcd-version.ts';
 

@@ -1,9 +1,9 @@
 /** A cluster of three that serves, as `kubectl etcd` sees it; tests say what is otherwise. */
-import type { EtcdClusterStatus } from '../../src/api/cluster-status.ts';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
-import type { Condition } from '../../src/api/kubernetes.ts';
-import type { Examination } from '../../src/ctl/observe/examination.ts';
-import type { Happening, SeenPod } from '../../src/ctl/observe/observation.ts';
+import type { EtcdClusterStatus } from '../../src/api/types/cluster-status.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
+import type { Condition } from '../../src/api/types/kubernetes.ts';
+import type { Examination } from '../../src/plugin/inspect/examination.ts';
+import type { Happening, SeenPod } from '../../src/plugin/inspect/observation.ts';
 import { PLAIN } from '../../src/resources/tls-mode.ts';
 
 export const NOW_MS = Date.parse('2026-03-01T12:00:00Z');

@@ -1,8 +1,8 @@
-import { createAddressBook } from '../../src/agent/look/address-book.ts';
-import type { AgentHttp } from '../../src/agent/look/agent-http.ts';
-import { LocalEtcdProbe } from '../../src/agent/look/local-etcd-probe.ts';
-import { Observer, type ObserverDeps } from '../../src/agent/look/observer.ts';
-import { RULES } from '../../src/decide/rules.ts';
+import { RULES } from '../../src/agent/decide/rules.ts';
+import { createAddressBook } from '../../src/agent/observe/address-book.ts';
+import type { AgentHttp } from '../../src/agent/observe/agent-http.ts';
+import { LocalEtcdProbe } from '../../src/agent/observe/local-etcd-probe.ts';
+import { Observer, type ObserverDeps } from '../../src/agent/observe/observer.ts';
 import { clientUrlOf, dnsNameOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
 import { aManualClock } from './a-clock.ts';
 import { aSelf, NAMES } from './a-member-view.ts';

@@ -1,9 +1,12 @@
-import type { EtcdClusterStatus } from '../../src/api/cluster-status.ts';
-import type { EtcdClusterSpec } from '../../src/api/etcd-cluster.ts';
-import type { ObjectMeta } from '../../src/api/kubernetes.ts';
+import type { EtcdClusterStatus } from '../../src/api/types/cluster-status.ts';
+import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
+import type { ObjectMeta } from '../../src/api/types/kubernetes.ts';
 import type { AgentStatus, AgentStatusMember } from '../../src/model/agent-status.ts';
 import { parseEtcdVersion } from '../../src/model/etcd-version.ts';
 import type { FormationRecord } from '../../src/model/formation-record.ts';
+import { type ClusterPlan, planCluster } from '../../src/operator/cluster/plan/cluster-plan.ts';
+import { clusterStatus, type StatusSettings } from '../../src/operator/cluster/status/cluster-status.ts';
+import { findingsOf } from '../../src/operator/cluster/status/conditions/findings.ts';
 import type {
   AgentReport,
   ObservedClaim,
@@ -11,10 +14,7 @@ import type {
   ObservedPod,
   ObservedRecord,
   ObservedStatefulSet,
-} from '../../src/operator/observe/observed-cluster.ts';
-import { type ClusterPlan, planCluster } from '../../src/operator/plan/cluster-plan.ts';
-import { clusterStatus, type StatusSettings } from '../../src/operator/status/cluster-status.ts';
-import { findingsOf } from '../../src/operator/status/conditions/findings.ts';
+} from '../../src/resources/read/observed-cluster.ts';
 import { PLAIN } from '../../src/resources/tls-mode.ts';
 import { CLUSTER, formed, unformed } from './a-member-view.ts';
 import { anAgentStatus } from './an-agent-status.ts';

@@ -1,5 +1,5 @@
-import type { AuthApi } from '../../src/etcd/auth-api.ts';
-import type { Answer } from '../../src/etcd/member-api.ts';
+import type { AuthApi } from '../../src/adapters/etcd/auth-api.ts';
+import type { Answer } from '../../src/adapters/etcd/member-api.ts';
 import type { AuthChange } from '../../src/model/etcd-auth.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { CLUSTER } from './a-member-view.ts';

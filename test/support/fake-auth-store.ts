@@ -1,4 +1,4 @@
-import type { PasswordVerdict } from '../../src/etcd/auth-api.ts';
+import type { PasswordVerdict } from '../../src/adapters/etcd/auth-api.ts';
 import { type AuthChange, type KeyRange, type Permission, ROOT } from '../../src/model/etcd-auth.ts';
 
 export type FakeUser = {

@@ -5,8 +5,8 @@ import type {
   MaintenanceApi,
   MemberApi,
   Refusal,
-} from '../../src/etcd/member-api.ts';
-import type { PeerHttp } from '../../src/etcd/peer-http.ts';
+} from '../../src/adapters/etcd/member-api.ts';
+import type { PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import type { EtcdStatus } from '../../src/model/local-etcd.ts';
 import { type EtcdId, learnersOf, type Member, quorumOf, votersOf } from '../../src/model/member.ts';
 import type { PeerContact } from '../../src/model/voters-report.ts';

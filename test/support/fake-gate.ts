@@ -1,4 +1,4 @@
-import type { EtcdGate, GateState } from '../../src/etcd/etcd-gate.ts';
+import type { EtcdGate, GateState } from '../../src/adapters/etcd/etcd-gate.ts';
 
 /** A gate without a pipe: a test says whether etcd asks, and reads what it was answered. */
 export type FakeGate = EtcdGate & {

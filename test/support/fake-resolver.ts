@@ -1,4 +1,4 @@
-import type { Lookup, Resolver } from '../../src/dns/resolver.ts';
+import type { Lookup, Resolver } from '../../src/adapters/dns/resolver.ts';
 
 const IP_ADDRESS = /^[0-9.]+$/;
 

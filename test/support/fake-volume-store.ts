@@ -1,9 +1,9 @@
+import { type VolumeStore, VolumeUnwritableError } from '../../src/adapters/volume/volume-store.ts';
 import type { LogTail } from '../../src/model/log-tail.ts';
 import type { Marker } from '../../src/model/marker.ts';
 import { parseMarker } from '../../src/model/marker.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import type { DiscardedCopy, MarkerFinding, Volume, Wal } from '../../src/model/volume.ts';
-import { type VolumeStore, VolumeUnwritableError } from '../../src/volume/volume-store.ts';
 import { seededRandom } from './test-seed.ts';
 
 /** A volume in memory. It obeys the contract of `VolumeStore` as the real one does. */

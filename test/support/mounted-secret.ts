@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { KeyPair } from '../../src/pki/certificate.ts';
+import type { KeyPair } from '../../src/adapters/pki/certificate.ts';
 
 /** A Secret as the kubelet mounts it: the files of one moment in a folder of their own, and a link that is swapped. */
 export type MountedSecret = {

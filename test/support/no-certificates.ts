@@ -1,4 +1,4 @@
-import { MemberCertificates } from '../../src/agent/certificates/member-certificates.ts';
+import { MemberCertificates } from '../../src/agent/tls/member-certificates.ts';
 import { aManualClock } from './a-clock.ts';
 import { anAgentConfig } from './an-agent-config.ts';
 import { captureLog } from './captured-log.ts';

@@ -1,4 +1,4 @@
-/** What a played agent does next, and what it says of itself: the rules of `src/decide` in one page. Pure. */
+/** What a played agent does next, and what it says of itself: the rules of `src/agent/decide` in one page. Pure. */
 import { createHash } from 'node:crypto';
 import type { AgentStatus } from '../../src/model/agent-status.ts';
 import type { Stage } from '../../src/model/decision.ts';

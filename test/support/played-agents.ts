@@ -1,7 +1,7 @@
 /** The agents of one set, each beside an etcd: they form a cluster, join it, and repair what is left behind. */
 import type { FormationRecord } from '../../src/model/formation-record.ts';
 import { ordinalOfPodName } from '../../src/model/naming.ts';
-import { CONFIG_MAP } from '../../src/operator/objects/kinds.ts';
+import { CONFIG_MAP } from '../../src/resources/kinds.ts';
 import { nextStep, type PlayedData, type PlayedStep, type PlayedView, playedStatus } from './played-agent.ts';
 import { PlayedEtcd } from './played-etcd.ts';
 import type { PlayedPods } from './played-pods.ts';

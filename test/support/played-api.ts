@@ -1,4 +1,8 @@
-import { type ResourcePlace, type ResourceType, resourcePath } from '../../src/kube/resource-type.ts';
+import {
+  type ResourcePlace,
+  type ResourceType,
+  resourcePath,
+} from '../../src/adapters/kube/resource-type.ts';
 import type { RealApiClient } from './real-api-server-client.ts';
 
 /** How the played controllers write. Each gives the object as it is then, or undefined: somebody was faster. */

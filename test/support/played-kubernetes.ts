@@ -6,12 +6,12 @@
  */
 
 import { once } from 'node:events';
-import type { Kept } from '../../src/controller/cache/object-store.ts';
-import { createWorkQueue, type WorkQueue } from '../../src/controller/queue/work-queue.ts';
-import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
-import { createHttpTransport } from '../../src/kube/http-transport.ts';
+import type { Kept } from '../../src/adapters/controller-runtime/cache/object-store.ts';
+import { createWorkQueue, type WorkQueue } from '../../src/adapters/controller-runtime/queue/work-queue.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import { APPLIED_KINDS } from '../../src/operator/objects/kinds.ts';
+import { APPLIED_KINDS } from '../../src/resources/kinds.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { systemClock } from '../../src/runtime/clock.ts';

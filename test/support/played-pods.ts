@@ -1,6 +1,6 @@
-import { POD } from '../../src/kube/resource-type.ts';
+import { POD } from '../../src/adapters/kube/resource-type.ts';
 import { podNameOf } from '../../src/model/naming.ts';
-import { CLAIM } from '../../src/operator/objects/kinds.ts';
+import { CLAIM } from '../../src/resources/kinds.ts';
 import { nextStep, playedStatus } from './played-agent.ts';
 import { playedPodStatus } from './played-objects.ts';
 import {

@@ -1,5 +1,5 @@
-import { POD } from '../../src/kube/resource-type.ts';
-import { CLAIM, STATEFUL_SET } from '../../src/operator/objects/kinds.ts';
+import { POD } from '../../src/adapters/kube/resource-type.ts';
+import { CLAIM, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { PlayedAgents } from './played-agents.ts';
 import type { PlayedEtcd } from './played-etcd.ts';
 import { playedClaim, playedPod } from './played-objects.ts';

@@ -2,15 +2,15 @@
 
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
+import type { Change, Kept } from '../../src/adapters/controller-runtime/cache/object-store.ts';
+import { createReflector, type Reflector } from '../../src/adapters/controller-runtime/cache/reflector.ts';
+import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
+import type { ObjectReader } from '../../src/adapters/kube/object-api.ts';
+import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../src/api/own-kinds.ts';
-import type { Change, Kept } from '../../src/controller/cache/object-store.ts';
-import { createReflector, type Reflector } from '../../src/controller/cache/reflector.ts';
-import type { LiveObject } from '../../src/kube/kube-object.ts';
-import type { ObjectReader } from '../../src/kube/object-api.ts';
-import { POD, type ResourceType } from '../../src/kube/resource-type.ts';
 import { type FormationRecord, parseFormationRecord } from '../../src/model/formation-record.ts';
 import { ordinalOfPodName, podNameOf } from '../../src/model/naming.ts';
-import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/operator/objects/kinds.ts';
+import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { claimNameOf, objectNamesOf } from '../../src/resources/names.ts';
 import { systemClock } from '../../src/runtime/clock.ts';

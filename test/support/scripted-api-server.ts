@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { TestContext } from 'node:test';
-import type { ApiCredentials } from '../../src/kube/api-credentials.ts';
-import type { KubeObject } from '../../src/kube/kube-object.ts';
+import type { ApiCredentials } from '../../src/adapters/kube/api-credentials.ts';
+import type { KubeObject } from '../../src/adapters/kube/kube-object.ts';
 import { serveHttp } from './http-origin.ts';
 
 /** A request to the scripted server; nothing is answered until the test does. */

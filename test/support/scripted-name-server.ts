@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import type { TestContext } from 'node:test';
 import { type Answer, AUTHORITATIVE_ANSWER, decode, encode, TRUNCATED_RESPONSE } from 'dns-packet';
-import type { NameServer } from '../../src/dns/resolv-conf.ts';
+import type { NameServer } from '../../src/adapters/dns/resolv-conf.ts';
 
 export type Send = (message: Buffer) => void;
 

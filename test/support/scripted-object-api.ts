@@ -1,6 +1,6 @@
 import type { TestContext } from 'node:test';
-import { createHttpObjectApi } from '../../src/kube/http-object-api.ts';
-import { createHttpTransport } from '../../src/kube/http-transport.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { type ScriptedApiServer, serveScriptedApi } from './scripted-api-server.ts';
 
 /** The object API over real HTTP, and the server that is played to it. */

@@ -1,4 +1,4 @@
-import { crc32c } from '../../src/etcd/crc32c.ts';
+import { crc32c } from '../../src/adapters/etcd/crc32c.ts';
 
 /** What a hand-made segment begins with; defaults are what etcd would write. */
 export type SegmentHead = {

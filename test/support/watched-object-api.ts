@@ -1,7 +1,12 @@
-import type { LiveObject } from '../../src/kube/kube-object.ts';
-import type { ObjectReader, ObjectWriter, RecordKeeper, WatchEvent } from '../../src/kube/object-api.ts';
-import type { Failure, Outcome } from '../../src/kube/outcome.ts';
-import type { ResourceType } from '../../src/kube/resource-type.ts';
+import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
+import type {
+  ObjectReader,
+  ObjectWriter,
+  RecordKeeper,
+  WatchEvent,
+} from '../../src/adapters/kube/object-api.ts';
+import type { Failure, Outcome } from '../../src/adapters/kube/outcome.ts';
+import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 
 export type ObjectApi = ObjectReader & ObjectWriter & RecordKeeper;
 

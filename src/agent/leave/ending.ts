@@ -1,8 +1,8 @@
-import type { LeaveVerdict } from '../../decide/leave-verdict.ts';
 import { isAlive } from '../../model/local-etcd.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { AgentConfig } from '../config.ts';
-import type { LocalEtcdProbe } from '../look/local-etcd-probe.ts';
+import type { LeaveVerdict } from '../decide/leave/leave-verdict.ts';
+import type { LocalEtcdProbe } from '../observe/local-etcd-probe.ts';
 
 type EndingDeps = {
   readonly clock: Clock;

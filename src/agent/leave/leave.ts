@@ -1,8 +1,5 @@
-import { leaveBudgetMs } from '../../decide/decide-leave.ts';
-import type { LeaveAsked, LeaveVerdict, LeaveView } from '../../decide/leave-verdict.ts';
-import type { Rules } from '../../decide/rules.ts';
-import { whoListsMembers } from '../../decide/who-lists-members.ts';
-import type { MaintenanceApi, MemberApi } from '../../etcd/member-api.ts';
+import type { MaintenanceApi, MemberApi } from '../../adapters/etcd/member-api.ts';
+import type { VolumeStore } from '../../adapters/volume/volume-store.ts';
 import { unknown } from '../../model/known.ts';
 import type { LocalEtcd } from '../../model/local-etcd.ts';
 import type { EtcdId } from '../../model/member.ts';
@@ -12,13 +9,16 @@ import type { VotersReport } from '../../model/voters-report.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Log } from '../../runtime/logger.ts';
-import type { VolumeStore } from '../../volume/volume-store.ts';
+import type { MembershipCalls } from '../act/membership-calls.ts';
+import { leaveBudgetMs } from '../decide/leave/decide-leave.ts';
+import type { LeaveAsked, LeaveVerdict, LeaveView } from '../decide/leave/leave-verdict.ts';
+import { whoListsMembers } from '../decide/leave/who-lists-members.ts';
+import type { Rules } from '../decide/rules.ts';
 import type { ClusterApi } from '../kubernetes/cluster-api.ts';
-import type { LocalEtcdProbe } from '../look/local-etcd-probe.ts';
-import { readIntent } from '../look/read-intent.ts';
-import { statusesOfVoters } from '../look/voter-statuses.ts';
-import { surveyVoters, type VotersSurveyDeps } from '../look/voters-survey.ts';
-import type { MembershipCalls } from '../membership-calls.ts';
+import type { LocalEtcdProbe } from '../observe/local-etcd-probe.ts';
+import { readIntent } from '../observe/read-intent.ts';
+import { statusesOfVoters } from '../observe/voter-statuses.ts';
+import { surveyVoters, type VotersSurveyDeps } from '../observe/voters-survey.ts';
 
 export type LeaveDeps = VotersSurveyDeps & {
   readonly rules: Pick<Rules, 'decideLeave' | 'isOutdated'>;

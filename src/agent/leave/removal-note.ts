@@ -1,5 +1,5 @@
+import type { VolumeStore } from '../../adapters/volume/volume-store.ts';
 import type { EtcdId } from '../../model/member.ts';
-import type { VolumeStore } from '../../volume/volume-store.ts';
 
 /**
  * Notes on the volume that a member was removed from the cluster. To be called only once a quorum has said so:

@@ -1,6 +1,6 @@
 /** Keeps etcd's authentication, its users and its roles as the specs of the clusters declare them. */
-import type { AuthApi } from '../../etcd/auth-api.ts';
-import type { RecordKeeper } from '../../kube/object-api.ts';
+import type { AuthApi } from '../../adapters/etcd/auth-api.ts';
+import type { RecordKeeper } from '../../adapters/kube/object-api.ts';
 import type { AuthChange } from '../../model/etcd-auth.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';

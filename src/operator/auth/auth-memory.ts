@@ -1,4 +1,4 @@
-import type { AuthStatus } from '../../etcd/auth-api.ts';
+import type { AuthStatus } from '../../adapters/etcd/auth-api.ts';
 import type { AuthChange } from '../../model/etcd-auth.ts';
 import { KnownCredentials } from './known-credentials.ts';
 

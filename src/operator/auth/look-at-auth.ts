@@ -1,5 +1,5 @@
-import type { AuthApi, PasswordVerdict } from '../../etcd/auth-api.ts';
-import type { Answer } from '../../etcd/member-api.ts';
+import type { AuthApi, PasswordVerdict } from '../../adapters/etcd/auth-api.ts';
+import type { Answer } from '../../adapters/etcd/member-api.ts';
 import type { KnownCredentials } from './known-credentials.ts';
 import type { CredentialsVerdict, ObservedAuth, ObservedUser } from './plan-auth.ts';
 import { newPassword } from './read-passwords.ts';

@@ -1,15 +1,15 @@
 /** The passwords of a cluster's users, from Secrets that are read by name. */
 import { isUtf8 } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
-import type { AuthSpec } from '../../api/security-spec.ts';
-import type { LiveObject } from '../../kube/kube-object.ts';
-import type { RecordKeeper } from '../../kube/object-api.ts';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { AuthSpec } from '../../api/types/security-spec.ts';
 import { ROOT } from '../../model/etcd-auth.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { AppliedMetadata } from '../../resources/applied-object.ts';
+import { SECRET } from '../../resources/kinds.ts';
 import type { ObjectNames } from '../../resources/names.ts';
 import { ClusterSecrets, SecretsError, secretsFailureOf } from '../objects/cluster-secrets.ts';
-import { SECRET } from '../objects/kinds.ts';
 
 /** Why a user's password cannot be used, in a clause. */
 export type PasswordProblem = Problem<'SecretMissing' | 'PasswordUnusable'> & { readonly user: string };

@@ -1,7 +1,8 @@
 /** Looks at the users and roles of one cluster's etcd, and makes them as declared. */
-import type { AuthSpec } from '../../api/security-spec.ts';
-import type { AuthApi, AuthStatus } from '../../etcd/auth-api.ts';
-import type { Answer } from '../../etcd/member-api.ts';
+
+import type { AuthApi, AuthStatus } from '../../adapters/etcd/auth-api.ts';
+import type { Answer } from '../../adapters/etcd/member-api.ts';
+import type { AuthSpec } from '../../api/types/security-spec.ts';
 import { type AuthChange, ROOT } from '../../model/etcd-auth.ts';
 import type { AuthMemory } from './auth-memory.ts';
 import { lookAtAuth } from './look-at-auth.ts';

@@ -1,5 +1,5 @@
 /** The declared users and roles, in etcd's own terms. */
-import type { AuthPermission, AuthSpec } from '../../api/security-spec.ts';
+import type { AuthPermission, AuthSpec } from '../../api/types/security-spec.ts';
 import { type EtcdRole, type KeyRange, type Permission, ROOT } from '../../model/etcd-auth.ts';
 
 export type WantedUser = {

@@ -3,11 +3,11 @@
  * memory is lost, objects are applied once more, which does no harm.
  */
 import { createHash } from 'node:crypto';
-import type { KubeObject } from '../../kube/kube-object.ts';
-import type { ObjectWriter } from '../../kube/object-api.ts';
-import type { Outcome } from '../../kube/outcome.ts';
+import type { KubeObject } from '../../adapters/kube/kube-object.ts';
+import type { ObjectWriter } from '../../adapters/kube/object-api.ts';
+import type { Outcome } from '../../adapters/kube/outcome.ts';
 import type { AppliedObject } from '../../resources/applied-object.ts';
-import { appliedKindOf, type ObjectKey } from './kinds.ts';
+import { appliedKindOf, type ObjectKey } from '../../resources/kinds.ts';
 import { type LiveMark, markOf } from './live-mark.ts';
 
 type Remembered = LiveMark & { readonly hash: string };

@@ -1,9 +1,9 @@
-import type { KubeObject, LiveObject } from '../../kube/kube-object.ts';
-import type { RecordKeeper } from '../../kube/object-api.ts';
-import { type Failure, failureText } from '../../kube/outcome.ts';
+import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { RecordKeeper } from '../../adapters/kube/object-api.ts';
+import { type Failure, failureText } from '../../adapters/kube/outcome.ts';
+import { SECRET } from '../../resources/kinds.ts';
 import { asideNameOf } from '../../resources/names.ts';
 import { isOfAnother, isOurs, ownerUidOf } from './is-ours.ts';
-import { SECRET } from './kinds.ts';
 
 /** Why Secrets could not be read or written. */
 export type SecretsFailure =

@@ -1,5 +1,5 @@
+import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
 import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
-import type { KubeObject, LiveObject } from '../../kube/kube-object.ts';
 import { CLUSTER_LABEL, MANAGED_BY } from '../../resources/labels.ts';
 
 /** Whether an object was made for the cluster of this name by an operator of ours. */

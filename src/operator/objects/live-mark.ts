@@ -1,4 +1,4 @@
-import type { LiveObject } from '../../kube/kube-object.ts';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 
 /** Shows whether somebody else has changed an object: its generation, or its resourceVersion if it has none. */
 export type LiveMark = { readonly uid: string; readonly mark: string };

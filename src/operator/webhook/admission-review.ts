@@ -2,15 +2,15 @@
  * Reads the API server's question to a webhook (admission.k8s.io/v1 AdmissionReview), and writes the answer. Pure.
  */
 import * as v from 'valibot';
-import { KIND_RULES, type KindName } from '../../api/kind-rules.ts';
+import { KIND_RULES, type KindName } from '../../api/validation/kind-rules.ts';
 import {
   type Asked,
   type KindRules,
   type Refusal,
   refusalOf,
   refusalOfScale,
-} from '../../api/request-rule.ts';
-import type { Judged } from '../../api/rule.ts';
+} from '../../api/validation/request-rule.ts';
+import type { Judged } from '../../api/validation/rule.ts';
 import { errorText } from '../../runtime/error-text.ts';
 
 export type Review = {

@@ -1,10 +1,10 @@
 import * as v from 'valibot';
-import type { Asked } from '../../api/request-rule.ts';
-import { type Page, plain } from '../../controller/pages/page-server.ts';
-import type { ObjectName, ObjectReader } from '../../kube/object-api.ts';
-import { failureText } from '../../kube/outcome.ts';
+import { type Page, plain } from '../../adapters/controller-runtime/pages/page-server.ts';
+import type { ObjectName, ObjectReader } from '../../adapters/kube/object-api.ts';
+import { failureText } from '../../adapters/kube/outcome.ts';
+import type { Asked } from '../../api/validation/request-rule.ts';
+import { CONFIG_MAP } from '../../resources/kinds.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { CONFIG_MAP } from '../objects/kinds.ts';
 import { answerTo, readReview, takesLimits } from './admission-review.ts';
 import type { AnswerReview } from './webhook-server.ts';
 

@@ -1,8 +1,8 @@
-import type { LiveObject } from '../../kube/kube-object.ts';
-import type { ObjectName, RecordKeeper } from '../../kube/object-api.ts';
-import { failureText, type Outcome } from '../../kube/outcome.ts';
-import type { KeyPair } from '../../pki/certificate.ts';
-import { SECRET } from '../objects/kinds.ts';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { ObjectName, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import { failureText, type Outcome } from '../../adapters/kube/outcome.ts';
+import type { KeyPair } from '../../adapters/pki/certificate.ts';
+import { SECRET } from '../../resources/kinds.ts';
 import { CA_LIFE_MS, caIn, isDue, secretFields, succeeding, type WebhookCa } from './webhook-ca.ts';
 
 export type KeepCaDeps = {

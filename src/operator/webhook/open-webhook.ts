@@ -1,5 +1,5 @@
 import type { Server } from 'node:https';
-import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../kube/object-api.ts';
+import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../adapters/kube/object-api.ts';
 import { pause } from '../../runtime/abort.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { answerReviews, type ReviewOutcome } from './answer-reviews.ts';
@@ -36,7 +36,7 @@ export async function openWebhook(
     server,
     run: async (signal) => {
       // Loaded only where certificates are issued.
-      const { issueCa, issueLeaf } = await import('../../pki/x509-issuer.ts');
+      const { issueCa, issueLeaf } = await import('../../adapters/pki/x509-issuer.ts');
       // Certificates are valid by the wall clock.
       const issuer = { issueCa, issueLeaf, nowMs: () => Date.now() };
       await runWebhook(

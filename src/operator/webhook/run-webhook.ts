@@ -3,11 +3,11 @@
  * it leads or not.
  */
 import type { Server } from 'node:https';
-import type { ObjectWriter, RecordKeeper } from '../../kube/object-api.ts';
-import { failureText } from '../../kube/outcome.ts';
-import type { KeyPair, LeafRequest } from '../../pki/certificate.ts';
-import { planLeaf } from '../../pki/plan-leaf.ts';
-import { isSignedBy, readCertificate } from '../../pki/read-certificate.ts';
+import type { ObjectWriter, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import { failureText } from '../../adapters/kube/outcome.ts';
+import type { KeyPair, LeafRequest } from '../../adapters/pki/certificate.ts';
+import { planLeaf } from '../../adapters/pki/plan-leaf.ts';
+import { isSignedBy, readCertificate } from '../../adapters/pki/read-certificate.ts';
 import { showTo } from '../../runtime/bounded-server.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';

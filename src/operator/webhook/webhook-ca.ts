@@ -4,10 +4,10 @@
  * trusted until then.
  */
 import * as v from 'valibot';
-import type { KubeObject } from '../../kube/kube-object.ts';
-import type { KeyPair } from '../../pki/certificate.ts';
-import { certificatesIn, isKeyOf, readCertificate } from '../../pki/read-certificate.ts';
-import { renewalMs } from '../../pki/validity.ts';
+import type { KubeObject } from '../../adapters/kube/kube-object.ts';
+import type { KeyPair } from '../../adapters/pki/certificate.ts';
+import { certificatesIn, isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
+import { renewalMs } from '../../adapters/pki/validity.ts';
 
 export type WebhookCa = {
   /** The current CA, which signs. */

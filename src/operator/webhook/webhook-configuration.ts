@@ -1,5 +1,5 @@
-import type { KubeObject } from '../../kube/kube-object.ts';
-import type { ResourceType } from '../../kube/resource-type.ts';
+import type { KubeObject } from '../../adapters/kube/kube-object.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { type WebhookConfig, webhookObjectNames } from './webhook-config.ts';
 
 export const WEBHOOK_CONFIGURATION: ResourceType = {

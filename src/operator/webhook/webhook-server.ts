@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
-import { type Page, plain } from '../../controller/pages/page-server.ts';
+import { type Page, plain } from '../../adapters/controller-runtime/pages/page-server.ts';
 import { createOpenSecureServer } from '../../runtime/bounded-server.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { readUpTo } from '../../runtime/http-answer.ts';

@@ -1,4 +1,4 @@
-import type { MaintenanceApi } from '../../etcd/member-api.ts';
+import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { EtcdStatus } from '../../model/local-etcd.ts';
 import type { Random } from './random.ts';
 import type { Who } from './step.ts';

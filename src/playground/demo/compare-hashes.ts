@@ -1,5 +1,5 @@
-import { hashVerdictOf } from '../../etcd/hash-verdict.ts';
-import type { HashKv, MaintenanceApi } from '../../etcd/member-api.ts';
+import { hashVerdictOf } from '../../adapters/etcd/hash-verdict.ts';
+import type { HashKv, MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import { pause, within } from '../../runtime/abort.ts';
 
 /** Whether all members hold the same keys; `why` says what else was seen. */

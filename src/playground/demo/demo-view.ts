@@ -1,6 +1,6 @@
 /** How a tour is shown while it goes on: redrawn in place on a terminal, line by line elsewhere. */
-import { LiveScreen, type ScreenStream } from '../../terminal/live-screen.ts';
-import type { Paint } from '../../terminal/paint.ts';
+import { LiveScreen, type ScreenStream } from '../../runtime/terminal/live-screen.ts';
+import type { Paint } from '../../runtime/terminal/paint.ts';
 import { renderPicture } from './picture.ts';
 import type { PictureState } from './picture-state.ts';
 import type { TimelineEntry } from './timeline.ts';

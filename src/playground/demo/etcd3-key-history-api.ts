@@ -1,6 +1,6 @@
 /** What a tour asks of etcd beside writing and reading: to delete keys, and what there was before. */
-import { type Call, callOnce } from '../../etcd/etcd3-call.ts';
-import type { Etcd3Clients } from '../../etcd/etcd3-clients.ts';
+import { type Call, callOnce } from '../../adapters/etcd/etcd3-call.ts';
+import type { Etcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 
 /** From the first key up to, and without, the second. */
 type KeyRange = readonly [string, string];

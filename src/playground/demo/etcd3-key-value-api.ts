@@ -1,5 +1,5 @@
-import { callOnce } from '../../etcd/etcd3-call.ts';
-import type { Etcd3Clients } from '../../etcd/etcd3-clients.ts';
+import { callOnce } from '../../adapters/etcd/etcd3-call.ts';
+import type { Etcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 import { etcdIdOfDecimal } from '../../model/member.ts';
 import type { KeyValueApi } from './key-value-api.ts';
 

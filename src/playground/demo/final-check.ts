@@ -1,6 +1,6 @@
 /** What is checked once the last step is over: nothing lost, all members equal, one cluster. */
-import type { MaintenanceApi } from '../../etcd/member-api.ts';
-import type { PeerHttp } from '../../etcd/peer-http.ts';
+import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
+import type { PeerHttp } from '../../adapters/etcd/peer-http.ts';
 import { peerUrlOf } from '../../model/naming.ts';
 import { within } from '../../runtime/abort.ts';
 import { errorText } from '../../runtime/error-text.ts';

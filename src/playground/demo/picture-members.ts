@@ -1,4 +1,4 @@
-import type { Style } from '../../terminal/paint.ts';
+import type { Style } from '../../runtime/terminal/paint.ts';
 import type { MemberRole } from './member-role.ts';
 import type { PictureMember, PictureState } from './picture-state.ts';
 import { fit, fitRight, type Line } from './text-line.ts';

@@ -1,4 +1,4 @@
-import type { Style } from '../../terminal/paint.ts';
+import type { Style } from '../../runtime/terminal/paint.ts';
 import type { PictureStep } from './picture-state.ts';
 import { type Line, type Span, widthOf } from './text-line.ts';
 

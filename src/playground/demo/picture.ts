@@ -8,7 +8,7 @@
  *     ── timeline ──   the latest events, in whatever room is left
  */
 
-import type { Paint, Style } from '../../terminal/paint.ts';
+import type { Paint, Style } from '../../runtime/terminal/paint.ts';
 import { memberLines } from './picture-members.ts';
 import type { PictureState } from './picture-state.ts';
 import { stepLines } from './picture-steps.ts';

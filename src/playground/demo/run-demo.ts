@@ -2,11 +2,11 @@
  * One tour from its first process to its last: a local cluster, a client that never stops writing, the
  * steps, and the check at the end.
  */
-import { createEtcd3Clients } from '../../etcd/etcd3-clients.ts';
-import { createEtcd3MaintenanceApi } from '../../etcd/etcd3-maintenance-api.ts';
-import { createEtcd3MemberApi } from '../../etcd/etcd3-member-api.ts';
-import type { MaintenanceApi, MemberApi } from '../../etcd/member-api.ts';
-import { createPeerHttp, type PeerHttp } from '../../etcd/peer-http.ts';
+import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
+import { createEtcd3MaintenanceApi } from '../../adapters/etcd/etcd3-maintenance-api.ts';
+import { createEtcd3MemberApi } from '../../adapters/etcd/etcd3-member-api.ts';
+import type { MaintenanceApi, MemberApi } from '../../adapters/etcd/member-api.ts';
+import { createPeerHttp, type PeerHttp } from '../../adapters/etcd/peer-http.ts';
 import { createHttpClient } from '../../runtime/http-client.ts';
 import type { AddressBlock } from '../local/cluster-layout.ts';
 import { type LocalCluster, startLocalCluster } from '../local/local-cluster.ts';

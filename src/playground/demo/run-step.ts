@@ -1,5 +1,5 @@
 /** Does to the cluster what one step says, and no more: whether the cluster got over it is judged after. */
-import type { MaintenanceApi } from '../../etcd/member-api.ts';
+import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import { clientUrlOf } from '../../model/naming.ts';
 import { pause } from '../../runtime/abort.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';

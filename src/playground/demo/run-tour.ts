@@ -1,5 +1,5 @@
 /** Runs the steps of a tour, one after another, each until the cluster is whole again. */
-import type { MemberApi } from '../../etcd/member-api.ts';
+import type { MemberApi } from '../../adapters/etcd/member-api.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/naming.ts';
 import { pause, within } from '../../runtime/abort.ts';
 import { errorText } from '../../runtime/error-text.ts';

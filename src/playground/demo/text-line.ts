@@ -1,5 +1,5 @@
 /** Lines of text that fit their place: every character counts as one column. */
-import type { Paint, Style } from '../../terminal/paint.ts';
+import type { Paint, Style } from '../../runtime/terminal/paint.ts';
 
 export type Span = { readonly text: string; readonly style?: Style };
 

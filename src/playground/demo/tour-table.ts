@@ -1,5 +1,5 @@
 import Table from 'cli-table3';
-import type { Paint } from '../../terminal/paint.ts';
+import type { Paint } from '../../runtime/terminal/paint.ts';
 import type { StepReport, TourReport } from './tour-report.ts';
 
 /** The table that a tour ends with, and below it what was checked; each line ends with a newline. */

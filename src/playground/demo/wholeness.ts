@@ -1,5 +1,5 @@
 /** Whether a cluster is as it should be: what a step of a tour ends with. */
-import type { MemberApi, MemberList } from '../../etcd/member-api.ts';
+import type { MemberApi, MemberList } from '../../adapters/etcd/member-api.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { isAboutThisEtcd, type MemberBoard, membersOf, type SeenMember } from './member-board.ts';
 

@@ -1,6 +1,6 @@
 /** Reads and swaps a local cluster's formation ConfigMap: through the API if a supervisor runs, and in the file if not. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ConfigMapData } from '../../restore/stored-state.ts';
+import type { ConfigMapData } from '../../model/restore/stored-state.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { formatApiState } from './api-file.ts';
 import { putConfigMap } from './api-state.ts';

@@ -1,11 +1,11 @@
 /** The restore state machine's view of a local cluster, read from its volumes. */
 import { existsSync, readdirSync } from 'node:fs';
-import { readLastEntry } from '../../etcd/last-entry.ts';
-import { readWal } from '../../etcd/wal.ts';
+import { readLastEntry } from '../../adapters/etcd/last-entry.ts';
+import { readWal } from '../../adapters/etcd/wal.ts';
 import { type EtcdId, quorumOf } from '../../model/member.ts';
 import { memberNameOf } from '../../model/naming.ts';
+import type { ClusterFacts, StoredState } from '../../model/restore/facts.ts';
 import { chooseSurvivor, NEWEST, type Survivor, survivorText } from '../../model/survivor.ts';
-import type { ClusterFacts, StoredState } from '../../restore/facts.ts';
 import { wantedSizeOf } from './api-state.ts';
 import { namesOf, pathsOf } from './cluster-layout.ts';
 import { LocalClusterError } from './local-cluster-error.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readWal } from '../../etcd/wal.ts';
+import { readWal } from '../../adapters/etcd/wal.ts';
 import { MARKER_FILE, parseMarker } from '../../model/marker.ts';
 import { ORDINAL_MAX } from '../../model/naming.ts';
 import type { ClusterPaths } from './cluster-layout.ts';

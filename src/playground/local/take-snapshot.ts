@@ -1,4 +1,4 @@
-import { createPeerHttp } from '../../etcd/peer-http.ts';
+import { createPeerHttp } from '../../adapters/etcd/peer-http.ts';
 import { clientUrlOf, peerUrlOf } from '../../model/naming.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';

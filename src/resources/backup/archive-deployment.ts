@@ -1,4 +1,4 @@
-import type { PassThrough } from '../../api/kubernetes.ts';
+import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { AppliedObject } from '../applied-object.ts';
 import { type BackupBlueprint, backupLabels, backupMetadata, isPaused } from './backup-blueprint.ts';
 import { backupPod } from './backup-job.ts';

@@ -1,7 +1,7 @@
-import type { EtcdBackupSpec } from '../../api/etcd-backup.ts';
-import type { JobPodTemplate } from '../../api/job-pod-template.ts';
-import type { ResourceRequirements } from '../../api/kubernetes.ts';
-import type { PodTemplateSpec } from '../../api/pod-template-spec.ts';
+import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
+import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
+import type { ResourceRequirements } from '../../api/types/kubernetes.ts';
+import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { AppliedMetadata } from '../applied-object.ts';
 import { CLUSTER_LABEL, MANAGED_BY } from '../labels.ts';

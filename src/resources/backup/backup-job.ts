@@ -1,7 +1,7 @@
-import { parseCronLine } from '../../api/cron-line.ts';
-import type { EtcdBackupSpec } from '../../api/etcd-backup.ts';
 import { numberOf } from '../../api/quantity.ts';
 import { timeSpanMs } from '../../api/time-span.ts';
+import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
+import { parseCronLine } from '../../api/validation/cron-line.ts';
 import { formatEtcdVersion } from '../../model/etcd-version.ts';
 import type { AppliedObject } from '../applied-object.ts';
 import { BACKUP_RESOURCES } from '../container-resources.ts';

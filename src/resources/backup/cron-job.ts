@@ -1,4 +1,4 @@
-import { parseCronLine } from '../../api/cron-line.ts';
+import { parseCronLine } from '../../api/validation/cron-line.ts';
 import type { ResourceSettings } from '../resource-settings.ts';
 import { KNOWN_SINCE } from '../resource-settings.ts';
 import type { JobSpec } from './job-pod.ts';

@@ -1,10 +1,10 @@
 /** Applies the settings of users to the Pod of a Job: first what it inherits from the members, then its own templates. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { JobPodTemplate } from '../../api/job-pod-template.ts';
-import type { PassThrough } from '../../api/kubernetes.ts';
-import type { PodTemplateSpec } from '../../api/pod-template-spec.ts';
-import { valueAt } from '../../api/value-at.ts';
+import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
+import type { PassThrough } from '../../api/types/kubernetes.ts';
+import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
+import { valueAt } from '../../api/validation/value-at.ts';
 import { CLUSTER_LABEL, jobPodLabelsOf } from '../labels.ts';
 import { POD_MERGE_KEYS } from '../pod-merge-keys.ts';
 import { patchFault, strategicMerge } from '../strategic-merge.ts';

@@ -1,8 +1,8 @@
 /** The Pod of a Job, or of a Deployment, that moves data between a cluster and a store. */
 
-import type { JobPodTemplate } from '../../api/job-pod-template.ts';
-import type { EnvironmentVariable, PassThrough } from '../../api/kubernetes.ts';
-import type { PodTemplateSpec } from '../../api/pod-template-spec.ts';
+import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
+import type { EnvironmentVariable, PassThrough } from '../../api/types/kubernetes.ts';
+import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import type { Container, Resources } from '../container.ts';
 import { CONTAINER_SECURITY } from '../container.ts';
 import type { StatedResources } from '../container-resources.ts';

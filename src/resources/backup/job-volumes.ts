@@ -1,7 +1,7 @@
 /** Volumes of the Pods of Jobs that move data between a cluster and a store. */
 
-import type { BackupEncryption, BackupStore } from '../../api/backup-store.ts';
-import type { PassThrough } from '../../api/kubernetes.ts';
+import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
+import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { VolumeMount } from '../container.ts';
 import { objectNamesOf } from '../names.ts';
 import { API_ACCESS_PATH, TLS_PATH } from '../paths.ts';

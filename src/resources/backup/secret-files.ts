@@ -1,5 +1,5 @@
 /** The Secrets of a store, as files in one directory of a Job's Pod. */
-import type { BackupEncryption, BackupStore } from '../../api/backup-store.ts';
+import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
 
 export const SECRETS_PATH = '/etc/quorate/store';
 

@@ -1,7 +1,7 @@
 /** Gives every Pod that uses the store of an EtcdBackup the same cloud identity. */
-import type { BackupStore } from '../../api/backup-store.ts';
-import type { EtcdBackupSpec } from '../../api/etcd-backup.ts';
-import type { JobPodTemplate } from '../../api/job-pod-template.ts';
+import type { BackupStore } from '../../api/types/backup-store.ts';
+import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
+import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
 import { jobNameOf } from './backup-blueprint.ts';
 import { usesPodIdentity } from './secret-files.ts';
 

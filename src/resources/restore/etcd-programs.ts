@@ -3,7 +3,7 @@
  * pipe that nobody writes to, and the others reach its files by `/proc/PID/root`, as Kubernetes describes it for Pods that
  * share their processes. So our image holds none of them.
  */
-import type { PassThrough } from '../../api/kubernetes.ts';
+import type { PassThrough } from '../../api/types/kubernetes.ts';
 import { pipeMaker } from '../agent-container.ts';
 import { CONTAINER_SECURITY, type Container } from '../container.ts';
 import { LENT_RESOURCES, resourcesBesideEtcd, type StatedResources } from '../container-resources.ts';

@@ -1,6 +1,6 @@
-import type { BackupEncryption, BackupStore } from '../../api/backup-store.ts';
-import type { ResourceRequirements } from '../../api/kubernetes.ts';
-import type { PodTemplateSpec } from '../../api/pod-template-spec.ts';
+import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
+import type { ResourceRequirements } from '../../api/types/kubernetes.ts';
+import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import type { AppliedObject } from '../applied-object.ts';
 import { membersOf } from '../backup/backup-job.ts';
 import type { OrderedStore } from '../backup/backup-order.ts';

@@ -1,7 +1,7 @@
 /** What the operator tells the Job of a restore: everything but secrets, which are mounted. */
 
 import * as v from 'valibot';
-import type { EtcdBackupStatus } from '../../api/etcd-backup.ts';
+import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import { membersSchema, secretsSchema, storeSchema } from '../backup/backup-order.ts';
 
 const text = v.string();

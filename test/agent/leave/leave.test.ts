@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import { createMembershipCalls } from '../../../src/agent/act/membership-calls.ts';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
+import { leaveBudgetMs } from '../../../src/agent/decide/leave/decide-leave.ts';
+import { RULES } from '../../../src/agent/decide/rules.ts';
 import type { ClusterApi } from '../../../src/agent/kubernetes/cluster-api.ts';
 import { type LeaveDeps, leave } from '../../../src/agent/leave/leave.ts';
-import { createAddressBook } from '../../../src/agent/look/address-book.ts';
-import { LocalEtcdProbe } from '../../../src/agent/look/local-etcd-probe.ts';
-import { createMembershipCalls } from '../../../src/agent/membership-calls.ts';
-import { leaveBudgetMs } from '../../../src/decide/decide-leave.ts';
-import { RULES } from '../../../src/decide/rules.ts';
+import { createAddressBook } from '../../../src/agent/observe/address-book.ts';
+import { LocalEtcdProbe } from '../../../src/agent/observe/local-etcd-probe.ts';
 import { clientUrlOf, hostOf, peerUrlOf } from '../../../src/model/naming.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 import { aSelf, CLUSTER, memberId, NAMES } from '../../support/a-member-view.ts';

@@ -2,7 +2,7 @@
 import { json } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import * as v from 'valibot';
-import type { Labels } from '../../../src/api/kubernetes.ts';
+import type { Labels } from '../../../src/api/types/kubernetes.ts';
 import { serveHttp } from '../../support/http-origin.ts';
 
 const toldSchema = v.array(v.object({ labels: v.record(v.string(), v.string()), endsAt: v.string() }));

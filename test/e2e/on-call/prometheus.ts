@@ -5,7 +5,7 @@ import { createWriteStream, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
 import { PROMETHEUS } from '../../../scripts/tools/go-tools.ts';
-import type { Labels } from '../../../src/api/kubernetes.ts';
+import type { Labels } from '../../../src/api/types/kubernetes.ts';
 import { scrapeConfigs } from '../../support/shipped-monitors.ts';
 import type { Ground } from '../support/ground.ts';
 import { startAlertmanager } from './alertmanager.ts';

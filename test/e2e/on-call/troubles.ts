@@ -1,5 +1,5 @@
 /** What happens to clusters at night: how it comes about, which alert tells, what `why` names, and how it ends. */
-import type { EtcdClusterSpec } from '../../../src/api/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../../../src/api/types/etcd-cluster.ts';
 import { applyBackup, KEY, put } from '../support/a-backup.ts';
 import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
 import { giveS3Credentials, startS3Store } from '../support/an-s3-store.ts';

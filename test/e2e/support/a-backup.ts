@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import * as v from 'valibot';
-import type { EtcdBackupStatus } from '../../../src/api/etcd-backup.ts';
+import type { EtcdBackupStatus } from '../../../src/api/types/etcd-backup.ts';
 import type { TestCluster } from './a-cluster.ts';
 import { bareContainer, barePod } from './bare-pod.ts';
 import { answerOf, base64 } from './etcd-ask.ts';

@@ -1,8 +1,8 @@
 /** Steps that the tests of restores share. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import type { EtcdClusterSpec } from '../../../src/api/etcd-cluster.ts';
-import type { EtcdRestore } from '../../../src/api/etcd-restore.ts';
+import type { EtcdClusterSpec } from '../../../src/api/types/etcd-cluster.ts';
+import type { EtcdRestore } from '../../../src/api/types/etcd-restore.ts';
 import { backUp, beginRestore, put } from './a-backup.ts';
 import { applyCluster, type TestCluster } from './a-cluster.ts';
 import type { Ground, Space } from './ground.ts';

@@ -1,9 +1,9 @@
 /** Our way to the API server: reads and watches by the product's own client, and Pods through the server's proxy. */
-import type { ApiTransport } from '../../../src/kube/api-transport.ts';
-import { createHttpObjectApi } from '../../../src/kube/http-object-api.ts';
-import { createHttpTransport } from '../../../src/kube/http-transport.ts';
-import { findCredentials } from '../../../src/kube/kube-config-credentials.ts';
-import type { ObjectReader } from '../../../src/kube/object-api.ts';
+import type { ApiTransport } from '../../../src/adapters/kube/api-transport.ts';
+import { createHttpObjectApi } from '../../../src/adapters/kube/http-object-api.ts';
+import { createHttpTransport } from '../../../src/adapters/kube/http-transport.ts';
+import { findCredentials } from '../../../src/adapters/kube/kube-config-credentials.ts';
+import type { ObjectReader } from '../../../src/adapters/kube/object-api.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 
 /** A Pod and a port of it. */

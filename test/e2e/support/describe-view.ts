@@ -1,4 +1,4 @@
-import type { EtcdCluster } from '../../../src/api/etcd-cluster.ts';
+import type { EtcdCluster } from '../../../src/api/types/etcd-cluster.ts';
 import { eventLines } from './event-view.ts';
 import type { NamespaceView } from './namespace-view.ts';
 import type { PodView } from './pod-view.ts';

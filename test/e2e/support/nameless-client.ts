@@ -2,7 +2,7 @@
  * A client certificate without a name. With etcd's authentication its JSON gateway takes no other: it would drop the name
  * and be somebody else (`CommonName of client sending a request against gateway`, CVE-2018-16886; 3.5–3.7).
  */
-import { issueLeaf } from '../../../src/pki/x509-issuer.ts';
+import { issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { Space } from './ground.ts';
 import { userSecretOf } from './security-mode.ts';
 import { giveSecret } from './some-certificates.ts';

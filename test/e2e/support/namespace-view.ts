@@ -1,14 +1,14 @@
 /** Everything of one namespace as the API server tells it, and a way to wait for what it has not told yet. */
 
-import type { EtcdCluster } from '../../../src/api/etcd-cluster.ts';
+import { createReflector, type Reflector } from '../../../src/adapters/controller-runtime/cache/reflector.ts';
+import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
+import type { ObjectReader } from '../../../src/adapters/kube/object-api.ts';
+import { POD, type ResourceType } from '../../../src/adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../../src/api/own-kinds.ts';
-import { createReflector, type Reflector } from '../../../src/controller/cache/reflector.ts';
-import type { LiveObject } from '../../../src/kube/kube-object.ts';
-import type { ObjectReader } from '../../../src/kube/object-api.ts';
-import { POD, type ResourceType } from '../../../src/kube/resource-type.ts';
+import type { EtcdCluster } from '../../../src/api/types/etcd-cluster.ts';
 import { type FormationRecord, parseFormationRecord } from '../../../src/model/formation-record.ts';
-import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../../src/operator/objects/kinds.ts';
-import { readCluster } from '../../../src/operator/observe/read-cluster.ts';
+import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../../src/resources/kinds.ts';
+import { readCluster } from '../../../src/resources/read/read-cluster.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { seededRandom } from '../../support/test-seed.ts';
 import { describeView } from './describe-view.ts';

@@ -1,5 +1,5 @@
 /** What a cluster says of itself in a condition. */
-import type { Condition } from '../../../src/api/kubernetes.ts';
+import type { Condition } from '../../../src/api/types/kubernetes.ts';
 import type { TestCluster } from './a-cluster.ts';
 import { PATIENCE_MS } from './namespace-view.ts';
 

@@ -1,7 +1,7 @@
 /** How clusters of a run are secured where a test does not say it itself. */
 import type { RunFacts } from '../../../scripts/e2e/run-facts.ts';
-import type { EtcdClusterSpec } from '../../../src/api/etcd-cluster.ts';
-import type { SecuritySpec } from '../../../src/api/security-spec.ts';
+import type { EtcdClusterSpec } from '../../../src/api/types/etcd-cluster.ts';
+import type { SecuritySpec } from '../../../src/api/types/security-spec.ts';
 
 /** The user that the tests' own programs are: by its password and, in its certificate, by its name. */
 export const ETCD_USER = 'etcd-client';

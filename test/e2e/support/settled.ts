@@ -1,5 +1,5 @@
-import type { MemberStatus } from '../../../src/api/cluster-status.ts';
-import type { EtcdCluster } from '../../../src/api/etcd-cluster.ts';
+import type { MemberStatus } from '../../../src/api/types/cluster-status.ts';
+import type { EtcdCluster } from '../../../src/api/types/etcd-cluster.ts';
 import type { PodView } from './pod-view.ts';
 
 export type Wanted = {

@@ -1,7 +1,8 @@
 /** Certificates as people give them to a cluster: issued elsewhere, put into Secrets by hand. */
-import type { SecuritySpec } from '../../../src/api/security-spec.ts';
-import type { KeyPair, LeafRequest } from '../../../src/pki/certificate.ts';
-import { issueCa, issueLeaf } from '../../../src/pki/x509-issuer.ts';
+
+import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate.ts';
+import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
+import type { SecuritySpec } from '../../../src/api/types/security-spec.ts';
 import type { Space } from './ground.ts';
 
 const DAY_MS = 86_400_000;

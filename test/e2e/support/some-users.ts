@@ -1,5 +1,5 @@
 /** Users of etcd as specs declare them. */
-import type { SecuritySpec } from '../../../src/api/security-spec.ts';
+import type { SecuritySpec } from '../../../src/api/types/security-spec.ts';
 import { ETCD_USER, TLS, userSecretOf } from './security-mode.ts';
 
 /** Reads the shop, and shows a password. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { EtcdCluster } from '../../../src/api/etcd-cluster.ts';
+import type { EtcdCluster } from '../../../src/api/types/etcd-cluster.ts';
 import { describeView } from '../support/describe-view.ts';
 import { eventLines, eventView } from '../support/event-view.ts';
 import { unexpectedWarnings } from '../support/expected-warning.ts';

@@ -1,4 +1,4 @@
-import type { AuthSpec } from '../../../src/api/security-spec.ts';
+import type { AuthSpec } from '../../../src/api/types/security-spec.ts';
 import { type Access, type Permission, ROOT } from '../../../src/model/etcd-auth.ts';
 import { FakeAuthStore } from '../../support/fake-auth-store.ts';
 import fc from '../../support/fast-check.ts';

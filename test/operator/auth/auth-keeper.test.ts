@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { AuthSpec } from '../../../src/api/security-spec.ts';
+import type { AuthSpec } from '../../../src/api/types/security-spec.ts';
 import { ROOT } from '../../../src/model/etcd-auth.ts';
 import { etcdIdOfHex } from '../../../src/model/member.ts';
 import { AuthKeeper, type AuthKept, type AuthMember } from '../../../src/operator/auth/auth-keeper.ts';
-import { dataIn } from '../../../src/operator/certificates/secret-contents.ts';
+import { dataIn } from '../../../src/operator/tls/secret-contents.ts';
 import { objectNamesOf } from '../../../src/resources/names.ts';
-import { fakeRecords } from '../../controller/election/fake-records.ts';
+import { fakeRecords } from '../../adapters/controller-runtime/election/fake-records.ts';
 import { CLUSTER } from '../../support/a-member-view.ts';
 import { fakeAuthApi, textOf } from '../../support/fake-auth-api.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { AuthSpec } from '../../../src/api/security-spec.ts';
+import type { AuthSpec } from '../../../src/api/types/security-spec.ts';
 import { type AuthChange, ROOT } from '../../../src/model/etcd-auth.ts';
 import {
   type CredentialsVerdict,

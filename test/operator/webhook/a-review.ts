@@ -1,6 +1,6 @@
 /** Reviews as an API server sends them. */
-import type { KindName } from '../../../src/api/kind-rules.ts';
-import type { Judged } from '../../../src/api/rule.ts';
+import type { KindName } from '../../../src/api/validation/kind-rules.ts';
+import type { Judged } from '../../../src/api/validation/rule.ts';
 
 export const PLURALS: Readonly<Record<KindName, string>> = {
   EtcdCluster: 'etcdclusters',

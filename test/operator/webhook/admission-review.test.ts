@@ -1,7 +1,7 @@
 /** The cases of every rule, as reviews; and whatever else may come in their place. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { KIND_RULES, type KindName } from '../../../src/api/kind-rules.ts';
+import { KIND_RULES, type KindName } from '../../../src/api/validation/kind-rules.ts';
 import {
   answerTo,
   type Review,

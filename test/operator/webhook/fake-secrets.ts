@@ -1,6 +1,6 @@
 /** Secrets in memory, with versions, as the API server keeps them. */
-import type { LiveObject } from '../../../src/kube/kube-object.ts';
-import type { RecordKeeper } from '../../../src/kube/object-api.ts';
+import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
+import type { RecordKeeper } from '../../../src/adapters/kube/object-api.ts';
 
 export type FakeSecrets = RecordKeeper & {
   /** What is stored; undefined: nothing. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { SECRET } from '../../../src/operator/objects/kinds.ts';
+import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
+import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { type KeptCa, keepCa } from '../../../src/operator/webhook/keep-ca.ts';
 import { CA_LIFE_MS, type WebhookCa } from '../../../src/operator/webhook/webhook-ca.ts';
-import { certificatesIn, isSignedBy } from '../../../src/pki/read-certificate.ts';
-import { issueCa, issueLeaf } from '../../../src/pki/x509-issuer.ts';
+import { SECRET } from '../../../src/resources/kinds.ts';
 import { anEmptySecret, type FakeSecrets, fakeSecrets } from './fake-secrets.ts';
 
 const NOW_MS = Date.parse('2026-05-01T12:00:00Z');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { renderPicture } from '../../../src/playground/demo/picture.ts';
 import type { PictureMember, PictureState } from '../../../src/playground/demo/picture-state.ts';
-import { ansiPaint, noPaint } from '../../../src/terminal/paint.ts';
+import { ansiPaint, noPaint } from '../../../src/runtime/terminal/paint.ts';
 import fc from '../../support/fast-check.ts';
 
 function member(ordinal: number, change: Partial<PictureMember> = {}): PictureMember {

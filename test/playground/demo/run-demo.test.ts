@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../src/model/etcd-version.ts';
-import { startRecording } from '../../../src/playground/cli/start-recording.ts';
+import { startRecording } from '../../../src/playground/commands/start-recording.ts';
 import { type DemoView, plainView } from '../../../src/playground/demo/demo-view.ts';
 import { parseSteps } from '../../../src/playground/demo/parse-steps.ts';
 import { renderPicture } from '../../../src/playground/demo/picture.ts';
@@ -12,7 +12,7 @@ import type { Step } from '../../../src/playground/demo/step.ts';
 import { type EtcdBinaries, isInstallProblem } from '../../../src/playground/install/etcd-binaries.ts';
 import { findEtcd } from '../../../src/playground/install/find-etcd.ts';
 import { installDeps } from '../../../src/playground/install/install-deps.ts';
-import { noPaint } from '../../../src/terminal/paint.ts';
+import { noPaint } from '../../../src/runtime/terminal/paint.ts';
 import { temporaryFolder } from '../../support/local-cluster-kit.ts';
 import { AGENT_ENTRY } from '../../support/run-program.ts';
 

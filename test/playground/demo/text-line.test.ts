@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fit, fitRight, type Line, paintLine, widthOf } from '../../../src/playground/demo/text-line.ts';
-import { ansiPaint, noPaint, paintFor } from '../../../src/terminal/paint.ts';
+import { ansiPaint, noPaint, paintFor } from '../../../src/runtime/terminal/paint.ts';
 import fc from '../../support/fast-check.ts';
 
 test('fits text by padding or by cutting it with an ellipsis', () => {

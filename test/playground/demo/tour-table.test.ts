@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { StepReport, TourReport } from '../../../src/playground/demo/tour-report.ts';
 import { renderTour } from '../../../src/playground/demo/tour-table.ts';
-import { noPaint } from '../../../src/terminal/paint.ts';
+import { noPaint } from '../../../src/runtime/terminal/paint.ts';
 
 function step(text: string, change: Partial<StepReport> = {}): StepReport {
   return {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Answer, MemberApi, MemberList } from '../../../src/etcd/member-api.ts';
+import type { Answer, MemberApi, MemberList } from '../../../src/adapters/etcd/member-api.ts';
 import type { Member } from '../../../src/model/member.ts';
 import type { MemberBoard, SeenMember } from '../../../src/playground/demo/member-board.ts';
 import { missingIn, proveWhole, type WantedMember } from '../../../src/playground/demo/wholeness.ts';

@@ -1,4 +1,4 @@
-import type { EtcdBackupSpec } from '../../../src/api/etcd-backup.ts';
+import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
 import type { BackupBlueprint } from '../../../src/resources/backup/backup-blueprint.ts';
 import { versionOf } from '../../support/a-render-input.ts';
 import { someSettings } from '../a-blueprint.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as v from 'valibot';
-import type { ResourceRequirements } from '../../../src/api/kubernetes.ts';
-import type { PodTemplateSpec } from '../../../src/api/pod-template-spec.ts';
+import type { ResourceRequirements } from '../../../src/api/types/kubernetes.ts';
+import type { PodTemplateSpec } from '../../../src/api/types/pod-template-spec.ts';
 import { type JobPod, podOf } from '../../../src/resources/backup/job-pod.ts';
 import { RESTORE_RESOURCES } from '../../../src/resources/container-resources.ts';
 import { someSettings } from '../a-blueprint.ts';

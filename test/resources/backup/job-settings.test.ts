@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { AzureStore } from '../../../src/api/backup-store.ts';
-import type { EtcdBackupSpec } from '../../../src/api/etcd-backup.ts';
-import { onceLike } from '../../../src/operator/last-backups/judge-last-backup.ts';
-import { chosenBackup } from '../../../src/operator/restores/restore-source-of.ts';
+import type { AzureStore } from '../../../src/api/types/backup-store.ts';
+import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
+import { onceLike } from '../../../src/operator/backup/judge-last-backup.ts';
+import { chosenBackup } from '../../../src/operator/restore/restore-source-of.ts';
 import { archiveDeployment } from '../../../src/resources/backup/archive-deployment.ts';
 import type { BackupBlueprint } from '../../../src/resources/backup/backup-blueprint.ts';
 import { backupCronJob } from '../../../src/resources/backup/backup-job.ts';

@@ -1,4 +1,4 @@
-import type { HashingEtcd3 } from '../../../src/etcd/etcd3-clients.ts';
+import type { HashingEtcd3 } from '../../../src/adapters/etcd/etcd3-clients.ts';
 import type { Answer, Request } from './operation.ts';
 
 /** Long enough for an election; what takes longer stays open. */

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { createEtcd3Clients, type Etcd3Clients } from '../../../src/etcd/etcd3-clients.ts';
+import { createEtcd3Clients, type Etcd3Clients } from '../../../src/adapters/etcd/etcd3-clients.ts';
 import { DEFAULT_ETCD_VERSION } from '../../../src/model/etcd-version.ts';
 import { clientUrlOf } from '../../../src/model/naming.ts';
 import { type ContainerName, pathsOf } from '../../../src/playground/local/cluster-layout.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { createEtcd3MaintenanceApi } from '../../../src/etcd/etcd3-maintenance-api.ts';
-import { createEtcd3MemberApi } from '../../../src/etcd/etcd3-member-api.ts';
+import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-maintenance-api.ts';
+import { createEtcd3MemberApi } from '../../../src/adapters/etcd/etcd3-member-api.ts';
 import type { EtcdId, Member } from '../../../src/model/member.ts';
 import { memberNameOf } from '../../../src/model/naming.ts';
 import type { Scenario } from './a-cluster.ts';

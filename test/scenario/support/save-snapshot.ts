@@ -3,8 +3,8 @@ import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { TestContext } from 'node:test';
-import { createEtcd3MaintenanceApi } from '../../../src/etcd/etcd3-maintenance-api.ts';
-import { createEtcd3SnapshotApi } from '../../../src/etcd/etcd3-snapshot-api.ts';
+import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-maintenance-api.ts';
+import { createEtcd3SnapshotApi } from '../../../src/adapters/etcd/etcd3-snapshot-api.ts';
 import { type Scenario, temporaryFolder } from './a-cluster.ts';
 
 /** Saves what ordinal 0 has, as `etcdctl snapshot save` does; gives the file's path. */

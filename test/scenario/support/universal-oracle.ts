@@ -12,7 +12,7 @@
  */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
-import { createEtcd3MaintenanceApi } from '../../../src/etcd/etcd3-maintenance-api.ts';
+import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { ORDINAL_MAX } from '../../../src/model/naming.ts';
 import type { ClusterEvent } from '../../../src/playground/local/cluster-event.ts';
 import { CONTAINERS, pathsOf } from '../../../src/playground/local/cluster-layout.ts';

@@ -1,4 +1,4 @@
-import { createEtcd3MemberApi } from '../../../src/etcd/etcd3-member-api.ts';
+import { createEtcd3MemberApi } from '../../../src/adapters/etcd/etcd3-member-api.ts';
 import type { EtcdId, Member } from '../../../src/model/member.ts';
 import { isStarted } from '../../../src/model/member.ts';
 import { memberNameOf } from '../../../src/model/naming.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RECORD_TYPE, readRecord } from '../../../src/etcd/wal-record.ts';
+import { RECORD_TYPE, readRecord } from '../../../src/adapters/etcd/wal-record.ts';
 import { pathsOf } from '../../../src/playground/local/cluster-layout.ts';
 import type { Scenario } from './a-cluster.ts';
 

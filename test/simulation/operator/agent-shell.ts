@@ -1,5 +1,5 @@
 /** Connects the shipped agents to the operator and to restore Jobs. */
-import { StatusBoard } from '../../../src/agent/serve/status-board.ts';
+import { StatusBoard } from '../../../src/agent/http/status-board.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import type { AgentPorts } from '../agent-process.ts';
 import type { Agent } from '../agent-state.ts';

@@ -1,5 +1,5 @@
 /** The Job controller, the garbage collector, and the Jobs of restores and backups with their object store. */
-import { placeForRecovery } from '../../../src/decide/held-data.ts';
+import { placeForRecovery } from '../../../src/agent/decide/restore/held-data.ts';
 import { startRevisionOf } from '../../../src/model/revision-bump.ts';
 import {
   parseRestoreOrder,

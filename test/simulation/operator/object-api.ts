@@ -1,7 +1,7 @@
 /** The operator's API client over an `ObjectStore`. */
-import type { ObjectScope, WatchEvent } from '../../../src/kube/object-api.ts';
-import type { Outcome } from '../../../src/kube/outcome.ts';
-import type { ResourceType } from '../../../src/kube/resource-type.ts';
+import type { ObjectScope, WatchEvent } from '../../../src/adapters/kube/object-api.ts';
+import type { Outcome } from '../../../src/adapters/kube/outcome.ts';
+import type { ResourceType } from '../../../src/adapters/kube/resource-type.ts';
 import type { ObjectApi } from '../../support/watched-object-api.ts';
 import type { Change, Json, ObjectStore } from './object-store.ts';
 

@@ -1,5 +1,5 @@
 import { describe } from 'node:test';
-import { itStoresObjects } from '../../kube/object-api-contract.ts';
+import { itStoresObjects } from '../../adapters/kube/object-api-contract.ts';
 import { objectApiOf } from './object-api.ts';
 import { ObjectStore } from './object-store.ts';
 

@@ -1,10 +1,10 @@
 /**
  * A model of the API server for one namespace: resource versions, server-side apply, the status subresource and
- * finalizers. `test/kube/object-api-contract.ts` checks it against the real server.
+ * finalizers. `test/adapters/kube/object-api-contract.ts` checks it against the real server.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { RemoveOptions } from '../../../src/kube/object-api.ts';
-import type { Failure, Outcome } from '../../../src/kube/outcome.ts';
+import type { RemoveOptions } from '../../../src/adapters/kube/object-api.ts';
+import type { Failure, Outcome } from '../../../src/adapters/kube/outcome.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the model handles objects of every kind
 export type Json = any;

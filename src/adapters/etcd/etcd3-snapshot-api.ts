@@ -1,0 +1,57 @@
+import type { Readable } from 'node:stream';
+import { errorText } from '../../runtime/error-text.ts';
+import { callOnce } from './etcd3-call.ts';
+import type { Etcd3Clients } from './etcd3-clients.ts';
+import type { MaintenanceApi } from './member-api.ts';
+import type { SnapshotApi } from './snapshot-api.ts';
+
+/** Status is answered from memory; whoever takes a backup has time. */
+const STATUS_DEADLINE_MS = 5_000;
+
+/** Snapshots over gRPC; `clients` are opened with `SNAPSHOT_WINDOW`. */
+export function createEtcd3SnapshotApi(
+  clients: Etcd3Clients,
+  maintenance: Pick<MaintenanceApi, 'hashKv'>,
+): SnapshotApi {
+  return {
+    hashKv: (clientUrl, revision, signal) => maintenance.hashKv(clientUrl, revision, signal),
+    snapshot: async (clientUrl, signal) => {
+      const status = await callOnce(
+        async (options, given) => (await clients.reach(clientUrl, given)).maintenance.status(options),
+        STATUS_DEADLINE_MS,
+        signal,
+      );
+      if (!status.ok) {
+        return { kind: 'unknown', why: status.text };
+      }
+      try {
+        const client = await clients.reach(clientUrl, signal);
+        const messages = (await client.maintenance.snapshot()) as unknown as Messages;
+        const revision = BigInt(status.value.header.revision);
+        return { kind: 'answered', value: { revision, bytes: blobsOf(messages, signal) } };
+      } catch (error) {
+        return { kind: 'unknown', why: errorText(error) };
+      }
+    },
+  };
+}
+
+type Messages = Readable & { cancel(): void };
+
+/** A call that is not cancelled goes on, and holds the member's pages, whoever reads it. */
+async function* blobsOf(
+  messages: Messages,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  const cancel = (): void => messages.cancel();
+  signal.addEventListener('abort', cancel, { once: true });
+  try {
+    signal.throwIfAborted();
+    for await (const { blob } of messages as AsyncIterable<{ readonly blob: Buffer }>) {
+      yield blob;
+    }
+  } finally {
+    signal.removeEventListener('abort', cancel);
+    cancel();
+  }
+}

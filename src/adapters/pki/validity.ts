@@ -1,0 +1,21 @@
+import { timestampOf } from '../../runtime/timestamp.ts';
+import type { CertificateFacts } from './certificate.ts';
+
+type Validity = Pick<CertificateFacts, 'notBeforeMs' | 'notAfterMs'>;
+
+/** Whether a certificate is valid at that time, both ends included, as etcd has it (Go, crypto/x509). */
+export function isValidAt({ notBeforeMs, notAfterMs }: Validity, nowMs: number): boolean {
+  return nowMs >= notBeforeMs && nowMs <= notAfterMs;
+}
+
+/** Such as `from 2026-05-01T12:00:00Z to 2026-07-30T12:00:00Z`. */
+export function validityText({ notBeforeMs, notAfterMs }: Validity): string {
+  return `from ${timestampOf(notBeforeMs)} to ${timestampOf(notAfterMs)}`;
+}
+
+/** When to replace a certificate: after two thirds of its lifetime, so that a third is left if renewals fail. */
+export function renewalMs({ notBeforeMs, notAfterMs }: Validity): number {
+  return notBeforeMs + (notAfterMs - notBeforeMs) * LIFE_SHARE;
+}
+
+const LIFE_SHARE = 2 / 3;

@@ -1,0 +1,84 @@
+/** Bounds the calls of a store whose client library has no idle timeout of its own. */
+
+import type { ByteStream } from '../../runtime/byte-stream.ts';
+import type { BackupStore } from './backup-store.ts';
+import { StoreError } from './store-error.ts';
+
+/** The library has time for several retries, and a block of 8 MiB has time on a link of 0.3 Mbit/s. */
+const IDLE_PERIODS = 4;
+
+export function stallGuardedStore(store: BackupStore, idleMs: number): BackupStore {
+  const limitMs = IDLE_PERIODS * idleMs;
+  const guarded = <T>(name: string, work: (guard: Guard) => Promise<T>): Promise<T> =>
+    withGuard(limitMs, `${store.place}${name}`, work);
+  return {
+    ...store,
+    write: (name, bytes, signal) =>
+      guarded(name, (guard) =>
+        store.write(name, reporting(bytes, guard), AbortSignal.any([signal, guard.signal])),
+      ),
+    read: (name, signal) =>
+      guarded(name, (guard) => store.read(name, AbortSignal.any([signal, guard.signal]))),
+    remove: (name, signal) =>
+      guarded(name, (guard) => store.remove(name, AbortSignal.any([signal, guard.signal]))),
+    list: async function* (prefix, signal) {
+      const objects = store.list(prefix, signal)[Symbol.asyncIterator]();
+      for (;;) {
+        const next = await guarded(prefix, () => objects.next());
+        if (next.done === true) {
+          return;
+        }
+        yield next.value;
+      }
+    },
+  };
+}
+
+type Guard = {
+  /** Fires when the limit is reached. */
+  readonly signal: AbortSignal;
+  /** Restarts the limit. While `isWaitingForSource` is true, the store is not to blame. */
+  readonly progress: (isWaitingForSource: boolean) => void;
+};
+
+/** Rejects after `limitMs` without progress, even if `work` ignores its signal. */
+export async function withGuard<T>(
+  limitMs: number,
+  what: string,
+  work: (guard: Guard) => Promise<T>,
+): Promise<T> {
+  const stalled = Promise.withResolvers<never>();
+  const scope = new AbortController();
+  let isExcused = false;
+  const timer = setTimeout(() => {
+    if (!isExcused) {
+      stalled.reject(
+        new StoreError('STORE_UNREACHABLE', `the store did not respond for ${limitMs / 1_000} s (${what})`),
+      );
+      scope.abort();
+    }
+  }, limitMs);
+  const progress = (isWaitingForSource: boolean): void => {
+    isExcused = isWaitingForSource;
+    timer.refresh();
+  };
+  try {
+    return await Promise.race([stalled.promise, work({ signal: scope.signal, progress })]);
+  } finally {
+    isExcused = true;
+    clearTimeout(timer);
+  }
+}
+
+async function* reporting(
+  bytes: ByteStream,
+  { progress }: Guard,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  progress(true);
+  for await (const chunk of bytes) {
+    progress(false);
+    yield chunk;
+    progress(true);
+  }
+  progress(false);
+}

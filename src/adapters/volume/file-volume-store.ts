@@ -1,0 +1,160 @@
+import { randomUUID } from 'node:crypto';
+import { constants } from 'node:fs';
+import { access, readFile, rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import { formatMarker, MARKER_FILE, type Marker } from '../../model/marker.ts';
+import type { EtcdId } from '../../model/member.ts';
+import type { MarkerFinding, Volume, VolumeSpace, Wal } from '../../model/volume.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { errorCode, errorText } from '../../runtime/error-text.ts';
+import { readLastEntry } from '../etcd/last-entry.ts';
+import { readLogTail } from '../etcd/log-tail.ts';
+import { readStoredPeers } from '../etcd/stored-cluster.ts';
+import { readWal } from '../etcd/wal.ts';
+import { findOwner } from './find-owner.ts';
+import { readMarker } from './marker-file.ts';
+import { measureSpace } from './measure-space.ts';
+import {
+  dataDirectoryOf,
+  fileTime,
+  QUARANTINE,
+  quarantineData,
+  quarantineOf,
+  takeBack,
+  takeIn,
+} from './move-data.ts';
+import { discardedIn, ownCopiesIn, pruneOwnCopies } from './own-copies.ts';
+import { findPlainData, type PlainData } from './plain-data.ts';
+import { type CopyReader, createCopyReader } from './quarantined-copies.ts';
+import { type VolumeStore, VolumeUnwritableError } from './volume-store.ts';
+import { writeFileDurably } from './write-file-durably.ts';
+
+/** The volume mounted at `root`, which was asked to be `askedBytes` large: `quorate.json`, `data/` and `quarantine/`. */
+export function createFileVolumeStore(root: string, clock: Clock, askedBytes?: number): VolumeStore {
+  const markerPath = join(root, MARKER_FILE);
+  const databasePath = join(dataDirectoryOf(root), 'member/snap/db');
+  const measure = () => measureSpace(root, databasePath, askedBytes);
+  const copies = createCopyReader(join(root, QUARANTINE));
+  return {
+    read: (signal) => readVolume(root, markerPath, copies, measure, signal),
+    measure: () => measure().catch(() => undefined),
+    readLog: (minor, signal) => readLogTail(dataDirectoryOf(root), minor, signal),
+    readLastEntry: (signal) => readLastEntry(dataDirectoryOf(root), signal),
+    writeMarker: (fields) => writing(root, () => replaceMarker(root, markerPath, clock, fields)),
+    setDataAside: (reason, message, place, generation) =>
+      writing(root, () =>
+        quarantineData(root, clock, place, {
+          reason,
+          message,
+          ...(generation === undefined ? {} : { generation }),
+        }),
+      ).finally(copies.forget),
+    takeInData: (place) => writing(root, () => takeIn(root, place)),
+    takeBackData: (place) => writing(root, () => takeBack(root, clock, place)).finally(copies.forget),
+    pruneQuarantine: (keep) =>
+      writing(root, () => prune(root, markerPath, copies, keep)).finally(copies.forget),
+  };
+}
+
+async function readVolume(
+  root: string,
+  markerPath: string,
+  copies: CopyReader,
+  measure: () => Promise<VolumeSpace>,
+  signal: AbortSignal,
+): Promise<Volume> {
+  try {
+    // A mount point that vanished, or may not be searched, must not look like an empty volume.
+    await access(root, constants.R_OK | constants.W_OK | constants.X_OK);
+    const marker = await readMarker(markerPath);
+    const wal = await findWal(root, marker, signal);
+    if (wal.kind === 'several') {
+      const why = `there is data of etcd in several places: ${wal.places.join(', ')}`;
+      return { kind: 'unreadable', why, holdsData: true };
+    }
+    const aside = await copies.list(signal);
+    const prunable = ownCopiesIn(aside, clusterIn(marker)).length;
+    const discarded = discardedIn(aside);
+    const kept = discarded.length === 0 ? {} : { discarded };
+    return {
+      kind: 'readable',
+      marker,
+      wal,
+      prunable,
+      ...kept,
+      ...(await peersOf(root, wal)),
+      space: await measure(),
+    };
+  } catch (error) {
+    const denial = await findOwner(root, error);
+    return { kind: 'unreadable', why: errorText(error), ...(denial === undefined ? {} : { denial }) };
+  }
+}
+
+/** etcd judges a damaged database itself, and reports that better, so an error is not a finding here. */
+async function peersOf(root: string, wal: Wal): Promise<{ readonly peers?: ReadonlyMap<EtcdId, string> }> {
+  if (wal.kind !== 'present') {
+    return {};
+  }
+  const directory = wal.place === undefined ? dataDirectoryOf(root) : join(root, wal.place);
+  return readStoredPeers(directory).then(
+    (peers) => ({ peers }),
+    () => ({}),
+  );
+}
+
+/** An agent puts data nowhere but into `data/`, so only a volume without its marker is looked through. */
+async function findWal(root: string, marker: MarkerFinding, signal: AbortSignal): Promise<PlainData> {
+  const wal = await readWal(dataDirectoryOf(root), signal);
+  return wal.kind === 'none' && marker.kind === 'none' ? findPlainData(root, signal) : wal;
+}
+
+async function replaceMarker(
+  root: string,
+  path: string,
+  clock: Clock,
+  fields: Omit<Marker, 'volumeId'>,
+): Promise<Marker> {
+  const found = await readMarker(path);
+  const volumeId = found.kind === 'present' ? found.marker.volumeId : randomUUID();
+  const marker: Marker = { volumeId, ...fields };
+  if (found.kind === 'invalid') {
+    await keepInvalidMarker(root, path, clock);
+  }
+  const before = found.kind === 'present' ? await readFile(path, 'utf8') : undefined;
+  await writeFileDurably(path, formatMarker(marker, before));
+  return marker;
+}
+
+async function keepInvalidMarker(root: string, markerPath: string, clock: Clock): Promise<void> {
+  const directory = await quarantineOf(root);
+  await rename(markerPath, join(directory, `${fileTime(clock)}-quorate.json`));
+}
+
+/** How long it may take to see whose the copies are, in ms. */
+const PRUNING_LOOK_MS_MAX = 10_000;
+
+async function prune(root: string, markerPath: string, copies: CopyReader, keep: number): Promise<number> {
+  const own = clusterIn(await readMarker(markerPath));
+  const aside = await copies.list(AbortSignal.timeout(PRUNING_LOOK_MS_MAX));
+  return pruneOwnCopies(join(root, QUARANTINE), ownCopiesIn(aside, own), keep);
+}
+
+/** The cluster that this volume is known to belong to. */
+function clusterIn(marker: MarkerFinding): EtcdId | null {
+  return marker.kind === 'present' ? marker.marker.clusterId : null;
+}
+
+async function writing<T>(root: string, write: () => Promise<T>): Promise<T> {
+  try {
+    return await write();
+  } catch (error) {
+    const remedy = errorCode(error) === 'ENOSPC' ? 'free or enlarge it' : 'check its mount and permissions';
+    throw new VolumeUnwritableError(
+      `The volume at ${root} refused a write (${errorText(error)}); ${remedy}.`,
+      {
+        cause: error,
+      },
+    );
+  }
+}

@@ -1,0 +1,30 @@
+import { readFile, stat } from 'node:fs/promises';
+import { parseMarker } from '../../model/marker.ts';
+import type { MarkerFinding } from '../../model/volume.ts';
+import { errorCode } from '../../runtime/error-text.ts';
+
+/** A marker is a few hundred bytes; anything larger is not one. */
+const MARKER_BYTES_MAX = 64 * 1024;
+
+/** The marker at `path`. @throws Error where it cannot be read, or only by a newer release: then it is not to be replaced */
+export async function readMarker(path: string): Promise<MarkerFinding> {
+  try {
+    const { size } = await stat(path);
+    if (size > MARKER_BYTES_MAX) {
+      return { kind: 'invalid', why: `it is ${size} bytes long` };
+    }
+    const parsed = parseMarker(await readFile(path, 'utf8'));
+    if (!('invalid' in parsed)) {
+      return { kind: 'present', marker: parsed };
+    }
+    if (parsed.isNewer === true) {
+      throw new Error(`${path}: ${parsed.invalid}`);
+    }
+    return { kind: 'invalid', why: parsed.invalid };
+  } catch (error) {
+    if (errorCode(error) === 'ENOENT') {
+      return { kind: 'none' };
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,288 @@
+import type { EtcdGate } from '../../adapters/etcd/etcd-gate.ts';
+import type {
+  Answer,
+  ChangeOutcome,
+  MaintenanceApi,
+  MemberApi,
+  Refusal,
+} from '../../adapters/etcd/member-api.ts';
+import { type EtcdStart, renderConfig } from '../../adapters/etcd/render-config.ts';
+import { dataDirectoryOf } from '../../adapters/volume/move-data.ts';
+import { VolumeUnwritableError } from '../../adapters/volume/volume-store.ts';
+import { assertNever } from '../../model/assert-never.ts';
+import type { Decision, DecisionOf } from '../../model/decision.ts';
+import type { EtcdOptions } from '../../model/etcd-options.ts';
+import type { MemberView } from '../../model/member-view.ts';
+import { clientUrlOf } from '../../model/naming.ts';
+import type { Reason } from '../../model/reason.ts';
+import { optionsOn } from '../../model/space-budget.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { errorText } from '../../runtime/error-text.ts';
+import type { AgentConfig } from '../config.ts';
+import type { Rules } from '../decide/rules.ts';
+import { budgetedSpace } from '../decide/space/budgeted-space.ts';
+import { markerOf } from '../decide/startup/ownership.ts';
+import type { ClusterApi, SwapOutcome } from '../kubernetes/cluster-api.ts';
+import type { HashComparison } from '../observe/hash-comparison.ts';
+import { etcdTlsOf } from '../tls/etcd-tls.ts';
+import type { MemberCertificates } from '../tls/member-certificates.ts';
+import { unlessAsked } from '../unless-asked.ts';
+import { type ChangeVolumeDeps, changeVolume } from './change-volume.ts';
+import type { MembershipCalls } from './membership-calls.ts';
+
+export type PerformDeps = ChangeVolumeDeps & {
+  readonly rules: Pick<Rules, 'isOutdated'>;
+  readonly clock: Clock;
+  readonly config: AgentConfig;
+  readonly gate: EtcdGate;
+  readonly stopEtcd: () => Promise<void>;
+  readonly members: MemberApi;
+  readonly membershipCalls: MembershipCalls;
+  readonly maintenance: MaintenanceApi;
+  readonly hashes: Pick<HashComparison, 'start'>;
+  readonly api: ClusterApi;
+  readonly certificates: Pick<MemberCertificates, 'noteStarted'>;
+};
+
+/** What came of an action. `failed` needs a human or time; everything else shows in the next view. */
+export type Performed =
+  | { readonly kind: 'done' }
+  | { readonly kind: 'answered-gate' }
+  /** etcd refused for a reason that passes; asking again at once would be refused again. */
+  | { readonly kind: 'refused'; readonly refusal: Refusal }
+  /** The process stood still after it had looked, and did nothing. */
+  | { readonly kind: 'outdated'; readonly ageMs: number }
+  /** `reason` where the failure is one that people have to mend if it lasts. */
+  | { readonly kind: 'failed'; readonly why: string; readonly reason?: Reason };
+
+/**
+ * Carries out one decision: at most one call that changes anything. What became of a membership call is
+ * not believed here either; the next view tells.
+ */
+export async function perform(
+  deps: PerformDeps,
+  view: MemberView,
+  decision: Decision,
+  signal: AbortSignal,
+): Promise<Performed> {
+  try {
+    return outdated(deps, view) ?? (await carryOut(deps, view, decision, signal));
+  } catch (error) {
+    const why = errorText(error);
+    return error instanceof VolumeUnwritableError
+      ? { kind: 'failed', reason: 'VolumeUnwritable', why }
+      : { kind: 'failed', why };
+  }
+}
+
+function outdated({ rules, clock }: PerformDeps, { askedAtMs }: MemberView): Performed | undefined {
+  const nowMs = clock.nowMs();
+  return rules.isOutdated(askedAtMs, nowMs) ? { kind: 'outdated', ageMs: nowMs - askedAtMs } : undefined;
+}
+
+async function carryOut(
+  deps: PerformDeps,
+  view: MemberView,
+  decision: Decision,
+  signal: AbortSignal,
+): Promise<Performed> {
+  const { config } = deps;
+  switch (decision.kind) {
+    case 'wait':
+    case 'stay-out':
+    case 'settled':
+      return { kind: 'done' };
+    case 'write-marker':
+    case 'set-data-aside':
+    case 'take-in-data':
+    case 'take-back-data':
+    case 'take-restored-data':
+    case 'prune-quarantine':
+      return changeVolume(deps, decision, signal);
+    case 'stop-etcd':
+      await deps.stopEtcd();
+      return { kind: 'done' };
+    case 'claim-seed':
+    case 'block-formation':
+    case 'seal':
+      return swapped(await deps.api.swapRecord(decision.record, decision.resourceVersion, signal));
+    case 'resume':
+    case 'seed':
+    case 'start-joined':
+      return answerGate(deps, view, decision);
+    case 'join-as-learner':
+    case 'remove-lost-identity':
+    case 'promote-self':
+    case 'remove-orphan':
+    case 'correct-peer-url':
+    case 'hand-over':
+      return changeMembership(deps, decision, signal);
+    case 'compare-hashes':
+      // The voters changed, and who changed them may have had no answer, or died right after it.
+      await deps.members.flushChanges(clientUrlOf(config.names, config.ordinal), signal);
+      deps.hashes.start(decision.membershipKey, decision.clientUrls, signal);
+      return { kind: 'done' };
+    case 'defragment':
+      return performedOf(
+        await unlessAsked(deps, signal, (scope) => deps.maintenance.defragment(decision.clientUrl, scope)),
+      );
+    case 'raise-space-alarm':
+      return performedOf(await deps.maintenance.raiseSpaceAlarm(ownUrlOf(config), decision.memberId, signal));
+    case 'disarm-space-alarm':
+      return performedOf(await deps.maintenance.disarmAlarms(ownUrlOf(config), 'NOSPACE', signal));
+    case 'disarm-corrupt-alarm':
+      return performedOf(await deps.maintenance.disarmAlarms(ownUrlOf(config), 'CORRUPT', signal));
+    default:
+      return assertNever(decision);
+  }
+}
+
+function ownUrlOf({ names, ordinal }: AgentConfig): string {
+  return clientUrlOf(names, ordinal);
+}
+
+/** A swap without success is not made again at once: the API is in trouble, or somebody else was first. */
+function swapped(outcome: SwapOutcome): Performed {
+  switch (outcome.kind) {
+    case 'written':
+      return { kind: 'done' };
+    case 'conflict':
+      return unwritten('somebody else changed it meanwhile');
+    case 'unknown':
+      return unwritten(outcome.why);
+  }
+}
+
+function unwritten(why: string): Performed {
+  return {
+    kind: 'failed',
+    reason: 'FormationUnwritable',
+    why: `the formation record was not written: ${why}`,
+  };
+}
+
+type Start = DecisionOf<'resume'> | DecisionOf<'seed'> | DecisionOf<'start-joined'>;
+
+/** From just before the answer on, this volume counts as used: the member may have voted. */
+async function answerGate(deps: PerformDeps, view: MemberView, decision: Start): Promise<Performed> {
+  const { config } = deps;
+  const marker = markerOf(view);
+  const options = optionsFor(view, config);
+  const quotaBytes =
+    options.quotaBackendBytes === config.etcdOptions.quotaBackendBytes
+      ? undefined
+      : options.quotaBackendBytes;
+  // An etcd older than what was noted may write what that note denies.
+  const isNoteWrong = (marker?.logCleanFor ?? 0) > config.etcdVersion.minor;
+  if (marker !== undefined && (!marker.released || isNoteWrong || marker.quotaBytes !== quotaBytes)) {
+    const { volumeId: _kept, logCleanFor, quotaBytes: _before, ...fields } = marker;
+    const note = logCleanFor === undefined || isNoteWrong ? {} : { logCleanFor };
+    const quota = quotaBytes === undefined ? {} : { quotaBytes };
+    await deps.volume.writeMarker({ ...fields, ...note, ...quota, released: true });
+  }
+  const document = renderConfig({
+    names: config.names,
+    ordinal: config.ordinal,
+    etcdVersion: config.etcdVersion,
+    dataDirectory: dataDirectoryOf(config.volume),
+    listenAddress: config.listenAddress,
+    metricsPort: config.metricsPort,
+    start: startOf(decision),
+    options,
+    tls: etcdTlsOf(config.tls),
+  });
+  await deps.certificates.noteStarted();
+  // A full or slow disk may have held up the notes for long.
+  const tooLate = outdated(deps, view);
+  if (tooLate !== undefined) {
+    return tooLate;
+  }
+  const answer = await deps.gate.answer(document);
+  return answer.kind === 'answered' ? { kind: 'answered-gate' } : { kind: 'done' };
+}
+
+/** What the users want, as far as the volume can hold it. */
+function optionsFor(view: MemberView, { etcdOptions, etcdVersion }: AgentConfig): EtcdOptions {
+  const space = budgetedSpace(view);
+  return space === undefined ? etcdOptions : optionsOn(space, etcdOptions, etcdVersion.minor);
+}
+
+function startOf(decision: Start): EtcdStart {
+  switch (decision.kind) {
+    case 'resume':
+      return {
+        kind: 'resume',
+        maxLearners: decision.maxLearners,
+        initialCorruptCheck: decision.initialCorruptCheck,
+        ...(decision.snapshotCount === undefined ? {} : { snapshotCount: decision.snapshotCount }),
+        ...(decision.defragFromBytes === undefined ? {} : { defragFromBytes: decision.defragFromBytes }),
+      };
+    case 'seed':
+      return { kind: 'seed', token: decision.token, maxLearners: decision.maxLearners };
+    case 'start-joined':
+      return {
+        kind: 'join',
+        token: decision.token,
+        maxLearners: decision.maxLearners,
+        initialCluster: decision.initialCluster,
+      };
+  }
+}
+
+type Change =
+  | DecisionOf<'join-as-learner'>
+  | DecisionOf<'remove-lost-identity'>
+  | DecisionOf<'promote-self'>
+  | DecisionOf<'remove-orphan'>
+  | DecisionOf<'correct-peer-url'>
+  | DecisionOf<'hand-over'>;
+
+async function changeMembership(
+  deps: PerformDeps,
+  decision: Change,
+  signal: AbortSignal,
+): Promise<Performed> {
+  const outcome = await callFor(deps, decision, signal);
+  switch (outcome.kind) {
+    case 'done':
+      return { kind: 'done' };
+    case 'refused':
+      return { kind: 'refused', refusal: outcome.refusal };
+    case 'unknown':
+      return { kind: 'failed', why: outcome.why };
+  }
+}
+
+function callFor(deps: PerformDeps, decision: Change, signal: AbortSignal): Promise<ChangeOutcome> {
+  switch (decision.kind) {
+    case 'join-as-learner': {
+      const { peerUrl, voterUrl } = decision;
+      return deps.membershipCalls.count('MemberAdd', { peerUrl }, () =>
+        deps.members.addLearner(voterUrl, peerUrl, signal),
+      );
+    }
+    case 'hand-over':
+      return deps.membershipCalls.count('MoveLeader', { target: decision.target }, () =>
+        deps.members.moveLeader(decision.leaderUrl, decision.target, signal),
+      );
+    case 'promote-self':
+      return deps.membershipCalls.count('MemberPromote', { memberId: decision.memberId }, () =>
+        deps.members.promote(decision.leaderUrl, decision.memberId, signal),
+      );
+    case 'correct-peer-url': {
+      const { memberId, peerUrl, leaderUrl } = decision;
+      return deps.membershipCalls.count('MemberUpdate', { memberId, peerUrl }, () =>
+        deps.members.updatePeerUrl(leaderUrl, memberId, peerUrl, signal),
+      );
+    }
+    case 'remove-lost-identity':
+    case 'remove-orphan':
+      return deps.membershipCalls.count('MemberRemove', { memberId: decision.memberId }, () =>
+        deps.members.remove(decision.leaderUrl, decision.memberId, signal),
+      );
+  }
+}
+
+function performedOf(answer: Answer<void>): Performed {
+  return answer.kind === 'answered' ? { kind: 'done' } : { kind: 'failed', why: answer.why };
+}

@@ -1,0 +1,9 @@
+import type { Decision } from '../../../model/decision.ts';
+import type { EtcdId } from '../../../model/member.ts';
+import type { Reason } from '../../../model/reason.ts';
+import type { Quorum } from './quorum.ts';
+
+/** The decision of the agent beside the leader to have `target` lead. */
+export function handOver({ leader }: Quorum, target: EtcdId, reason: Reason, message: string): Decision {
+  return { kind: 'hand-over', stage: 'serving', reason, message, target, leaderUrl: leader.clientUrl };
+}

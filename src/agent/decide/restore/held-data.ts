@@ -1,0 +1,56 @@
+/** What a member does whose cluster has lost its quorum: it tells where its log ends, and waits if it is asked to. */
+
+import type { Decision } from '../../../model/decision.ts';
+import type { MemberView } from '../../../model/member-view.ts';
+import { wait } from '../because.ts';
+import { originOfCopy } from '../data/copied-data.ts';
+import { mayBeRolledBack } from '../data/rolled-back.ts';
+import { versionedRecordOf } from '../startup/ownership.ts';
+
+/** Own data waits for as long as a recovery compares the logs, or reads it; undefined where none does. */
+export function waitForRecovery(view: MemberView): Decision | undefined {
+  return isHeld(view)
+    ? wait(
+        'gated',
+        'HeldForRecovery',
+        'The cluster is being recovered from a member that is left; etcd waits, and the data stays as it is.',
+      )
+    : undefined;
+}
+
+/**
+ * Whether it matters where the log ends: while no quorum is left, that says which member has the newest data, and before a
+ * start, whether the data is an old copy.
+ */
+export function isLogEndWanted(view: MemberView): boolean {
+  const { etcd } = view;
+  switch (etcd.kind) {
+    case 'at-gate':
+      return isHeld(view) || mayBeRolledBack(view) || originOfCopy(view) !== undefined;
+    case 'starting':
+      return etcd.alive && !etcd.hasLeader;
+    case 'running':
+      return etcd.status.leaderId === null && !etcd.status.isLearner;
+    default:
+      return false;
+  }
+}
+
+/** Returns the data directory, relative to the volume, that the Job of a recovery may read now. */
+export function placeForRecovery(view: MemberView, { reason }: Decision): string | undefined {
+  if (reason === 'HeldForRecovery') {
+    return 'data';
+  }
+  // If the Job's Pod is lost after the cutover, its successor reads the survivor's quarantined copy.
+  const { record, restore } = versionedRecordOf(view) ?? {};
+  const isSurvivor = restore?.seed === view.self.ordinal && restore.generation === record?.generation;
+  const copies =
+    isSurvivor && record.phase !== 'Formed' && view.volume.kind === 'readable' ? view.volume.discarded : [];
+  const copy = copies?.findLast(({ generation }) => generation === record?.generation);
+  return copy === undefined ? undefined : `${copy.place}/data`;
+}
+
+export function isHeld(view: Pick<MemberView, 'record'>): boolean {
+  const { record, hold } = versionedRecordOf(view) ?? {};
+  return record?.phase === 'Formed' && hold?.generation === record.generation;
+}

@@ -1,0 +1,234 @@
+import { createHash } from 'node:crypto';
+import type { AgentStatus, AgentStatusMember } from '../../model/agent-status.ts';
+import type { Decision } from '../../model/decision.ts';
+import { formatEtcdVersion } from '../../model/etcd-version.ts';
+import { CONVERTS_MINOR } from '../../model/log-tail.ts';
+import { type EtcdId, isStarted, type Member } from '../../model/member.ts';
+import type { MemberView, Self } from '../../model/member-view.ts';
+import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/naming.ts';
+import type { Volume } from '../../model/volume.ts';
+import { stoppable } from '../../runtime/abort.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { originOfCopy } from '../decide/data/copied-data.ts';
+import { isNoted } from '../decide/data/log-note.ts';
+import { roomIn } from '../decide/space/room.ts';
+import { markerOf, recordOf } from '../decide/startup/ownership.ts';
+
+/** Long-polls held at once; the operator and a few people, never a crowd. */
+const WAITERS_MAX = 32;
+
+/** The agent's latest status, and those who wait for the next one. */
+export class StatusBoard {
+  readonly #clock: Clock;
+  #seen: Seen;
+  /** Made when somebody wants it, and kept until something else is shown. */
+  #status: AgentStatus | undefined;
+  readonly #certificates: () => AgentStatus['certificates'];
+  readonly #waiters = new Set<() => void>();
+
+  /** `certificates` says what lies in the Pod whenever a status is made. */
+  constructor(self: Self, clock: Clock, certificates: () => AgentStatus['certificates'] = () => []) {
+    this.#clock = clock;
+    this.#certificates = certificates;
+    this.#seen = initialStatus(self, clock);
+    this.#status = { ...this.#seen, etag: '0' };
+  }
+
+  get status(): AgentStatus {
+    this.#status ??= { ...this.#seen, etag: etagOf(this.#seen) };
+    return this.#status;
+  }
+
+  /** Shows what was decided on `view`; `sinceMs` is when that decision was first taken. */
+  show(view: MemberView, decision: Decision, sinceMs: number): void {
+    const etag = this.#waiters.size === 0 ? undefined : this.status.etag;
+    const before = { ...this.#seen, certificates: this.#certificates() };
+    this.#seen = statusOf(view, decision, sinceMs, before, this.#clock);
+    this.#status = undefined;
+    if (etag !== undefined && this.status.etag !== etag) {
+      for (const tell of this.#waiters) {
+        tell();
+      }
+      this.#waiters.clear();
+    }
+  }
+
+  /** The status once it differs from the one with `etag`, or as it is after `waitMs`. */
+  async after(etag: string, waitMs: number, signal: AbortSignal): Promise<AgentStatus> {
+    if (this.status.etag !== etag || this.#waiters.size >= WAITERS_MAX) {
+      return this.status;
+    }
+    await stoppable(signal, async (scope, stop) => {
+      const tell = (): void => stop();
+      this.#waiters.add(tell);
+      await this.#clock.pause(waitMs, scope);
+      this.#waiters.delete(tell);
+    });
+    return this.status;
+  }
+}
+
+/** A status without the name of its content. */
+type Seen = Omit<AgentStatus, 'etag'>;
+
+function initialStatus(self: Self, clock: Clock): Seen {
+  const now = clock.timestamp();
+  return {
+    observedAt: now,
+    name: memberNameOf(self.names, self.ordinal),
+    ordinal: self.ordinal,
+    podUid: self.podUid,
+    peerUrl: peerUrlOf(self.names, self.ordinal),
+    clientUrl: clientUrlOf(self.names, self.ordinal),
+    decision: {
+      kind: 'wait',
+      reason: 'EtcdNotAsking',
+      message: 'The agent has just started.',
+      stage: 'gated',
+      since: now,
+    },
+    etcd: etcdStatusOf(undefined, self),
+    formation: null,
+    replicas: null,
+    volumeId: null,
+    hasData: false,
+    data: null,
+    generation: null,
+    canRestore: true,
+    ...(self.canStopEtcd ? { canStopEtcd: true } : {}),
+    certificates: [],
+    members: [],
+  };
+}
+
+function statusOf(view: MemberView, decision: Decision, sinceMs: number, before: Seen, clock: Clock): Seen {
+  const { kind, reason, message, stage } = decision;
+  const marker = markerOf(view);
+  const same =
+    before.decision.kind === kind && before.decision.reason === reason && before.decision.message === message;
+  const since = same ? before.decision.since : instantOf(sinceMs, clock);
+  const record = recordOf(view);
+  const {
+    log: _log,
+    room: _room,
+    diskPace: _diskPace,
+    lastEntry: _lastEntry,
+    isCopy: _isCopy,
+    ...earlier
+  } = before;
+  const room = roomIn(view);
+  return {
+    ...earlier,
+    observedAt: clock.timestamp(),
+    decision: { kind, reason, message, stage, since },
+    etcd: etcdStatusOf(view, view.self),
+    formation: record?.phase ?? before.formation,
+    replicas: view.intent.known ? view.intent.value.replicas : before.replicas,
+    volumeId: marker?.volumeId ?? null,
+    hasData: holdsData(view.volume),
+    isEmpty: view.volume.kind === 'readable' && view.volume.wal.kind === 'none',
+    data: dataOf(view),
+    generation: record?.generation ?? marker?.generation ?? before.generation,
+    ...logOf(view),
+    ...lastEntryOf(view),
+    ...(originOfCopy(view) === undefined ? {} : { isCopy: true }),
+    ...(room === undefined ? {} : { room }),
+    ...(view.diskPace === undefined ? {} : { diskPace: view.diskPace }),
+    members: membersOf(view) ?? before.members,
+  };
+}
+
+/** An instant of the monotonic clock, by the wall clock. */
+function instantOf(atMs: number, clock: Clock): string {
+  return new Date(Date.parse(clock.timestamp()) - (clock.nowMs() - atMs)).toISOString();
+}
+
+/** What several places hold cannot be told, but nothing it is not. */
+function holdsData(volume: Volume): boolean {
+  return volume.kind === 'readable' ? volume.wal.kind !== 'none' : volume.holdsData === true;
+}
+
+function dataOf(view: MemberView): AgentStatus['data'] {
+  const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
+  if (wal?.kind !== 'present') {
+    return null;
+  }
+  const marker = markerOf(view);
+  return {
+    clusterId: wal.clusterId,
+    memberId: wal.memberId,
+    generation: marker?.generation ?? null,
+    maxLearners: marker?.maxLearners ?? null,
+  };
+}
+
+function logOf(view: MemberView): Pick<AgentStatus, 'log'> {
+  const { log, self } = view;
+  if (log.kind === 'read' && log.lastV2Index !== null) {
+    return { log: 'old' };
+  }
+  return self.etcdVersion.minor >= CONVERTS_MINOR && isNoted(view, markerOf(view)) ? { log: 'clean' } : {};
+}
+
+function lastEntryOf({ logEnd }: MemberView): Pick<AgentStatus, 'lastEntry'> {
+  if (logEnd === undefined) {
+    return {};
+  }
+  return {
+    lastEntry: 'unreadable' in logEnd ? logEnd : { term: String(logEnd.term), index: String(logEnd.index) },
+  };
+}
+
+function etcdStatusOf(view: MemberView | undefined, self: Self): AgentStatus['etcd'] {
+  const running = view?.etcd.kind === 'running' ? view.etcd.status : undefined;
+  return {
+    state: view?.etcd.kind ?? 'absent',
+    memberId: running?.memberId ?? null,
+    clusterId: running?.clusterId ?? null,
+    leaderId: running?.leaderId ?? null,
+    isLearner: running?.isLearner ?? false,
+    version: running?.version ?? formatEtcdVersion(self.etcdVersion),
+    raftTerm: String(running?.raftTerm ?? 0n),
+    raftIndex: String(running?.raftIndex ?? 0n),
+    raftAppliedIndex: String(running?.raftAppliedIndex ?? 0n),
+    ...(running?.revision === undefined ? {} : { revision: String(running.revision) }),
+    dbSizeBytes: running?.dbSizeBytes ?? 0,
+    dbSizeInUseBytes: running?.dbSizeInUseBytes ?? 0,
+    quotaBytes: (view && roomIn(view)?.quotaBytes) ?? self.quotaBytes,
+    errors: [...(running?.errors ?? [])],
+  };
+}
+
+function membersOf(view: MemberView): AgentStatusMember[] | undefined {
+  if (!('members' in view.voters)) {
+    return undefined;
+  }
+  const leaderId = view.voters.kind === 'linearizable' ? view.voters.leader?.id : undefined;
+  return view.voters.members.map((member) => ({
+    id: member.id,
+    name: member.name,
+    peerUrl: member.peerUrls[0] ?? '',
+    clientUrl: member.clientUrls[0] ?? '',
+    role: roleOf(member, leaderId),
+  }));
+}
+
+function roleOf(member: Member, leaderId: EtcdId | undefined): AgentStatusMember['role'] {
+  if (!isStarted(member)) {
+    return 'Unstarted';
+  }
+  if (member.isLearner) {
+    return 'Learner';
+  }
+  return member.id === leaderId ? 'Leader' : 'Voter';
+}
+
+/** Raft figures and sizes move all the time and would wake every waiter at each look. */
+function etagOf({ room: _room, diskPace: _diskPace, ...status }: Seen): string {
+  const { raftTerm, raftIndex, raftAppliedIndex, revision, dbSizeBytes, dbSizeInUseBytes, ...etcd } =
+    status.etcd;
+  const stable = JSON.stringify({ ...status, observedAt: '', etcd });
+  return createHash('sha256').update(stable).digest('hex').slice(0, ETAG_CHARACTERS);
+}
+
+const ETAG_CHARACTERS = 16;

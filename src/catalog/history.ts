@@ -1,0 +1,80 @@
+/** A history is a sequence of revisions in which each revision has exactly one content. */
+
+import type { EtcdId } from '../model/member.ts';
+import { timestampOf } from '../runtime/timestamp.ts';
+import type { NamedBackup } from './backup-names.ts';
+import type { BackupManifest } from './manifest.ts';
+import type { Segment } from './segment-names.ts';
+import { UNKNOWN_KEY } from './segment-names.ts';
+
+export type StoredSnapshot = NamedBackup & {
+  /** Its manifest and its data. */
+  readonly objects: readonly string[];
+  /** When its manifest was stored, by the clock of the store. */
+  readonly storedAtMs: number;
+  /** The manifest, or the reason why this snapshot cannot be restored. */
+  readonly manifest: BackupManifest | Error;
+};
+
+export type UsableSnapshot = StoredSnapshot & { readonly manifest: BackupManifest };
+
+export type History = {
+  /** The cluster ID. After the volumes of a cluster were rolled back, it has the suffix `.2`, `.3` and so on. */
+  readonly id: string;
+  /** `NAMESPACE/NAME/`, which all clusters of that name share. */
+  readonly folder: string;
+  readonly clusterId: EtcdId;
+  /** 1, or the suffix of `id`. */
+  readonly timeline: number;
+  /** The EtcdClusters that stored snapshots here, oldest first. There are several if one adopted the volumes of another. */
+  readonly clusterUids: readonly (string | null)[];
+  readonly generation: number;
+  /** The ID of the history that this one was restored or rolled back from. */
+  readonly parent: string | undefined;
+  /** Whether an archive was expected to store the changes between the snapshots. */
+  readonly isContinuous: boolean;
+  /** Ordered by revision. */
+  readonly snapshots: readonly StoredSnapshot[];
+  /** Ordered by first revision. */
+  readonly segments: readonly Segment[];
+};
+
+export function isUsable(snapshot: StoredSnapshot): snapshot is UsableSnapshot {
+  return !(snapshot.manifest instanceof Error);
+}
+
+export function keyIdOf({ manifest }: UsableSnapshot): string | null {
+  return manifest.encryption?.keyId ?? null;
+}
+
+/** Returns whether one of `keyIds` may open an object. Only reading shows whether it opens a segment of layout 1. */
+export function mayOpen(keyIds: readonly string[], keyId: string | null): boolean {
+  return keyId === null || keyIds.includes(keyId) || (keyId === UNKNOWN_KEY && keyIds.length > 0);
+}
+
+/** Returns the highest revision that these objects hold, or 0 if there are none. */
+export function newestRevisionOf({ snapshots, segments }: Pick<History, 'snapshots' | 'segments'>): bigint {
+  return segments.reduce(
+    (most, { last }) => (last > most ? last : most),
+    BigInt(snapshots.at(-1)?.revision ?? 0),
+  );
+}
+
+/** Returns the time of the oldest snapshot or change. */
+export function startMsOf({ snapshots, segments }: History): number {
+  return Math.min(snapshots[0]?.takenAtMs ?? Infinity, segments[0]?.lastSeenAtMs ?? Infinity);
+}
+
+/** Returns the time of the newest snapshot or change. */
+export function endMsOf({ snapshots, segments }: History): number {
+  return Math.max(snapshots.at(-1)?.takenAtMs ?? 0, segments.at(-1)?.lastSeenAtMs ?? 0);
+}
+
+/** Returns one line that lets a user tell this history from others. */
+export function describeHistory(history: History): string {
+  const { id, folder, snapshots, clusterUids } = history;
+  const uid = clusterUids.at(-1) ?? undefined;
+  const revisions = `revisions ${snapshots[0]?.revision ?? '?'} to ${newestRevisionOf(history)}`;
+  const times = `${timestampOf(startMsOf(history))} to ${timestampOf(endMsOf(history))}`;
+  return `${id} (in ${folder}, ${revisions}, ${times}${uid === undefined ? '' : `, cluster UID ${uid}`})`;
+}

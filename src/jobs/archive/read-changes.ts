@@ -1,0 +1,96 @@
+import type { BackupStore } from '../../adapters/storage/backup-store.ts';
+import { mayOpen } from '../../catalog/history.ts';
+import { BackupKeyError } from '../../catalog/routes.ts';
+import type { Segment } from '../../catalog/segment-names.ts';
+import type { EtcdId } from '../../model/member.ts';
+import { errorText } from '../../runtime/error-text.ts';
+import type { Change } from '../format/change.ts';
+import { ChangesUnreadableError, decodeChanges } from '../format/change-codec.ts';
+import { decompressed, isDecompressionError } from '../format/compression.ts';
+import { DecryptionError, decrypted } from '../format/encryption.ts';
+import type { BackupKey } from '../format/key.ts';
+import { keysOf } from '../format/key.ts';
+import { LeaseGrants } from '../format/lease-grants.ts';
+
+type ReadChangesDeps = { readonly store: BackupStore; readonly key: BackupKey | undefined };
+
+/**
+ * Yields every revision after `from`, once and in order, from a chain of segments. Each lease is granted with the first
+ * change that uses it, because a snapshot may have been taken while the lease did not exist.
+ * @throws ChangesUnreadableError, BackupKeyError, DecryptionError, StoreError
+ */
+export async function* readChanges(
+  deps: ReadChangesDeps,
+  clusterId: EtcdId,
+  segments: readonly Segment[],
+  from: bigint,
+  signal: AbortSignal,
+): AsyncGenerator<Change, void, undefined> {
+  const grants = new LeaseGrants();
+  let reached = from;
+  for (const segment of segments) {
+    for await (const change of readSegment(deps, clusterId, segment, signal)) {
+      if (change.revision > reached + 1n) {
+        throw unusable(segment, `it lacks revision ${reached + 1n}`);
+      }
+      if (change.revision > reached) {
+        reached = change.revision;
+        yield grants.complete(change);
+      } else {
+        grants.skip(change);
+      }
+    }
+    if (reached < segment.last) {
+      throw unusable(segment, `it does not lead to revision ${segment.last}`);
+    }
+  }
+}
+
+async function* readSegment(
+  { store, key }: ReadChangesDeps,
+  clusterId: EtcdId,
+  segment: Segment,
+  signal: AbortSignal,
+): AsyncGenerator<Change, void, undefined> {
+  const { name, keyId } = segment;
+  const keys = keyId === null ? [undefined] : keysOf(key).filter(({ id }) => mayOpen([id], keyId));
+  if (keys.length === 0) {
+    throw new BackupKeyError(
+      `${name} is encrypted with a key that was not given: name the Secret that has its key`,
+    );
+  }
+  for (const each of keys) {
+    const stored = await store.read(name, signal);
+    try {
+      yield* decodeChanges(
+        decompressed(each === undefined ? stored : decrypted(stored, each.bytes)),
+        clusterId,
+      );
+      return;
+    } catch (error) {
+      // The name of a segment of layout 1 has no key ID, so each key is tried.
+      if (!(error instanceof DecryptionError) || each === keys.at(-1)) {
+        throw explained(error, segment);
+      }
+    }
+  }
+}
+
+function explained(error: unknown, segment: Segment): unknown {
+  if (error instanceof DecryptionError) {
+    return new DecryptionError(
+      `${segment.name} cannot be used, since ${error.message}: name the Secret that has its key, or ${remedyFor(segment)}`,
+    );
+  }
+  return error instanceof ChangesUnreadableError || isDecompressionError(error)
+    ? unusable(segment, errorText(error))
+    : error;
+}
+
+function unusable(segment: Segment, why: string): ChangesUnreadableError {
+  return new ChangesUnreadableError(`${segment.name} cannot be used, since ${why}: ${remedyFor(segment)}`);
+}
+
+function remedyFor({ first }: Segment): string {
+  return `restore to revision ${first - 1n} or before`;
+}

@@ -1,0 +1,56 @@
+/** Connects the archive to a real cluster and the system clock. */
+
+import type { ChangesApi } from '../../adapters/etcd/changes-api.ts';
+import { snapshotNameOf } from '../../catalog/backup-names.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import type { Source } from '../backup/find-member.ts';
+import { findMember } from '../backup/find-member.ts';
+import type { BackedUpCluster, TakeBackupDeps } from '../backup/take-backup.ts';
+import { takeBackup } from '../backup/take-backup.ts';
+import type { ArchiveNews, RecordDeps } from './record-changes.ts';
+import { recordChanges } from './record-changes.ts';
+
+type RecordClusterDeps = Pick<
+  TakeBackupDeps,
+  'members' | 'maintenance' | 'snapshots' | 'store' | 'key' | 'compression'
+> & {
+  readonly changes: ChangesApi;
+  readonly maxLagMs: number;
+  /** Returns the URLs at which members may be found now. */
+  readonly clientUrls: (signal: AbortSignal) => Promise<readonly string[]>;
+  readonly onNews: (news: ArchiveNews) => void;
+};
+
+/** Works until `signal` fires. @throws StoreError that a retry cannot cure */
+export function recordCluster(
+  deps: RecordClusterDeps,
+  cluster: Omit<BackedUpCluster, 'clientUrls'>,
+  signal: AbortSignal,
+  time: Pick<RecordDeps, 'clock' | 'random' | 'wallMs'> = {
+    clock: systemClock,
+    random: Math.random,
+    wallMs: Date.now,
+  },
+): Promise<void> {
+  const { clientUrls } = deps;
+  const silent = { onMember: () => {}, onProgress: () => {} };
+  return recordChanges(
+    {
+      ...deps,
+      ...time,
+      findMember: async (scope) => findMember(deps, await clientUrls(scope), scope),
+      takeSnapshot: async ({ clusterId }, timeline, scope) => {
+        const timelineOf = async (source: Source): Promise<number> =>
+          source.clusterId === clusterId ? timeline : 1;
+        const options = { ...deps, ...silent, timelineOf, nameOf: snapshotNameOf, nowMs: time.wallMs };
+        return takeBackup(
+          options,
+          { ...cluster, isContinuous: true, clientUrls: await clientUrls(scope) },
+          scope,
+        );
+      },
+    },
+    cluster,
+    signal,
+  );
+}

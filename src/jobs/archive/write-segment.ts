@@ -1,0 +1,37 @@
+import type { BackupStore } from '../../adapters/storage/backup-store.ts';
+import type { Segment } from '../../catalog/segment-names.ts';
+import type { EtcdId } from '../../model/member.ts';
+import { errorCode } from '../../runtime/error-text.ts';
+import { storeWhole } from '../backup/store-whole.ts';
+import { encodeHeader } from '../format/change-codec.ts';
+import { compressed } from '../format/compression.ts';
+import { encrypted } from '../format/encryption.ts';
+import type { BackupKey } from '../format/key.ts';
+import { readChanges } from './read-changes.ts';
+
+/** Stores encoded changes, and reads them back. Segments are always compressed, which adds a checksum. */
+export async function writeSegment(
+  deps: { readonly store: BackupStore; readonly key: BackupKey | undefined },
+  segment: Segment,
+  clusterId: EtcdId,
+  changes: readonly Uint8Array[],
+  signal: AbortSignal,
+): Promise<void> {
+  const { store, key } = deps;
+  const packed = compressed(chunksOf([encodeHeader(clusterId), ...changes]));
+  try {
+    await storeWhole(store, segment.name, key === undefined ? packed : encrypted(packed, key.bytes), signal);
+  } catch (error) {
+    if (errorCode(error) !== 'STORE_OBJECT_EXISTS') {
+      throw error;
+    }
+    // An earlier attempt stored these changes with another salt. They count only if they can be read.
+    for await (const _ of readChanges(deps, clusterId, [segment], segment.first - 1n, signal)) {
+      signal.throwIfAborted();
+    }
+  }
+}
+
+async function* chunksOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array, void, undefined> {
+  yield* chunks;
+}

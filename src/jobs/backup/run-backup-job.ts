@@ -1,0 +1,135 @@
+/** The Job of one backup: takes it, reports its progress, and applies the retention policy. */
+
+import type { BackupStore } from '../../adapters/storage/backup-store.ts';
+import type { BackupManifest } from '../../catalog/manifest.ts';
+import type { ManifestCache } from '../../catalog/read-catalog.ts';
+import { isBackupObject } from '../../catalog/read-catalog.ts';
+import type { BackupOrder } from '../../resources/backup/backup-order.ts';
+import {
+  JOB_VARIABLE,
+  ORDER_VARIABLE,
+  parseBackupOrder,
+  STATUS_OWNERS,
+} from '../../resources/backup/backup-order.ts';
+import { errorText } from '../../runtime/error-text.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
+import { beginRun } from '../job/begin-run.ts';
+import type { Environment } from '../job/job-status.ts';
+import { openJobStatus } from '../job/job-status.ts';
+import { openCluster } from '../job/open-cluster.ts';
+import type { OpenedStore } from '../job/open-ordered-store.ts';
+import { openOrderedStore } from '../job/open-ordered-store.ts';
+import { catalogStatusOf, folderOfOrder, listStore, ownerOf } from '../job/report-catalog.ts';
+import { LEFTOVER_AGE_MS } from '../retention/plan-retention.ts';
+import { pruneBackups } from '../retention/prune-backups.ts';
+import { completedStatus, failedStatus, runningStatus } from './report-backup.ts';
+import { takeCatalogedBackup } from './take-cataloged-backup.ts';
+
+/** Rejects with the error after the status reports it. */
+export async function runBackupJob(
+  environment: Environment,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const order = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
+  await using status = openJobStatus(environment, logger);
+  const run = await beginRun(status.api, order, environment[JOB_VARIABLE] ?? '', signal);
+  const writer = status.writerOf(run, STATUS_OWNERS.backup);
+  const begun = { startTime: timestampOf(Date.now()), observedGeneration: run.generation };
+  const cache: ManifestCache = new Map();
+  await using cleanUps = new AsyncDisposableStack();
+  let store: BackupStore;
+  try {
+    const opened = cleanUps.use(await openOrderedStore(order));
+    store = opened.store;
+    const onProgress = (member: string, bytes: number): void =>
+      writer.soon(() => runningStatus(begun, member, bytes), signal);
+    const manifest = await backUp(order, { ...opened, onProgress, cache }, signal);
+    logger.info({ stored: manifest.stored.name, revision: manifest.etcd.revision }, 'backup stored');
+    await writer.settle(completedStatus(begun, manifest, store.place, Date.now()), signal);
+  } catch (error) {
+    await writer.settle(failedStatus(begun, error), signal).catch(() => undefined);
+    throw error;
+  }
+  if (order.schedule !== null) {
+    const success = { lastSuccessfulTime: timestampOf(Date.now()) };
+    await status.writerOf(order.backup, STATUS_OWNERS.backup).settle(success, signal);
+  }
+  // The backup is stored, so a failure from here on must not make Kubernetes take another one.
+  try {
+    const retentionError = await cleanUp(store, order, cache, logger, signal);
+    const catalog = catalogStatusOf(order, {
+      ...(await listStore(store, order, signal, cache)),
+      retentionError,
+    });
+    await status.writerOf(order.backup, STATUS_OWNERS.catalog).settle({ catalog }, signal);
+  } catch (error) {
+    logger.warn({ why: errorText(error) }, 'failed to report the catalog');
+  }
+}
+
+type BackUpDeps = Pick<OpenedStore, 'store' | 'key'> & {
+  readonly onProgress: (member: string, bytes: number) => void;
+  readonly cache: ManifestCache;
+};
+
+async function backUp(order: BackupOrder, deps: BackUpDeps, signal: AbortSignal): Promise<BackupManifest> {
+  const { store, key, onProgress, cache } = deps;
+  const { backup, schedule } = order;
+  const cluster = await openCluster(order);
+  let member = '';
+  try {
+    return await takeCatalogedBackup(
+      {
+        ...{ ...cluster, store, key, nowMs: Date.now },
+        compression: order.compression ? 'zstd' : 'none',
+        onMember: ({ status }) => {
+          member = status.memberId;
+        },
+        onProgress: (bytes) => onProgress(member, bytes),
+      },
+      {
+        ...{ ...order.cluster, namespace: backup.namespace, clientUrls: cluster.clientUrls },
+        schedule: schedule === null ? null : backup.name,
+        isContinuous: schedule?.maxLagMs !== undefined,
+      },
+      signal,
+      cache,
+    );
+  } finally {
+    cluster.close();
+  }
+}
+
+/** Returns why expired backups remain, if any do. */
+async function cleanUp(
+  store: BackupStore,
+  order: BackupOrder,
+  cache: ManifestCache,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const folder = folderOfOrder(order);
+  const { maxBackups, maxAgeMs, keep } = order.schedule?.retention ?? {};
+  const owner = { ...ownerOf(order), schedule: order.schedule === null ? null : order.backup.name };
+  const { removed, refused } = await pruneBackups(
+    store,
+    folder,
+    owner,
+    { maxBackups, maxAgeMs, keep },
+    Date.now(),
+    signal,
+    cache,
+  );
+  logger[refused === undefined ? 'info' : 'warn'](
+    { removed: removed.length, why: refused },
+    'retention applied',
+  );
+  await store
+    .tidy({ prefix: folder, isOwn: isBackupObject, olderThanMs: LEFTOVER_AGE_MS }, signal)
+    .catch((error: unknown) =>
+      logger.warn({ why: errorText(error) }, 'failed to remove interrupted uploads'),
+    );
+  return refused;
+}

@@ -1,0 +1,24 @@
+import type { ChangesApi } from '../../adapters/etcd/changes-api.ts';
+import { folderOf, snapshotNameOf } from '../../catalog/backup-names.ts';
+import type { BackupManifest } from '../../catalog/manifest.ts';
+import type { ManifestCache } from '../../catalog/read-catalog.ts';
+import { readCatalog } from '../../catalog/read-catalog.ts';
+import { continuityOf } from '../archive/continuity.ts';
+import type { Source } from './find-member.ts';
+import type { BackedUpCluster, TakeBackupDeps } from './take-backup.ts';
+import { takeBackup } from './take-backup.ts';
+
+type CatalogedBackupDeps = Omit<TakeBackupDeps, 'nameOf' | 'timelineOf'> & { readonly changes: ChangesApi };
+
+/** Stores a backup in the history that the cluster continues, or starts a new history if the cluster was rolled back. */
+export async function takeCatalogedBackup(
+  deps: CatalogedBackupDeps,
+  cluster: BackedUpCluster,
+  signal: AbortSignal,
+  cache?: ManifestCache,
+): Promise<BackupManifest> {
+  const { histories } = await readCatalog(deps.store, folderOf(cluster), signal, cache);
+  const timelineOf = async (source: Source): Promise<number> =>
+    (await continuityOf(deps, histories, source, signal)).timeline;
+  return takeBackup({ ...deps, nameOf: snapshotNameOf, timelineOf }, cluster, signal);
+}

@@ -1,0 +1,179 @@
+/** The Job that defragments a cluster: one voter after another, and only those that are worth it. */
+import { isSendingSnapshot } from '../../adapters/etcd/snapshot-streams.ts';
+import { createHttpObjectApi } from '../../adapters/kube/http-object-api.ts';
+import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
+import type { PodEvictor, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
+import { type EtcdId, isStarted, type Member, votersOf } from '../../model/member.ts';
+import { type AskedVoter, type DefragStep, planDefrag } from '../../model/plan-defrag.ts';
+import {
+  DEFRAG_ORDER_VARIABLE,
+  type DefragOrder,
+  parseDefragOrder,
+} from '../../resources/maintenance/defrag-order.ts';
+import { API_ACCESS_PATH } from '../../resources/paths.ts';
+import { PORTS } from '../../resources/ports.ts';
+import { pause } from '../../runtime/abort.ts';
+import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import { confirmedList } from '../backup/find-member.ts';
+import { type ClusterAccess, openCluster } from '../job/open-cluster.ts';
+import { replacePod } from './replace-pod.ts';
+
+/** A member that was handed the leadership, or was defragmented, is back within this. */
+const LOOK_AGAIN_MS = 1_000;
+/** A backup of the largest database takes less, and so does writing it anew. Kubernetes tries the Job again later. */
+const WAIT_MS_MAX = 30 * 60_000;
+
+class DefragDelayedError extends Error {
+  readonly code = 'DEFRAG_DELAYED';
+}
+
+/** @throws DefragDelayedError where not all members serve for half an hour */
+export async function runDefrag(
+  environment: Readonly<Record<string, string | undefined>>,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const order = parseDefragOrder(environment[DEFRAG_ORDER_VARIABLE] ?? '');
+  const { cluster, namespace, members } = order;
+  const access = await openCluster({ cluster: { name: cluster }, backup: { namespace }, members });
+  const http = createHttpClient();
+  const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
+  const api = createHttpObjectApi({ transport, fieldManager: 'quorate-defrag' });
+  try {
+    await new DefragRun({ order, access, http, api, logger }).run(signal);
+  } finally {
+    access.close();
+    await Promise.all([http.close(), transport.close()]);
+  }
+}
+
+type DefragRunDeps = {
+  readonly order: DefragOrder;
+  readonly access: ClusterAccess;
+  readonly http: HttpClient;
+  readonly api: PodEvictor & Pick<RecordKeeper, 'read'>;
+  readonly logger: Logger;
+};
+
+class DefragRun {
+  readonly #deps: DefragRunDeps;
+  readonly #defragmented = new Set<EtcdId>();
+  readonly #restarted = new Set<EtcdId>();
+  readonly #led = new Set<EtcdId>();
+  #waitingSinceMs = performance.now();
+
+  constructor(deps: DefragRunDeps) {
+    this.#deps = deps;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { order, access, http, logger } = this.#deps;
+    const progress = { defragmented: this.#defragmented, restarted: this.#restarted, led: this.#led };
+    while (!signal.aborted) {
+      const step = planDefrag(await askVoters(access, http, signal), progress, order);
+      if (step.kind === 'done') {
+        const members = new Set([...this.#defragmented, ...this.#restarted]).size;
+        logger.info({ members }, 'nothing more to defragment');
+        return;
+      }
+      await this.#take(step, signal);
+      await pause(LOOK_AGAIN_MS, signal);
+    }
+    throw new Error('the Job was stopped before it had defragmented all members');
+  }
+
+  async #take(step: Exclude<DefragStep, { kind: 'done' }>, signal: AbortSignal): Promise<void> {
+    const { access, logger } = this.#deps;
+    switch (step.kind) {
+      case 'wait':
+        this.#wait(step.why);
+        return;
+      case 'hand-over':
+        logger.info(
+          { leader: step.leader.name },
+          'handing over the leadership, to defragment the leader last',
+        );
+        await access.members.moveLeader(urlOf(step.leader), step.target, signal);
+        this.#led.add(step.leader.id);
+        return;
+      case 'restart':
+        await this.#restart(step.member, signal);
+        return;
+      case 'defragment': {
+        if (this.#restarted.has(step.member.id)) {
+          logger.warn(
+            { member: step.member.name },
+            'no restart has defragmented it: its clients have to wait',
+          );
+        }
+        const answer = await access.maintenance.defragment(urlOf(step.member), signal);
+        logger.info({ member: step.member.name, answer: answer.kind }, 'defragmented');
+        this.#defragmented.add(step.member.id);
+        this.#waitingSinceMs = performance.now();
+      }
+    }
+  }
+
+  async #restart({ name, id }: Member, signal: AbortSignal): Promise<void> {
+    const { api, order, logger } = this.#deps;
+    const pod = { namespace: order.namespace, name };
+    const outcome = await replacePod(api, pod, WAIT_MS_MAX, signal);
+    switch (outcome.kind) {
+      case 'replaced':
+        logger.info({ member: name }, 'restarted, which defragments it');
+        this.#restarted.add(id);
+        this.#waitingSinceMs = performance.now();
+        return;
+      case 'refused':
+        logger.warn(
+          { member: name, why: outcome.why },
+          'its Pod may not be replaced: its clients have to wait',
+        );
+        this.#restarted.add(id);
+        return;
+      case 'refused-for-now':
+        this.#wait(outcome.why);
+        return;
+      case 'still-away':
+        throw new DefragDelayedError(`${name} was restarted to be defragmented, and ${outcome.why}`);
+    }
+  }
+
+  #wait(why: string): void {
+    if (performance.now() - this.#waitingSinceMs > WAIT_MS_MAX) {
+      throw new DefragDelayedError(`nothing was defragmented for half an hour: ${why}`);
+    }
+  }
+}
+
+async function askVoters(
+  { members, maintenance, clientUrls }: ClusterAccess,
+  http: HttpClient,
+  signal: AbortSignal,
+): Promise<readonly AskedVoter[]> {
+  const { members: listed } = await confirmedList(members, clientUrls, signal);
+  return Promise.all(
+    votersOf(listed)
+      .filter(isStarted)
+      .map(async (member) => {
+        const status = await maintenance.status(urlOf(member), signal);
+        return {
+          member,
+          status: status.kind === 'answered' ? status.value : undefined,
+          isSendingSnapshot: await isSendingSnapshot(http, metricsUrlOf(member), signal),
+        };
+      }),
+  );
+}
+
+function urlOf({ clientUrls }: Member): string {
+  return clientUrls[0] ?? '';
+}
+
+/** Always plain HTTP. */
+function metricsUrlOf(member: Member): string {
+  const url = new URL(urlOf(member));
+  return `http://${url.hostname}:${PORTS.metrics}`;
+}

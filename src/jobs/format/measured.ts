@@ -1,0 +1,17 @@
+import { createHash } from 'node:crypto';
+import type { ByteStream, StreamFacts } from '../../runtime/byte-stream.ts';
+
+/** The same bytes; once the last has gone by, `onEnd` hears how many there were and their hash. */
+export async function* measured(
+  bytes: ByteStream,
+  onEnd: (facts: StreamFacts) => void,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  const hash = createHash('sha256');
+  let count = 0;
+  for await (const chunk of bytes) {
+    hash.update(chunk);
+    count += chunk.length;
+    yield chunk;
+  }
+  onEnd({ bytes: count, sha256: hash.digest('hex') });
+}

@@ -1,0 +1,53 @@
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { RecordKeeper } from '../../adapters/kube/object-api.ts';
+import { failureText } from '../../adapters/kube/outcome.ts';
+import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import { type BackupOrder, JOB_ANNOTATION, SCHEDULE_LABEL } from '../../resources/backup/backup-order.ts';
+import { runNameOf } from '../../resources/backup/run-name.ts';
+
+/** The EtcdBackup whose status tells how it goes. */
+export type Reported = BackupOrder['backup'];
+
+/**
+ * The EtcdBackup of this run: the one that was applied, or for a schedule one of its own, named after the Job, so that a
+ * Pod that comes after a killed one goes on with the same.
+ */
+export async function beginRun(
+  api: Pick<RecordKeeper, 'create' | 'read'>,
+  { backup, schedule }: BackupOrder,
+  job: string,
+  signal: AbortSignal,
+): Promise<Reported> {
+  if (schedule === null) {
+    return backup;
+  }
+  const { namespace } = backup;
+  const name = runNameOf(job);
+  const object = {
+    apiVersion: ETCD_BACKUP.apiVersion,
+    kind: ETCD_BACKUP.kind,
+    metadata: {
+      name,
+      namespace,
+      labels: { [SCHEDULE_LABEL]: backup.name },
+      annotations: { [JOB_ANNOTATION]: job },
+      ownerReferences: [
+        { apiVersion: ETCD_BACKUP.apiVersion, kind: ETCD_BACKUP.kind, name: backup.name, uid: backup.uid },
+      ],
+    },
+    spec: schedule.runSpec,
+  };
+  const created = await api.create(ETCD_BACKUP, object, signal);
+  if (created.kind === 'done') {
+    return reportedOf(created.value, namespace);
+  }
+  const found = await api.read(ETCD_BACKUP, { namespace, name }, signal);
+  if (found.kind === 'done') {
+    return reportedOf(found.value, namespace);
+  }
+  throw new Error(`no EtcdBackup can be made for this run: ${failureText(created)}`);
+}
+
+function reportedOf({ metadata }: LiveObject, namespace: string): Reported {
+  return { name: metadata.name, namespace, uid: metadata.uid, generation: metadata.generation ?? 1 };
+}

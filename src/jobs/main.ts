@@ -1,0 +1,62 @@
+/** The program of all Job Pods. It is separate from the agent, so that no agent loads the libraries of the stores. */
+
+import { writeFileSync } from 'node:fs';
+import { PERMANENT_EXIT_CODE } from '../resources/backup/job-pod.ts';
+import { errorText } from '../runtime/error-text.ts';
+import { createLogger } from '../runtime/logger.ts';
+import { runArchive } from './archive/run-archive.ts';
+import { runBackupJob } from './backup/run-backup-job.ts';
+import { runDefrag } from './defrag/run-defrag.ts';
+import { isPermanent, problemOf } from './job/job-errors.ts';
+import { runCheck } from './restore/run-check.ts';
+import { runRestoreJob } from './restore/run-restore-job.ts';
+import { runDrill } from './verify/run-drill.ts';
+
+const TERMINATION_LOG = '/dev/termination-log';
+
+/** The kubelet keeps 4,096 bytes of a termination message. */
+const MESSAGE_CHARS_MAX = 1_000;
+
+const TASKS = {
+  restore: runRestoreJob,
+  archive: runArchive,
+  check: runCheck,
+  drill: runDrill,
+  defrag: runDefrag,
+};
+
+const stop = new AbortController();
+for (const name of ['SIGTERM', 'SIGINT'] as const) {
+  process.once(name, () => stop.abort());
+}
+
+const logger = createLogger('info', {});
+const run = TASKS[process.argv[2] as keyof typeof TASKS] ?? runBackupJob;
+
+// If a library leaves a promise pending and the event loop drains, the Job must not count as complete.
+process.exitCode = 1;
+
+run(process.env, logger, stop.signal).then(
+  () => exit(0),
+  (error: unknown) => {
+    logger.error({ err: error instanceof Error ? error : undefined }, errorText(error));
+    const { reason, message } = problemOf(error);
+    try {
+      // The operator reads this message even if the Job could not reach the API server.
+      writeFileSync(
+        TERMINATION_LOG,
+        JSON.stringify({ reason, message: message.slice(0, MESSAGE_CHARS_MAX) }),
+        { flag: 'r+' },
+      );
+    } catch {
+      // The file exists only in a Pod.
+    }
+    exit(isPermanent(error) ? PERMANENT_EXIT_CODE : 1);
+  },
+);
+
+/** A stalled connection of a library must not keep the Pod running. */
+function exit(code: number): void {
+  process.exitCode = code;
+  setTimeout(() => process.exit(code), 1_000).unref();
+}

@@ -1,0 +1,64 @@
+/** Builds the data directory that a restore asks for. */
+
+import { ENDINGS, historyIdOf, MANIFEST_ENDING } from '../../catalog/backup-names.ts';
+import type { BackupManifest } from '../../catalog/manifest.ts';
+import { NoBackupError, readManifest } from '../../catalog/read-manifest.ts';
+import type { BackupPick } from '../../resources/restore/restore-order.ts';
+import { errorCode } from '../../runtime/error-text.ts';
+import { readChanges } from '../archive/read-changes.ts';
+import type { BuildDataDeps, DataWish } from './build-data.ts';
+import { buildData } from './build-data.ts';
+import { planSource } from './plan-source.ts';
+import type { Replay } from './replay-changes.ts';
+import { resolvePick } from './resolve-pick.ts';
+
+type BuildPickedDeps = BuildDataDeps & Pick<Replay, 'etcd' | 'pieceBytes'>;
+
+export type BuiltData = {
+  /** The manifest of the snapshot that was used. */
+  readonly manifest: BackupManifest;
+  /** The revision of the data before it was raised. */
+  readonly revision: bigint;
+};
+
+/** Errors that concern one snapshot, so that an older snapshot with more changes may still work. */
+const SNAPSHOT_ERRORS = ['BACKUP_UNFIT', 'BACKUP_DAMAGED', 'SNAPSHOT_UNUSABLE', 'STORE_OBJECT_MISSING'];
+
+/** Builds the data of one named backup, or of a point that the catalog leads to. */
+export async function buildPicked(
+  deps: BuildPickedDeps,
+  requested: BackupPick,
+  wish: DataWish,
+  workFolder: string,
+  signal: AbortSignal,
+): Promise<BuiltData> {
+  const { store, etcd, pieceBytes } = deps;
+  const pick = await resolvePick(store, requested, signal);
+  if (pick.kind === 'named') {
+    const manifest = await readManifest(store, `${pick.name.replace(ENDINGS, '')}${MANIFEST_ENDING}`, signal);
+    const history = historyIdOf(manifest.cluster);
+    if (pick.history !== undefined && pick.history.toLowerCase() !== history) {
+      throw new NoBackupError(
+        `${manifest.stored.name} belongs to history ${history}, not to ${pick.history}`,
+      );
+    }
+    await buildData(deps, manifest, wish, workFolder, signal);
+    return { manifest, revision: BigInt(manifest.etcd.revision) };
+  }
+  const { history, revision, isExact, routes } = await planSource(deps, pick, Date.now(), signal);
+  let firstError: unknown;
+  for (const { snapshot, segments } of routes) {
+    const changesAfter = (from: bigint) => readChanges(deps, history.clusterId, segments, from, signal);
+    const replay = isExact || segments.length > 0 ? { etcd, revision, changesAfter, pieceBytes } : undefined;
+    try {
+      await buildData(deps, snapshot.manifest, wish, workFolder, signal, replay);
+      return { manifest: snapshot.manifest, revision };
+    } catch (error) {
+      if (!SNAPSHOT_ERRORS.includes(errorCode(error) ?? '')) {
+        throw error;
+      }
+      firstError ??= error;
+    }
+  }
+  throw firstError;
+}

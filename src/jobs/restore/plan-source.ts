@@ -1,0 +1,127 @@
+/** Decides from the catalog which snapshot and changes a restore uses. */
+
+import type { BackupStore } from '../../adapters/storage/backup-store.ts';
+import type { History } from '../../catalog/history.ts';
+import { describeHistory, isUsable, keyIdOf, mayOpen, newestRevisionOf } from '../../catalog/history.ts';
+import { locateTime } from '../../catalog/locate-time.ts';
+import { readCatalog } from '../../catalog/read-catalog.ts';
+import { NoBackupError } from '../../catalog/read-manifest.ts';
+import type { Route } from '../../catalog/routes.ts';
+import { routesTo } from '../../catalog/routes.ts';
+import type { RestoreTarget } from '../../catalog/select-history.ts';
+import { describeTarget, PointMissingError, selectHistory } from '../../catalog/select-history.ts';
+import type { BackupPick } from '../../resources/restore/restore-order.ts';
+import { readChanges } from '../archive/read-changes.ts';
+import type { BackupKey } from '../format/key.ts';
+import { keyIdsOf } from '../format/key.ts';
+
+export type RestoreSourcePlan = {
+  readonly history: History;
+  readonly revision: bigint;
+  /** If false, a snapshot that holds a few revisions more than its name says is acceptable. */
+  readonly isExact: boolean;
+  readonly routes: readonly Route[];
+};
+
+type SourceDeps = { readonly store: BackupStore; readonly key: BackupKey | undefined };
+
+type FolderPick = Extract<BackupPick, { readonly kind: 'newest' }>;
+
+/** @throws NoBackupError, HistoryAmbiguousError, PointMissingError, BackupKeyError, StoreError */
+export async function planSource(
+  deps: SourceDeps,
+  pick: FolderPick,
+  nowMs: number,
+  signal: AbortSignal,
+): Promise<RestoreSourcePlan> {
+  const { store, key } = deps;
+  const { histories } = await readCatalog(store, pick.folder, signal);
+  const target = targetOf(pick, nowMs);
+  const place = `${store.place}${pick.folder}`;
+  const history = selectHistory(histories, { ...pick, place, target });
+  const keyIds = keyIdsOf(key);
+  const revision = history.isContinuous
+    ? await archivedRevision(deps, history, pick, target, signal)
+    : snapshotRevision(history, pick, target, place);
+  const { archived } = pick;
+  // A status that the store contradicts means that objects were lost, or that the path is wrong.
+  const isContradicted =
+    archived !== undefined &&
+    (archived.history === history.id
+      ? revision < archived.revision
+      : pick.history === undefined && !histories.some(({ id }) => id === archived.history));
+  if (target.kind === 'latest' && isContradicted) {
+    throw new PointMissingError(
+      `the archive reported revision ${archived.revision} of history ${archived.history}, but ${place} leads only to revision ${revision} of history ${history.id}; to accept that, restore revision ${revision}`,
+    );
+  }
+  const isExact = history.isContinuous && target.kind !== 'latest';
+  return { history, revision, isExact, routes: routesTo(history, revision, keyIds) };
+}
+
+/** A time in the future asks for the latest state. */
+function targetOf({ untilMs, untilRevision }: FolderPick, nowMs: number): RestoreTarget {
+  if (untilRevision !== undefined) {
+    return { kind: 'revision', revision: BigInt(untilRevision) };
+  }
+  return untilMs === undefined || untilMs > nowMs ? { kind: 'latest' } : { kind: 'time', timeMs: untilMs };
+}
+
+/** Without changes, the result is the newest snapshot that is not past the target. */
+function snapshotRevision(
+  history: History,
+  { schedule }: FolderPick,
+  target: RestoreTarget,
+  place: string,
+): bigint {
+  const newest = history.snapshots.findLast(
+    (each) =>
+      (schedule === undefined || each.schedule === schedule) &&
+      (target.kind !== 'revision' || each.revision <= target.revision) &&
+      (target.kind !== 'time' || each.takenAtMs <= target.timeMs),
+  );
+  if (newest === undefined) {
+    throw new NoBackupError(
+      `history ${describeHistory(history)} has no backup of the schedule ${schedule} for ${describeTarget(target)}; restore from the path ${place}, or select an older history`,
+    );
+  }
+  return BigInt(newest.revision);
+}
+
+async function archivedRevision(
+  deps: SourceDeps,
+  history: History,
+  pick: FolderPick,
+  target: RestoreTarget,
+  signal: AbortSignal,
+): Promise<bigint> {
+  const keyIds = keyIdsOf(deps.key);
+  if (target.kind !== 'time') {
+    return target.kind === 'revision' ? target.revision : latestRevision(history, pick.schedule, keyIds);
+  }
+  const { history: id, revision = 0, timeMs } = pick.archived ?? {};
+  const confirmed =
+    id === history.id && timeMs !== undefined ? { revision: BigInt(revision), timeMs } : undefined;
+  const { floor, segment } = locateTime(history, target.timeMs, { keyIds, confirmed });
+  let reached = floor;
+  for await (const change of readChanges(deps, history.clusterId, segment ? [segment] : [], floor, signal)) {
+    if (change.seenAtMs > target.timeMs) {
+      break;
+    }
+    reached = change.revision;
+  }
+  return reached;
+}
+
+/** What another EtcdBackup has stored with another key does not block the restore of a schedule. */
+function latestRevision(history: History, schedule: string | undefined, keyIds: readonly string[]): bigint {
+  if (schedule === undefined) {
+    return newestRevisionOf(history);
+  }
+  const snapshots = history.snapshots.filter(
+    (each) => each.schedule === schedule || (isUsable(each) && mayOpen(keyIds, keyIdOf(each))),
+  );
+  const ownKeys = snapshots.filter(isUsable).flatMap((each) => keyIdOf(each) ?? []);
+  const segments = history.segments.filter(({ keyId }) => mayOpen([...keyIds, ...ownKeys], keyId));
+  return newestRevisionOf({ snapshots, segments }) || newestRevisionOf(history);
+}

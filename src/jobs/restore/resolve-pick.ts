@@ -1,0 +1,48 @@
+/** Accepts a backup's path in every form that a user may copy: as the status shows it, relative, or as a folder. */
+
+import type { BackupStore } from '../../adapters/storage/backup-store.ts';
+import { ENDINGS, readSnapshotName } from '../../catalog/backup-names.ts';
+import { NoBackupError } from '../../catalog/read-manifest.ts';
+import type { BackupPick } from '../../resources/restore/restore-order.ts';
+
+/** Returns `pick` with a path relative to the store. A folder selects its newest backup. */
+export async function resolvePick(
+  store: BackupStore,
+  pick: BackupPick,
+  signal: AbortSignal,
+): Promise<BackupPick> {
+  if (pick.kind === 'newest') {
+    return { ...pick, folder: asFolder(relativePath(store, pick.folder)) };
+  }
+  const name = relativePath(store, pick.name);
+  return !ENDINGS.test(name) && (await holdsBackups(store, asFolder(name), signal))
+    ? {
+        kind: 'newest',
+        folder: asFolder(name),
+        ...(pick.history === undefined ? {} : { history: pick.history }),
+      }
+    : { ...pick, name };
+}
+
+function relativePath({ place }: BackupStore, path: string): string {
+  if (asFolder(path).startsWith(place)) {
+    return path.slice(place.length);
+  }
+  if (/^(\w+:\/)?\//.test(path)) {
+    throw new NoBackupError(`${path} is outside the configured store ${place}`);
+  }
+  return path;
+}
+
+function asFolder(path: string): string {
+  return path === '' || path.endsWith('/') ? path : `${path}/`;
+}
+
+async function holdsBackups(store: BackupStore, folder: string, signal: AbortSignal): Promise<boolean> {
+  for await (const { name } of store.list(folder, signal)) {
+    if (readSnapshotName(name) !== undefined) {
+      return true;
+    }
+  }
+  return false;
+}

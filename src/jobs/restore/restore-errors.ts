@@ -1,0 +1,41 @@
+/** Reports the error of a restore, with the field to change if no retry can cure it. */
+import type { RestoreJobReport } from '../../api/types/etcd-restore.ts';
+import type { RestoreOrder } from '../../resources/restore/restore-order.ts';
+import { errorCode } from '../../runtime/error-text.ts';
+import { isPermanent, problemOf } from '../job/job-errors.ts';
+
+const BACKUP = 'spec.backupName or spec.source.path';
+const KEY = 'encryption.keySecret of spec.source, or of the EtcdBackup';
+
+/** A field of the cluster's spec starts with a dot. The errors of stores and Secrets name their field themselves. */
+const FIELDS: Readonly<Record<string, string>> = {
+  BACKUP_MISSING: BACKUP,
+  STORE_OBJECT_MISSING: BACKUP,
+  BACKUP_DAMAGED: BACKUP,
+  SNAPSHOT_DAMAGED: BACKUP,
+  BACKUP_UNFIT: BACKUP,
+  CHANGES_UNREADABLE: 'spec.pointInTime',
+  POINT_MISSING: 'spec.pointInTime (and spec.history, to select a history)',
+  HISTORY_AMBIGUOUS: 'spec.history (--history of kubectl etcd) to one of these IDs',
+  BACKUP_KEY_WRONG: KEY,
+  BACKUP_KEY_UNUSABLE: KEY,
+  BACKUP_UNDECIPHERABLE: KEY,
+  BACKUP_TOO_NEW: '.version',
+  BACKUP_NEEDS_TLS: '.security.tls',
+};
+
+export function errorReportOf(
+  error: unknown,
+  { replaces }: Pick<RestoreOrder, 'replaces'>,
+): RestoreJobReport {
+  const report = { ...problemOf(error), isError: true };
+  const field = FIELDS[errorCode(error) ?? ''];
+  if (field === undefined) {
+    return isPermanent(error)
+      ? { ...report, message: `${report.message} Then restore again under a new name.`, isPermanent: true }
+      : report;
+  }
+  const ofCluster = replaces === null ? `spec.clusterTemplate${field}` : `spec${field} of the EtcdCluster`;
+  const remedy = `Change ${field.startsWith('.') ? ofCluster : field}, and restore again under a new name.`;
+  return { ...report, message: `${report.message} ${remedy}`, isPermanent: true };
+}

@@ -1,0 +1,98 @@
+/** The Job of an EtcdRestore: prepares the data for the cluster's first member, and serves it until it is removed. */
+
+import { once } from 'node:events';
+import { createHttpObjectApi } from '../../adapters/kube/http-object-api.ts';
+import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
+import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
+import { serveData } from '../../adapters/transfer/serve-data.ts';
+import { ETCD_RESTORE } from '../../api/own-kinds.ts';
+import type { EtcdRestoreStatus, RestoreJobReport } from '../../api/types/etcd-restore.ts';
+import { historyIdOf } from '../../catalog/backup-names.ts';
+import { API_ACCESS_PATH, TLS_PATH } from '../../resources/paths.ts';
+import {
+  POD_ADDRESS_VARIABLE,
+  POD_UID_VARIABLE,
+  parseRestoreOrder,
+  RESTORE_ORDER_VARIABLE,
+  RESTORE_PORT,
+  type RestoreOrder,
+} from '../../resources/restore/restore-order.ts';
+import { urlHostOf } from '../../runtime/ip-address.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import type { Environment } from '../job/job-status.ts';
+import { readIdentity } from '../job/read-identity.ts';
+import { StatusWriter } from '../job/status-writer.ts';
+import { type PreparedCopy, prepareCopy } from './prepare-copy.ts';
+import { errorReportOf } from './restore-errors.ts';
+import { whatIsLost } from './what-is-lost.ts';
+
+/** Never resolves: the operator deletes the Job when it is done. A Pod that is evicted must fail, to be replaced. */
+export async function runRestoreJob(
+  environment: Environment,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const order = parseRestoreOrder(environment[RESTORE_ORDER_VARIABLE] ?? '');
+  const { generation: _unused, ...object } = order.restore;
+  const podUID = environment[POD_UID_VARIABLE] ?? '';
+  const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
+  const api = createHttpObjectApi({ transport, fieldManager: 'quorate-restore' });
+  const nowMs = (): number => performance.now();
+  const status = new StatusWriter<EtcdRestoreStatus>({ api, type: ETCD_RESTORE, object, logger, nowMs });
+  const downloading: RestoreJobReport = {
+    reason: 'Downloading',
+    message: 'Downloading and verifying the data.',
+  };
+  try {
+    await status.settle({ job: downloading }, signal);
+    const identity = order.isSecure ? await readIdentity(`${TLS_PATH}/agent`) : undefined;
+    // Each Pod produces its own cluster ID, so the ID identifies the data that the seed took.
+    const copy = await prepareCopy(order, `${order.target.token}-${podUID}`, identity, signal);
+    const served = await serveData(copy.dataDirectory, { host: '0.0.0.0', port: RESTORE_PORT, identity });
+    using _server = { [Symbol.dispose]: () => void served.server.close() };
+    const url = `${order.isSecure ? 'https' : 'http'}://${urlHostOf(environment[POD_ADDRESS_VARIABLE] ?? '')}:${RESTORE_PORT}`;
+    const { listSha256, bytes } = served;
+    const { clusterId: clusterID, revision, startRevision } = copy;
+    const member = order.pick.kind === 'survivor' ? { member: order.pick.member } : {};
+    const history = copy.manifest === undefined ? {} : { history: historyIdOf(copy.manifest.cluster) };
+    logger.info({ backup: copy.manifest?.stored.name, url, bytes }, 'data ready');
+    await status.settle(
+      {
+        job: { reason: 'DataReady', message: await summaryOf(order, copy, signal) },
+        data: { url, listSha256, bytes, podUID, clusterID, revision, startRevision, ...member, ...history },
+      },
+      signal,
+    );
+    signal.throwIfAborted();
+    await once(signal, 'abort');
+  } catch (error) {
+    if (!signal.aborted) {
+      await status.settle({ job: errorReportOf(error, order) }, signal);
+      throw error;
+    }
+  } finally {
+    await transport.close();
+  }
+  throw new Error('the restore Job was told to stop, and no longer serves its data');
+}
+
+async function summaryOf(
+  { pick, replaces, restore }: RestoreOrder,
+  { manifest, revision }: PreparedCopy,
+  signal: AbortSignal,
+): Promise<string> {
+  const source =
+    pick.kind === 'survivor'
+      ? `the data of ${pick.member}`
+      : `the backup of ${manifest?.takenAt} in history ${manifest && historyIdOf(manifest.cluster)}`;
+  const ready = `Revision ${revision} was prepared from ${source}.`;
+  if (replaces === null || manifest === undefined) {
+    return ready;
+  }
+  const place = {
+    cluster: { name: replaces.cluster },
+    backup: { namespace: restore.namespace },
+    members: replaces.members,
+  };
+  return `${ready} ${await whatIsLost(place, manifest, BigInt(revision), signal)}`;
+}

@@ -1,0 +1,72 @@
+/** Deletes what retention has expired. A failure here never fails the backup that was just stored. */
+
+import type { BackupStore } from '../../adapters/storage/backup-store.ts';
+import { MANIFEST_ENDING } from '../../catalog/backup-names.ts';
+import type { StoredSnapshot } from '../../catalog/history.ts';
+import type { ManifestCache } from '../../catalog/read-catalog.ts';
+import { readCatalog } from '../../catalog/read-catalog.ts';
+import { errorCode, errorText } from '../../runtime/error-text.ts';
+import type { RetentionPolicy } from './expired-backups.ts';
+import type { RetentionOwner } from './plan-retention.ts';
+import { expiredSnapshots, leftoversOf, obsoleteSegments } from './plan-retention.ts';
+
+export type Pruned = {
+  /** The stems of deleted snapshots, and the names of other deleted objects. */
+  readonly removed: readonly string[];
+  /** Why expired objects remain, such as an object lock. */
+  readonly refused: string | undefined;
+};
+
+/** A day of changes can be 17,000 segments. */
+const PARALLEL_DELETES = 8;
+
+/** `folder` is the cluster's folder; see `folderOf`. */
+export async function pruneBackups(
+  store: BackupStore,
+  folder: string,
+  owner: RetentionOwner,
+  policy: RetentionPolicy,
+  nowMs: number,
+  signal: AbortSignal,
+  cache?: ManifestCache,
+): Promise<Pruned> {
+  const removed: string[] = [];
+  let refused: string | undefined;
+  // A locked object does not keep the others from being deleted.
+  const remove = async (label: string, names: readonly string[]): Promise<boolean> => {
+    try {
+      for (const name of names) {
+        await store.remove(name, signal);
+      }
+      removed.push(label);
+      return true;
+    } catch (error) {
+      if (errorCode(error) !== 'STORE_OBJECT_LOCKED') {
+        throw error;
+      }
+      refused ??= errorText(error);
+      return false;
+    }
+  };
+  try {
+    const catalog = await readCatalog(store, folder, signal, cache);
+    const gone = new Set<StoredSnapshot>();
+    for (const snapshot of expiredSnapshots(catalog, owner, policy, nowMs)) {
+      // Without its manifest, the data is a leftover that a later run removes.
+      if (
+        await remove(snapshot.stem, [`${snapshot.stem}${MANIFEST_ENDING}`, snapshot.manifest.stored.name])
+      ) {
+        gone.add(snapshot);
+      }
+    }
+    const segments = owner.schedule === null ? [] : obsoleteSegments(catalog, owner, gone);
+    const names = [...segments.map((segment) => segment.name), ...leftoversOf(catalog, owner, nowMs)];
+    for (let at = 0; at < names.length; at += PARALLEL_DELETES) {
+      await Promise.all(names.slice(at, at + PARALLEL_DELETES).map((name) => remove(name, [name])));
+    }
+  } catch (error) {
+    signal.throwIfAborted();
+    return { removed, refused: errorText(error) };
+  }
+  return { removed, refused };
+}

@@ -1,0 +1,72 @@
+/** The Job of a restore test: restores the latest state of a schedule, and reports the result in its status. */
+
+import { transitionTime } from '../../api/transition-time.ts';
+import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import type { Condition } from '../../api/types/kubernetes.ts';
+import type { Problem } from '../../model/problem.ts';
+import type { BackupOrder } from '../../resources/backup/backup-order.ts';
+import { ORDER_VARIABLE, parseBackupOrder, STATUS_OWNERS } from '../../resources/backup/backup-order.ts';
+import { schedulePickOf, WORK_PATH } from '../../resources/restore/restore-order.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import { errorCode } from '../../runtime/error-text.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
+import { problemOf } from '../job/job-errors.ts';
+import type { Environment } from '../job/job-status.ts';
+import { openJobStatus } from '../job/job-status.ts';
+import { openOrderedStore } from '../job/open-ordered-store.ts';
+import { readBackupStatus } from '../job/read-backup-status.ts';
+import { folderOfOrder } from '../job/report-catalog.ts';
+import { findEtcdPrograms } from '../restore/etcd-programs.ts';
+import { proveBackup } from './prove-backup.ts';
+
+/** Rejects with the error after the status reports it. */
+export async function runDrill(environment: Environment, logger: Logger, signal: AbortSignal): Promise<void> {
+  const order = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
+  await using status = openJobStatus(environment, logger);
+  const before = await readBackupStatus(status.api, order.backup, signal);
+  const report = (
+    verdict: Condition['status'],
+    problem: Problem,
+    lastVerifiedTime: string | undefined,
+  ): Promise<void> => {
+    const verified = { type: 'Verified', status: verdict };
+    const lastTransitionTime = transitionTime(before.conditions, verified, timestampOf(Date.now()));
+    const conditions = [
+      { ...verified, ...problem, observedGeneration: order.backup.generation, lastTransitionTime },
+    ];
+    // Server-side apply removes a field that its owner leaves out, so a failure repeats the last success.
+    const fields = { conditions, ...(lastVerifiedTime === undefined ? {} : { lastVerifiedTime }) };
+    return status.writerOf(order.backup, STATUS_OWNERS.drill).settle(fields, signal);
+  };
+  try {
+    const message = await drill(order, before, signal);
+    logger.info(message);
+    await report('True', { reason: 'Restored', message }, timestampOf(Date.now()));
+  } catch (error) {
+    if (errorCode(error) === 'BACKUP_MISSING' && before.lastSuccessfulTime === undefined) {
+      await report(
+        'Unknown',
+        { reason: 'BackupAwaited', message: 'The schedule has not stored a backup yet.' },
+        undefined,
+      );
+      return;
+    }
+    await report('False', problemOf(error), before.lastVerifiedTime).catch(() => undefined);
+    throw error;
+  }
+}
+
+async function drill(order: BackupOrder, status: EtcdBackupStatus, signal: AbortSignal): Promise<string> {
+  await using opened = await openOrderedStore(order);
+  const programs = await findEtcdPrograms(signal);
+  const pick = {
+    ...schedulePickOf(folderOfOrder(order), order.backup.name, status),
+    clusterUid: order.cluster.uid,
+  };
+  const deps = { ...opened, programs, clock: systemClock };
+  const { manifest, revision } = await proveBackup(deps, pick, order.cluster.version, WORK_PATH, signal);
+  const replayed = revision - BigInt(manifest.etcd.revision);
+  const changes = replayed === 0n ? '' : `, and ${replayed} later revisions were replayed`;
+  return `The backup of ${manifest.takenAt} was restored into a separate etcd${changes}. That etcd served revision ${revision}.`;
+}

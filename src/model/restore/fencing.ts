@@ -1,0 +1,52 @@
+/** The state Fencing: the surviving members stop etcd, so that their logs can be compared and copied. */
+import { mayHaveMore } from '../last-entry.ts';
+import { chooseSurvivor, NEWEST, survivorText } from '../survivor.ts';
+import { abort, unlessAborted } from './abort.ts';
+import { checkLogEnds, checkQuorumLoss, type Objection } from './checks.ts';
+import type { RestoreAction, Running } from './facts.ts';
+import { enter, wait } from './transitions.ts';
+
+export function planFencing(running: Running): RestoreAction {
+  return unlessAborted(running, chooseWhenFenced(running));
+}
+
+function chooseWhenFenced(running: Running): RestoreAction {
+  const { request, active, cluster } = running;
+  const objection = request && checkQuorumLoss(request, cluster);
+  if (objection?.isFinal) {
+    return abort(running, objection);
+  }
+  const wanted = request?.survivor ?? NEWEST;
+  const held = cluster.survivors.filter(({ isHeld }) => isHeld);
+  const awaited = (active.fenced ?? []).filter(
+    (name) => (wanted === NEWEST || name === wanted) && !held.some((each) => each.name === name),
+  );
+  if (awaited.length > 0) {
+    return wait('MembersStop', `Waiting for ${awaited.join(', ')} to stop etcd and report the raft log.`);
+  }
+  const chosen = chooseSurvivor(wanted, held);
+  if (chosen === undefined) {
+    const which = wanted === NEWEST ? 'No surviving member has' : `${wanted} does not have`;
+    const message = `${which} a readable raft log. Survivors: ${held.map(survivorText).join(', ') || 'none'}. Name another survivor, or restore a backup.`;
+    return abort(running, { reason: 'NoSurvivor', message });
+  }
+  return enter(running, 'Preparing', { survivor: { name: chosen.name, ordinal: chosen.ordinal } });
+}
+
+/** A member that returned after the logs were compared may have writes that the chosen survivor lacks. */
+export function checkLateSurvivors({ request, active, cluster }: Running): Objection | undefined {
+  if (request?.survivor !== NEWEST) {
+    return undefined;
+  }
+  const chosen = cluster.survivors.find(({ name }) => name === active.survivor?.name);
+  if (chosen?.last === undefined) {
+    return checkLogEnds([active.survivor?.name ?? '']);
+  }
+  const others = cluster.survivors.filter((each) => each !== chosen);
+  const newer = others.find(({ last }) => mayHaveMore(last, chosen.last));
+  if (newer !== undefined) {
+    const message = `${survivorText(newer)} returned, and may have writes that ${survivorText(chosen)} lacks. Start another recovery to use its data.`;
+    return { reason: 'NewerSurvivor', message, isFinal: true };
+  }
+  return checkLogEnds(others.filter(({ last }) => last === undefined).map(({ name }) => name));
+}

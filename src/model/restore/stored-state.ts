@@ -1,0 +1,61 @@
+/** Converts between the data of the formation ConfigMap and the state machine's view of it. */
+import { formatDataReturn, parseDataReturn, RETURN_KEY } from '../data-return.ts';
+import { formatFormationRecord, parseFormationRecord } from '../formation-record.ts';
+import { formatHoldNote, HOLD_KEY, type HoldNote, parseHoldNote } from '../hold-note.ts';
+import {
+  formatRestoreRecord,
+  parseRestoreRecord,
+  RESTORES_KEY,
+  type Transaction,
+} from '../restore-record.ts';
+import { formatRestoreSource, parseRestoreSource, RESTORE_KEY } from '../restore-source.ts';
+import type { StateChange, StoredState } from './facts.ts';
+
+export type ConfigMapData = Readonly<Record<string, string>>;
+
+type Invalid = { readonly invalid: string };
+
+export function readStoredState(data: ConfigMapData): StoredState | Invalid {
+  const formation = parseFormationRecord(data['record'] ?? '');
+  if ('invalid' in formation) {
+    return { invalid: `key record: ${formation.invalid}` };
+  }
+  const text = data[RESTORES_KEY];
+  const restores = text === undefined ? undefined : parseRestoreRecord(text);
+  if (restores !== undefined && 'invalid' in restores) {
+    return { invalid: `key ${RESTORES_KEY}: ${restores.invalid}` };
+  }
+  return {
+    formation,
+    restores,
+    source: validOrAbsent(parseRestoreSource(data[RESTORE_KEY] ?? '')),
+    dataReturn: validOrAbsent(parseDataReturn(data[RETURN_KEY] ?? '')),
+    hold: validOrAbsent(parseHoldNote(data[HOLD_KEY] ?? '')),
+  };
+}
+
+/** Returns the data after `change`. Agents of every release read the keys `restore`, `return` and `hold`. */
+export function applyStateChange(data: ConfigMapData, change: StateChange): ConfigMapData {
+  const { [HOLD_KEY]: _derived, ...kept } = data;
+  const { restores, formation, source, dataReturn } = change;
+  const hold = holdOf(restores.active);
+  return {
+    ...kept,
+    [RESTORES_KEY]: formatRestoreRecord(restores),
+    ...(formation === undefined ? {} : { record: formatFormationRecord(formation, data['record']) }),
+    ...(source === undefined ? {} : { [RESTORE_KEY]: formatRestoreSource(source) }),
+    ...(dataReturn === undefined ? {} : { [RETURN_KEY]: formatDataReturn(dataReturn) }),
+    ...(hold === undefined ? {} : { [HOLD_KEY]: formatHoldNote(hold) }),
+  };
+}
+
+/** Members are fenced for exactly as long as a recovery is running and has not reached its cutover. */
+function holdOf(active: Transaction | undefined): HoldNote | undefined {
+  return active?.fenced === undefined || active.from === undefined || active.cutover !== undefined
+    ? undefined
+    : { generation: active.from.generation, by: active.uid, members: active.fenced };
+}
+
+function validOrAbsent<T extends object>(parsed: T | Invalid): T | undefined {
+  return 'invalid' in parsed ? undefined : parsed;
+}

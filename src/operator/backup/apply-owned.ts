@@ -1,0 +1,80 @@
+/** Applies and removes the objects of an EtcdBackup, without touching objects of the same name that belong to others. */
+import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-api.ts';
+import { failureText } from '../../adapters/kube/outcome.ts';
+import type { Problem } from '../../model/problem.ts';
+import type { AppliedObject } from '../../resources/applied-object.ts';
+import { appliedKindOf, CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kinds.ts';
+import { MANAGED_BY } from '../../resources/labels.ts';
+import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { BackupDeps, Workloads } from './backup-deps.ts';
+import { sentenceOf } from './workload-problems.ts';
+
+const WORKLOADS = [JOB, CRON_JOB, DEPLOYMENT];
+
+/** Returns a writer that refuses to take over a Job, a CronJob or a Deployment of another owner. */
+export function carefulWriter(
+  reader: Pick<ObjectReader, 'read'>,
+  writer: Pick<ObjectWriter, 'apply'>,
+): Pick<ObjectWriter, 'apply'> {
+  return {
+    apply: async (type, object, signal) => {
+      const { name, namespace, ownerReferences: [owner] = [] } = object.metadata;
+      const found = WORKLOADS.includes(type)
+        ? await reader.read(type, { name, namespace }, signal)
+        : undefined;
+      if (found === undefined || found.kind === 'not-found') {
+        return writer.apply(type, object, signal);
+      }
+      if (found.kind !== 'done') {
+        return found;
+      }
+      const { labels = {}, ownerReferences = [] } = found.value.metadata;
+      // A backup tool or an orphaning deletion removes the owner, but not the labels.
+      const isOwn =
+        labels['app.kubernetes.io/managed-by'] === MANAGED_BY &&
+        ownerReferences.every((each) => each.kind === owner?.kind && each.name === owner.name);
+      return isOwn
+        ? writer.apply(type, object, signal)
+        : {
+            kind: 'conflict',
+            reason: 'NameTaken',
+            message: 'an object of this name belongs to another owner; rename one of them',
+          };
+    },
+  };
+}
+
+/** Applies every object that is missing or has changed. Returns the first failure. */
+export async function applyOwned(
+  { applied, childOf }: BackupDeps,
+  { uid, namespace }: KeptBackup,
+  objects: readonly AppliedObject[],
+  { jobs, deploymentOf }: Workloads,
+  signal: AbortSignal,
+): Promise<Problem | undefined> {
+  let problem: Problem | undefined;
+  for (const object of objects) {
+    const {
+      kind,
+      metadata: { name },
+    } = object;
+    if (
+      kind === JOB.kind &&
+      (problem !== undefined || jobs.some((job) => job.name === name && job.ownerUid === uid))
+    ) {
+      continue;
+    }
+    const live =
+      kind === DEPLOYMENT.kind ? deploymentOf(name) : childOf(appliedKindOf(object), namespace, name);
+    const outcome = await applied.apply(uid, object, live, signal);
+    if (outcome.kind !== 'done') {
+      const reason =
+        outcome.kind === 'conflict' && outcome.reason === 'NameTaken' ? 'NameTaken' : 'ObjectRefused';
+      problem ??= {
+        reason,
+        message: `Failed to apply the ${kind} ${name}: ${sentenceOf(failureText(outcome))}`,
+      };
+    }
+  }
+  return problem;
+}

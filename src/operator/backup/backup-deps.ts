@@ -1,0 +1,87 @@
+import type { EventRecorder } from '../../adapters/controller-runtime/events/event-recorder.ts';
+import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-api.ts';
+import type { Outcome } from '../../adapters/kube/outcome.ts';
+import { failureText } from '../../adapters/kube/outcome.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
+import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
+import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { ResourceSettings } from '../../resources/resource-settings.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import type { KnownSchedules } from '../cluster/observe/known-schedules.ts';
+import type { Warnings } from '../cluster/observe/warnings.ts';
+import type { AppliedObjects } from '../objects/applied-objects.ts';
+import type { LiveMark } from '../objects/live-mark.ts';
+import type { CachedDeployment, CachedJob, CachedJobPod } from './read-workloads.ts';
+
+export type BackupOptions = {
+  readonly reader: ObjectReader;
+  readonly writer: ObjectWriter;
+  readonly settings: ResourceSettings;
+  /** Returns the cluster `namespace/name` if it can be backed up. */
+  readonly clusterOf: (key: string) => BackupBlueprint['cluster'] | undefined;
+  /** Returns the cached mark of a CronJob, ServiceAccount, Role or RoleBinding. */
+  readonly childOf: (type: ResourceType, namespace: string, name: string) => LiveMark | undefined;
+  /** Receives the health of each schedule, for the status and the metrics of its cluster. */
+  readonly schedules: Pick<KnownSchedules, 'note' | 'forget'>;
+  readonly events: Pick<EventRecorder, 'record'>;
+  readonly logger: Logger;
+  readonly clock: Clock;
+};
+
+export type BackupDeps = BackupOptions & {
+  readonly applied: AppliedObjects;
+  readonly warnings: Warnings;
+};
+
+/** The cached objects that work for one cluster. */
+export type Workloads = {
+  readonly backups: readonly KeptBackup[];
+  readonly jobs: readonly CachedJob[];
+  readonly pods: readonly CachedJobPod[];
+  readonly deploymentOf: (name: string) => CachedDeployment | undefined;
+};
+
+/** Some problems show only in Events, or after a time, so unfinished work is polled. */
+export const POLL: WorkResult = { kind: 'again', afterMs: 10_000 };
+
+/** Writes the status unless the object has changed, and reports a new problem in an Event and in the log. */
+export async function writeStatus(
+  { writer, events, logger }: BackupDeps,
+  backup: KeptBackup,
+  status: EtcdBackupStatus,
+  signal: AbortSignal,
+): Promise<void> {
+  const { name, namespace, uid, resourceVersion } = backup;
+  const outcome = await writer.applyStatus(
+    ETCD_BACKUP,
+    { metadata: { name, namespace, uid, resourceVersion }, status },
+    signal,
+  );
+  if (outcome.kind !== 'done') {
+    throwUnlessChanged(`the status of EtcdBackup ${name}`, outcome);
+    return;
+  }
+  for (const { type, status: holds, reason, message } of status.conditions ?? []) {
+    const before = backup.status.conditions?.find((each) => each.type === type);
+    const isProblem = type === 'Ready' ? holds === 'False' && reason !== 'ClusterMissing' : holds === 'True';
+    if (
+      isProblem &&
+      (before?.reason !== reason || (status.phase === 'Failed' && backup.status.phase !== 'Failed'))
+    ) {
+      const { apiVersion, kind } = ETCD_BACKUP;
+      events.record({ apiVersion, kind, namespace, name, uid }, { type: 'Warning', reason, message });
+      logger.warn({ backup: `${namespace}/${name}`, reason }, message);
+    }
+  }
+}
+
+/** An object that is gone or has changed is reconciled again because of that change. */
+export function throwUnlessChanged(what: string, outcome: Outcome<unknown>): void {
+  if (outcome.kind !== 'done' && outcome.kind !== 'not-found' && outcome.kind !== 'conflict') {
+    throw new Error(`${what}: ${failureText(outcome)}`);
+  }
+}

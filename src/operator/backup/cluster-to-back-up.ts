@@ -1,0 +1,53 @@
+import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
+import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../model/etcd-version.ts';
+import type { RestoreRecord } from '../../model/restore-record.ts';
+import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
+import { blueprintOf } from '../../resources/blueprint.ts';
+import type { ResourceSettings } from '../../resources/resource-settings.ts';
+import { specOfVersion } from '../../resources/spec-of-version.ts';
+import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
+
+/** What a backup has to know of its cluster; undefined while there is nothing in it to back up. */
+export function clusterToBackUp(
+  observed: ClusterObservation | undefined,
+  settings: ResourceSettings,
+): BackupBlueprint['cluster'] | undefined {
+  if (observed === undefined || observed.record.kind !== 'present' || observed.statefulSet === undefined) {
+    return undefined;
+  }
+  const { name, uid, record, statefulSet, cluster } = observed;
+  const version = statefulSet.templateVersion ?? parseEtcdVersion(DEFAULT_ETCD_VERSION);
+  if (record.record.phase !== 'Formed' || version === undefined) {
+    return undefined;
+  }
+  const { namespace } = observed;
+  const spec = specOfVersion(cluster.spec, version, statefulSet.templateImage);
+  const blueprint = blueprintOf({ name, namespace, uid, spec }, settings, 'plain');
+  return 'reason' in blueprint
+    ? undefined
+    : {
+        name,
+        uid,
+        generation: record.record.generation,
+        clusterId: record.record.clusterId,
+        parent: parentOf(record.restores, record.record.clusterId),
+        createdAtMs: Date.parse(cluster.metadata.creationTimestamp ?? '') || 0,
+        isHibernated: statefulSet.replicas === 0,
+        jobPodTemplate: cluster.spec.jobPodTemplate,
+        version,
+        tls: statefulSet.tls,
+        podTemplate: cluster.spec.podTemplate,
+        resources: cluster.spec.resources,
+        image: blueprint.image,
+        volumeSize: String(volumeSizeOf(cluster.spec.storage)),
+        storageClassName: storageClassOf(cluster.spec.storage),
+      };
+}
+
+/** Returns the history that the data with this cluster ID was restored from. */
+function parentOf(restores: RestoreRecord | undefined, clusterId: string): string | undefined {
+  const { active, history = [] } = restores ?? {};
+  return [...(active?.offered ?? []), ...history.map(({ data }) => data)].find(
+    (data) => data?.clusterId === clusterId,
+  )?.parent;
+}

@@ -1,0 +1,150 @@
+/** Watches EtcdBackups and the workloads that they own, and reconciles each backup. */
+
+import type { FollowNews } from '../../adapters/controller-runtime/cache/follow-scope.ts';
+import type { Change } from '../../adapters/controller-runtime/cache/object-store.ts';
+import type { QueueNews, WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import { createWorkQueue } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
+import { POD } from '../../adapters/kube/resource-type.ts';
+import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import { DEPLOYMENT, JOB } from '../../resources/kinds.ts';
+import { CLUSTER_LABEL, MANAGED_BY, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
+import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import { readBackup } from '../../resources/read/read-backup.ts';
+import { Warnings } from '../cluster/observe/warnings.ts';
+import { AppliedObjects } from '../objects/applied-objects.ts';
+import { carefulWriter } from './apply-owned.ts';
+import type { BackupOptions, Workloads } from './backup-deps.ts';
+import type { OfCluster } from './cluster-index.ts';
+import { ClusterIndex, clusterKeyOf } from './cluster-index.ts';
+import { finishJob } from './finish-jobs.ts';
+import { readDeployment, readJob, readJobPod } from './read-workloads.ts';
+import type { ScheduleMemory } from './reconcile-schedule.ts';
+import { reconcileSchedule } from './reconcile-schedule.ts';
+import { reconcileSingle } from './reconcile-single.ts';
+
+type BackupControllerOptions = BackupOptions & {
+  /** Undefined means all namespaces. */
+  readonly namespaces: readonly string[] | undefined;
+  readonly random: () => number;
+  readonly onNews: (type: ResourceType, news: FollowNews) => void;
+  readonly onQueueNews: (news: QueueNews) => void;
+};
+
+type BackupController = {
+  /** Reconciles the schedules and the unfinished backups of the cluster `namespace/name`. */
+  readonly enqueue: (cluster: string) => void;
+  /** Works until `signal` fires. */
+  readonly run: (signal: AbortSignal) => Promise<void>;
+};
+
+const WORKERS = 2;
+
+export function createBackupController(options: BackupControllerOptions): BackupController {
+  const { reader, namespaces, clock, random, onNews } = options;
+  const { deps, forget, reconcile } = createReconciler(options);
+  const watch = <T extends OfCluster>(
+    type: ResourceType,
+    keep: (object: LiveObject) => T,
+    labelSelector: string | undefined,
+    onChange: (change: Change<T>, value: T) => void,
+  ) =>
+    new ClusterIndex<T>(
+      { reader, namespaces, clock, random, type, keep, labelSelector, onNews: (news) => onNews(type, news) },
+      onChange,
+    );
+  const enqueue = (cluster: string): void => {
+    for (const { namespace, name, status, isSchedule } of backups.of(cluster)) {
+      if (isSchedule || (status.phase !== 'Completed' && status.phase !== 'Failed')) {
+        queue.add(`${namespace}/${name}`);
+      }
+    }
+  };
+  const ofOperator = `app.kubernetes.io/managed-by=${MANAGED_BY},${CLUSTER_LABEL}`;
+  const backups = watch(ETCD_BACKUP, readBackup, undefined, (change, backup) => {
+    if ('old' in change && change.old.value.uid !== ('now' in change ? change.now.value.uid : undefined)) {
+      forget(change.old.value);
+    }
+    queue.add(change.key);
+    enqueue(clusterKeyOf(backup));
+  });
+  const jobs = watch(JOB, readJob, ofOperator, (_, job) => enqueue(clusterKeyOf(job)));
+  const deployments = watch(DEPLOYMENT, readDeployment, ofOperator, (_, each) => enqueue(clusterKeyOf(each)));
+  const pods = watch(POD, readJobPod, TARGET_CLUSTER_LABEL, ({ key }, pod) => {
+    finishing.add(key);
+    enqueue(clusterKeyOf(pod));
+  });
+  const work = async (key: string, signal: AbortSignal): Promise<WorkResult> => {
+    const backup = backups.get(key);
+    if (backup === undefined) {
+      return { kind: 'done' };
+    }
+    const cluster = clusterKeyOf(backup);
+    const workloads: Workloads = {
+      ...{ backups: backups.of(cluster), jobs: jobs.of(cluster), pods: pods.of(cluster) },
+      deploymentOf: (name) => deployments.get(`${backup.namespace}/${name}`),
+    };
+    return reconcile(backup, workloads, signal);
+  };
+  const common = { workers: WORKERS, clock, random, onNews: options.onQueueNews };
+  const queue = createWorkQueue({ ...common, work });
+  const finishing = createWorkQueue({
+    ...common,
+    work: async (key, signal) => {
+      const pod = pods.get(key);
+      return pod === undefined ? { kind: 'done' } : finishJob(deps, pod, signal);
+    },
+  });
+  return {
+    enqueue,
+    run: async (signal) => {
+      // A Job that is not in the cache yet would count as missing. A Deployment would only be applied again.
+      const synced = Promise.all([backups, jobs, pods].map(({ reflector }) => reflector.whenSynced(signal)));
+      await Promise.all([
+        ...[backups, jobs, deployments, pods].map(({ reflector }) => reflector.run(signal)),
+        ...[queue, finishing].map((each) => synced.then(() => each.run(signal))),
+      ]);
+    },
+  };
+}
+
+/** Holds what the operator remembers of each backup between reconciles. */
+function createReconciler(options: BackupOptions) {
+  const { reader, writer, clock, schedules } = options;
+  const deps = {
+    ...options,
+    applied: new AppliedObjects(carefulWriter(reader, writer)),
+    warnings: new Warnings(reader, clock),
+  };
+  const memories = new Map<string, ScheduleMemory>();
+  const forget = (backup: KeptBackup): void => {
+    schedules.forget(clusterKeyOf(backup), backup.name);
+    deps.applied.forget(backup.uid);
+    deps.warnings.forget(backup.uid);
+    memories.delete(backup.uid);
+  };
+  const reconcile = async (
+    backup: KeptBackup,
+    workloads: Workloads,
+    signal: AbortSignal,
+  ): Promise<WorkResult> => {
+    if (backup.isDeleted) {
+      forget(backup);
+      return { kind: 'done' };
+    }
+    if (!backup.isSchedule) {
+      return reconcileSingle(deps, backup, workloads, signal);
+    }
+    const memory = memories.get(backup.uid) ?? { desired: undefined, report: undefined, problems: {} };
+    memories.set(backup.uid, memory);
+    return reconcileSchedule(
+      deps,
+      { ...backup, spec: { schedule: '', ...backup.spec } },
+      workloads,
+      memory,
+      signal,
+    );
+  };
+  return { deps, forget, reconcile };
+}

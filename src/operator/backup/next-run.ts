@@ -1,0 +1,28 @@
+import { Cron } from 'croner';
+import { parseCronLine } from '../../api/validation/cron-line.ts';
+
+/** A day that exists only in leap years can be skipped by a change to summer time, but not twice in a row. */
+const SKIPS_MAX = 64;
+
+/** Returns the first time after `afterMs` at which Kubernetes runs the schedule, or undefined if it never does. */
+export function nextRunMs(line: string, zone: string | undefined, afterMs: number): number | undefined {
+  const schedule = parseCronLine(line);
+  if ('everyMs' in schedule) {
+    return afterMs + schedule.everyMs;
+  }
+  const timezone = schedule.timeZone ?? zone ?? 'UTC';
+  // Explicit lists leave no syntax on which the library and Kubernetes could disagree.
+  const cron = new Cron(schedule.fields.map((values) => values?.join(',') ?? '*').join(' '), { timezone });
+  const [, hours] = schedule.fields;
+  const hourFormat = new Intl.DateTimeFormat('en', { timeZone: timezone, hour: 'numeric', hourCycle: 'h23' });
+  let next = cron.nextRun(new Date(afterMs));
+  // If summer time skips the hour of a run, the library moves that run, but Kubernetes omits it.
+  for (
+    let skips = 0;
+    next !== null && hours?.includes(Number(hourFormat.format(next))) === false && skips < SKIPS_MAX;
+    skips++
+  ) {
+    next = cron.nextRun(next);
+  }
+  return next?.getTime();
+}

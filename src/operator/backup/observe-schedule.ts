@@ -1,0 +1,94 @@
+/** Gathers the facts from which the health of a schedule is derived. */
+import { archiveNameOf } from '../../resources/backup/archive-deployment.ts';
+import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
+import { drillNameOf } from '../../resources/backup/drill-job.ts';
+import { CRON_JOB } from '../../resources/kinds.ts';
+import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { BackupDeps, Workloads } from './backup-deps.ts';
+import { failedAttemptOf } from './failed-attempt.ts';
+import type { CachedJob } from './read-workloads.ts';
+import type { ScheduleMemory } from './reconcile-schedule.ts';
+import type { ObservedRun, ScheduleFacts } from './schedule-health.ts';
+import { backupDueMs, START_MS_MAX } from './schedule-health.ts';
+import { currentCatalog, lastSuccessMsOf } from './schedule-status.ts';
+import { archivePodProblem, isFinishedJob, jobProblem, stuckObjects } from './workload-problems.ts';
+
+type Scene = {
+  readonly backup: KeptBackup & { readonly spec: ScheduleFacts['spec'] };
+  readonly cluster: BackupBlueprint['cluster'];
+  readonly workloads: Workloads;
+  readonly memory: ScheduleMemory;
+  readonly needsCheck: boolean;
+  readonly check: CachedJob | undefined;
+};
+
+export function nowMsOf({ clock }: Pick<BackupDeps, 'clock'>): number {
+  return Date.parse(clock.timestamp());
+}
+
+export function timesOf(
+  backup: Scene['backup'],
+  cluster: Scene['cluster'],
+): Pick<ScheduleFacts, 'spec' | 'lastSuccessMs' | 'sinceMs'> {
+  // A schedule that has no backup in its current store owes one from the time that store was first listed.
+  const listedMs = Date.parse(currentCatalog(backup, cluster)?.time ?? '') || 0;
+  return {
+    spec: backup.spec,
+    lastSuccessMs: lastSuccessMsOf(backup, cluster),
+    sinceMs: Math.max(backup.createdAtMs, cluster.createdAtMs ?? 0, listedMs),
+  };
+}
+
+export async function observeSchedule(
+  deps: BackupDeps,
+  scene: Scene,
+  signal: AbortSignal,
+): Promise<ScheduleFacts> {
+  const { backup, cluster, workloads, memory, needsCheck, check } = scene;
+  const { name, namespace, uid, status } = backup;
+  const nowMs = nowMsOf(deps);
+  const times = timesOf(backup, cluster);
+  const jobsOf = (cronJob: string): readonly CachedJob[] =>
+    workloads.jobs.filter(({ owner }) => owner === `${CRON_JOB.kind}/${cronJob}`);
+  const [backups, drills] = [jobsOf(name), jobsOf(drillNameOf(backup))];
+  const jobs = [...backups, ...drills, ...(check === undefined ? [] : [check])];
+  const archivePods = workloads.pods.filter(
+    ({ instance, job }) => instance === archiveNameOf(backup) && job === undefined,
+  );
+  const pods = [
+    ...archivePods,
+    ...workloads.pods.filter((pod) => jobs.some((job) => job.uid === pod.job?.uid)),
+  ];
+  const cronJob = deps.childOf(CRON_JOB, namespace, name);
+  const isOverdue = nowMs - (backupDueMs(times) ?? nowMs) > START_MS_MAX / 2 && backups.every(isFinishedJob);
+  const suspects = [
+    ...stuckObjects(jobs, pods, nowMs),
+    ...(cronJob !== undefined && isOverdue ? [{ name, uid: cronJob.uid }] : []),
+  ];
+  await deps.warnings.lookUp(uid, namespace, suspects, signal);
+  const ofPods = { pods, nowMs, warningOf: (each: string) => deps.warnings.of(uid, each) };
+  const runOf =
+    (title: string) =>
+    (job: CachedJob): ObservedRun => {
+      const run = workloads.backups.find(({ jobName, isCarriedOut }) => isCarriedOut && jobName === job.name);
+      const problem = jobProblem(title, job, run && failedAttemptOf(run.status), ofPods);
+      return { name: job.name, createdAtMs: job.createdAtMs, isFinished: isFinishedJob(job), problem };
+    };
+  const time = status.archive?.reportTime;
+  if (backup.spec.continuous !== undefined && (memory.report === undefined || memory.report.time !== time)) {
+    memory.report = { time, seenAtMs: nowMs };
+  }
+  return {
+    ...{ ...times, nowMs, status, previous: memory.problems },
+    isSettling: nowMs - (memory.desired?.sinceMs ?? nowMs) < START_MS_MAX,
+    backups: backups.map(runOf('The backup Job')),
+    drills: drills.map(runOf('The restore test')),
+    check: needsCheck ? { problem: check && runOf('The store check')(check).problem } : undefined,
+    cronWarning: cronJob && ofPods.warningOf(cronJob.uid)?.message,
+    archivePod: archivePodProblem(workloads.deploymentOf(archiveNameOf(backup)), {
+      ...ofPods,
+      pods: archivePods,
+    }),
+    archiveSilentMs: nowMs - (memory.report?.seenAtMs ?? nowMs),
+  };
+}

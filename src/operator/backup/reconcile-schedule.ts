@@ -1,0 +1,234 @@
+/** Keeps the CronJobs, the archive and the store check of a schedule in place, and reports its health. */
+
+import { createHash } from 'node:crypto';
+import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import { transitionTime } from '../../api/transition-time.ts';
+import type { Problem } from '../../model/problem.ts';
+import type { AppliedObject } from '../../resources/applied-object.ts';
+import { archiveDeployment, archiveNameOf } from '../../resources/backup/archive-deployment.ts';
+import { backupAccess } from '../../resources/backup/backup-access.ts';
+import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
+import { isPaused } from '../../resources/backup/backup-blueprint.ts';
+import { backupCronJob } from '../../resources/backup/backup-job.ts';
+import { STATUS_OWNERS } from '../../resources/backup/backup-order.ts';
+import { CHECKED_ANNOTATION, checkJob, checkNameOf } from '../../resources/backup/check-job.ts';
+import { drillCronJob, drillNameOf } from '../../resources/backup/drill-job.ts';
+import { CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kinds.ts';
+import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
+import { applyOwned } from './apply-owned.ts';
+import type { BackupDeps, Workloads } from './backup-deps.ts';
+import { POLL, throwUnlessChanged, writeStatus } from './backup-deps.ts';
+import { nowMsOf, observeSchedule, timesOf } from './observe-schedule.ts';
+import { clusterMissing } from './plan-backup.ts';
+import type { CachedJob } from './read-workloads.ts';
+import { removeOwn } from './remove-own.ts';
+import type { ScheduleFacts, ScheduleProblems } from './schedule-health.ts';
+import { ARCHIVE_SILENT, backupDueMs, SILENCE_MS_MAX, scheduleProblems } from './schedule-health.ts';
+import {
+  currentCatalog,
+  isWritten,
+  lastRunOf,
+  lastSuccessMsOf,
+  predecessorText,
+  scheduleStatusOf,
+} from './schedule-status.ts';
+import { isFinishedJob } from './workload-problems.ts';
+
+/** What the operator remembers of a schedule. After a restart, a silent archive is noticed up to a minute later. */
+export type ScheduleMemory = {
+  /** The desired objects as JSON, and since when they have been desired. */
+  desired: { readonly digest: string; readonly sinceMs: number } | undefined;
+  /** The last `reportTime` of the archive, and when the operator first saw it. Its clock may differ from ours. */
+  report: { readonly time: string | undefined; readonly seenAtMs: number } | undefined;
+  problems: Partial<ScheduleProblems>;
+};
+
+type Schedule = KeptBackup & { readonly spec: ScheduleFacts['spec'] };
+type Cluster = BackupBlueprint['cluster'];
+
+const SLOW_POLL_MS = 30_000;
+
+export async function reconcileSchedule(
+  deps: BackupDeps,
+  backup: Schedule,
+  workloads: Workloads,
+  memory: ScheduleMemory,
+  signal: AbortSignal,
+): Promise<WorkResult> {
+  const { namespace, name, spec, createdAtMs } = backup;
+  const clusterKey = `${namespace}/${spec.clusterName}`;
+  const cluster = deps.clusterOf(clusterKey);
+  const problem = await applyAndJudge(deps, backup, cluster, workloads, memory, signal);
+  const status = scheduleStatusOf(backup, cluster, problem, nowMsOf(deps));
+  const [ready] = status.conditions;
+  if (spec.suspend === true) {
+    deps.schedules.forget(clusterKey, name);
+  } else {
+    const predecessor = predecessorText(backup, cluster);
+    deps.schedules.note(clusterKey, {
+      ...{ name, createdAtMs, isContinuous: spec.continuous !== undefined && cluster?.isHibernated !== true },
+      lastSuccessMs: lastSuccessMsOf(backup, cluster),
+      lastVerifiedMs: Date.parse(backup.status.lastVerifiedTime ?? '') || undefined,
+      late: status.phase === 'Failed' ? ready.message : undefined,
+      ...(predecessor === undefined ? {} : { predecessor }),
+      ...lastRunOf(workloads.backups.filter(({ schedule }) => schedule === name).map((run) => run.status)),
+    });
+  }
+  if (!isWritten(backup.status, status)) {
+    await writeStatus(deps, backup, status, signal);
+  }
+  await expireArchiveStatus(deps, backup, cluster, memory, signal);
+  const isBusy =
+    problem !== undefined ||
+    spec.continuous !== undefined ||
+    workloads.jobs.some((job) => !isFinishedJob(job));
+  const dueMs = cluster && backup.invalid === undefined ? backupDueMs(timesOf(backup, cluster)) : undefined;
+  return isBusy || (dueMs ?? Infinity) < nowMsOf(deps) ? POLL : { kind: 'again', afterMs: SLOW_POLL_MS };
+}
+
+async function applyAndJudge(
+  deps: BackupDeps,
+  backup: Schedule,
+  cluster: Cluster | undefined,
+  workloads: Workloads,
+  memory: ScheduleMemory,
+  signal: AbortSignal,
+): Promise<Problem | undefined> {
+  if (backup.invalid !== undefined) {
+    return { reason: 'SpecInvalid', message: `${backup.invalid}.` };
+  }
+  if (cluster === undefined) {
+    memory.desired = undefined;
+    // A restore may need the ServiceAccount of the schedule before the cluster exists.
+    return (
+      (await applyOwned(deps, backup, backupAccess({ backup }), workloads, signal)) ??
+      clusterMissing(backup.spec)
+    );
+  }
+  const blueprint = { backup, cluster, settings: deps.settings };
+  const objects = objectsOf(blueprint, backup.spec.schedule);
+  const digest = createHash('sha256').update(JSON.stringify(objects)).digest('base64');
+  if (memory.desired?.digest !== digest) {
+    await removeUndesired(deps, backup, signal);
+    Object.assign(memory, { desired: { digest, sinceMs: nowMsOf(deps) }, report: undefined, problems: {} });
+  }
+  // The archive reports the catalog itself.
+  const needsCheck =
+    backup.spec.continuous === undefined &&
+    !isPaused(blueprint) &&
+    currentCatalog(backup, cluster) === undefined;
+  const check = await currentCheck(
+    deps,
+    needsCheck ? checkJob(blueprint) : undefined,
+    backup,
+    workloads,
+    signal,
+  );
+  const rejection = await applyOwned(
+    deps,
+    backup,
+    [...objects, ...(needsCheck ? [checkJob(blueprint)] : [])],
+    workloads,
+    signal,
+  );
+  if (isPaused(blueprint)) {
+    return rejection;
+  }
+  const facts = await observeSchedule(
+    deps,
+    { backup, cluster, workloads, memory, needsCheck, check },
+    signal,
+  );
+  memory.problems = scheduleProblems(facts);
+  return rejection ?? Object.values(memory.problems).find((problem) => problem !== undefined);
+}
+
+function objectsOf(blueprint: BackupBlueprint, schedule: string): readonly AppliedObject[] {
+  const { continuous, drill } = blueprint.backup.spec;
+  return [
+    ...backupAccess(blueprint),
+    backupCronJob(blueprint, schedule),
+    ...(continuous === undefined ? [] : [archiveDeployment(blueprint)]),
+    ...(drill === undefined ? [] : [drillCronJob(blueprint, drill.schedule)]),
+  ];
+}
+
+async function removeUndesired(
+  { reader, writer }: BackupDeps,
+  backup: KeptBackup,
+  signal: AbortSignal,
+): Promise<void> {
+  const undesired = [
+    ...(backup.spec.continuous === undefined ? [[DEPLOYMENT, archiveNameOf(backup)] as const] : []),
+    ...(backup.spec.drill === undefined ? [[CRON_JOB, drillNameOf(backup)] as const] : []),
+  ];
+  for (const [type, name] of undesired) {
+    throwUnlessChanged(`${type.kind} ${name}`, await removeOwn(reader, writer, type, name, backup, signal));
+  }
+}
+
+/** Returns the check Job if it is still the desired one. Any other check is removed, unless it is just completing. */
+async function currentCheck(
+  { reader, writer }: BackupDeps,
+  desired: AppliedObject | undefined,
+  backup: KeptBackup,
+  { jobs }: Workloads,
+  signal: AbortSignal,
+): Promise<CachedJob | undefined> {
+  const job = jobs.find(
+    ({ name, owner }) => name === checkNameOf(backup) && owner === `${ETCD_BACKUP.kind}/${backup.name}`,
+  );
+  if (job === undefined || job.checked === desired?.metadata.annotations?.[CHECKED_ANNOTATION]) {
+    return job;
+  }
+  if (desired !== undefined || backup.status.catalog?.observedGeneration !== backup.generation) {
+    throwUnlessChanged(`Job ${job.name}`, await removeOwn(reader, writer, JOB, job.name, backup, signal));
+  }
+  return undefined;
+}
+
+/** Replaces what a silent archive said last, and removes the status of an archive that is no longer desired. */
+async function expireArchiveStatus(
+  deps: BackupDeps,
+  backup: KeptBackup,
+  cluster: Cluster | undefined,
+  { report }: ScheduleMemory,
+  signal: AbortSignal,
+): Promise<void> {
+  const { name, namespace, uid, resourceVersion, generation, spec, status } = backup;
+  const archiving = status.conditions?.find(({ type }) => type === 'Archiving');
+  const nowMs = nowMsOf(deps);
+  const verdict =
+    cluster !== undefined && isPaused({ backup, cluster })
+      ? {
+          reason: 'Suspended',
+          message: 'The archive is stopped while the schedule is suspended or the cluster is hibernated.',
+        }
+      : { reason: ARCHIVE_SILENT, message: 'The archive has stopped reporting.' };
+  const isExpired =
+    verdict.reason === 'Suspended' || (report !== undefined && nowMs - report.seenAtMs > SILENCE_MS_MAX);
+  if (
+    spec.continuous === undefined
+      ? status.archive === undefined
+      : !isExpired || archiving?.reason === verdict.reason
+  ) {
+    return;
+  }
+  const { lagSeconds: _lag, ...archive } = status.archive ?? {};
+  const stopped = { type: 'Archiving', status: 'False' } as const;
+  const lastTransitionTime = transitionTime(status.conditions, stopped, timestampOf(nowMs));
+  const expired = {
+    archive,
+    conditions: [{ ...stopped, ...verdict, observedGeneration: generation, lastTransitionTime }],
+  };
+  const object = {
+    metadata: { name, namespace, uid, resourceVersion },
+    ...(spec.continuous === undefined ? {} : { status: expired }),
+  };
+  throwUnlessChanged(
+    `the status of EtcdBackup ${name}`,
+    await deps.writer.applyStatus(ETCD_BACKUP, object, signal, STATUS_OWNERS.archive),
+  );
+}

@@ -1,0 +1,24 @@
+import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-api.ts';
+import type { Outcome } from '../../adapters/kube/outcome.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
+import type { KeptBackup } from '../../resources/read/read-backup.ts';
+
+/** Removes an object that was made for this EtcdBackup; anybody else's of that name stays. */
+export async function removeOwn(
+  reader: Pick<ObjectReader, 'read'>,
+  writer: Pick<ObjectWriter, 'remove'>,
+  type: ResourceType,
+  name: string,
+  { namespace, uid: owner }: Pick<KeptBackup, 'namespace' | 'uid'>,
+  signal: AbortSignal,
+): Promise<Outcome<unknown>> {
+  const place = { namespace, name };
+  const found = await reader.read(type, place, signal);
+  if (found.kind !== 'done') {
+    return found;
+  }
+  const { uid, ownerReferences = [] } = found.value.metadata;
+  return ownerReferences.some((each) => each.uid === owner)
+    ? writer.remove(type, place, { uid, propagation: 'Background' }, signal)
+    : found;
+}

@@ -1,0 +1,179 @@
+/** Derives the part of a schedule's status that the operator owns. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { IGNORE_PREDECESSOR_ANNOTATION } from '../../api/annotations.ts';
+import { transitionTime } from '../../api/transition-time.ts';
+import type { BackupCatalog } from '../../api/types/backup-catalog.ts';
+import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import type { Condition } from '../../api/types/kubernetes.ts';
+import type { Problem } from '../../model/problem.ts';
+import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
+import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
+import type { ObservedSchedule } from '../cluster/observe/known-schedules.ts';
+
+type Cluster = Pick<BackupBlueprint['cluster'], 'uid' | 'createdAtMs' | 'isHibernated'>;
+
+const MESSAGE_CHARS_MAX = 1_024;
+
+/** Returns the catalog if it was read with the current spec, for the current cluster. */
+export function currentCatalog(
+  { status: { catalog }, generation }: KeptBackup,
+  cluster: Cluster | undefined,
+): BackupCatalog | undefined {
+  return catalog?.observedGeneration === generation && catalog.clusterUID === cluster?.uid
+    ? catalog
+    : undefined;
+}
+
+/** The store has the last word, because an object can lose its status, and can outlive its cluster or its store. */
+export function lastSuccessMsOf(backup: KeptBackup, cluster: Cluster | undefined): number | undefined {
+  const catalog = currentCatalog(backup, cluster);
+  const reportedMs = msOf(backup.status.lastSuccessfulTime);
+  const isOutdated =
+    reportedMs < (cluster?.createdAtMs ?? 0) ||
+    (catalog?.lastBackupTime === undefined && reportedMs < msOf(catalog?.time));
+  return Math.max(isOutdated ? 0 : reportedMs, msOf(catalog?.lastBackupTime)) || undefined;
+}
+
+/** Returns the sentences that point to the backups of an earlier cluster of this name, unless the user ignores them. */
+export function predecessorText(backup: KeptBackup, cluster: Cluster | undefined): string | undefined {
+  const {
+    name,
+    namespace,
+    spec,
+    status: { catalog },
+    ignoredPredecessor,
+  } = backup;
+  const id = catalog?.clusterUID === cluster?.uid ? catalog?.predecessor : undefined;
+  if (id === undefined || id === ignoredPredecessor) {
+    return undefined;
+  }
+  const last = catalog?.histories.find((history) => history.id === id)?.ranges.at(-1)?.to;
+  const end = last === undefined ? '' : `, up to revision ${last.revision} of ${last.time}`;
+  return [
+    `The store has backups of an earlier cluster named ${spec.clusterName} (history ${id}${end}), and this cluster was not restored from them.`,
+    `To ignore them, run \`kubectl -n ${namespace} annotate --overwrite etcdbackup ${name} ${IGNORE_PREDECESSOR_ANNOTATION}=${id}\`.`,
+    `To restore them, run: kubectl etcd restore ${spec.clusterName} -n ${namespace} --backup ${name} --history ${id}`,
+  ].join(' ');
+}
+
+export function scheduleStatusOf(
+  backup: KeptBackup,
+  cluster: Cluster | undefined,
+  problem: Problem | undefined,
+  nowMs: number,
+): EtcdBackupStatus & { readonly conditions: readonly [Condition, ...Condition[]] } {
+  const { status, generation } = backup;
+  const lastSuccessMs = lastSuccessMsOf(backup, cluster);
+  const predecessor = predecessorText(backup, cluster);
+  const condition = (type: string, verdict: Problem & Pick<Condition, 'status'>): Condition => ({
+    ...{
+      type,
+      ...verdict,
+      message: verdict.message.slice(0, MESSAGE_CHARS_MAX),
+      observedGeneration: generation,
+    },
+    lastTransitionTime: transitionTime(
+      status.conditions,
+      { type, status: verdict.status },
+      timestampOf(nowMs),
+    ),
+  });
+  const snapshotMs = msOf(currentCatalog(backup, cluster)?.lastBackupTime) || (lastSuccessMs ?? 0);
+  const recoveryMs = Math.max(
+    snapshotMs,
+    lastSuccessMs === undefined ? 0 : msOf(status.archive?.confirmedTime),
+  );
+  const isFailed = problem !== undefined && problem.reason !== 'ClusterMissing';
+  return {
+    phase: isFailed
+      ? 'Failed'
+      : lastSuccessMs === undefined || problem !== undefined
+        ? 'Pending'
+        : 'Completed',
+    observedGeneration: generation,
+    ...(lastSuccessMs === undefined ? {} : { lastSuccessfulTime: timestampOf(lastSuccessMs) }),
+    ...(recoveryMs === 0 ? {} : { recoveryPoint: timestampOf(recoveryMs) }),
+    conditions: [
+      condition(
+        'Ready',
+        problem === undefined
+          ? healthyVerdict(backup, cluster, lastSuccessMs)
+          : { ...problem, status: 'False' },
+      ),
+      ...(predecessor === undefined
+        ? []
+        : [
+            condition('PredecessorFound', {
+              status: 'True',
+              reason: 'PredecessorBackups',
+              message: predecessor,
+            }),
+          ]),
+    ],
+  };
+}
+
+function healthyVerdict(
+  { spec, status }: KeptBackup,
+  cluster: Cluster | undefined,
+  lastSuccessMs: number | undefined,
+): Problem & Pick<Condition, 'status'> {
+  if (spec.suspend === true || cluster?.isHibernated === true) {
+    const why = spec.suspend === true ? 'spec.suspend is true' : `${spec.clusterName} is hibernated`;
+    return { status: 'Unknown', reason: 'Suspended', message: `No backups are taken, because ${why}.` };
+  }
+  if (lastSuccessMs === undefined) {
+    return {
+      status: 'Unknown',
+      reason: 'BackupAwaited',
+      message: 'The schedule has not stored a backup yet.',
+    };
+  }
+  const completed = `The last backup was completed at ${timestampOf(lastSuccessMs)}.`;
+  const error = status.catalog?.retentionError;
+  return error === undefined
+    ? { status: 'True', reason: 'Completed', message: completed }
+    : {
+        status: 'True',
+        reason: 'BackupsKept',
+        message: `${completed} Expired backups cannot be deleted: ${error}.`,
+      };
+}
+
+/** Returns whether applying `next` would leave the status as it is. */
+export function isWritten(status: EtcdBackupStatus, next: EtcdBackupStatus): boolean {
+  const own = (each: EtcdBackupStatus): unknown => [
+    ...[each.phase, each.observedGeneration, each.recoveryPoint],
+    ...['Ready', 'PredecessorFound'].map((type) =>
+      each.conditions?.find((condition) => condition.type === type),
+    ),
+  ];
+  return (
+    isDeepStrictEqual(own(status), own(next)) &&
+    (next.lastSuccessfulTime ?? status.lastSuccessfulTime) === status.lastSuccessfulTime
+  );
+}
+
+/** Returns the size and the duration of the newest completed run. */
+export function lastRunOf(runs: readonly EtcdBackupStatus[]): Pick<ObservedSchedule, 'lastRun'> {
+  const [last] = runs
+    .filter(
+      ({ backupSize, startTime, completionTime }) =>
+        backupSize !== undefined && startTime !== undefined && completionTime !== undefined,
+    )
+    .toSorted((a, b) => msOf(b.completionTime) - msOf(a.completionTime));
+  return last === undefined
+    ? {}
+    : {
+        lastRun: {
+          sizeBytes: last.backupSize ?? 0,
+          durationMs: msOf(last.completionTime) - msOf(last.startTime),
+        },
+      };
+}
+
+function msOf(time: string | undefined): number {
+  return Date.parse(time ?? '') || 0;
+}

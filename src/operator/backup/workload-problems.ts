@@ -1,0 +1,98 @@
+/** Derives why a Job or an archive does not make progress from its Pods, and from the Warning Events of Kubernetes. */
+
+import type { Problem } from '../../model/problem.ts';
+import type { Suspect } from '../cluster/observe/suspects.ts';
+import type { CachedDeployment, CachedJob, CachedJobPod } from './read-workloads.ts';
+
+/** Returns the newest Warning about the object with this UID. */
+type WarningOf = (uid: string) => Problem | undefined;
+
+/** A Pod may be unschedulable for a moment while its volume is created. */
+const SETTLE_MS = 25_000;
+
+type Scene = {
+  readonly pods: readonly CachedJobPod[];
+  readonly warningOf: WarningOf;
+  readonly nowMs: number;
+};
+
+export function isFinishedJob({ failure, isComplete }: Pick<CachedJob, 'failure' | 'isComplete'>): boolean {
+  return isComplete || failure !== undefined;
+}
+
+/** Returns the objects whose Events may say why they are stuck: Jobs without a Pod, and Pods that do not start. */
+export function stuckObjects(
+  jobs: readonly CachedJob[],
+  pods: readonly CachedJobPod[],
+  nowMs: number,
+): readonly Suspect[] {
+  return [
+    ...jobs.filter((job) => !isFinishedJob(job) && !pods.some((pod) => pod.job?.uid === job.uid)),
+    ...pods.filter(({ phase, obstacle }) => phase === 'Pending' && obstacle === undefined),
+  ].filter(({ createdAtMs }) => nowMs - createdAtMs > SETTLE_MS);
+}
+
+/** `reported` is the last error that the Job wrote into the status of its EtcdBackup. */
+export function jobProblem(
+  title: string,
+  job: CachedJob,
+  reported: Problem | undefined,
+  scene: Scene,
+): Problem | undefined {
+  if (job.isComplete) {
+    return undefined;
+  }
+  const subject = `${title} ${job.name}`;
+  const pods = scene.pods.filter((pod) => pod.job?.uid === job.uid);
+  const warning = pods.length === 0 && reported === undefined ? scene.warningOf(job.uid) : undefined;
+  const given = job.failure === undefined ? undefined : { reason: 'JobFailed', message: job.failure };
+  return (
+    podsProblem(subject, { ...scene, pods }) ??
+    cannotStart(subject, job.failure === undefined ? warning : undefined) ??
+    hasFailed(subject, reported ?? given)
+  );
+}
+
+export function archivePodProblem(
+  deployment: CachedDeployment | undefined,
+  scene: Scene,
+): Problem | undefined {
+  const subject = 'The archive';
+  const pods = scene.pods.filter(
+    ({ isDeleted, phase }) => !isDeleted && phase !== 'Failed' && phase !== 'Succeeded',
+  );
+  const failure =
+    pods.length === 0 && deployment?.failure !== undefined
+      ? { reason: 'FailedCreate', message: deployment.failure }
+      : undefined;
+  return podsProblem(subject, { ...scene, pods }) ?? cannotStart(subject, failure);
+}
+
+/** Returns the problem of the newest Pod that has one. */
+function podsProblem(subject: string, { pods, warningOf, nowMs }: Scene): Problem | undefined {
+  return pods
+    .toSorted((a, b) => b.createdAtMs - a.createdAtMs)
+    .map(({ uid, phase, obstacle, exit, lastExit, createdAtMs }) => {
+      const isEarly = obstacle?.reason === 'Unschedulable' && nowMs - createdAtMs <= SETTLE_MS;
+      const crash = obstacle?.reason === 'CrashLoopBackOff' ? lastExit?.problem : undefined;
+      const failure =
+        phase === 'Failed' && obstacle?.reason !== 'PodFailed' ? obstacle : (exit?.problem ?? crash);
+      return (
+        hasFailed(subject, failure ?? (phase === 'Failed' ? obstacle : undefined)) ??
+        cannotStart(subject, isEarly ? undefined : (obstacle ?? warningOf(uid)))
+      );
+    })
+    .find((problem) => problem !== undefined);
+}
+
+function hasFailed(subject: string, cause: Problem | undefined): Problem | undefined {
+  return cause && { reason: cause.reason, message: `${subject} failed: ${sentenceOf(cause.message)}` };
+}
+
+function cannotStart(subject: string, cause: Problem | undefined): Problem | undefined {
+  return cause && { reason: 'PodWaits', message: `${subject} cannot start: ${sentenceOf(cause.message)}` };
+}
+
+export function sentenceOf(text: string): string {
+  return text.trim().replace(/\.*$/, '.');
+}

@@ -1,0 +1,10 @@
+import { quorumOf } from '../../../model/member.ts';
+import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { isHealthyVoter } from './member-health.ts';
+import { mayVote, membershipOf } from './membership.ts';
+
+/** Whether a quorum of healthy voters exists now, so that the cluster can do without others. */
+export function hasQuorum(observed: ObservedCluster): boolean {
+  const voters = membershipOf(observed).members.filter(mayVote).length;
+  return observed.pods.filter((pod) => isHealthyVoter(observed, pod)).length >= quorumOf(voters);
+}

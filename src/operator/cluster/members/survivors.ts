@@ -1,0 +1,40 @@
+/** The members that are left of a cluster whose quorum is lost. Pure. */
+
+import { rolledBackFrom } from '../../../model/applied-note.ts';
+import type { LogEnd } from '../../../model/last-entry.ts';
+import type { Survivor } from '../../../model/survivor.ts';
+import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { freshStatus, raftNumber } from './member-health.ts';
+
+/** Those whose agents answer, and whose volumes hold data of the cluster. */
+export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
+  const { record } = observed;
+  const formed = record.kind === 'present' && record.record.phase === 'Formed' ? record.record : undefined;
+  const applied = record.kind === 'present' ? record.applied : undefined;
+  return observed.pods.flatMap((pod) => {
+    const status = pod.deleting ? undefined : freshStatus(observed, pod);
+    if (formed === undefined || status?.data?.clusterId !== formed.clusterId) {
+      return [];
+    }
+    const last = logEndOf(status.lastEntry);
+    const from = rolledBackFrom(applied, status.data, last);
+    return {
+      name: pod.name,
+      ordinal: pod.ordinal,
+      isHeld: status.decision.reason === 'HeldForRecovery',
+      last,
+      ...(status.isCopy === true ? { isCopy: true as const } : {}),
+      ...(from === undefined ? {} : { rolledBackFrom: from }),
+    };
+  });
+}
+
+type Said = { readonly term: string; readonly index: string } | { readonly unreadable: string } | undefined;
+
+function logEndOf(said: Said): LogEnd | undefined {
+  if (said === undefined || 'unreadable' in said) {
+    return said;
+  }
+  const [term, index] = [raftNumber(said.term), raftNumber(said.index)];
+  return term === undefined || index === undefined ? undefined : { term, index };
+}

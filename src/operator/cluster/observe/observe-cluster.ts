@@ -1,0 +1,157 @@
+/** Everything known of one cluster at one instant, from the views and the agents' reports. */
+
+import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
+import type { PassThrough } from '../../../api/types/kubernetes.ts';
+import { ORDINAL_MAX, podNameOf } from '../../../model/naming.ts';
+import type { ObjectKey } from '../../../resources/kinds.ts';
+import { appliedKindOf, CLAIM, CONFIG_MAP, keyOfSet, STATEFUL_SET } from '../../../resources/kinds.ts';
+import { claimNameOf, objectNamesOf } from '../../../resources/names.ts';
+import type {
+  AgentReport,
+  ObservedCluster,
+  ObservedStatefulSet,
+} from '../../../resources/read/observed-cluster.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { isOfAnother } from '../../objects/is-ours.ts';
+import type { LiveMark } from '../../objects/live-mark.ts';
+import type { AgentWatch } from './agent-watch.ts';
+import { type ClusterViews, splitKey } from './cluster-views.ts';
+import type { KeptPart } from './keep-parts.ts';
+import type { KnownSchedules } from './known-schedules.ts';
+import type { OwnWrites } from './own-writes.ts';
+import type { Warnings } from './warnings.ts';
+
+/** A cluster as observed, with what is needed to change its objects. */
+export type ClusterObservation = ObservedCluster & {
+  /** `namespace/name`. */
+  readonly key: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  /** Of the StatefulSet as it exists. */
+  readonly claimTemplates: readonly PassThrough[] | undefined;
+  /** Names of claims whose volumes are older than the cluster, and so may hold data of another one. */
+  readonly olderClaims: readonly string[];
+  /** Shows whether an object of this cluster was changed; undefined: it does not exist. */
+  readonly markOf: (object: ObjectKey) => LiveMark | undefined;
+  /** Whether a Pod that was to stay goes, or is gone, by now. */
+  readonly hasPodLeft: () => boolean;
+};
+
+export type ObserveDeps = {
+  readonly views: ClusterViews;
+  readonly agents: Pick<AgentWatch, 'reportOf'>;
+  readonly clock: Clock;
+  readonly applied: {
+    /** Whether `live`, as the views show the object, is older than what this operator applied last. */
+    isAheadOf(cluster: string, object: ObjectKey, live: LiveMark | undefined): boolean;
+  };
+  readonly own: OwnWrites;
+  readonly warnings: Pick<Warnings, 'of'>;
+  readonly schedules?: Pick<KnownSchedules, 'of'>;
+  /** See `ObservedCluster`. */
+  readonly advice?: string | undefined;
+};
+
+const ORDINALS: readonly number[] = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => ordinal);
+
+/**
+ * The cluster of `key`; undefined if it does not exist (any more). Where this operator wrote something that the views
+ * do not show yet, what it wrote counts.
+ */
+export function observeCluster(deps: ObserveDeps, key: string): ClusterObservation | undefined {
+  const { views, clock, own } = deps;
+  const cluster = views.cluster(key);
+  const [namespace = '', name] = splitKey(key);
+  const uid = cluster?.metadata.uid;
+  if (cluster === undefined || uid === undefined) {
+    return undefined;
+  }
+  const part = (type: ResourceType, child: string): KeptPart | undefined =>
+    views.child(type, namespace, child)?.part;
+  const set = part(STATEFUL_SET, name);
+  const record = part(CONFIG_MAP, objectNamesOf(name).formation);
+  const claims = ORDINALS.flatMap((ordinal) => {
+    const claim = part(CLAIM, claimNameOf(name, ordinal));
+    return claim?.kind === 'claim' ? [claim] : [];
+  });
+  const pods = ORDINALS.flatMap((ordinal) => {
+    const pod = part(POD, podNameOf(name, ordinal));
+    return pod?.kind === 'pod' ? [pod.value] : [];
+  });
+  const nowMs = Date.parse(clock.timestamp());
+  const bornAtMs = Date.parse(cluster.metadata.creationTimestamp ?? '');
+  return {
+    key,
+    namespace,
+    name,
+    uid,
+    nowMs,
+    cluster: own.latest(key, cluster),
+    statefulSet: set?.kind === 'set' ? asApplied(deps, key, namespace, set.value.set) : undefined,
+    pods: own.withRemovals(key, pods).map((pod) => ({
+      ...pod,
+      problem: pod.problem ?? (pod.etcdRuns ? undefined : deps.warnings.of(key, pod.uid)),
+      agent: agentReport(deps, key, pod.uid, nowMs),
+    })),
+    claims: claims.map(({ value }) => {
+      const problem = value.hasVolume ? undefined : deps.warnings.of(key, value.uid);
+      return problem === undefined ? value : { ...value, problem };
+    }),
+    record: recordOf(record, uid),
+    schedules: deps.schedules?.of(key) ?? [],
+    advice: deps.advice,
+    claimTemplates: set?.kind === 'set' ? set.value.claimTemplates : undefined,
+    olderClaims: claims
+      .filter(({ value, createdAtMs }) => value.hasVolume && createdAtMs < bornAtMs)
+      .map(({ value }) => value.name),
+    markOf: (object) => views.child(appliedKindOf(object), namespace, object.metadata.name),
+    hasPodLeft: () =>
+      pods.some((before) => {
+        const now = part(POD, before.name);
+        const isThere = now?.kind === 'pod' && now.value.uid === before.uid && !now.value.deleting;
+        return !before.deleting && !isThere;
+      }),
+  };
+}
+
+/**
+ * The formation record of the cluster with this `uid`. A record with another owner belongs to a deleted cluster of
+ * the same name. It is about to be removed, and says nothing about this cluster.
+ */
+function recordOf(part: KeptPart | undefined, uid: string): ObservedCluster['record'] {
+  return part?.kind === 'record' && !isOfAnother(part.ownerUid, uid) ? part.value : { kind: 'absent' };
+}
+
+/** After a template was applied, its revision is unknown until the StatefulSet's controller has set it. */
+function asApplied(
+  { views, applied, warnings }: ObserveDeps,
+  key: string,
+  namespace: string,
+  set: ObservedStatefulSet,
+): ObservedStatefulSet {
+  const [, name] = splitKey(key);
+  const live = views.child(STATEFUL_SET, namespace, name);
+  const problem = warnings.of(key, set.uid);
+  return {
+    ...set,
+    ...(problem === undefined ? {} : { problem }),
+    ...(applied.isAheadOf(key, keyOfSet(name), live) ? { updateRevision: null } : {}),
+  };
+}
+
+/** The age of a report is measured by the monotonic clock; status dates it by the wall clock. */
+function agentReport(
+  { agents, clock }: ObserveDeps,
+  key: string,
+  podUid: string,
+  nowMs: number,
+): AgentReport {
+  const report = agents.reportOf(key, podUid);
+  const onWallClock = (ms: number): number => nowMs - (clock.nowMs() - ms);
+  if (report?.kind === 'heard') {
+    return { ...report, heardAtMs: onWallClock(report.heardAtMs) };
+  }
+  const sinceMs = report?.askedSinceMs;
+  return { kind: 'never', ...(sinceMs === undefined ? {} : { askedSinceMs: onWallClock(sinceMs) }) };
+}

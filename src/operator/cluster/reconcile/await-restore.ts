@@ -1,0 +1,63 @@
+import { RESTORE_ANNOTATION } from '../../../api/annotations.ts';
+import { ETCD_RESTORE } from '../../../api/own-kinds.ts';
+import { isFrozenForRestore, restoreInEffect } from '../../../resources/read/active-restore.ts';
+import type { ReconcileStep } from './reconcile-step.ts';
+import { blockedBy, CONTINUE, failed } from './step.ts';
+
+/** A change of the record starts a reconcile. This is for a restore that is deleted before it starts. */
+const RESTORE_AWAITED_MS = 10_000;
+
+/** A cluster that a restore created gets no Pods until its data is offered, because it would form empty. */
+export const awaitRestore: ReconcileStep = {
+  name: 'restore',
+  run: async ({ observed, reader }, signal) => {
+    const { cluster, record, namespace } = observed;
+    const name = cluster.metadata.annotations?.[RESTORE_ANNOTATION];
+    const present = record.kind === 'present' ? record : undefined;
+    const hasData = present?.record.phase === 'Formed' || present?.restore !== undefined;
+    // A record that was created in this reconcile from a known cluster ID is not in the cache yet.
+    if (name === undefined || hasData || cluster.status?.clusterID !== undefined) {
+      return CONTINUE;
+    }
+    const found = await reader.read(ETCD_RESTORE, { namespace, name }, signal);
+    if (found.kind === 'done') {
+      const message = `Waiting for the data of EtcdRestore ${name}.`;
+      return {
+        kind: 'wait',
+        why: message,
+        afterMs: RESTORE_AWAITED_MS,
+        awaited: { reason: 'RestoreUnderWay', message },
+      };
+    }
+    if (found.kind !== 'not-found') {
+      return failed(`EtcdRestore ${name}`, found);
+    }
+    // On old volumes, the user can still adopt the data.
+    return present?.record.phase === 'Blocked'
+      ? CONTINUE
+      : blockedBy({
+          reason: 'RestoreFailed',
+          message: `This cluster waits for the data of EtcdRestore ${name}, which does not exist. Create that restore, or delete this cluster. To start empty, remove the annotation ${RESTORE_ANNOTATION}.`,
+        });
+  },
+};
+
+/**
+ * Defers scaling, hibernation and rollouts while a restore has stopped the members. They could delete a Pod or a volume
+ * that holds the data for the rollback.
+ */
+export const freezeForRestore: ReconcileStep = {
+  name: 'restore',
+  run: async ({ observed }) => {
+    if (!isFrozenForRestore(observed)) {
+      return CONTINUE;
+    }
+    const message = `EtcdRestore ${restoreInEffect(observed)?.name} is running. Changes to the spec are applied afterwards.`;
+    return {
+      kind: 'wait',
+      why: message,
+      afterMs: RESTORE_AWAITED_MS,
+      awaited: { reason: 'RestoreUnderWay', message },
+    };
+  },
+};

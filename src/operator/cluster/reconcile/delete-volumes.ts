@@ -1,0 +1,47 @@
+import { CLAIM, STATEFUL_SET } from '../../../resources/kinds.ts';
+import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { readStatefulSet } from '../../../resources/read/read-observed.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import { claimsToDelete } from '../plan/scaled-volumes.ts';
+import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
+import { CONTINUE, failed, type StepEnd, unlessChanged } from './step.ts';
+
+/** Deletes the volumes of members that were scaled away and have left, where the spec wants that. */
+export const deleteVolumes: ReconcileStep = {
+  name: 'scaled-volumes',
+  run: deleteScaledVolumes,
+};
+
+type Context = {
+  readonly reader: Pick<ReconcileContext['reader'], 'read'>;
+  readonly observed: ObservedCluster & Pick<ClusterObservation, 'namespace' | 'name'>;
+  readonly writer: Pick<ReconcileContext['writer'], 'remove'>;
+};
+
+export async function deleteScaledVolumes(
+  { observed, reader, writer }: Context,
+  signal: AbortSignal,
+): Promise<StepEnd> {
+  const { namespace, name } = observed;
+  const claims = claimsToDelete(observed);
+  if (claims.length === 0) {
+    return CONTINUE;
+  }
+  // Read once more: meanwhile somebody may have scaled out again, and those Pods need their volumes.
+  const found = await reader.read(STATEFUL_SET, { namespace, name }, signal);
+  if (found.kind !== 'done') {
+    return failed(`StatefulSet ${name}`, found);
+  }
+  const set = readStatefulSet(found.value);
+  for (const { name: claim, ordinal, uid } of claims) {
+    if (set === undefined || set.replicas > ordinal || !set.volumesToDelete.includes(ordinal)) {
+      continue;
+    }
+    const outcome = await writer.remove(CLAIM, { namespace, name: claim }, { uid }, signal);
+    const end = unlessChanged(`the removal of PersistentVolumeClaim ${claim}`, outcome);
+    if (end.kind !== 'continue') {
+      return end;
+    }
+  }
+  return CONTINUE;
+}

@@ -1,0 +1,107 @@
+/** The backup of `spec.backupBeforeDelete`, and the deletion of the volumes that depends on it. */
+
+import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
+import { failureText } from '../../../adapters/kube/outcome.ts';
+import { ETCD_BACKUP } from '../../../api/own-kinds.ts';
+import { CLAIM } from '../../../resources/kinds.ts';
+import { readBackup } from '../../../resources/read/read-backup.ts';
+import type { LastBackup } from '../../backup/judge-last-backup.ts';
+import { LAST_BACKUP_MS_MAX, lastBackupName, occasionOf } from '../../backup/judge-last-backup.ts';
+import type { LastBackupDeps } from '../../backup/make-last-backup.ts';
+import { makeLastBackup } from '../../backup/make-last-backup.ts';
+import { sentenceOf } from '../../backup/workload-problems.ts';
+import { formationOf } from '../members/formation.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import { isEphemeral } from '../plan/out-of-turn.ts';
+import type { Announce } from './reconcile-step.ts';
+import type { Step } from './step.ts';
+import { CONTINUE, unlessChanged } from './step.ts';
+
+type FinalBackupContext = LastBackupDeps & {
+  readonly observed: ClusterObservation;
+  readonly writer: ObjectWriter;
+  readonly announce: Announce;
+};
+
+const POLL_MS = 2_000;
+
+/** Waits for the final backup. If it fails or cannot be taken, the deletion continues with a Warning. */
+export const awaitFinalBackup: Step<FinalBackupContext> = {
+  name: 'last-backup',
+  run: async (context, signal) => {
+    const { observed, announce } = context;
+    const { cluster, name, nowMs } = observed;
+    const backup = await finalBackup(context, signal);
+    if (backup === undefined || backup.kind === 'complete') {
+      return CONTINUE;
+    }
+    const askedAtMs = Date.parse(cluster.metadata.deletionTimestamp ?? '');
+    if (backup.kind === 'under-way' && nowMs - askedAtMs < LAST_BACKUP_MS_MAX) {
+      return { kind: 'wait', why: 'its final backup is running', afterMs: POLL_MS };
+    }
+    const why = backup.kind === 'given-up' ? backup.why : 'it has not completed in time';
+    const volumes = isEphemeral(observed) ? '' : ' Its volumes are kept.';
+    announce('WithoutBackup', `${name} is deleted without its final backup: ${sentenceOf(why)}${volumes}`);
+    return CONTINUE;
+  },
+};
+
+/** With a final backup, the StatefulSet retains the volumes, and they are deleted here only if that backup has completed. */
+export const deleteBackedUpVolumes: Step<FinalBackupContext> = {
+  name: 'volumes',
+  run: async (context, signal) => {
+    const { cluster, claims, namespace } = context.observed;
+    if (
+      cluster.spec.storage?.retentionPolicy?.whenDeleted !== 'Delete' ||
+      (await finalBackup(context, signal))?.kind !== 'complete'
+    ) {
+      return CONTINUE;
+    }
+    for (const { name, uid } of claims.filter(({ deleting }) => !deleting)) {
+      const end = unlessChanged(
+        `PersistentVolumeClaim ${name}`,
+        await context.writer.remove(CLAIM, { namespace, name }, { uid }, signal),
+      );
+      if (end.kind !== 'continue') {
+        return end;
+      }
+    }
+    return CONTINUE;
+  },
+};
+
+/** Returns undefined if the spec asks for no final backup, or if the cluster never had data. */
+async function finalBackup(
+  context: FinalBackupContext,
+  signal: AbortSignal,
+): Promise<LastBackup | undefined> {
+  const { statefulSet, cluster, namespace, name, uid, nowMs } = context.observed;
+  const like = cluster.spec.backupBeforeDelete?.backupName;
+  if (
+    like === undefined ||
+    (formationOf(context.observed) !== 'Formed' && cluster.status?.clusterID === undefined)
+  ) {
+    return undefined;
+  }
+  const wish = { namespace, cluster: name, occasion: occasionOf('end', uid), like, nowMs };
+  const obstacle =
+    statefulSet === undefined || statefulSet.deleting
+      ? 'its members have stopped'
+      : statefulSet.replicas === 0
+        ? 'it is hibernated, so no member can be backed up'
+        : undefined;
+  if (obstacle === undefined) {
+    return makeLastBackup(context, wish, signal);
+  }
+  const found = await context.reader.read(
+    ETCD_BACKUP,
+    { namespace, name: lastBackupName(name, wish.occasion) },
+    signal,
+  );
+  if (found.kind !== 'done' && found.kind !== 'not-found') {
+    throw new Error(`the final backup of ${name}: ${failureText(found)}`);
+  }
+  return found.kind === 'done' && readBackup(found.value).status.phase === 'Completed'
+    ? { kind: 'complete' }
+    : { kind: 'given-up', why: obstacle };
+}

@@ -1,0 +1,128 @@
+/** Keeps etcd's authentication as the spec declares it: finds the members to ask, and reports the result. */
+
+import type { AuthChange } from '../../../model/etcd-auth.ts';
+import type { EtcdVersion } from '../../../model/etcd-version.ts';
+import { memberHostOf, objectNamesOf } from '../../../resources/names.ts';
+import { objectMetadata } from '../../../resources/object-metadata.ts';
+import { PORTS } from '../../../resources/ports.ts';
+import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { urlHostOf } from '../../../runtime/ip-address.ts';
+import type { AuthEnd, AuthKeeper, AuthMember, AuthOf } from '../../auth/auth-keeper.ts';
+import { clusterIdOf } from '../members/formation.ts';
+import { isHealthyVoter, isMember, leaderIdOf } from '../members/member-health.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import { isAuthAnnounced, isAuthWanted, mayAuthBeOn } from '../plan/auth-intent.ts';
+import { certificateProblem } from './certificate-problem.ts';
+import { isSettled, type KeepCertificatesDeps } from './keep-certificates.ts';
+import type { AuthResult } from './reconciled.ts';
+
+export type KeepAuthDeps = {
+  readonly keeper: AuthKeeper;
+  readonly encryption: Pick<KeepCertificatesDeps, 'identities' | 'clusterDomain' | 'secretsAccess'>;
+};
+
+export type AuthKept = {
+  /** Undefined if no member could be asked. */
+  readonly result: AuthResult | undefined;
+  /** What was changed just now. */
+  readonly changes: readonly AuthChange[];
+  readonly againAtMs: number | undefined;
+};
+
+/** Asks no member if authentication is off and is to stay off. */
+export async function keepAuth(
+  deps: KeepAuthDeps,
+  observed: ClusterObservation,
+  version: EtcdVersion,
+  signal: AbortSignal,
+): Promise<AuthKept> {
+  if (!isAuthWanted(observed) && !mayAuthBeOn(observed)) {
+    return { result: { kind: 'off' }, changes: [], againAtMs: undefined };
+  }
+  const clusterId = clusterIdOf(observed);
+  const members = membersToAsk(deps, observed);
+  if (clusterId === undefined || members.length === 0) {
+    return { result: undefined, changes: [], againAtMs: undefined };
+  }
+  if (isAuthWanted(observed) && !isAuthAnnounced(observed)) {
+    // Status first says that authentication is under way. If this operator is replaced after turning it on, the next
+    // one knows that it may be on.
+    return { result: { kind: 'held' }, changes: [], againAtMs: observed.nowMs };
+  }
+  const { end, changes, againAtMs } = await deps.keeper.keep(
+    authOf(deps, observed, version, clusterId, members),
+    signal,
+  );
+  return { result: resultOf(deps, observed, end), changes, againAtMs };
+}
+
+function authOf(
+  { encryption: { identities } }: KeepAuthDeps,
+  observed: ClusterObservation,
+  version: EtcdVersion,
+  clusterId: string,
+  members: readonly AuthMember[],
+): AuthOf {
+  const { key, namespace, name, uid: ownerUid } = observed;
+  const names = objectNamesOf(name);
+  return {
+    key,
+    namespace,
+    names,
+    clusterId,
+    members,
+    auth: isAuthWanted(observed) ? observed.cluster.spec.security?.auth : undefined,
+    mayEnable: mayEnable(observed),
+    metadataOf: (secret) => objectMetadata({ names, namespace, ownerUid, version }, secret),
+    identity: () => identities.asRoot(key),
+  };
+}
+
+/** Once authentication is on, clients without a certificate have no access. */
+function mayEnable(observed: ObservedCluster): boolean {
+  return observed.statefulSet?.tls.client === 'tls' && isSettled(observed);
+}
+
+/**
+ * Healthy voters that accept a certificate. The leader comes first, since others would only forward changes to it.
+ */
+function membersToAsk(
+  { encryption: { clusterDomain } }: KeepAuthDeps,
+  observed: ClusterObservation,
+): readonly AuthMember[] {
+  const leaderId = leaderIdOf(observed);
+  const names = objectNamesOf(observed.name);
+  return observed.pods
+    .filter((pod) => pod.tls.client !== 'plain' && isHealthyVoter(observed, pod))
+    .toSorted((a, b) => Number(isMember(observed, b, leaderId)) - Number(isMember(observed, a, leaderId)))
+    .flatMap(({ name: pod, podIP }) =>
+      podIP === undefined
+        ? []
+        : [
+            {
+              clientUrl: clientUrlOf(memberHostOf(names, pod, observed.namespace, clusterDomain)),
+              dialUrl: clientUrlOf(urlHostOf(podIP)),
+            },
+          ],
+    );
+}
+
+function clientUrlOf(host: string): string {
+  return `https://${host}:${PORTS.client}`;
+}
+
+function resultOf(
+  { encryption: { secretsAccess } }: KeepAuthDeps,
+  { namespace }: ClusterObservation,
+  end: AuthEnd,
+): AuthResult | undefined {
+  switch (end.kind) {
+    case 'unknown':
+      return undefined;
+    case 'forbidden':
+    case 'name-taken':
+      return { kind: 'blocked', problem: certificateProblem(end, namespace, secretsAccess) };
+    default:
+      return end;
+  }
+}

@@ -1,0 +1,166 @@
+/** Keeps the certificates of a cluster, and plans the next step towards TLS or back. */
+
+import type { EtcdVersion } from '../../../model/etcd-version.ts';
+import { podNameOf } from '../../../model/naming.ts';
+import { memberHostOf, objectNamesOf } from '../../../resources/names.ts';
+import { objectMetadata } from '../../../resources/object-metadata.ts';
+import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { isPlain, PLAIN, type TlsBlueprint } from '../../../resources/tls-mode.ts';
+import type { CertificateKeeper, CertificatesOf, Kept } from '../../tls/certificate-keeper.ts';
+import type { OperatorIdentities } from '../../tls/operator-identities.ts';
+import { CLIENTS_MS, rotationText } from '../../tls/rotation.ts';
+import { certifiedUsers } from '../../tls/wanted-leaves.ts';
+import { freshStatus } from '../members/member-health.ts';
+import { gapsOf, ordinalsOf } from '../members/wholeness.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import { mayAuthBeOn } from '../plan/auth-intent.ts';
+import { wantedSize } from '../plan/plan-size.ts';
+import { needsNoCertificates, planTls, type TlsPlan, tlsGoalOf } from '../plan/plan-tls.ts';
+import { certificateProblem, type SecretsAccess } from './certificate-problem.ts';
+import type { TlsResult } from './reconciled.ts';
+
+export type KeepCertificatesDeps = {
+  readonly certificates: CertificateKeeper;
+  readonly identities: OperatorIdentities;
+  readonly clusterDomain: string;
+  /** For the command that lets the operator keep Secrets. */
+  readonly secretsAccess: SecretsAccess | undefined;
+};
+
+export type TlsKept = {
+  readonly result: TlsResult;
+  /** For Pods that are created now; undefined if there are no certificates for them. */
+  readonly blueprint: TlsBlueprint | 'plain' | undefined;
+  readonly againAtMs: number | undefined;
+};
+
+/** Another value asks for another CA. */
+const ROTATE_ANNOTATION = 'etcd.etcd.io/rotate-authority';
+
+export async function keepCertificates(
+  deps: KeepCertificatesDeps,
+  observed: ClusterObservation,
+  version: EtcdVersion,
+  signal: AbortSignal,
+): Promise<TlsKept> {
+  const movedByMs = clientsMovedByMs(observed);
+  const plan = planTls({
+    security: observed.cluster.spec.security,
+    template: observed.statefulSet?.tls ?? null,
+    isSettled: isSettled(observed),
+    modes: observed.pods.map(({ tls }) => tls),
+    haveClientsHadTime: observed.nowMs >= movedByMs,
+    mayAuthBeOn: mayAuthBeOn(observed),
+  });
+  if (needsNoCertificates(plan)) {
+    return { result: resultOf(plan), blueprint: 'plain', againAtMs: undefined };
+  }
+  const kept = await keep(deps, observed, plan, certificatesOf(deps, observed, version), signal);
+  const { againAtMs } = kept;
+  return plan.isForClients && againAtMs !== undefined
+    ? { ...kept, againAtMs: Math.min(movedByMs, againAtMs) }
+    : kept;
+}
+
+/**
+ * While nothing of a cluster is changed, perhaps for months, the certificates of its members are still renewed.
+ * Undefined if they have none.
+ */
+export async function renewCertificates(
+  deps: KeepCertificatesDeps,
+  observed: ClusterObservation,
+  version: EtcdVersion,
+  signal: AbortSignal,
+): Promise<TlsKept | undefined> {
+  const mode = observed.statefulSet?.tls ?? PLAIN;
+  if (isPlain(mode)) {
+    return undefined;
+  }
+  const plan = { mode, goal: tlsGoalOf(observed.cluster.spec.security), isForClients: false };
+  const wish = { ...certificatesOf(deps, observed, version), isHeld: true };
+  return keep(deps, observed, plan, wish, signal);
+}
+
+async function keep(
+  deps: KeepCertificatesDeps,
+  observed: ClusterObservation,
+  plan: TlsPlan,
+  wish: CertificatesOf,
+  signal: AbortSignal,
+): Promise<TlsKept> {
+  const keeping = await deps.certificates.keep(wish, signal);
+  if (keeping.kind !== 'kept') {
+    const problem = certificateProblem(keeping, observed.namespace, deps.secretsAccess);
+    // They go on to expire while nobody can look at them.
+    const expiries = deps.certificates.expiriesOf(observed.key);
+    return { result: { ...resultOf(plan), problem, expiries }, blueprint: undefined, againAtMs: undefined };
+  }
+  await deps.identities.take(observed.key, keeping);
+  const { expiries, problem, againAtMs } = keeping;
+  return {
+    result: { ...resultOf(plan), problem, rotation: rotationOf(keeping), expiries },
+    blueprint: blueprintOf(plan, keeping),
+    againAtMs,
+  };
+}
+
+/** Until when clients may take to switch, counted from when the last Pod was created. */
+function clientsMovedByMs({ pods }: ObservedCluster): number {
+  return Math.max(...pods.map(({ createdAtMs }) => createdAtMs), 0) + CLIENTS_MS;
+}
+
+/** Whether every member runs with the current template and serves under the URL in the member list. */
+export function isSettled(observed: ObservedCluster): boolean {
+  const { statefulSet, pods } = observed;
+  return (
+    statefulSet !== undefined &&
+    statefulSet.updateRevision !== null &&
+    pods.every(({ revision }) => revision === statefulSet.updateRevision) &&
+    gapsOf(observed).length === 0
+  );
+}
+
+function resultOf(plan: TlsPlan): TlsResult {
+  return { ...plan, problem: undefined, rotation: undefined, expiries: [] };
+}
+
+function certificatesOf(
+  { clusterDomain }: KeepCertificatesDeps,
+  observed: ClusterObservation,
+  version: EtcdVersion,
+): CertificatesOf {
+  const { name, namespace, uid: ownerUid } = observed;
+  const names = objectNamesOf(name);
+  return {
+    names,
+    namespace,
+    clusterDomain,
+    tls: observed.cluster.spec.security?.tls ?? {},
+    hosts: ordinalsOf(wantedSize(observed)).map((ordinal) =>
+      memberHostOf(names, podNameOf(name, ordinal), namespace, clusterDomain),
+    ),
+    users: certifiedUsers(observed.cluster.spec.security ?? {}),
+    request: observed.cluster.metadata.annotations?.[ROTATE_ANNOTATION] ?? '',
+    statuses: observed.pods.map((pod) => freshStatus(observed, pod)),
+    isInUse: observed.pods.some(({ etcdRuns, tls }) => etcdRuns && !isPlain(tls)),
+    isHeld: false,
+    metadataOf: (secret) => objectMetadata({ names, namespace, ownerUid, version }, secret),
+  };
+}
+
+function blueprintOf({ mode }: TlsPlan, { trust, ca, aside }: Kept): TlsBlueprint | 'plain' {
+  const { client, peer } = trust;
+  const { aside: _, ...bare } = mode;
+  return isPlain(mode)
+    ? 'plain'
+    : {
+        ...bare,
+        ...(aside.length === 0 ? {} : { aside }),
+        trust: { client, peer },
+        isPeerNamed: ca.given === undefined,
+      };
+}
+
+function rotationOf({ step, trustStep }: Kept): string | undefined {
+  return [step, trustStep].flatMap((each) => rotationText(each) ?? []).join('; ') || undefined;
+}

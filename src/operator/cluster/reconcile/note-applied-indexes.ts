@@ -1,0 +1,32 @@
+import { APPLIED_KEY, formatAppliedNote } from '../../../model/applied-note.ts';
+import { CONFIG_MAP } from '../../../resources/kinds.ts';
+import { objectNamesOf } from '../../../resources/names.ts';
+import { planAppliedNote } from '../plan/applied-indexes.ts';
+import type { ReconcileStep } from './reconcile-step.ts';
+import { CONTINUE, unlessChanged } from './step.ts';
+
+/** Notes beside the formation record how far the voters have come; all else in that object stays as it is. */
+export const noteAppliedIndexes: ReconcileStep = {
+  name: 'applied-indexes',
+  run: async ({ observed, records, announce }, signal) => {
+    const plan = planAppliedNote(observed);
+    const { namespace, name, record } = observed;
+    if (plan.kind === 'none' || record.kind !== 'present') {
+      return CONTINUE;
+    }
+    const live = await records.read(CONFIG_MAP, { namespace, name: objectNamesOf(name).formation }, signal);
+    if (live.kind !== 'done' || live.value.metadata.resourceVersion !== record.resourceVersion) {
+      return unlessChanged('the formation record', live);
+    }
+    const before = live.value['data'] as Readonly<Record<string, string>>;
+    const data = { ...before, [APPLIED_KEY]: formatAppliedNote(plan.note) };
+    const outcome = await records.update(CONFIG_MAP, { ...live.value, data }, signal);
+    if (outcome.kind === 'done' && plan.kind === 'forget') {
+      announce(
+        'ClusterRolledBack',
+        `The volumes of all members were rolled back to entry ${plan.index}, and they go on from there. The revision has gone back: restart the clients that watch or cache.`,
+      );
+    }
+    return unlessChanged('the formation record', outcome);
+  },
+};

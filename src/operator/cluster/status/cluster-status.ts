@@ -1,0 +1,100 @@
+/** The status of a cluster: a pure function of what was observed and done, computed whole in each reconcile. */
+
+import type { EtcdClusterStatus } from '../../../api/types/cluster-status.ts';
+import { formatEtcdVersion } from '../../../model/etcd-version.ts';
+import { serviceHostOf } from '../../../model/naming.ts';
+import { warns } from '../../../resources/diagnosis/attention.ts';
+import { objectNamesOf } from '../../../resources/names.ts';
+import { restoreInEffect } from '../../../resources/read/active-restore.ts';
+import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { timestampOf } from '../../../runtime/timestamp.ts';
+import { clusterIdOf, generationOf } from '../members/formation.ts';
+import { freshStatus } from '../members/member-health.ts';
+import { firstReport } from '../members/pod-report.ts';
+import { wantedSize } from '../plan/plan-size.ts';
+import type { Reconciled } from '../reconcile/reconciled.ts';
+import { clusterPhase } from './cluster-phase.ts';
+import { conditionsOf, type Finding, shortened, worstMessage } from './conditions/conditions.ts';
+import { failureOf } from './conditions/failure.ts';
+import { servingPods } from './conditions/findings.ts';
+import { leaderOf, memberStatuses } from './member-statuses.ts';
+import { quorumLossOf } from './quorum-loss-status.ts';
+
+/** Settings of the operator, and what follows from the cluster's name. */
+export type StatusSettings = {
+  readonly clusterDomain: string;
+  readonly selector: string;
+  readonly clientPort: number;
+};
+
+/** The status, without the time of its last change (see `statusChange`). */
+export function clusterStatus(
+  observed: ObservedCluster,
+  plan: Reconciled,
+  findings: readonly Finding[],
+  settings: StatusSettings,
+): EtcdClusterStatus {
+  const { generation: observedGeneration } = observed.cluster.metadata;
+  const { id: leaderID, name: leader } = leaderOf(observed);
+  const clusterID = clusterIdOf(observed);
+  const generation = generationOf(observed);
+  const { running, version } = plan.version;
+  const message = messageOf(observed, plan, findings);
+  const lastBackupMs = Math.max(
+    0,
+    ...(observed.schedules ?? []).map(({ lastSuccessMs = 0 }) => lastSuccessMs),
+  );
+  return {
+    phase: clusterPhase(observed, plan, findings),
+    size: wantedSize(observed),
+    currentReplicas: observed.pods.length,
+    readyReplicas: servingPods(observed).length,
+    ...(leader === undefined ? {} : { leader }),
+    ...(leaderID === undefined ? {} : { leaderID }),
+    ...(clusterID === undefined ? {} : { clusterID }),
+    clientEndpoints: clientEndpoints(observed, settings),
+    members: memberStatuses(observed),
+    conditions: conditionsOf(observed, findings),
+    ...(findings.some(({ type, status }) => type === 'QuorumLost' && status !== 'False')
+      ? { quorumLoss: quorumLossOf(observed) }
+      : {}),
+    ...(message === '' ? {} : { message }),
+    ...(running === undefined ? {} : { version: `v${formatEtcdVersion(running)}` }),
+    targetVersion: `v${formatEtcdVersion(version)}`,
+    ...(generation === undefined ? {} : { generation }),
+    selector: settings.selector,
+    ...(lastBackupMs === 0 ? {} : { lastBackupTime: timestampOf(lastBackupMs) }),
+    ...(observedGeneration === undefined ? {} : { observedGeneration }),
+  };
+}
+
+/** If the phase is `Failed`, the message is its cause, whatever else is wrong. */
+function messageOf(observed: ObservedCluster, plan: Reconciled, findings: readonly Finding[]): string {
+  const cause = failureOf(observed, plan) ?? plan.problem;
+  if (cause !== undefined) {
+    return shortened(cause.message);
+  }
+  // Members that restart for a restore report a missing quorum, which is expected.
+  const restore = restoreInEffect(observed);
+  return restore === undefined
+    ? worstMessage(findings) || shortened(earlyWord(observed) ?? '')
+    : `EtcdRestore ${restore.name} is in the state ${restore.state}. Its status has the details.`;
+}
+
+/** Where all is well, what will not stay so by itself. */
+function earlyWord(observed: ObservedCluster): string | undefined {
+  const warning = observed.pods.filter((pod) => warns(freshStatus(observed, pod)?.decision.reason ?? ''));
+  return firstReport(observed, warning);
+}
+
+/** Before there is a StatefulSet there is nothing to connect to. */
+function clientEndpoints(
+  { cluster, statefulSet }: ObservedCluster,
+  { clusterDomain, clientPort }: StatusSettings,
+): readonly string[] {
+  const { name, namespace = 'default' } = cluster.metadata;
+  const host = serviceHostOf(objectNamesOf(name).clientService, namespace, clusterDomain);
+  return statefulSet === undefined
+    ? []
+    : [`${statefulSet.tls.client === 'tls' ? 'https' : 'http'}://${host}:${clientPort}`];
+}

@@ -1,0 +1,115 @@
+/** Reports on one cluster: its status, its Events and its metrics. */
+
+import type { EventRecorder } from '../../../adapters/controller-runtime/events/event-recorder.ts';
+import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
+import { failureText } from '../../../adapters/kube/outcome.ts';
+import { ETCD_CLUSTER } from '../../../api/own-kinds.ts';
+import type { AuthChange } from '../../../model/etcd-auth.ts';
+import { selectorTextOf } from '../../../resources/labels.ts';
+import { PORTS } from '../../../resources/ports.ts';
+import type { Expiry } from '../../tls/expiry.ts';
+import type { ObservedSchedule } from '../observe/known-schedules.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import type { OwnWrites } from '../observe/own-writes.ts';
+import type { Announce } from '../reconcile/reconcile-step.ts';
+import type { Reconciled } from '../reconcile/reconciled.ts';
+import { type ClusterFigures, clusterFigures, isResting } from './cluster-figures.ts';
+import { clusterStatus } from './cluster-status.ts';
+import { findingsOf } from './conditions/findings.ts';
+import { authEvents } from './events/auth-events.ts';
+import { type ClusterEvent, clusterEvents, event } from './events/cluster-events.ts';
+import { statusChange } from './status-change.ts';
+
+/** The metrics of one cluster. */
+type ClusterGauges = {
+  readonly namespace: string;
+  readonly cluster: string;
+  /** Members in the member list. */
+  readonly members: number;
+  /** Whether a quorum serves; undefined while nobody expects one to, as in hibernation. */
+  readonly isHealthy: boolean | undefined;
+};
+
+export type ClusterMetrics = {
+  showCluster(gauges: ClusterGauges): void;
+  /** How its members, its database and its version are; replaces what was shown before. */
+  showFigures(namespace: string, cluster: string, figures: ClusterFigures): void;
+  /** Until when the cluster's certificates are valid; replaces what was shown before. */
+  showCertificates(namespace: string, cluster: string, expiries: readonly Expiry[]): void;
+  /** When the schedules of the cluster have last stored a backup, and restored one to prove it; replaces what was shown. */
+  showSchedules(namespace: string, cluster: string, schedules: readonly ObservedSchedule[]): void;
+  forgetCluster(namespace: string, cluster: string): void;
+};
+
+export type ClusterReportDeps = {
+  readonly writer: Pick<ObjectWriter, 'applyStatus'>;
+  readonly events: EventRecorder;
+  readonly metrics: ClusterMetrics;
+  readonly own: OwnWrites;
+  readonly clusterDomain: string;
+};
+
+/** `againAfterMs`: when to report again if nothing else happens; undefined if the report is complete. */
+type Reported =
+  | { readonly kind: 'told'; readonly againAfterMs: number | undefined }
+  | { readonly kind: 'failed'; readonly why: string };
+
+/** Writes the status if it has changed. Events are recorded only after that has succeeded. */
+export async function report(
+  deps: ClusterReportDeps,
+  observed: ClusterObservation,
+  reconciled: Reconciled,
+  signal: AbortSignal,
+): Promise<Reported> {
+  const { key, name, namespace, uid } = observed;
+  const findings = findingsOf(observed, reconciled);
+  const status = clusterStatus(observed, reconciled, findings, {
+    clusterDomain: deps.clusterDomain,
+    selector: selectorTextOf(name),
+    clientPort: PORTS.client,
+  });
+  const isAvailable = findings.some((finding) => finding.type === 'Available' && finding.status === 'True');
+  const isHealthy = isResting(observed) ? undefined : isAvailable;
+  deps.metrics.showCluster({ namespace, cluster: name, members: status.members?.length ?? 0, isHealthy });
+  deps.metrics.showFigures(namespace, name, clusterFigures(observed, reconciled, status));
+  deps.metrics.showCertificates(namespace, name, reconciled.tls?.expiries ?? []);
+  deps.metrics.showSchedules(namespace, name, observed.schedules ?? []);
+  const before = observed.cluster.status;
+  const change = statusChange(before, status, observed.nowMs, deps.own.statusWrittenMs(key));
+  if (change.kind !== 'write') {
+    return { kind: 'told', againAfterMs: change.kind === 'later' ? change.afterMs : undefined };
+  }
+  const { apiVersion, kind } = observed.cluster;
+  const object = { apiVersion, kind, metadata: { name, namespace, uid }, status: change.status };
+  const outcome = await deps.writer.applyStatus(ETCD_CLUSTER, object, signal);
+  if (outcome.kind !== 'done') {
+    return { kind: 'failed', why: `the status: ${failureText(outcome)}` };
+  }
+  deps.own.noteStatus(key, outcome.value, change.status, observed.nowMs);
+  record(deps, observed, clusterEvents(before, change.status));
+  return { kind: 'told', againAfterMs: undefined };
+}
+
+/** Records which users and roles of etcd were just changed. */
+export function reportAuthChanges(
+  deps: Pick<ClusterReportDeps, 'events'>,
+  observed: ClusterObservation,
+  changes: readonly AuthChange[],
+): void {
+  record(deps, observed, authEvents(changes));
+}
+
+function record(
+  { events }: Pick<ClusterReportDeps, 'events'>,
+  { cluster: { apiVersion, kind }, namespace, name, uid }: ClusterObservation,
+  news: readonly ClusterEvent[],
+): void {
+  for (const each of news) {
+    events.record({ apiVersion, kind, namespace, name, uid }, each);
+  }
+}
+
+/** Writes Events about this cluster for the steps of a reconcile. */
+export function announcerOf(deps: Pick<ClusterReportDeps, 'events'>, observed: ClusterObservation): Announce {
+  return (reason, message) => record(deps, observed, [event(reason, message)]);
+}

@@ -1,0 +1,57 @@
+/** Watches EtcdRestores, and reconciles all restores of a cluster together, so that they cannot race. */
+
+import type { FollowNews } from '../../adapters/controller-runtime/cache/follow-scope.ts';
+import { createReflector } from '../../adapters/controller-runtime/cache/reflector.ts';
+import { createWorkQueue, type QueueNews } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
+import { ETCD_RESTORE } from '../../api/own-kinds.ts';
+import { type CachedRestore, readRestore } from '../../resources/read/read-restore.ts';
+import { reconcileRestores } from './reconcile-restores.ts';
+import type { RestoreDeps } from './restore-deps.ts';
+
+type RestoreControllerOptions = RestoreDeps & {
+  /** Undefined means all namespaces. */
+  readonly namespaces: readonly string[] | undefined;
+  readonly random: () => number;
+  readonly onNews: (type: ResourceType, news: FollowNews) => void;
+  readonly onQueueNews: (news: QueueNews) => void;
+};
+
+type RestoreController = {
+  /** Reconciles the restores of the cluster `namespace/name`. This is cheap if there are none. */
+  readonly enqueue: (cluster: string) => void;
+  /** Works until `signal` fires. */
+  readonly run: (signal: AbortSignal) => Promise<void>;
+};
+
+const WORKERS = 2;
+
+export function createRestoreController(options: RestoreControllerOptions): RestoreController {
+  const { reader, namespaces, clock, random, onNews } = options;
+  const clusterOf = ({ namespace, spec }: CachedRestore): string => `${namespace}/${spec.clusterName}`;
+  const restores = createReflector<CachedRestore>({
+    ...{ reader, namespaces, clock, random },
+    type: ETCD_RESTORE,
+    keep: readRestore,
+    onChange: (change) =>
+      void queue.add(clusterOf((change.kind === 'removed' ? change.old : change.now).value)),
+    onNews: (news) => onNews(ETCD_RESTORE, news),
+  });
+  const restoresOf = (key: string): readonly CachedRestore[] =>
+    restores
+      .all()
+      .map(({ value }) => value)
+      .filter((restore) => clusterOf(restore) === key)
+      .toSorted((a, b) => a.createdAtMs - b.createdAtMs || a.name.localeCompare(b.name));
+  const queue = createWorkQueue({
+    ...{ workers: WORKERS, clock, random, onNews: options.onQueueNews },
+    work: (key, signal) => reconcileRestores(options, key, restoresOf(key), signal),
+  });
+  return {
+    enqueue: (cluster) => void queue.add(cluster),
+    run: async (signal) => {
+      // A running restore whose object is not in the cache counts as cancelled, so the cache must be complete first.
+      await Promise.all([restores.run(signal), restores.whenSynced(signal).then(() => queue.run(signal))]);
+    },
+  };
+}

@@ -1,0 +1,101 @@
+/** Derives everything that the Job of a restore is built from. */
+import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
+import { DEFAULT_ETCD_VERSION, formatEtcdVersion } from '../../model/etcd-version.ts';
+import { podNameOf } from '../../model/naming.ts';
+import type { Transaction } from '../../model/restore-record.ts';
+import { blueprintOf } from '../../resources/blueprint.ts';
+import { memberHostOf, objectNamesOf } from '../../resources/names.ts';
+import { PORTS } from '../../resources/ports.ts';
+import type { CachedRestore } from '../../resources/read/read-restore.ts';
+import type { ResourceSettings } from '../../resources/resource-settings.ts';
+import type { RestoreBlueprint } from '../../resources/restore/restore-job.ts';
+import { specOfVersion } from '../../resources/spec-of-version.ts';
+import { PLAIN, type TlsMode } from '../../resources/tls-mode.ts';
+import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
+import type { ChosenBackup } from './restore-source-of.ts';
+
+const ENCRYPTED: TlsMode = { client: 'tls', peer: 'tls' };
+
+type BlueprintSource = {
+  readonly restore: CachedRestore;
+  readonly active: Transaction;
+  readonly observed: ClusterObservation;
+  readonly source: ChosenBackup | { readonly survivor: string; readonly maxLearners: number };
+  readonly settings: ResourceSettings;
+};
+
+/** A sentence where nothing can be built from the spec of the cluster. */
+export function restoreBlueprint({
+  restore: { spec, uid: restoreUid, name: restoreName, generation },
+  active,
+  observed,
+  source: chosen,
+  settings,
+}: BlueprintSource): RestoreBlueprint | string {
+  const { name, namespace, uid, statefulSet, cluster } = observed;
+  const { security, storage, podTemplate, version } = cluster.spec;
+  // A new cluster has no Pods yet; it gets what it asks for.
+  const tls = statefulSet?.tls ?? (security?.tls?.enabled === true ? ENCRYPTED : PLAIN);
+  const running = statefulSet?.templateVersion;
+  const runs = running === undefined ? (version ?? DEFAULT_ETCD_VERSION) : formatEtcdVersion(running);
+  const blueprint = blueprintOf(
+    {
+      name,
+      namespace,
+      uid,
+      spec:
+        running === undefined
+          ? cluster.spec
+          : specOfVersion(cluster.spec, running, statefulSet?.templateImage),
+    },
+    settings,
+    'plain',
+  );
+  if ('reason' in blueprint) {
+    return blueprint.message;
+  }
+  const memberName = 'survivor' in chosen ? chosen.survivor : podNameOf(name, 0);
+  const host = memberHostOf(objectNamesOf(name), memberName, namespace, settings.clusterDomain);
+  const inherited = 'survivor' in chosen ? undefined : chosen.inherited;
+  return {
+    restore: { name: restoreName, namespace, uid: restoreUid, generation },
+    ...('survivor' in chosen
+      ? {
+          store: undefined,
+          encryption: undefined,
+          pick: {
+            kind: 'survivor',
+            member: memberName,
+            maxLearners: chosen.maxLearners,
+            url:
+              tls.client === 'plain'
+                ? `http://${host}:${PORTS.agent}/data`
+                : `https://${host}:${PORTS.agentTls}/data`,
+          },
+        }
+      : chosen),
+    serviceAccountName: spec.serviceAccountName ?? inherited?.serviceAccountName,
+    templates: [cluster.spec.jobPodTemplate, inherited?.podTemplate, spec.podTemplate],
+    isReplacing: spec.restoreType === 'Replace',
+    resources: spec.resources,
+    target: {
+      version: runs,
+      memberName,
+      peerUrl: `${tls.peer === 'tls' ? 'https' : 'http'}://${host}:${PORTS.peer}`,
+      // Another one for each restore, so that no two have one cluster ID.
+      token: restoreUid,
+      revisionFloor: active.revisionFloor,
+      bumpsRevision: spec.bumpRevision ?? true,
+    },
+    cluster: {
+      name,
+      image: blueprint.image,
+      tls,
+      podTemplate,
+      resources: cluster.spec.resources,
+      volumeSize: String(volumeSizeOf(storage)),
+      storageClassName: storageClassOf(storage),
+    },
+    settings,
+  };
+}

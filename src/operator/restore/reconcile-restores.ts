@@ -1,0 +1,133 @@
+/** One reconcile of a cluster's restores: gathers the facts, takes the state machine's next action, and reports. */
+import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { POD } from '../../adapters/kube/resource-type.ts';
+import type { RestoreAction, RestoreFacts } from '../../model/restore/facts.ts';
+import { howToStop, membersToStop } from '../../model/restore/members-to-stop.ts';
+import { planRestores } from '../../model/restore/plan-restores.ts';
+import { applyStateChange, type ConfigMapData, readStoredState } from '../../model/restore/stored-state.ts';
+import { CONFIG_MAP } from '../../resources/kinds.ts';
+import { objectNamesOf } from '../../resources/names.ts';
+import { readRecord } from '../../resources/read/read-observed.ts';
+import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/read/read-restore.ts';
+import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
+import { isOfAnother, ownerUidOf } from '../objects/is-ours.ts';
+import { clusterFactsOf } from './cluster-facts.ts';
+import { type Gathered, gatherFacts } from './gather-facts.ts';
+import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
+import { startJob, stopJob } from './restore-jobs.ts';
+import { addFinalizers, reportRestore } from './restore-objects.ts';
+import { standingOf } from './restore-status.ts';
+import { reconcileWithoutRecord } from './without-record.ts';
+
+/** Jobs, their Pods and EtcdBackups do not enqueue the cluster, so unfinished restores are polled. */
+const POLL: WorkResult = { kind: 'again', afterMs: 2_000 };
+
+export async function reconcileRestores(
+  deps: RestoreDeps,
+  key: string,
+  restores: readonly CachedRestore[],
+  signal: AbortSignal,
+): Promise<WorkResult> {
+  const cached = deps.observe(key);
+  const open = restores.filter(
+    (restore) => hasFinalizer(restore) || !(isFinished(restore) || restore.isDeleted),
+  );
+  if (open.length === 0 && (cached === undefined || !needsAttention(cached, restores))) {
+    return { kind: 'done' };
+  }
+  if (await addFinalizers(deps, open, signal)) {
+    return POLL;
+  }
+  // The cached record may be older than the agents' reports, so read the current one.
+  const live = cached && (await readFormation(deps, cached, signal));
+  const stored = live && readStoredState(dataOf(live));
+  if (cached === undefined || live === undefined || stored === undefined || 'invalid' in stored) {
+    const unreadable = stored !== undefined && 'invalid' in stored ? stored.invalid : undefined;
+    await reconcileWithoutRecord(deps, open, { observed: cached, unreadable }, signal);
+    return POLL;
+  }
+  const observed = { ...cached, record: readRecord(live) };
+  const gathered = await gatherFacts(deps, { observed, stored, restores }, signal);
+  const action = planRestores(gathered.facts);
+  if (action.kind === 'write') {
+    const data = applyStateChange(dataOf(live), action.change);
+    valueOrRetry('the restore record', await deps.records.update(CONFIG_MAP, { ...live, data }, signal));
+    return { kind: 'again', afterMs: 0 };
+  }
+  await stopMembers(deps, observed, gathered.facts, signal);
+  const progress = await applyJobAction(deps, action, gathered, signal);
+  for (const restore of open) {
+    await reportRestore(deps, restore, standingOf(restore, gathered.facts, progress), observed, signal);
+  }
+  return POLL;
+}
+
+/** Returns whether a cluster without open EtcdRestores still needs an action. */
+function needsAttention(observed: ClusterObservation, restores: readonly CachedRestore[]): boolean {
+  const { record } = observed;
+  if (record.kind !== 'present') {
+    return false;
+  }
+  const { restore: source, returned: dataReturn, hold } = record;
+  if (record.restores === undefined) {
+    return restores.length > 0 || source !== undefined || hold !== undefined;
+  }
+  const stored = { formation: record.record, restores: record.restores, source, dataReturn, hold };
+  return (
+    record.restores.active !== undefined ||
+    (source !== undefined && membersToStop({ stored, cluster: clusterFactsOf(observed) }).length > 0)
+  );
+}
+
+async function readFormation(
+  { reader }: RestoreDeps,
+  { namespace, name, uid, cluster }: ClusterObservation,
+  signal: AbortSignal,
+): Promise<LiveObject | undefined> {
+  if (cluster.metadata.deletionTimestamp !== undefined) {
+    return undefined;
+  }
+  const place = { namespace, name: objectNamesOf(name).formation };
+  const live = valueOrRetry('the formation record', await reader.read(CONFIG_MAP, place, signal));
+  return live === undefined || isOfAnother(ownerUidOf(live), uid) ? undefined : live;
+}
+
+function dataOf(configMap: LiveObject): ConfigMapData {
+  return (configMap['data'] ?? {}) as ConfigMapData;
+}
+
+async function stopMembers(
+  deps: RestoreDeps,
+  { key, namespace }: ClusterObservation,
+  facts: RestoreFacts,
+  signal: AbortSignal,
+): Promise<void> {
+  await Promise.all(
+    membersToStop(facts).map(async (member) => {
+      const { name, uid } = member;
+      if (howToStop(member, facts) === 'signal-agent') {
+        await deps.signalAgent(key, uid, signal);
+      } else {
+        valueOrRetry(`Pod ${name}`, await deps.writer.remove(POD, { namespace, name }, { uid }, signal));
+      }
+    }),
+  );
+}
+
+/** Returns the progress of the running restore. */
+async function applyJobAction(
+  deps: RestoreDeps,
+  action: Exclude<RestoreAction, { kind: 'write' }>,
+  { running }: Gathered,
+  signal: AbortSignal,
+): Promise<Extract<RestoreAction, { kind: 'wait' }>['progress']> {
+  if (action.kind === 'wait') {
+    return action.progress;
+  }
+  if (running !== undefined && action.kind === 'stop-job') {
+    await stopJob(deps, running.restore, signal);
+  }
+  const problem = action.kind === 'start-job' ? await startJob(deps, running?.blueprint, signal) : undefined;
+  return { reason: 'PodWaits', message: problem ?? 'Starting the restore Job.' };
+}

@@ -1,0 +1,157 @@
+/** Starts, observes and removes the Job of a restore. */
+
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { failureText } from '../../adapters/kube/outcome.ts';
+import { POD } from '../../adapters/kube/resource-type.ts';
+import type { RestoredData } from '../../api/types/etcd-restore.ts';
+import { etcdIdOfHex } from '../../model/member.ts';
+import type { JobFacts } from '../../model/restore/facts.ts';
+import type { Transaction } from '../../model/restore-record.ts';
+import { REVISION_MARGIN } from '../../model/revision-bump.ts';
+import { appliedKindOf, JOB } from '../../resources/kinds.ts';
+import type { CachedRestore } from '../../resources/read/read-restore.ts';
+import {
+  type RestoreBlueprint,
+  restoreJobNameOf,
+  restoreObjects,
+  TARGET_ANNOTATION,
+  targetDigestOf,
+} from '../../resources/restore/restore-job.ts';
+import { urlHostOf } from '../../runtime/ip-address.ts';
+import { failureOf, isComplete, obstacleIn, statusOfPod } from '../backup/observe-job.ts';
+import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
+
+type JobSubject = {
+  readonly restore: CachedRestore;
+  readonly active: Transaction;
+  readonly blueprint: RestoreBlueprint | string;
+};
+
+/** A Job creates one Pod for each attempt. */
+const PODS_MAX = 20;
+
+export async function observeRestoreJob(
+  { reader }: RestoreDeps,
+  subject: JobSubject,
+  signal: AbortSignal,
+): Promise<JobFacts> {
+  const { restore } = subject;
+  const { namespace } = restore;
+  const name = restoreJobNameOf(restore.name);
+  const job = valueOrRetry(`Job ${name}`, await reader.read(JOB, { namespace, name }, signal));
+  if (job === undefined) {
+    return { kind: 'absent' };
+  }
+  if (isObsolete(job, subject)) {
+    return { kind: 'obsolete' };
+  }
+  const report = restore.status.job;
+  if (report?.isPermanent === true) {
+    return { kind: 'failed', failure: report };
+  }
+  const failure = failureOf(job);
+  if (failure !== undefined) {
+    const message = `The restore Job failed: ${failure}. ${report?.message ?? ''}`.trim();
+    return {
+      kind: 'failed',
+      failure: { reason: report?.isError === true ? report.reason : 'JobFailed', message },
+    };
+  }
+  const query = { namespace, labelSelector: `job-name=${name}`, limit: PODS_MAX };
+  const pods = valueOrRetry(`the Pods of Job ${name}`, await reader.list(POD, query, signal))?.items ?? [];
+  return progressOf(
+    restore,
+    pods.filter((pod) => isOwnedBy(pod, job.metadata.uid)),
+  );
+}
+
+function isObsolete(job: LiveObject, { restore, active, blueprint }: JobSubject): boolean {
+  const target = job.metadata.annotations?.[TARGET_ANNOTATION];
+  // A Job of format 1 has no annotation. Once its data is offered to the seed, it may keep serving.
+  const isForAnotherTarget =
+    target === undefined
+      ? active.cutover === undefined
+      : typeof blueprint !== 'string' && target !== targetDigestOf(blueprint);
+  const isLeaving = job.metadata.deletionTimestamp !== undefined;
+  return !isOwnedBy(job, restore.uid) || isForAnotherTarget || isComplete(job) || isLeaving;
+}
+
+function isOwnedBy({ metadata }: LiveObject, uid: string): boolean {
+  return metadata.ownerReferences?.some((owner) => owner.uid === uid) === true;
+}
+
+/** The Job's report in the status counts only while the Pod that wrote it is running. */
+function progressOf({ status }: CachedRestore, pods: readonly LiveObject[]): JobFacts {
+  const { data, job: report } = status;
+  if (data !== undefined && pods.some((pod) => isServing(pod, data))) {
+    const clusterId = etcdIdOfHex(data.clusterID ?? '');
+    const { url, listSha256, bytes = 0, revision = status.restoredRevision ?? 0 } = data;
+    const { startRevision = revision + REVISION_MARGIN } = data;
+    const prepared = {
+      revision,
+      startRevision,
+      bytes,
+      ...(clusterId === undefined ? {} : { clusterId }),
+      ...(data.history === undefined ? {} : { parent: data.history }),
+    };
+    return { kind: 'serving', url, listSha256, data: prepared, summary: report?.message ?? '' };
+  }
+  const obstacle = obstacleIn(pods);
+  if (obstacle !== undefined) {
+    return working('PodWaits', `The Pod of the restore Job cannot run: ${obstacle}`);
+  }
+  if (report?.isError === true) {
+    return working(report.reason, `${report.message} The Job tries again.`);
+  }
+  return data === undefined && report !== undefined
+    ? working(report.reason, report.message)
+    : working('PodWaits', 'Waiting for a Pod of the restore Job to start.');
+}
+
+function working(reason: string, message: string): JobFacts {
+  return { kind: 'working', progress: { reason, message } };
+}
+
+function isServing(pod: LiveObject, { podUID, url }: RestoredData): boolean {
+  const { phase, podIP, conditions } = statusOfPod(pod) ?? {};
+  const isAuthor =
+    podUID === undefined ? url.includes(`//${urlHostOf(podIP ?? '')}:`) : podUID === pod.metadata.uid;
+  // Kubernetes clears Ready when the Pod's node stops responding.
+  const isReady = conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+  return isAuthor && phase === 'Running' && isReady && pod.metadata.deletionTimestamp === undefined;
+}
+
+/** Returns a sentence that says why the Job cannot be created, or undefined if it was created. */
+export async function startJob(
+  { writer }: RestoreDeps,
+  blueprint: RestoreBlueprint | string | undefined,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  if (typeof blueprint !== 'object') {
+    return blueprint;
+  }
+  for (const object of restoreObjects(blueprint)) {
+    const outcome = await writer.apply(appliedKindOf(object), object, signal);
+    if (outcome.kind !== 'done') {
+      return `Failed to create ${object.kind} ${object.metadata.name}: ${failureText(outcome)}. Retrying.`;
+    }
+  }
+  return undefined;
+}
+
+/** Removes the Job, and with its Pods their work volumes. The cause of a failure is in the status by then. */
+export async function stopJob(
+  { reader, writer }: RestoreDeps,
+  { namespace, name: restore }: CachedRestore,
+  signal: AbortSignal,
+): Promise<void> {
+  const place = { namespace, name: restoreJobNameOf(restore) };
+  const what = `Job ${place.name}`;
+  const job = valueOrRetry(what, await reader.read(JOB, place, signal));
+  if (job !== undefined) {
+    valueOrRetry(
+      what,
+      await writer.remove(JOB, place, { uid: job.metadata.uid, propagation: 'Background' }, signal),
+    );
+  }
+}

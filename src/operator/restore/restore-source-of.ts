@@ -1,0 +1,73 @@
+/** Where the backup of a restore is stored, and which one it is. Pure. */
+
+import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
+import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import type { EtcdRestoreSpec } from '../../api/types/etcd-restore.ts';
+import type { PointInTime } from '../../api/types/times.ts';
+import type { PodSettings } from '../../resources/backup/store-identity.ts';
+import { podSettingsOf } from '../../resources/backup/store-identity.ts';
+import type { BackupPick } from '../../resources/restore/restore-order.ts';
+import { schedulePickOf } from '../../resources/restore/restore-order.ts';
+
+export type ChosenBackup = {
+  readonly store: BackupStore;
+  readonly encryption: BackupEncryption | undefined;
+  readonly pick: BackupPick;
+  /** What the restore inherits from its EtcdBackup, so that it has the same cloud identity. */
+  readonly inherited?: PodSettings;
+};
+
+/** An EtcdBackup as it is known. */
+export type KnownBackup = {
+  readonly name: string;
+  readonly namespace: string;
+  readonly spec: EtcdBackupSpec;
+  readonly status: EtcdBackupStatus;
+  readonly ignoredPredecessor?: string | undefined;
+};
+
+/** What `spec` names; or why it cannot be read now, as a sentence. `backup` is the object called `backupName`. */
+export function chosenBackup(
+  { backupName, source, pointInTime, history }: EtcdRestoreSpec,
+  backup: KnownBackup | undefined,
+): ChosenBackup | string {
+  const selected = history === undefined ? {} : { history };
+  if (source !== undefined) {
+    const { path, encryption, ...store } = source;
+    const pick =
+      pointInTime === undefined
+        ? { kind: 'named' as const, name: path }
+        : { kind: 'newest' as const, folder: path, ...until(pointInTime) };
+    return { store, encryption, pick: { ...pick, ...selected } };
+  }
+  if (backup === undefined) {
+    return `There is no EtcdBackup ${backupName} in this namespace; what it stored can be restored by spec.source.`;
+  }
+  const { spec, status, name, namespace } = backup;
+  const { encryption } = spec;
+  const folder = `${namespace}/${spec.clusterName}/`;
+  const common = { store: spec, encryption, inherited: podSettingsOf(backup) };
+  if (spec.schedule !== undefined) {
+    const { predecessor, clusterUID } = status.catalog ?? {};
+    const own =
+      clusterUID !== undefined && predecessor !== undefined && predecessor === backup.ignoredPredecessor
+        ? { clusterUid: clusterUID }
+        : {};
+    return {
+      ...common,
+      pick: { ...schedulePickOf(folder, name, status), ...until(pointInTime), ...selected, ...own },
+    };
+  }
+  const { storagePath = '', phase } = status;
+  const at = storagePath.lastIndexOf(`/${folder}`);
+  return phase !== 'Completed' || at < 0
+    ? `EtcdBackup ${name} is not complete.`
+    : { ...common, pick: { kind: 'named', name: storagePath.slice(at + 1), ...selected } };
+}
+
+function until({ time, revision }: PointInTime = {}): { untilMs?: number; untilRevision?: number } {
+  return {
+    ...(time === undefined ? {} : { untilMs: Date.parse(time) }),
+    ...(revision === undefined ? {} : { untilRevision: revision }),
+  };
+}

@@ -1,0 +1,91 @@
+/** Derives the status of an EtcdRestore from the restore record. No decision depends on this status. */
+
+import { transitionTime } from '../../api/transition-time.ts';
+import type { EtcdRestoreStatus, RestorePhase } from '../../api/types/etcd-restore.ts';
+import type { Problem } from '../../model/problem.ts';
+import { admit } from '../../model/restore/admission.ts';
+import type { RestoreFacts } from '../../model/restore/facts.ts';
+import type { FinishedRestore, PreparedData, Transaction } from '../../model/restore-record.ts';
+import type { CachedRestore } from '../../resources/read/read-restore.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
+
+/** What the status of one restore is to say. */
+export type Standing = Problem & {
+  readonly phase: RestorePhase;
+  readonly active?: Transaction;
+  readonly data?: PreparedData | undefined;
+};
+
+/** Returns undefined if the status is not to change. `progress` is that of the running restore. */
+export function standingOf(
+  restore: CachedRestore,
+  facts: RestoreFacts,
+  progress: Problem | undefined,
+): Standing | undefined {
+  const record = facts.stored.restores;
+  const request = facts.requests.find(({ uid }) => uid === restore.uid);
+  if (record === undefined || request === undefined || request.result !== undefined) {
+    return undefined;
+  }
+  const { active } = record;
+  if (active?.uid === restore.uid) {
+    return progress && { ...progress, active, phase: phaseOf(active, progress), data: active.committed };
+  }
+  const finished = record.history.find(({ uid }) => uid === restore.uid);
+  if (finished !== undefined) {
+    const { outcome, reason, message = 'The restore has finished.', data } = finished;
+    return { phase: outcome === 'Failed' ? 'Failed' : 'Completed', reason, message, data };
+  }
+  const admission = admit(request, record, facts);
+  if (admission.kind === 'repeated') {
+    return { phase: 'Failed', reason: 'AlreadyRan', message: repetitionText(admission.earlier) };
+  }
+  return admission.kind === 'pending' ? { ...admission.progress, phase: 'Pending' } : undefined;
+}
+
+function phaseOf({ state }: Transaction, { reason }: Problem): RestorePhase {
+  if (state !== 'Preparing') {
+    return state === 'Joining' ? 'Joining' : 'Restoring';
+  }
+  // Any other reason in this state is an obstacle, or an error that the Job retries.
+  return reason === 'Downloading' ? 'Downloading' : 'Pending';
+}
+
+function repetitionText({ outcome, reason, at }: FinishedRestore): string {
+  const result = outcome === 'Failed' ? `ended with ${reason}` : 'completed';
+  return `A restore with this name and spec ${result} at ${timestampOf(Date.parse(at))}, and a restore never runs twice. Nothing was changed. To restore again, create the EtcdRestore under a new name.`;
+}
+
+/** Returns the fields of the status that the operator owns. The Job owns `job` and `data`. */
+export function statusOf(
+  { generation, status, spec }: CachedRestore,
+  standing: Standing,
+  nowMs: number,
+): EtcdRestoreStatus {
+  const { phase, reason, message, active, data } = standing;
+  const now = timestampOf(nowMs);
+  const ready = { type: 'Ready', status: phase === 'Completed' ? 'True' : 'False' } as const;
+  const lastTransitionTime = transitionTime(status.conditions, ready, now);
+  const startTime = active === undefined ? status.startTime : timestampOf(Date.parse(active.startedAt));
+  const isRestored = phase === 'Completed' && spec.dryRun !== true;
+  return {
+    phase,
+    conditions: [{ ...ready, reason, message, observedGeneration: generation, lastTransitionTime }],
+    observedGeneration: generation,
+    ...(active === undefined ? {} : { state: active.state }),
+    ...(startTime === undefined ? {} : { startTime }),
+    ...(data === undefined ? {} : { restoredRevision: data.revision, restoredSize: data.bytes }),
+    ...(data?.clusterId === undefined || spec.dryRun === true ? {} : { clusterID: data.clusterId }),
+    ...(isRestored ? { restoredCluster: spec.clusterName, completionTime: now } : {}),
+  };
+}
+
+export function isReported({ status }: CachedRestore, { phase, reason, message, active }: Standing): boolean {
+  const [ready] = status.conditions ?? [];
+  return (
+    status.phase === phase &&
+    status.state === active?.state &&
+    ready?.reason === reason &&
+    ready.message === message
+  );
+}

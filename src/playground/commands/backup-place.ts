@@ -1,0 +1,28 @@
+/** Where a person says that a backup is: a file, or an object in a bucket. */
+
+import { basename, dirname, resolve } from 'node:path';
+import { bucketOf } from '../../adapters/storage/store-of-url.ts';
+import type { StoreSettings } from '../../adapters/storage/store-settings.ts';
+import { ENDINGS } from '../../catalog/backup-names.ts';
+
+type BackupPlace = {
+  readonly settings: StoreSettings;
+  /** Of the backup in the store, without any ending. */
+  readonly name: string;
+};
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const S3 = /^s3:\/\/([^/]+)\/(.+)$/;
+
+/** The place written in `text`, such as `before.db` or `s3://bucket/etcd/before`; undefined: it names no object. */
+export function backupPlaceOf(text: string, environment: Environment): BackupPlace | undefined {
+  const [, bucket, key] = S3.exec(text) ?? [];
+  if (bucket !== undefined && key !== undefined) {
+    return { settings: bucketOf(bucket, '', environment), name: key.replace(ENDINGS, '') };
+  }
+  const path = resolve(text);
+  return /^\w+:\/\//.test(text) || text.endsWith('/')
+    ? undefined
+    : { settings: { kind: 'folder', folder: dirname(path) }, name: basename(path).replace(ENDINGS, '') };
+}

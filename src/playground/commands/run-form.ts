@@ -1,0 +1,43 @@
+import type { Command } from 'commander';
+import { ORDINAL_MAX, ordinalOfPodName } from '../../model/naming.ts';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { interruptible } from '../../runtime/terminal/interruptible.ts';
+import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
+import { printResult } from '../../runtime/terminal/print-result.ts';
+import { fetchSnapshot, sendCommand } from '../local/control-client.ts';
+import { stateFolderOf } from './state-folder.ts';
+
+export type FormArguments = {
+  readonly state?: string;
+  readonly without: readonly string[];
+  readonly output: OutputFormat;
+};
+
+/**
+ * What `quorate form` does; gives the exit code.
+ *
+ * @throws LocalClusterError as `sendCommand`
+ */
+export function runForm(options: FormArguments, command: Command): Promise<number> {
+  const folder = stateFolderOf(options.state, process.env);
+  return interruptible(async (signal) => {
+    const { name } = await fetchSnapshot(folder, signal);
+    const ordinals = options.without.map((who) => ordinalMeant(who, name, command));
+    await sendCommand(folder, { command: 'form', without: ordinals }, signal);
+    const without = ordinals.map((ordinal) => `${name}-${ordinal}`);
+    const text = `A new cluster is formed without the word of ${without.join(', ')}; one that was formed stays as it is.\n`;
+    printResult(options.output, { without }, text);
+    return EXIT.ok;
+  });
+}
+
+function ordinalMeant(who: string, cluster: string, command: Command): number {
+  const ordinal = ordinalOfPodName(cluster, /^[0-9]$/.test(who) ? `${cluster}-${who}` : who);
+  return (
+    ordinal ??
+    command.error(
+      `"${who}" is nobody; give an ordinal from 0 to ${ORDINAL_MAX}, or a name such as ${cluster}-2.`,
+      { exitCode: EXIT.usage },
+    )
+  );
+}

@@ -1,0 +1,58 @@
+/** What `quorate recover` does once its command line is read. */
+import type { Command } from 'commander';
+import type { Survivor } from '../../model/survivor.ts';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { interruptible } from '../../runtime/terminal/interruptible.ts';
+import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
+import { isInstallProblem } from '../install/etcd-binaries.ts';
+import { wantedSizeOf } from '../local/api-state.ts';
+import { pathsOf } from '../local/cluster-layout.ts';
+import { formationAccess } from '../local/formation-access.ts';
+import { assertRecoverable, localClusterFacts } from '../local/local-cluster-facts.ts';
+import { checkEtcdVersion, openExisting } from '../local/open-state.ts';
+import { type NewData, readState, restoreData, rollBackAbandonedRestore } from '../local/restore-data.ts';
+import { buildOfSurvivor } from './build-local-data.ts';
+import { ensureEtcd } from './ensure-etcd.ts';
+import { memberControls } from './member-controls.ts';
+import { stateFolderOf } from './state-folder.ts';
+
+export type RecoverArguments = { readonly state?: string; readonly output: OutputFormat };
+
+/** Returns the exit code. @throws LocalClusterError if the cluster cannot be recovered; its data is unchanged then */
+export function runRecover(options: RecoverArguments, command: Command): Promise<number> {
+  const folder = stateFolderOf(options.state, process.env);
+  return interruptible(async (signal) => {
+    const paths = pathsOf(folder);
+    const { file, api } = openExisting(paths);
+    await rollBackAbandonedRestore(folder);
+    const { stored } = await readState(formationAccess(folder));
+    assertRecoverable(await localClusterFacts(folder, stored, 'old'), wantedSizeOf(api));
+    const version = checkEtcdVersion(file.etcdVersion);
+    const etcd = await ensureEtcd(version, process.stderr, signal);
+    if (isInstallProblem(etcd)) {
+      process.stderr.write(`quorate recover: ${etcd.code}: ${etcd.message}\n`);
+      return EXIT.failure;
+    }
+    const build = async (data: NewData, ordinal: number): Promise<bigint> => {
+      const { survivors } = await localClusterFacts(folder, stored, 'stopped');
+      const chosen = `${data.memberName} has the newest log: the new cluster begins with its data.\n`;
+      process.stderr.write(`${survivors.map(textOf).join('')}${chosen}`);
+      const source = { dataDirectory: paths.dataOf(ordinal), maxLearners: stored.formation.maxLearners };
+      const revision = await buildOfSurvivor(etcd, version, source, data, signal);
+      process.stderr.write(`The data is that of revision ${revision}.\n`);
+      return revision;
+    };
+    await restoreData(
+      folder,
+      { kind: 'Survivor', build, ...memberControls(folder, options, command, signal) },
+      signal,
+    );
+    return EXIT.ok;
+  });
+}
+
+function textOf({ name, last }: Survivor): string {
+  return last !== undefined && 'index' in last
+    ? `${name}: its log ends with entry ${last.index} of term ${last.term}\n`
+    : `${name}: its log cannot be read (${last?.unreadable})\n`;
+}

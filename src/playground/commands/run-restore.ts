@@ -1,0 +1,88 @@
+/** What `quorate restore` does once its command line is read. */
+
+import { statSync } from 'node:fs';
+import type { Command } from 'commander';
+import { openStore } from '../../adapters/storage/open-store.ts';
+import { storeOfUrl } from '../../adapters/storage/store-of-url.ts';
+import type { StoreSettings } from '../../adapters/storage/store-settings.ts';
+import { folderOf } from '../../catalog/backup-names.ts';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { interruptible } from '../../runtime/terminal/interruptible.ts';
+import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
+import { isInstallProblem } from '../install/etcd-binaries.ts';
+import { pathsOf } from '../local/cluster-layout.ts';
+import { checkEtcdVersion, openState } from '../local/open-state.ts';
+import { type NewData, type RestoreDataDeps, restoreData } from '../local/restore-data.ts';
+import { backupPlaceOf } from './backup-place.ts';
+import { type BackupPick, buildLocalData } from './build-local-data.ts';
+import { ensureEtcd } from './ensure-etcd.ts';
+import { memberControls } from './member-controls.ts';
+import { stateFolderOf } from './state-folder.ts';
+
+export type RestoreArguments = {
+  readonly revision?: number;
+  /** In milliseconds since 1970. */
+  readonly time?: number;
+  readonly history?: string;
+  readonly state?: string;
+  readonly output: OutputFormat;
+};
+
+/** Gives the exit code. @throws whatever makes the backup unusable; the cluster is as it was then */
+export async function runRestore(text: string, options: RestoreArguments, command: Command): Promise<number> {
+  const { revision, time, history } = options;
+  const isPoint = revision !== undefined || time !== undefined || history !== undefined;
+  const backup = backupPlaceOf(text, process.env);
+  const settings = isPoint ? storeOfUrl(text, process.env) : backup?.settings;
+  if (settings === undefined) {
+    command.error(`"${text}" names no backup; give a file, or s3://BUCKET/NAME`, { exitCode: EXIT.usage });
+  }
+  if (!isPoint && statSync(text, { throwIfNoEntry: false })?.isDirectory() === true) {
+    command.error(`"${text}" is a folder: say which moment of it with --revision or --time`, {
+      exitCode: EXIT.usage,
+    });
+  }
+  const folder = stateFolderOf(options.state, process.env);
+  const pickFor = (cluster: string): BackupPick =>
+    isPoint || backup === undefined
+      ? {
+          kind: 'newest',
+          folder: folderOf({ namespace: null, name: cluster }),
+          ...(revision === undefined ? {} : { untilRevision: revision }),
+          ...(time === undefined ? {} : { untilMs: time }),
+          ...(history === undefined ? {} : { history }),
+        }
+      : { kind: 'named', name: backup.name };
+  const isRestored = await interruptible((signal) =>
+    restore(folder, settings, pickFor, memberControls(folder, options, command, signal), signal),
+  );
+  return isRestored ? EXIT.ok : EXIT.failure;
+}
+
+async function restore(
+  folder: string,
+  settings: StoreSettings,
+  pickFor: (cluster: string) => BackupPick,
+  controls: Pick<RestoreDataDeps, 'stop' | 'start'>,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { file } = openState(pathsOf(folder), {}, Date.now());
+  const version = checkEtcdVersion(file.etcdVersion);
+  const etcd = await ensureEtcd(version, process.stderr, signal);
+  if (isInstallProblem(etcd)) {
+    process.stderr.write(`quorate restore: ${etcd.code}: ${etcd.message}\n`);
+    return false;
+  }
+  const store = await openStore(settings);
+  try {
+    const build = async (data: NewData): Promise<bigint> => {
+      const revision = await buildLocalData({ store, version, etcd }, pickFor(file.name), data, signal);
+      process.stderr.write(`The data is that of revision ${revision}.\n`);
+      return revision;
+    };
+    await restoreData(folder, { kind: 'Replace', build, ...controls }, signal);
+    return true;
+  } finally {
+    await store.close();
+  }
+}

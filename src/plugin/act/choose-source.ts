@@ -1,0 +1,24 @@
+/** Resolves the value of `--backup`: the name of an EtcdBackup, or a path in a store. */
+import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import { chooseBackup, modelBackup } from './plan-manual-backup.ts';
+
+/** `path` is set if `backup` only provides the store and the key. */
+type ChosenSource = { readonly backup: KeptBackup; readonly path?: string };
+
+/** @throws CtlError BACKUP_PLACE_UNKNOWN */
+export function chooseSource(
+  backups: readonly KeptBackup[],
+  cluster: string,
+  value: string | undefined,
+  hint: string,
+): ChosenSource {
+  // The name of a Kubernetes object cannot contain a slash.
+  if (value?.includes('/') !== true) {
+    return { backup: chooseBackup(backups, cluster, value, hint) };
+  }
+  const stored = backups.filter(({ status }) => status.storagePath !== undefined);
+  const exact = stored.find(({ status }) => status.storagePath === value);
+  const folder = value.replace(/[^/]*$/, '');
+  const sameStore = modelBackup(stored.filter(({ status }) => status.storagePath?.includes(folder)));
+  return { backup: exact ?? sameStore ?? chooseBackup(backups, cluster, undefined, hint), path: value };
+}

@@ -1,0 +1,13 @@
+import { Command } from 'commander';
+import { type OutputFormat, outputOption } from '../../runtime/terminal/output-option.ts';
+
+export function membersCommand(): Command {
+  return new Command('members')
+    .description('show the members of a cluster: role, version, database, lag, node')
+    .argument('<name>', 'an EtcdCluster')
+    .addOption(outputOption())
+    .action(async (name: string, options: { readonly output: OutputFormat }, command: Command) => {
+      const { runMembers } = await import('./run-members.ts');
+      process.exitCode = await runMembers(name, options, command);
+    });
+}

@@ -1,0 +1,73 @@
+/** What `backup` does once its command line is read. */
+import type { Command } from 'commander';
+import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import { type KeptBackup, readBackup } from '../../resources/read/read-backup.ts';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
+import { printResult } from '../../runtime/terminal/print-result.ts';
+import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
+import type { Access } from '../access.ts';
+import { followObject } from '../act/follow-object.ts';
+import { chooseBackup, manualBackup } from '../act/plan-manual-backup.ts';
+import { explainFailure } from '../explain-failure.ts';
+import { findBackups } from '../inspect/find-backups.ts';
+import { findNamed } from '../inspect/find-clusters.ts';
+import { bytesText } from '../output/status-table.ts';
+import { requireRight } from '../require-right.ts';
+import { withAccess } from './with-access.ts';
+
+export type BackupArguments = {
+  readonly like?: string;
+  readonly wait: boolean;
+  readonly output: OutputFormat;
+};
+
+export function runBackup(name: string, options: BackupArguments, command: Command): Promise<number> {
+  return withAccess(command, async (access, signal) => {
+    await findNamed(access, name, signal);
+    await requireRight(access, { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdbackups' }, signal);
+    const made = await makeBackup(access, name, options.like, signal);
+    const backup = options.wait
+      ? await noteIfSlow(`Backing up ${name} as ${made}`, () => untilOver(access, made, signal))
+      : undefined;
+    const result = { name: made, ...backup?.status };
+    printResult(options.output, result, textOf(made, backup));
+    return backup === undefined || backup.status.phase === 'Completed' ? EXIT.ok : EXIT.failure;
+  });
+}
+
+async function makeBackup(
+  access: Access,
+  cluster: string,
+  like: string | undefined,
+  signal: AbortSignal,
+): Promise<string> {
+  const model = chooseBackup(
+    await findBackups(access, signal),
+    cluster,
+    like,
+    ', so nobody knows where to store it: name an EtcdBackup by --like, or create one (`kubectl explain etcdbackup.spec`).',
+  );
+  const object = manualBackup(cluster, access.namespace, model, Date.now());
+  const made = await access.api.create(ETCD_BACKUP, { ...object }, signal);
+  if (made.kind !== 'done') {
+    throw await explainFailure(access, { verb: 'create', type: ETCD_BACKUP }, made, signal);
+  }
+  return made.value.metadata.name;
+}
+
+function untilOver(access: Access, name: string, signal: AbortSignal): Promise<KeptBackup> {
+  const place = { namespace: access.namespace, name };
+  const isOver = ({ status: { phase } }: KeptBackup): boolean => phase === 'Completed' || phase === 'Failed';
+  return followObject(access, ETCD_BACKUP, place, readBackup, isOver, signal);
+}
+
+function textOf(name: string, backup: KeptBackup | undefined): string {
+  if (backup === undefined) {
+    return `EtcdBackup ${name} is under way.\n`;
+  }
+  const { phase, storagePath, backupSize = 0, etcdRevision, conditions = [] } = backup.status;
+  return phase === 'Completed'
+    ? `Revision ${etcdRevision} is stored in ${storagePath} (${bytesText(backupSize)}), as EtcdBackup ${name}.\n`
+    : `EtcdBackup ${name} has failed: ${conditions[0]?.message ?? 'nothing was said of it'}\n`;
+}

@@ -1,0 +1,67 @@
+/** What `backups` does once its command line is read. */
+
+import type { Command } from 'commander';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { interruptible } from '../../runtime/terminal/interruptible.ts';
+import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
+import { printResult } from '../../runtime/terminal/print-result.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
+import { CtlError } from '../ctl-error.ts';
+import { findBackups } from '../inspect/find-backups.ts';
+import type { ListedStore } from '../output/catalog-text.ts';
+import { catalogText, storesOf } from '../output/catalog-text.ts';
+import { withAccess } from './with-access.ts';
+
+export function runBackups(name: string, output: OutputFormat, command: Command): Promise<number> {
+  const print = (stores: readonly ListedStore[]): number => {
+    printResult(output, { stores }, catalogText(stores));
+    return stores.some(({ histories }) => histories.length > 0) ? EXIT.ok : EXIT.failure;
+  };
+  // The name of a cluster has neither a slash nor a dot.
+  if (/[/.]/.test(name)) {
+    return interruptible(async (signal) => print([await listBareStore(name, command, signal)]));
+  }
+  return withAccess(command, async (access, signal) => {
+    const backups = (await findBackups(access, signal)).filter(({ spec }) => spec.clusterName === name);
+    const stores = storesOf(backups);
+    if (stores.length === 0) {
+      const why =
+        backups.length === 0
+          ? `no EtcdBackup backs up ${name}`
+          : `no Pod of the EtcdBackups of ${name} has listed its store yet`;
+      throw new CtlError(
+        'BACKUP_PLACE_UNKNOWN',
+        `${why}. To read a store directly, give its URL, or a directory such as ./${name}.`,
+      );
+    }
+    return print(stores);
+  });
+}
+
+async function listBareStore(url: string, command: Command, signal: AbortSignal): Promise<ListedStore> {
+  // The libraries of the stores are loaded only here, so that no other command pays for them.
+  const [{ storeOfUrl }, { openStore }, { readCatalog }, { summaryOf }] = await Promise.all([
+    import('../../adapters/storage/store-of-url.ts'),
+    import('../../adapters/storage/open-store.ts'),
+    import('../../catalog/read-catalog.ts'),
+    import('../../catalog/summary.ts'),
+  ]);
+  const settings = storeOfUrl(url, process.env);
+  if (settings === undefined) {
+    command.error(
+      `"${url}" is not a store; give a directory, or a URL that starts with s3://, gs:// or azure://`,
+      { exitCode: EXIT.usage },
+    );
+  }
+  const store = await openStore(settings);
+  try {
+    const time = timestampOf(Date.now());
+    return {
+      location: store.place,
+      time,
+      histories: summaryOf((await readCatalog(store, '', signal)).histories),
+    };
+  } finally {
+    await store.close();
+  }
+}

@@ -1,0 +1,37 @@
+/** What `defrag` does once its command line is read. */
+import type { Command } from 'commander';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
+import { plainTable } from '../../runtime/terminal/plain-table.ts';
+import { printResult } from '../../runtime/terminal/print-result.ts';
+import { waitLine } from '../../runtime/terminal/wait-line.ts';
+import { defragment } from '../act/defragment.ts';
+import { openEtcdctl } from '../act/etcdctl.ts';
+import { findNamed } from '../inspect/find-clusters.ts';
+import { bytesText } from '../output/status-table.ts';
+import { withAccess } from './with-access.ts';
+
+export function runDefrag(
+  name: string,
+  { output }: { readonly output: OutputFormat },
+  command: Command,
+): Promise<number> {
+  return withAccess(command, async (access, signal) => {
+    const seen = await findNamed(access, name, signal);
+    const etcdctl = await openEtcdctl(access, seen, signal);
+    const progress = waitLine(process.stderr);
+    try {
+      const members = await defragment(etcdctl, seen, (text) => progress.show(`${text} …`), signal);
+      progress.end();
+      const rows = members.map((each) => [
+        each.member,
+        bytesText(each.beforeBytes),
+        bytesText(each.afterBytes),
+      ]);
+      printResult(output, { members }, `${plainTable(['MEMBER', 'BEFORE', 'AFTER'], rows)}\n`);
+      return EXIT.ok;
+    } finally {
+      progress.end();
+    }
+  });
+}

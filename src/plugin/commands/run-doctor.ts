@@ -1,0 +1,43 @@
+/** What `doctor` does once its command line is read. */
+import type { Command } from 'commander';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
+import { type Paint, paintFor, type Style } from '../../runtime/terminal/paint.ts';
+import { printResult } from '../../runtime/terminal/print-result.ts';
+import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { diagnose, type Finding } from '../diagnose/diagnosis.ts';
+import { examineCluster } from '../inspect/examine-cluster.ts';
+import { programsOf, withAccess } from './with-access.ts';
+
+export function runDoctor(
+  name: string,
+  { output }: { readonly output: OutputFormat },
+  command: Command,
+): Promise<number> {
+  return withAccess(command, async (access, signal) => {
+    const seen = await noteIfSlow(`Examining ${name}`, () => examineCluster(access, name, signal));
+    const findings = diagnose(seen, programsOf(command));
+    printResult(
+      output,
+      { findings, unseen: seen.unseen },
+      textOf(findings, paintFor(process.stdout, process.env)),
+    );
+    return findings.some(({ verdict }) => verdict === 'bad') ? EXIT.failure : EXIT.ok;
+  });
+}
+
+const SIGNS: Readonly<Record<Finding['verdict'], readonly [Style, string]>> = {
+  good: ['good', '✓'],
+  warning: ['busy', '!'],
+  bad: ['bad', '✗'],
+  unknown: ['dim', '?'],
+};
+
+function textOf(findings: readonly Finding[], paint: Paint): string {
+  return findings
+    .map(({ about, verdict, message, remedy }) => {
+      const next = remedy === null ? '' : `\n    ${paint('call', remedy)}`;
+      return `${paint(...SIGNS[verdict])} ${about}: ${message.replaceAll(/\s+/g, ' ')}${next}\n`;
+    })
+    .join('');
+}

@@ -1,0 +1,100 @@
+/** What `restore` does once its command line is read. */
+import type { Command } from 'commander';
+import { ETCD_RESTORE } from '../../api/own-kinds.ts';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
+import { printResult } from '../../runtime/terminal/print-result.ts';
+import type { Access } from '../access.ts';
+import { chooseSource } from '../act/choose-source.ts';
+import { followRestore } from '../act/follow-restore.ts';
+import { planNewCluster, planRestore, type RestorePlan } from '../act/restore-plan.ts';
+import { CtlError } from '../ctl-error.ts';
+import { explainFailure } from '../explain-failure.ts';
+import { findBackups } from '../inspect/find-backups.ts';
+import { findClusters, findNamed } from '../inspect/find-clusters.ts';
+import { requireRight } from '../require-right.ts';
+import { confirm } from './confirm.ts';
+import { programsOf, withAccess } from './with-access.ts';
+
+export type RestoreArguments = {
+  readonly backup?: string;
+  readonly time?: string;
+  readonly revision?: number;
+  readonly history?: string;
+  readonly new: boolean;
+  readonly dryRun: boolean;
+  readonly yes: boolean;
+  readonly wait: boolean;
+  readonly output: OutputFormat;
+};
+
+export function runRestore(name: string, options: RestoreArguments, command: Command): Promise<number> {
+  return withAccess(command, async (access, signal) => {
+    const { kubectl } = programsOf(command);
+    const { manifest, effects } = await planOf(access, name, options, kubectl, signal);
+    const request = { verb: 'create', type: ETCD_RESTORE } as const;
+    await requireRight(access, { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdrestores' }, signal);
+    const rehearsed = await access.api.rehearse(ETCD_RESTORE, { ...manifest }, signal);
+    if (rehearsed.kind !== 'done') {
+      throw await explainFailure(access, request, rehearsed, signal);
+    }
+    if (options.dryRun) {
+      const next = 'The API server would accept it. To restore, run the same command without --dry-run.';
+      printResult(options.output, manifest, `${[...effects, '', next].join('\n')}\n`);
+      return EXIT.ok;
+    }
+    process.stderr.write(`${effects.join('\n')}\n`);
+    if (!options.yes) {
+      await confirm(
+        options.new ? 'This creates a cluster.' : 'This replaces the current data.',
+        name,
+        signal,
+      );
+    }
+    const created = await access.api.create(ETCD_RESTORE, { ...manifest }, signal);
+    if (created.kind !== 'done') {
+      throw await explainFailure(access, request, created, signal);
+    }
+    const restore = manifest.metadata.name;
+    process.stderr.write(
+      `Created EtcdRestore ${restore}. To cancel it: ${kubectl} delete etcdrestore ${restore}\n`,
+    );
+    if (options.output !== 'text') {
+      printResult(options.output, created.value, '');
+    }
+    return options.wait
+      ? followRestore(access, restore, signal, options.output === 'text' ? process.stdout : process.stderr)
+      : EXIT.ok;
+  });
+}
+
+async function planOf(
+  access: Access,
+  name: string,
+  options: RestoreArguments,
+  kubectl: string,
+  signal: AbortSignal,
+): Promise<RestorePlan> {
+  const { time, revision } = options;
+  const pointInTime = time === undefined ? (revision === undefined ? undefined : { revision }) : { time };
+  const hint = `: \`${kubectl} get etcdbackup\` lists them.`;
+  const sourceOf = async () => ({
+    ...chooseSource(await findBackups(access, signal), name, options.backup, hint),
+    pointInTime,
+    history: options.history,
+  });
+  if (!options.new) {
+    const { cluster } = await findNamed(access, name, signal);
+    return planRestore(cluster, await sourceOf(), Date.now());
+  }
+  const clusters = (await findClusters(access, access.namespace, signal)).map(({ cluster }) => cluster);
+  if (clusters.some(({ metadata }) => metadata.name === name)) {
+    throw new CtlError(
+      'REQUEST_REFUSED',
+      `the EtcdCluster ${name} already exists. Choose another name, or omit --new to replace its data.`,
+    );
+  }
+  const source = await sourceOf();
+  const original = clusters.find(({ metadata }) => metadata.name === source.backup.spec.clusterName);
+  return planNewCluster({ name, namespace: access.namespace }, original, source, Date.now());
+}

@@ -1,0 +1,41 @@
+/** What `shell` does once its command line is read. */
+import { createInterface } from 'node:readline';
+import type { Command } from 'commander';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { type Etcdctl, openEtcdctl } from '../act/etcdctl.ts';
+import { splitWords } from '../act/split-words.ts';
+import { findNamed } from '../inspect/find-clusters.ts';
+import { withAccess } from './with-access.ts';
+
+export function runShell(name: string, words: readonly string[], command: Command): Promise<number> {
+  return withAccess(command, async (access, signal) => {
+    const etcdctl = await noteIfSlow(`Looking for ${name}`, async () =>
+      openEtcdctl(access, await findNamed(access, name, signal), signal),
+    );
+    return words.length > 0 ? etcdctl.show(words, 'inherit', signal) : readCommands(name, etcdctl, signal);
+  });
+}
+
+/** One command a line. The last one that failed gives the exit code. */
+async function readCommands(name: string, etcdctl: Etcdctl, signal: AbortSignal): Promise<number> {
+  const isTerminal = process.stdin.isTTY === true;
+  const lines = createInterface({ input: process.stdin, output: process.stderr, terminal: isTerminal });
+  lines.setPrompt(`etcdctl ${name}> `);
+  const prompt = (): void => (isTerminal ? lines.prompt() : undefined);
+  let code: number = EXIT.ok;
+  prompt();
+  for await (const line of lines) {
+    const words = splitWords(line);
+    if (words[0] === 'exit' || words[0] === 'quit') {
+      break;
+    }
+    if (words.length > 0) {
+      // People write the program's name by habit.
+      code = (await etcdctl.show(words[0] === 'etcdctl' ? words.slice(1) : words, 'ignore', signal)) || code;
+    }
+    prompt();
+  }
+  lines.close();
+  return code;
+}

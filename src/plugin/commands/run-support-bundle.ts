@@ -1,0 +1,32 @@
+/** What `support-bundle` does once its command line is read. */
+import { writeFile } from 'node:fs/promises';
+import type { Command } from 'commander';
+import { VERSION } from '../../runtime/cli/command-line.ts';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { resultText } from '../../runtime/terminal/print-result.ts';
+import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { examineCluster } from '../inspect/examine-cluster.ts';
+import { momentText } from '../output/moment-text.ts';
+import { supportBundle } from '../output/support-bundle.ts';
+import { programsOf, withAccess } from './with-access.ts';
+
+export type SupportBundleArguments = { readonly file?: string };
+
+export function runSupportBundle(
+  name: string,
+  { file }: SupportBundleArguments,
+  command: Command,
+): Promise<number> {
+  return withAccess(command, async (access, signal) => {
+    const seen = await noteIfSlow(`Examining ${name}`, () => examineCluster(access, name, signal));
+    const text = resultText('yaml', { program: VERSION, ...supportBundle(seen, programsOf(command)) }, '');
+    if (file === '-') {
+      process.stdout.write(text);
+      return EXIT.ok;
+    }
+    const path = file ?? `${name}-support-${momentText(seen.atMs)}.yaml`;
+    await writeFile(path, text, { mode: 0o600 });
+    process.stdout.write(`${path}\n`);
+    return EXIT.ok;
+  });
+}

@@ -1,0 +1,56 @@
+/** What `upgrade --plan` does once its command line is read. */
+import type { Command } from 'commander';
+import { type EtcdVersion, parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../model/etcd-version.ts';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
+import { printResult } from '../../runtime/terminal/print-result.ts';
+import { planUpgrade, type UpgradePlan } from '../act/upgrade-plan.ts';
+import { CtlError } from '../ctl-error.ts';
+import { type Programs, patchCommand } from '../diagnose/patch-command.ts';
+import { findBackups } from '../inspect/find-backups.ts';
+import { findNamed } from '../inspect/find-clusters.ts';
+import { programsOf, withAccess } from './with-access.ts';
+
+export type UpgradeArguments = { readonly to?: EtcdVersion; readonly output: OutputFormat };
+
+export function runUpgrade(
+  name: string,
+  { to, output }: UpgradeArguments,
+  command: Command,
+): Promise<number> {
+  return withAccess(command, async (access, signal) => {
+    const { cluster } = await findNamed(access, name, signal);
+    const running = parseEtcdVersion(cluster.status?.version ?? '');
+    const wanted = to ?? parseEtcdVersion(TESTED_ETCD_VERSIONS.at(-1) ?? '');
+    if (running === undefined || wanted === undefined) {
+      throw new CtlError(
+        'VERSION_UNKNOWN',
+        `no member of ${name} has said which version it runs: \`kubectl etcd why ${name}\`.`,
+      );
+    }
+    const backups = await findBackups(access, signal);
+    const hasSchedule = backups.some(({ spec }) => spec.clusterName === name && spec.schedule !== undefined);
+    const plan = planUpgrade(running, wanted, hasSchedule);
+    printResult(output, plan, textOf(name, plan, programsOf(command)));
+    return plan.kind === 'steps' ? EXIT.ok : EXIT.failure;
+  });
+}
+
+function textOf(name: string, plan: UpgradePlan, { kubectl, program }: Programs): string {
+  if (plan.kind === 'blocked') {
+    return `${plan.why}\n`;
+  }
+  const [first] = plan.steps;
+  if (first === undefined) {
+    return `${name} runs that version.\n`;
+  }
+  return [
+    ...plan.steps.map(({ from, to, notes }, index) =>
+      [`${index + 1}. ${from} → ${to}`, ...notes].join('. ').replace('..', '.'),
+    ),
+    '',
+    `Begin with: ${patchCommand(kubectl, name, { version: `v${first.to}` })}`,
+    ...(plan.steps.length === 1 ? [] : [`Go on once \`${program} status ${name}\` says Running.`]),
+    '',
+  ].join('\n');
+}

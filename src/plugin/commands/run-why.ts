@@ -1,0 +1,28 @@
+/** What `why` does once its command line is read. */
+import type { Command } from 'commander';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
+import { paintFor } from '../../runtime/terminal/paint.ts';
+import { printResult } from '../../runtime/terminal/print-result.ts';
+import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { explain } from '../diagnose/explanation.ts';
+import { memberNamed } from '../inspect/member-named.ts';
+import { observeCluster } from '../inspect/observe-cluster.ts';
+import { explanationText } from '../output/explanation-text.ts';
+import { programsOf, withAccess } from './with-access.ts';
+
+type WhyArguments = {
+  readonly name: string;
+  readonly member: string | undefined;
+  readonly output: OutputFormat;
+};
+
+export function runWhy({ name, member, output }: WhyArguments, command: Command): Promise<number> {
+  return withAccess(command, async (access, signal) => {
+    const seen = await noteIfSlow(`Looking at ${name}`, () => observeCluster(access, name, signal));
+    const wanted = member === undefined ? undefined : memberNamed(seen, member);
+    const explanation = explain(seen, wanted, programsOf(command));
+    printResult(output, explanation, explanationText(explanation, paintFor(process.stdout, process.env)));
+    return explanation.troubles.length === 0 ? EXIT.ok : EXIT.failure;
+  });
+}

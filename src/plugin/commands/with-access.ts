@@ -1,0 +1,43 @@
+/** What every command does before and after its own work. */
+import type { Command } from 'commander';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { pathOf } from '../../runtime/cli/usage-errors.ts';
+import { errorText } from '../../runtime/error-text.ts';
+import { interruptible } from '../../runtime/terminal/interruptible.ts';
+import { type Access, type ConnectOptions, connect } from '../access.ts';
+import { CtlError } from '../ctl-error.ts';
+import type { Programs } from '../diagnose/patch-command.ts';
+
+/** Does `work` with the access that the command line names, and gives the exit code. Says in a line why it cannot. */
+export function withAccess(
+  command: Command,
+  work: (access: Access, signal: AbortSignal) => Promise<number>,
+): Promise<number> {
+  return interruptible(async (signal) => {
+    let access: Access | undefined;
+    try {
+      access = await connect(command.optsWithGlobals<ConnectOptions>());
+      return await work(access, signal);
+    } catch (error) {
+      if (signal.aborted) {
+        return EXIT.failure;
+      }
+      process.stderr.write(`${pathOf(command)}: ${errorText(error)}\n`);
+      return error instanceof CtlError && error.code === 'KUBECONFIG_UNUSABLE' ? EXIT.usage : EXIT.failure;
+    } finally {
+      await access?.close();
+    }
+  });
+}
+
+/** How this program and kubectl are called, with the flags that lead to where `command` has looked. */
+export function programsOf(command: Command): Programs {
+  const { namespace, context, kubeconfig } = command.optsWithGlobals<ConnectOptions>();
+  const flags = [
+    ...(kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig]),
+    ...(context === undefined ? [] : ['--context', context]),
+    ...(namespace === undefined ? [] : ['-n', namespace]),
+  ];
+  const program = pathOf(command.parent ?? command);
+  return { program: [program, ...flags].join(' '), kubectl: ['kubectl', ...flags].join(' ') };
+}

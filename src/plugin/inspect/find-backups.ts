@@ -1,0 +1,14 @@
+import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import { type KeptBackup, readBackup } from '../../resources/read/read-backup.ts';
+import type { Access } from '../access.ts';
+import { explainFailure } from '../explain-failure.ts';
+import { listAll } from './list-all.ts';
+
+/** The EtcdBackups of the namespace. @throws CtlError where they may not be read */
+export async function findBackups(access: Access, signal: AbortSignal): Promise<readonly KeptBackup[]> {
+  const listed = await listAll(access.api, ETCD_BACKUP, { namespace: access.namespace }, signal);
+  if (listed.kind !== 'done') {
+    throw await explainFailure(access, { verb: 'list', type: ETCD_BACKUP }, listed, signal);
+  }
+  return listed.value.map(readBackup);
+}

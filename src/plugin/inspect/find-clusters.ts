@@ -1,0 +1,71 @@
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { POD } from '../../adapters/kube/resource-type.ts';
+import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
+import { CLUSTER_LABEL } from '../../resources/labels.ts';
+import type { Access } from '../access.ts';
+import { CtlError } from '../ctl-error.ts';
+import { explainFailure } from '../explain-failure.ts';
+import { listAll } from './list-all.ts';
+import { nearestName } from './nearest-name.ts';
+import type { SeenCluster } from './observation.ts';
+import { readSeenCluster } from './read-seen-cluster.ts';
+
+/** The clusters of the namespace, or of all. @throws CtlError where they may not be read, or nobody answers */
+export async function findClusters(
+  access: Access,
+  namespace: string | undefined,
+  signal: AbortSignal,
+): Promise<readonly SeenCluster[]> {
+  const [clusters, pods] = await Promise.all([
+    listClusters(access, namespace, signal),
+    listAll(access.api, POD, { namespace, labelSelector: CLUSTER_LABEL }, signal),
+  ]);
+  return clusters.map((each) => readSeenCluster(each, pods.kind === 'done' ? pods.value : undefined));
+}
+
+/** The one called `name` in the namespace at hand. @throws CtlError as above, and where there is none of that name */
+export async function findNamed(access: Access, name: string, signal: AbortSignal): Promise<SeenCluster> {
+  const clusters = await findClusters(access, access.namespace, signal);
+  const found = clusters.find(({ cluster }) => cluster.metadata.name === name);
+  if (found === undefined) {
+    throw missing(
+      access,
+      name,
+      clusters.map(({ cluster }) => cluster.metadata.name),
+    );
+  }
+  return found;
+}
+
+/** The error where there is no cluster called `name` among `names`. */
+export function missing(
+  { namespace }: Pick<Access, 'namespace'>,
+  name: string,
+  names: readonly string[],
+): CtlError {
+  const near = nearestName(name, names);
+  const others =
+    names.length === 0
+      ? 'there is none at all: `kubectl get etcd --all-namespaces` lists those of other namespaces'
+      : `there are ${names.slice(0, NAMES_MAX).join(', ')}${names.length > NAMES_MAX ? ', …' : ''}`;
+  const hint = near === undefined ? others : `did you mean ${near}?`;
+  return new CtlError(
+    'CLUSTER_MISSING',
+    `there is no EtcdCluster "${name}" in namespace ${namespace}; ${hint}${hint.endsWith('?') ? '' : '.'}`,
+  );
+}
+
+/** As many as one line holds. */
+const NAMES_MAX = 8;
+
+async function listClusters(
+  access: Access,
+  namespace: string | undefined,
+  signal: AbortSignal,
+): Promise<readonly LiveObject[]> {
+  const listed = await listAll(access.api, ETCD_CLUSTER, { namespace }, signal);
+  if (listed.kind !== 'done') {
+    throw await explainFailure(access, { verb: 'list', type: ETCD_CLUSTER }, listed, signal);
+  }
+  return listed.value;
+}

@@ -1,0 +1,66 @@
+import * as v from 'valibot';
+import type { ObjectReader } from '../../adapters/kube/object-api.ts';
+import { DEPLOYMENT } from '../../resources/kinds.ts';
+import { maybe } from '../../resources/read/pod-problem.ts';
+import { listAll } from './list-all.ts';
+import type { OperatorSeen } from './observation.ts';
+import { checkLease } from './operator-lease.ts';
+
+/** As the chart and install.yaml label it. */
+const OPERATOR = 'app.kubernetes.io/name=quorate,app.kubernetes.io/component=operator';
+
+const deploymentSchema = v.object({
+  metadata: v.object({ name: v.string(), namespace: v.string() }),
+  spec: v.object({ replicas: maybe(v.number()) }),
+  status: maybe(
+    v.object({
+      availableReplicas: maybe(v.number()),
+      conditions: maybe(
+        v.array(v.object({ type: v.string(), status: v.string(), lastTransitionTime: maybe(v.string()) })),
+      ),
+    }),
+  ),
+});
+
+/** The operators' Deployments, wherever they are; undefined for whoever may not look there. */
+export async function findOperators(
+  api: Pick<ObjectReader, 'list' | 'read'>,
+  signal: AbortSignal,
+): Promise<readonly OperatorSeen[] | undefined> {
+  const listed = await listAll(api, DEPLOYMENT, { labelSelector: OPERATOR }, signal);
+  if (listed.kind !== 'done') {
+    return undefined;
+  }
+  const operators = listed.value.flatMap((object) => {
+    const parsed = v.safeParse(deploymentSchema, object);
+    if (!parsed.success) {
+      return [];
+    }
+    const { metadata, spec, status } = parsed.output;
+    const available = status?.conditions?.find(({ type }) => type === 'Available');
+    const since = available?.status === 'False' ? Date.parse(available.lastTransitionTime ?? '') : Number.NaN;
+    return {
+      ...metadata,
+      isAvailable: (status?.availableReplicas ?? 0) > 0,
+      isWanted: spec.replicas !== 0,
+      sinceMs: Number.isNaN(since) ? undefined : since,
+    };
+  });
+  return Promise.all(operators.map((operator) => withLease(api, operator, signal)));
+}
+
+/** The chart names the Lease after the Deployment. */
+async function withLease(
+  api: Pick<ObjectReader, 'read'>,
+  operator: OperatorSeen,
+  signal: AbortSignal,
+): Promise<OperatorSeen> {
+  const { namespace, name, isAvailable } = operator;
+  const lease = isAvailable ? await checkLease(api, { namespace, name }, signal) : undefined;
+  if (lease === undefined) {
+    return operator;
+  }
+  return lease.isRenewed
+    ? { ...operator, isRenewingLease: true }
+    : { ...operator, isRenewingLease: false, isAvailable: false, sinceMs: lease.renewedAtMs };
+}

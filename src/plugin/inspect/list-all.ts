@@ -1,0 +1,31 @@
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { ObjectReader, ObjectScope } from '../../adapters/kube/object-api.ts';
+import type { Outcome } from '../../adapters/kube/outcome.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
+
+const PAGE_OBJECTS = 500;
+/** A namespace that is full of Events has 10 000; whoever looks for a cause needs no more. */
+const PAGES_MAX = 20;
+
+/** Every object in scope, or the first failure. */
+export async function listAll(
+  api: Pick<ObjectReader, 'list'>,
+  type: ResourceType,
+  scope: ObjectScope,
+  signal: AbortSignal,
+): Promise<Outcome<readonly LiveObject[]>> {
+  const items: LiveObject[] = [];
+  let continueToken: string | undefined;
+  for (let page = 0; page < PAGES_MAX; page++) {
+    const outcome = await api.list(type, { ...scope, limit: PAGE_OBJECTS, continueToken }, signal);
+    if (outcome.kind !== 'done') {
+      return outcome;
+    }
+    items.push(...outcome.value.items);
+    continueToken = outcome.value.continueToken;
+    if (continueToken === undefined) {
+      break;
+    }
+  }
+  return { kind: 'done', value: items };
+}

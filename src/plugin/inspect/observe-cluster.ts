@@ -1,0 +1,119 @@
+/** Looks at all that there is of one cluster, once. */
+
+import { EVENT } from '../../adapters/controller-runtime/events/event-record.ts';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { failureText } from '../../adapters/kube/outcome.ts';
+import { readPodLog } from '../../adapters/kube/pod-log.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
+import { ETCD_BACKUP, ETCD_RESTORE } from '../../api/own-kinds.ts';
+import { AGENT_CONTAINER } from '../../resources/agent-container.ts';
+import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
+import { CLAIM, STATEFUL_SET } from '../../resources/kinds.ts';
+import { CLUSTER_LABEL } from '../../resources/labels.ts';
+import { claimNameOf, everyPodNameOf } from '../../resources/names.ts';
+import { readBackup } from '../../resources/read/read-backup.ts';
+import { readEvent } from '../../resources/read/read-event.ts';
+import { readClaim, readStatefulSet } from '../../resources/read/read-observed.ts';
+import { readRestore } from '../../resources/read/read-restore.ts';
+import type { Access } from '../access.ts';
+import { findNamed } from './find-clusters.ts';
+import { findOperators } from './find-operators.ts';
+import { listAll } from './list-all.ts';
+import type { Happening, Observation, SeenCluster } from './observation.ts';
+import { probeMembers } from './probe-members.ts';
+import { readDecisions } from './read-decisions.ts';
+
+/** An agent logs a change of mind, and few other things. */
+const LOG_LINES = 200;
+
+/** @throws CtlError where there is no such cluster, or it may not be read */
+export async function observeCluster(
+  access: Access,
+  name: string,
+  signal: AbortSignal,
+): Promise<Observation> {
+  const unseen: string[] = [];
+  const list = async (type: ResourceType, labelSelector?: string): Promise<readonly LiveObject[]> => {
+    const listed = await listAll(access.api, type, { namespace: access.namespace, labelSelector }, signal);
+    if (listed.kind !== 'done') {
+      unseen.push(`${type.plural}: ${failureText(listed)}`);
+      return [];
+    }
+    return listed.value;
+  };
+  const [seen, set, claims, events, backups, restores, operators] = await Promise.all([
+    findNamed(access, name, signal),
+    access.api.read(STATEFUL_SET, { namespace: access.namespace, name }, signal),
+    list(CLAIM, `${CLUSTER_LABEL}=${name}`),
+    list(EVENT),
+    list(ETCD_BACKUP),
+    list(ETCD_RESTORE),
+    findOperators(access.api, signal),
+  ]);
+  const own = {
+    backups: backups.map(readBackup).filter(({ spec }) => spec.clusterName === name),
+    restores: restores.map(readRestore).filter(({ spec }) => spec.clusterName === name),
+  };
+  const [decisions, probes] = await Promise.all([
+    decisionsOf(access, seen, unseen, signal),
+    probeMembers(access, seen.pods ?? [], signal),
+  ]);
+  const parts = { cluster: name, claims: claimsBegin(name), etcdContainer: ETCD_CONTAINER };
+  const subjects = subjectsOf(name, [...own.backups, ...own.restores]);
+  return {
+    ...seen,
+    ...own,
+    atMs: Date.now(),
+    replicas: set.kind === 'done' ? readStatefulSet(set.value)?.replicas : undefined,
+    claims: claims.flatMap((claim) => readClaim(claim, parts) ?? []),
+    happenings: [...decisions, ...events.flatMap((event) => happeningOf(event, subjects))].toSorted(
+      (a, b) => a.atMs - b.atMs,
+    ),
+    operators,
+    probes,
+    unseen,
+  };
+}
+
+async function decisionsOf(
+  { transport, namespace }: Access,
+  { pods = [] }: SeenCluster,
+  unseen: string[],
+  signal: AbortSignal,
+): Promise<readonly Happening[]> {
+  const logs = await Promise.all(
+    pods.map(async ({ name: pod }) => {
+      const query = { namespace, pod, container: AGENT_CONTAINER, lines: LOG_LINES };
+      const log = await readPodLog(transport, query, signal);
+      if (log.kind === 'done') {
+        return readDecisions(pod, log.value);
+      }
+      // An agent that has not started has no log, and none is missing.
+      if (log.kind === 'refused' && log.status === 403) {
+        unseen.push(`what the agent of ${pod} has decided: ${failureText(log)}`);
+      }
+      return [];
+    }),
+  );
+  return logs.flat();
+}
+
+function claimsBegin(name: string): string {
+  return claimNameOf(name, 0).replace(/-0$/, '');
+}
+
+/** Names of all objects whose Events are about this cluster. */
+function subjectsOf(name: string, others: readonly { readonly name: string }[]): ReadonlySet<string> {
+  const pods = everyPodNameOf(name);
+  const claims = pods.map((_, ordinal) => claimNameOf(name, ordinal));
+  return new Set([name, ...pods, ...claims, ...others.map((each) => each.name)]);
+}
+
+function happeningOf(event: LiveObject, subjects: ReadonlySet<string>): readonly Happening[] {
+  const word = readEvent(event);
+  if (word === undefined || !subjects.has(word.about.name)) {
+    return [];
+  }
+  const { atMs, by, reason, message, isWarning, about } = word;
+  return [{ atMs, by, reason, message, isWarning, subject: about.name }];
+}

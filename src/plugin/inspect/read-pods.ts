@@ -1,0 +1,69 @@
+import * as v from 'valibot';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
+import { claimNameOf } from '../../resources/names.ts';
+import { maybe } from '../../resources/read/pod-problem.ts';
+import { readPod } from '../../resources/read/read-observed.ts';
+import type { ContainerEnd, SeenPod } from './observation.ts';
+
+const text = maybe(v.string());
+const ended = maybe(v.object({ reason: text, exitCode: maybe(v.number()), finishedAt: text }));
+const containerSchema = v.object({
+  name: v.string(),
+  restartCount: maybe(v.number()),
+  state: maybe(v.object({ terminated: ended })),
+  lastState: maybe(v.object({ terminated: ended })),
+});
+const historySchema = v.object({
+  spec: maybe(v.object({ containers: maybe(v.array(v.object({ name: v.string(), image: text }))) })),
+  status: maybe(
+    v.object({
+      conditions: maybe(v.array(v.object({ type: v.string(), status: text, lastTransitionTime: text }))),
+      initContainerStatuses: maybe(v.array(containerSchema)),
+      containerStatuses: maybe(v.array(containerSchema)),
+    }),
+  ),
+});
+
+/** The Pods among `objects` that are members of `cluster`, by ordinal. */
+export function readPods(cluster: string, objects: readonly LiveObject[]): readonly SeenPod[] {
+  const claims = claimNameOf(cluster, 0).replace(/-0$/, '');
+  return objects
+    .flatMap((object) => {
+      const facts = readPod(object, { cluster, claims, etcdContainer: ETCD_CONTAINER });
+      return facts === undefined ? [] : { ...facts, ...historyOf(object) };
+    })
+    .toSorted((a, b) => a.ordinal - b.ordinal);
+}
+
+function historyOf(
+  object: LiveObject,
+): Pick<SeenPod, 'readySinceMs' | 'isNodeLost' | 'restarts' | 'image' | 'ends'> {
+  const parsed = v.safeParse(historySchema, object);
+  const { spec, status } = parsed.success ? parsed.output : {};
+  const { conditions, initContainerStatuses, containerStatuses } = status ?? {};
+  const containers = [...(initContainerStatuses ?? []), ...(containerStatuses ?? [])];
+  const [ready, running] = ['Ready', 'ContainersReady'].map((each) =>
+    conditions?.find(({ type }) => type === each),
+  );
+  const since = ready?.lastTransitionTime;
+  return {
+    readySinceMs: since == null ? undefined : Date.parse(since),
+    isNodeLost: ready?.status !== 'True' && running?.status === 'True',
+    restarts: containers.reduce((sum, { restartCount }) => sum + (restartCount ?? 0), 0),
+    image: spec?.containers?.find(({ name }) => name === ETCD_CONTAINER)?.image ?? undefined,
+    ends: containers.flatMap(({ name, state, lastState }): readonly ContainerEnd[] =>
+      [lastState?.terminated, state?.terminated].flatMap((end) =>
+        // Containers that only prepare the Pod end in order.
+        end?.finishedAt == null || end.exitCode === 0
+          ? []
+          : {
+              container: name,
+              reason: end.reason ?? 'Error',
+              exitCode: end.exitCode ?? 0,
+              atMs: Date.parse(end.finishedAt),
+            },
+      ),
+    ),
+  };
+}

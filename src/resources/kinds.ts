@@ -1,0 +1,70 @@
+/** The kinds of objects the operator reads and writes. */
+import type { ResourceType } from '../adapters/kube/resource-type.ts';
+import type { AppliedObject } from './applied-object.ts';
+import { objectNamesOf } from './names.ts';
+
+export const JOB: ResourceType = { apiVersion: 'batch/v1', kind: 'Job', plural: 'jobs' };
+export const CRON_JOB: ResourceType = { apiVersion: 'batch/v1', kind: 'CronJob', plural: 'cronjobs' };
+export const DEPLOYMENT: ResourceType = { apiVersion: 'apps/v1', kind: 'Deployment', plural: 'deployments' };
+export const STATEFUL_SET: ResourceType = {
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  plural: 'statefulsets',
+};
+export const CLAIM: ResourceType = {
+  apiVersion: 'v1',
+  kind: 'PersistentVolumeClaim',
+  plural: 'persistentvolumeclaims',
+};
+/** Both belong to no namespace. */
+export const VOLUME: ResourceType = {
+  apiVersion: 'v1',
+  kind: 'PersistentVolume',
+  plural: 'persistentvolumes',
+};
+export const NODE: ResourceType = { apiVersion: 'v1', kind: 'Node', plural: 'nodes' };
+export const SECRET: ResourceType = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets' };
+export const CONFIG_MAP: ResourceType = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps' };
+
+/** Objects that the operator applies. Of most of them it only has to know whether somebody changed them. */
+export const APPLIED_KINDS: readonly ResourceType[] = [
+  CONFIG_MAP,
+  STATEFUL_SET,
+  { apiVersion: 'v1', kind: 'Service', plural: 'services' },
+  { apiVersion: 'v1', kind: 'ServiceAccount', plural: 'serviceaccounts' },
+  { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'Role', plural: 'roles' },
+  { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'RoleBinding', plural: 'rolebindings' },
+  { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', plural: 'poddisruptionbudgets' },
+  { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', plural: 'networkpolicies' },
+  CRON_JOB,
+];
+
+/** Identifies an object of a cluster. */
+export type ObjectKey = Pick<AppliedObject, 'apiVersion' | 'kind'> & {
+  readonly metadata: { readonly name: string };
+};
+
+/** The StatefulSet of the cluster called `name`. */
+export function keyOfSet(name: string): ObjectKey {
+  return { apiVersion: STATEFUL_SET.apiVersion, kind: STATEFUL_SET.kind, metadata: { name } };
+}
+
+/** The formation record of the cluster called `name`. */
+export function keyOfRecord(name: string): ObjectKey {
+  return {
+    apiVersion: CONFIG_MAP.apiVersion,
+    kind: CONFIG_MAP.kind,
+    metadata: { name: objectNamesOf(name).formation },
+  };
+}
+
+/** The type of an object that names its kind. @throws TypeError for a kind the operator does not apply */
+export function appliedKindOf(object: { readonly apiVersion: string; readonly kind: string }): ResourceType {
+  const type = [...APPLIED_KINDS, JOB, DEPLOYMENT].find(
+    ({ kind, apiVersion }) => kind === object.kind && apiVersion === object.apiVersion,
+  );
+  if (type === undefined) {
+    throw new TypeError(`the operator does not apply ${object.apiVersion} ${object.kind}`);
+  }
+  return type;
+}

@@ -1,0 +1,25 @@
+/** What the cluster's reconciler needs to know about its restores. */
+import { isOutagePlanned, type Transaction } from '../../model/restore-record.ts';
+import { nameEndingWith } from '../backup/run-name.ts';
+import type { ObservedCluster } from './observed-cluster.ts';
+
+/** Returns the running restore if it has begun to change the cluster. */
+export function restoreInEffect({ record }: ObservedCluster): Transaction | undefined {
+  const active = record.kind === 'present' ? record.restores?.active : undefined;
+  return active?.kind === 'New' || (active?.cutover ?? active?.fenced) !== undefined ? active : undefined;
+}
+
+/** While members are stopped for a restore, the StatefulSet must not change, and no Pod or volume may be deleted. */
+export function isFrozenForRestore(observed: ObservedCluster): boolean {
+  return observed.statefulSet !== undefined && isOutagePlanned(restoreInEffect(observed));
+}
+
+/** Returns the name of the EtcdRestore for `spec.recovery`, such as `demo-recovery-g2` or `demo-recovery-g2-a2`. */
+export function recoveryNameOf(cluster: string, generation: number, attempt = 1): string {
+  return nameEndingWith(cluster, `-recovery-g${generation}${attempt > 1 ? `-a${attempt}` : ''}`);
+}
+
+/** Returns whether a restore of this name has finished, whatever its result. */
+export function hasFinished({ record }: ObservedCluster, name: string): boolean {
+  return record.kind === 'present' && record.restores?.history.some((each) => each.name === name) === true;
+}

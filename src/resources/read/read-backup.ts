@@ -1,0 +1,66 @@
+/** What is kept in memory of EtcdBackups and their Jobs. */
+
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { IGNORE_PREDECESSOR_ANNOTATION } from '../../api/annotations.ts';
+import { ETCD_BACKUP_SCHEMA } from '../../api/generated/etcd-backup-schema.ts';
+import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import { BACKUP_RULES } from '../../api/validation/backup-rules.ts';
+import { fittingFields } from '../../api/validation/object-schema.ts';
+import { brokenRule, type Judged } from '../../api/validation/rule.ts';
+import { valueAt } from '../../api/validation/value-at.ts';
+import type { ObservedBackup } from '../../operator/backup/plan-backup.ts';
+import { jobNameOf } from '../backup/backup-blueprint.ts';
+import { JOB_ANNOTATION, SCHEDULE_LABEL } from '../backup/backup-order.ts';
+import { whyNoJobPod } from '../backup/job-pod-settings.ts';
+
+export type KeptBackup = Pick<ObservedBackup, 'generation' | 'spec' | 'invalid' | 'status'> & {
+  readonly name: string;
+  readonly namespace: string;
+  readonly uid: string;
+  readonly resourceVersion: string;
+  /** The same as `spec.clusterName`. */
+  readonly cluster: string;
+  /** True even if `spec.schedule` is invalid. */
+  readonly isSchedule: boolean;
+  readonly ignoredPredecessor: string | undefined;
+  readonly createdAtMs: number;
+  readonly isDeleted: boolean;
+  /** Name of the schedule whose run it is. */
+  readonly schedule: string | undefined;
+  /** Of the Job that makes it. */
+  readonly jobName: string;
+  readonly isCarriedOut: boolean;
+};
+
+export function readBackup({ metadata, spec = {}, status }: LiveObject): KeptBackup {
+  const { fields, fault } = fittingFields(ETCD_BACKUP_SCHEMA, 'spec', spec);
+  const broken =
+    fault === undefined
+      ? brokenRule(
+          BACKUP_RULES.filter(({ ofNew }) => ofNew !== true),
+          { metadata, spec } as Judged<EtcdBackupSpec>,
+        )
+      : undefined;
+  const job = metadata.annotations?.[JOB_ANNOTATION];
+  return {
+    name: metadata.name,
+    namespace: metadata.namespace ?? '',
+    uid: metadata.uid,
+    resourceVersion: metadata.resourceVersion,
+    cluster: String(fields['clusterName']),
+    isSchedule: valueAt(spec, 'schedule') !== undefined,
+    ignoredPredecessor: metadata.annotations?.[IGNORE_PREDECESSOR_ANNOTATION],
+    generation: metadata.generation ?? 1,
+    createdAtMs: Date.parse(metadata.creationTimestamp ?? ''),
+    isDeleted: metadata.deletionTimestamp !== undefined,
+    schedule: metadata.labels?.[SCHEDULE_LABEL],
+    jobName: job ?? jobNameOf({ backup: metadata }),
+    isCarriedOut: job !== undefined,
+    spec: fields as unknown as EtcdBackupSpec,
+    invalid:
+      fault === undefined
+        ? (broken?.message ?? whyNoJobPod('podTemplate', (fields as Partial<EtcdBackupSpec>).podTemplate))
+        : `${fault.field} ${fault.message}; correct the spec`,
+    status: fittingFields(ETCD_BACKUP_SCHEMA, 'status', status).fields as EtcdBackupStatus,
+  };
+}

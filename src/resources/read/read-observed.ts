@@ -1,0 +1,251 @@
+/**
+ * Live objects of Kubernetes, reduced to what the plans use, so that an operator of a thousand clusters needs little
+ * memory. Fields with unexpected types are left out; an object that is not of its kind at all gives undefined.
+ */
+
+import * as v from 'valibot';
+import { numberOf } from '../../api/quantity.ts';
+import { APPLIED_KEY, appliedNoteIn } from '../../model/applied-note.ts';
+import { type DataReturn, parseDataReturn, RETURN_KEY } from '../../model/data-return.ts';
+import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
+import { FORM_WITHOUT_KEY, parseFormationRecord, parseFormWithout } from '../../model/formation-record.ts';
+import { HOLD_KEY, type HoldNote, parseHoldNote } from '../../model/hold-note.ts';
+import { ordinalOfPodName } from '../../model/naming.ts';
+import { parseRestoreRecord, RESTORES_KEY, type RestoreRecord } from '../../model/restore-record.ts';
+import { parseRestoreSource, RESTORE_KEY, type RestoreSource } from '../../model/restore-source.ts';
+import { KEPT_BY_ARGO_CD } from '../claim-template.ts';
+import { ETCD_CONTAINER } from '../etcd-container.ts';
+import { TLS_ANNOTATION, tlsModeIn } from '../tls-mode.ts';
+import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteIn } from '../volumes-to-delete.ts';
+import type { ObservedClaim, ObservedPod, ObservedRecord, ObservedStatefulSet } from './observed-cluster.ts';
+import { maybe, type PodCondition, podStatusSchema, problemIn } from './pod-problem.ts';
+
+/** A Pod without its agent's report. */
+export type PodFacts = Omit<ObservedPod, 'agent'>;
+
+/** What the names of a cluster's Pods and claims begin with, and the name of etcd's container. */
+type ClusterParts = {
+  readonly cluster: string;
+  /** Such as `data-demo`. */
+  readonly claims: string;
+  readonly etcdContainer: string;
+};
+
+/** The label with the version of etcd, on Pods and on Pod templates. */
+const VERSION_LABEL = 'app.kubernetes.io/version';
+const REVISION_LABEL = 'controller-revision-hash';
+
+const text = maybe(v.string());
+const texts = maybe(v.record(v.string(), v.string()));
+const metadataSchema = v.object({
+  name: v.string(),
+  uid: v.string(),
+  generation: maybe(v.number()),
+  creationTimestamp: text,
+  deletionTimestamp: text,
+  labels: texts,
+  annotations: texts,
+});
+
+const statefulSetSchema = v.object({
+  metadata: metadataSchema,
+  spec: v.object({
+    replicas: maybe(v.number()),
+    template: maybe(
+      v.object({
+        metadata: maybe(v.object({ labels: texts, annotations: texts })),
+        spec: maybe(v.object({ containers: maybe(v.array(v.object({ name: text, image: text }))) })),
+      }),
+    ),
+  }),
+  status: maybe(v.object({ observedGeneration: maybe(v.number()), updateRevision: text })),
+});
+
+/** The StatefulSet. Its revision is known only once its controller has seen the current template. */
+export function readStatefulSet(object: unknown): ObservedStatefulSet | undefined {
+  const parsed = v.safeParse(statefulSetSchema, object);
+  if (!parsed.success) {
+    return undefined;
+  }
+  const { metadata, spec, status } = parsed.output;
+  const isSeen = (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
+  return {
+    name: metadata.name,
+    uid: metadata.uid,
+    // The default of Kubernetes (apps/v1).
+    replicas: spec.replicas ?? 1,
+    updateRevision: (isSeen ? status?.updateRevision : undefined) ?? null,
+    templateVersion: versionIn(spec.template?.metadata?.labels),
+    templateImage:
+      spec.template?.spec?.containers?.find(({ name }) => name === ETCD_CONTAINER)?.image ?? undefined,
+    tls: tlsModeIn(spec.template?.metadata?.annotations?.[TLS_ANNOTATION]),
+    deleting: isDeleting(metadata),
+    volumesToDelete: volumesToDeleteIn(metadata.annotations?.[VOLUMES_TO_DELETE_ANNOTATION]),
+  };
+}
+
+const podSchema = v.object({
+  metadata: metadataSchema,
+  spec: maybe(v.object({ nodeName: text })),
+  status: maybe(podStatusSchema),
+});
+
+/** A Pod of this cluster's set. */
+export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefined {
+  const parsed = v.safeParse(podSchema, object);
+  if (!parsed.success) {
+    return undefined;
+  }
+  const { metadata, spec, status } = parsed.output;
+  const ordinal = ordinalOfPodName(parts.cluster, metadata.name);
+  if (ordinal === undefined) {
+    return undefined;
+  }
+  const etcd = status?.containerStatuses?.find(({ name }) => name === parts.etcdContainer);
+  const { deletionTimestamp } = metadata;
+  return {
+    name: metadata.name,
+    ordinal,
+    uid: metadata.uid,
+    createdAtMs: Date.parse(metadata.creationTimestamp ?? ''),
+    deleting: isDeleting(metadata),
+    // Kubernetes adds the grace period to the time of the request.
+    ...(deletionTimestamp == null ? {} : { endsByMs: Date.parse(deletionTimestamp) }),
+    ready: etcd?.ready === true && !isNodeLost(status?.conditions ?? []),
+    etcdRuns: etcd?.state?.running != null,
+    revision: metadata.labels?.[REVISION_LABEL],
+    version: versionIn(metadata.labels),
+    tls: tlsModeIn(metadata.annotations?.[TLS_ANNOTATION]),
+    nodeName: spec?.nodeName ?? undefined,
+    podIP: status?.podIP ?? undefined,
+    problem: status == null ? undefined : problemIn(status),
+  };
+}
+
+/**
+ * The containers of a lost node keep their last status. Its Pods are then marked as not ready while all their
+ * containers are ready, which no kubelet reports of a Pod without readiness gates.
+ */
+function isNodeLost(conditions: readonly PodCondition[]): boolean {
+  const statusOf = (type: string): string | undefined =>
+    conditions.find((condition) => condition.type === type)?.status;
+  return statusOf('Ready') !== 'True' && statusOf('ContainersReady') === 'True';
+}
+
+const quantities = maybe(v.object({ storage: maybe(v.union([v.string(), v.number()])) }));
+/** Set where a volume is made for a claim, and not where a claim gets one that was there (Kubernetes 1.22 and later). */
+const PROVISIONED = [
+  'volume.kubernetes.io/storage-provisioner',
+  'volume.beta.kubernetes.io/storage-provisioner',
+] as const;
+const claimSchema = v.object({
+  metadata: metadataSchema,
+  spec: maybe(
+    v.looseObject({
+      volumeName: text,
+      dataSource: maybe(v.object({})),
+      dataSourceRef: maybe(v.object({})),
+      resources: maybe(v.object({ requests: quantities })),
+    }),
+  ),
+  status: maybe(v.object({ capacity: quantities })),
+});
+
+/** A claim of this cluster's set. */
+export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim | undefined {
+  const parsed = v.safeParse(claimSchema, object);
+  if (!parsed.success) {
+    return undefined;
+  }
+  const { metadata, spec, status } = parsed.output;
+  const ordinal = ordinalOfPodName(parts.claims, metadata.name);
+  const hasVolume = spec?.volumeName != null || status?.capacity != null;
+  return ordinal === undefined
+    ? undefined
+    : {
+        name: metadata.name,
+        ordinal,
+        uid: metadata.uid,
+        deleting: isDeleting(metadata),
+        createdAtMs: Date.parse(metadata.creationTimestamp ?? ''),
+        isNew:
+          spec?.dataSource == null &&
+          spec?.dataSourceRef == null &&
+          (spec?.volumeName == null || PROVISIONED.some((name) => metadata.annotations?.[name] != null)),
+        hasVolume,
+        ...(hasVolume || spec == null ? {} : { asked: spec }),
+        ...(Object.keys(KEPT_BY_ARGO_CD).every((name) => metadata.annotations?.[name] !== undefined)
+          ? {}
+          : { isPrunable: true }),
+        requestedBytes: bytesIn(spec?.resources?.requests),
+        capacityBytes: bytesIn(status?.capacity),
+      };
+}
+
+const recordSchema = v.object({
+  metadata: v.object({ resourceVersion: v.string() }),
+  data: maybe(v.record(v.string(), v.string())),
+});
+
+/** The formation record in its ConfigMap; undefined: there is no ConfigMap. */
+export function readRecord(object: unknown): ObservedRecord {
+  if (object === undefined) {
+    return { kind: 'absent' };
+  }
+  const parsed = v.safeParse(recordSchema, object);
+  if (!parsed.success) {
+    return { kind: 'unreadable', why: 'it is no ConfigMap' };
+  }
+  const { record: written, ...notes } = parsed.output.data ?? {};
+  if (written === undefined) {
+    return { kind: 'unreadable', why: 'its key "record" is missing' };
+  }
+  const record = parseFormationRecord(written);
+  const formWithout = parseFormWithout(notes[FORM_WITHOUT_KEY] ?? '');
+  return 'invalid' in record
+    ? { kind: 'unreadable', why: record.invalid }
+    : {
+        kind: 'present',
+        record,
+        resourceVersion: parsed.output.metadata.resourceVersion,
+        ...(Object.keys(notes).length === 0 ? {} : { notes }),
+        ...restoresIn(notes[RESTORES_KEY]),
+        ...restoreIn(notes[RESTORE_KEY]),
+        ...returnIn(notes[RETURN_KEY]),
+        ...holdIn(notes[HOLD_KEY]),
+        ...appliedNoteIn(notes[APPLIED_KEY]),
+        ...(formWithout.length === 0 ? {} : { formWithout }),
+      };
+}
+
+function restoreIn(note: string | undefined): { readonly restore?: RestoreSource } {
+  const restore = note === undefined ? undefined : parseRestoreSource(note);
+  return restore === undefined || 'invalid' in restore ? {} : { restore };
+}
+
+function restoresIn(note: string | undefined): { readonly restores?: RestoreRecord } {
+  const restores = note === undefined ? undefined : parseRestoreRecord(note);
+  return restores === undefined || 'invalid' in restores ? {} : { restores };
+}
+
+function returnIn(note: string | undefined): { readonly returned?: DataReturn } {
+  const returned = note === undefined ? undefined : parseDataReturn(note);
+  return returned === undefined || 'invalid' in returned ? {} : { returned };
+}
+
+function holdIn(note: string | undefined): { readonly hold?: HoldNote } {
+  const hold = note === undefined ? undefined : parseHoldNote(note);
+  return hold === undefined || 'invalid' in hold ? {} : { hold };
+}
+
+function isDeleting({ deletionTimestamp }: v.InferOutput<typeof metadataSchema>): boolean {
+  return deletionTimestamp != null;
+}
+
+function versionIn(labels: Readonly<Record<string, string>> | null | undefined): EtcdVersion | undefined {
+  return parseEtcdVersion(labels?.[VERSION_LABEL] ?? '');
+}
+
+function bytesIn(amounts: v.InferOutput<typeof quantities>): number | undefined {
+  return amounts?.storage == null ? undefined : numberOf(amounts.storage);
+}

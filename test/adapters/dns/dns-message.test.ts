@@ -1,0 +1,233 @@
+import assert from 'node:assert/strict';
+import { isIPv4 } from 'node:net';
+import { describe, it } from 'node:test';
+import { type Answer, decode, encode, RECURSION_DESIRED } from 'dns-packet';
+import {
+  encodeQuery,
+  isReplyTo,
+  isTruncated,
+  readAddresses,
+  UDP_ANSWER_BYTES,
+} from '../../../src/adapters/dns/dns-message.ts';
+import fc from '../../support/fast-check.ts';
+import { type Contents, responseTo } from '../../support/scripted-name-server.ts';
+
+const NAME = 'demo-0.demo-peer.default.svc.cluster.local';
+const SOA: Answer = {
+  type: 'SOA',
+  name: 'cluster.local',
+  data: { mname: 'ns.dns.cluster.local', rname: 'hostmaster.cluster.local' },
+};
+
+describe('a query', () => {
+  it('asks one question, recursively, and offers room for the answer', () => {
+    const query = decode(encodeQuery(4711, NAME, 'A'));
+    assert.equal(query.id, 4711);
+    assert.equal(query.flags, RECURSION_DESIRED);
+    assert.deepEqual(query.questions, [{ type: 'A', name: NAME, class: 'IN' }]);
+    const [options] = query.additionals ?? [];
+    assert.equal(options?.type === 'OPT' && options.udpPayloadSize, UDP_ANSWER_BYTES);
+  });
+
+  it('is answered by the same id and question, in whatever case', () => {
+    const query = encodeQuery(1, NAME, 'A');
+    const shouted = encodeQuery(1, NAME.toUpperCase(), 'A');
+    assert.ok(isReplyTo(query, NAME, responseTo(shouted, {})));
+    assert.ok(!isReplyTo(query, NAME, query));
+    assert.ok(!isReplyTo(query, NAME, responseTo(encodeQuery(2, NAME, 'A'), {})));
+    assert.ok(
+      !isReplyTo(
+        query,
+        NAME,
+        responseTo(encode({ type: 'query', id: 1, questions: [{ type: 'SRV', name: NAME }] }), {}),
+      ),
+    );
+    assert.ok(!isReplyTo(query, NAME, responseTo(encodeQuery(1, `x${NAME}`, 'A'), {})));
+  });
+});
+
+describe('the answer to an A question', () => {
+  const says = (contents: Contents) => readAddresses(NAME, 'A', replyTo(contents));
+
+  it('has every address once, and the smallest TTL', () => {
+    const answers = [a(NAME, '10.0.0.1', 9), a(NAME, '10.0.0.2', 4), a(NAME, '10.0.0.1', 9)];
+    assert.deepEqual(says({ answers }), {
+      kind: 'found',
+      addresses: ['10.0.0.1', '10.0.0.2'],
+      ttlSeconds: 4,
+    });
+  });
+
+  it('is heard only for the name and the class that were asked for', () => {
+    const why = 'its answer is about something else';
+    const chaos: Answer = { type: 'A', name: NAME, class: 'CH', data: '6.6.6.6' };
+    for (const other of [a('other.cluster.local', '6.6.6.6'), chaos]) {
+      assert.deepEqual(says({ answers: [other] }), { kind: 'unknown', why });
+    }
+  });
+
+  it('may come by way of aliases', () => {
+    const answers = [
+      a('c.local', '10.0.0.1', 60),
+      cname('B.local', 'C.local', 3),
+      cname(NAME, 'b.LOCAL', 60),
+    ];
+    assert.deepEqual(says({ answers }), { kind: 'found', addresses: ['10.0.0.1'], ttlSeconds: 3 });
+  });
+
+  it('is unknown when aliases go in a circle or on for too long', () => {
+    const circle = [cname(NAME, 'b.local'), cname('b.local', NAME)];
+    const chain = Array.from({ length: 9 }, (_, at) =>
+      cname(at === 0 ? NAME : `n${at}.local`, `n${at + 1}.local`),
+    );
+    assert.equal(says({ answers: circle }).kind, 'unknown');
+    assert.equal(says({ answers: [...chain, a('n9.local', '10.0.0.1')] }).kind, 'unknown');
+    assert.equal(says({ answers: [...chain.slice(0, 8), a('n8.local', '10.0.0.1')] }).kind, 'found');
+  });
+
+  it('is no-data when the name has no such record, with or without SOA', () => {
+    assert.deepEqual(says({ authorities: [SOA] }), { kind: 'no-data' });
+    assert.deepEqual(says({}), { kind: 'no-data' });
+    assert.deepEqual(says({ answers: [cname(NAME, 'b.local')], authorities: [SOA] }), { kind: 'no-data' });
+  });
+
+  it('is unknown when it only refers elsewhere', () => {
+    assert.equal(says({ authorities: [{ type: 'NS', name: 'local', data: 'ns.local' }] }).kind, 'unknown');
+    assert.equal(says({ answers: [cname(NAME, 'elsewhere.example')] }).kind, 'unknown');
+  });
+
+  it('is no-such-name for NXDOMAIN alone, and unknown for every other error', () => {
+    assert.deepEqual(says({ rcode: 3, authorities: [SOA] }), { kind: 'no-such-name' });
+    for (const rcode of [1, 2, 4, 5, 6, 7, 8, 9, 10, 15]) {
+      assert.equal(says({ rcode, answers: [a(NAME, '10.0.0.1')] }).kind, 'unknown', `rcode ${rcode}`);
+    }
+    assert.deepEqual(says({ rcode: 2 }), { kind: 'unknown', why: 'it says SERVFAIL' });
+  });
+
+  it('is unknown for errors that only EDNS can tell, such as BADVERS and BADCOOKIE', () => {
+    assert.deepEqual(says({ additionals: [opt(1)] }), { kind: 'unknown', why: 'it says error 16' });
+    assert.deepEqual(says({ rcode: 3, additionals: [opt(1)] }), { kind: 'unknown', why: 'it says error 19' });
+  });
+
+  it('counts a TTL beyond 31 bits as zero', () => {
+    assert.deepEqual(says({ answers: [a(NAME, '10.0.0.1', 2 ** 31)] }), {
+      kind: 'found',
+      addresses: ['10.0.0.1'],
+      ttlSeconds: 0,
+    });
+  });
+
+  it('is unknown when it is cut anywhere', () => {
+    const whole = replyTo({ answers: [a(NAME, '10.0.0.1'), a(NAME, '10.0.0.2')] });
+    const query = encodeQuery(1, NAME, 'A');
+    for (let length = 0; length < whole.length; length++) {
+      const part = whole.subarray(0, length);
+      const isUnknown = !isReplyTo(query, NAME, part) || readAddresses(NAME, 'A', part).kind === 'unknown';
+      assert.ok(isUnknown, `${length} bytes`);
+    }
+  });
+});
+
+describe('the answer to an AAAA question', () => {
+  const query = encodeQuery(1, NAME, 'AAAA');
+  const says = (answers: Answer[]) => readAddresses(NAME, 'AAAA', responseTo(query, { answers }));
+
+  it('is its addresses, each written as Kubernetes writes it', () => {
+    const answers = ['FD71:0:0:0:0:0:0:1', 'fd71:0:0:1:0:0:0:2'].map((data) => aaaa(NAME, data));
+    assert.deepEqual(decode(query).questions, [{ type: 'AAAA', name: NAME, class: 'IN' }]);
+    assert.deepEqual(says(answers), {
+      kind: 'found',
+      addresses: ['fd71::1', 'fd71:0:0:1::2'],
+      ttlSeconds: 5,
+    });
+  });
+
+  it('may come by way of aliases, and has no address of the other family', () => {
+    const answers = [cname(NAME, 'b.local'), aaaa('b.local', 'fd71::1'), a('b.local', '10.0.0.1')];
+    assert.deepEqual(says(answers), { kind: 'found', addresses: ['fd71::1'], ttlSeconds: 5 });
+    assert.equal(says([a(NAME, '10.0.0.1')]).kind, 'unknown');
+  });
+});
+
+describe('whatever bytes are read', () => {
+  it('give a value, and never addresses that are none', () => {
+    const bytes = fc.uint8Array({ minLength: 12, maxLength: 600 });
+    fc.assert(fc.property(bytes, (garbage) => isSound(readAddresses(NAME, 'A', Buffer.from(garbage)))));
+  });
+
+  it('give a value when a true answer was damaged', () => {
+    const whole = replyTo({
+      answers: [
+        cname(NAME, 'b.local'),
+        a('b.local', '10.0.0.1'),
+        srv(NAME, 'b.local', 1),
+        ptr(NAME, 'b.local'),
+      ],
+      authorities: [SOA],
+      additionals: [a('b.local', '10.0.0.2'), opt(0)],
+    });
+    const damage = fc.array(fc.tuple(fc.nat(whole.length - 1), fc.nat(255)), { minLength: 1, maxLength: 6 });
+    const property = fc.property(damage, fc.nat(whole.length - 12), (changes, cut) => {
+      const bytes = Buffer.from(whole.subarray(0, whole.length - cut));
+      for (const [at, value] of changes) {
+        bytes[at] = value; // beyond the cut it has no effect
+      }
+      return isSound(readAddresses(NAME, 'A', bytes));
+    });
+    fc.assert(property, { numRuns: 2000 });
+  });
+
+  it('give a value at once when more records are claimed than there is room for', () => {
+    const bytes = replyTo({});
+    bytes.writeUInt16BE(65_535, 6);
+    assert.deepEqual(readAddresses(NAME, 'A', bytes), { kind: 'unknown', why: 'its answer is malformed' });
+  });
+
+  it('tell by the header whether it was truncated', () => {
+    const bytes = replyTo({});
+    assert.ok(!isTruncated(bytes));
+    bytes.writeUInt8(bytes.readUInt8(2) | 0b10, 2);
+    assert.ok(isTruncated(bytes));
+  });
+});
+
+function replyTo(contents: Contents): Buffer {
+  return responseTo(encodeQuery(1, NAME, 'A'), contents);
+}
+
+function isSound(answer: ReturnType<typeof readAddresses>): boolean {
+  return answer.kind !== 'found' || (answer.addresses.length > 0 && answer.addresses.every(isIPv4));
+}
+
+function a(name: string, data: string, ttl = 5): Answer {
+  return { type: 'A', name, ttl, data };
+}
+
+function aaaa(name: string, data: string): Answer {
+  return { type: 'AAAA', name, ttl: 5, data };
+}
+
+function cname(name: string, data: string, ttl = 5): Answer {
+  return { type: 'CNAME', name, ttl, data };
+}
+
+function srv(name: string, target: string, port: number, ttl = 5): Answer {
+  return { type: 'SRV', name, ttl, data: { target, port } };
+}
+
+function ptr(name: string, data: string): Answer {
+  return { type: 'PTR', name, ttl: 5, data };
+}
+
+function opt(extendedRcode: number): Answer {
+  return {
+    type: 'OPT',
+    name: '.',
+    udpPayloadSize: 1232,
+    extendedRcode,
+    ednsVersion: 0,
+    flags: 0,
+    flag_do: false,
+    options: [],
+  };
+}

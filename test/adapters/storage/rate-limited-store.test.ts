@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import type { BackupStore } from '../../../src/adapters/storage/backup-store.ts';
+import { createFolderStore } from '../../../src/adapters/storage/folder-store.ts';
+import { rateLimitedStore } from '../../../src/adapters/storage/rate-limited-store.ts';
+import { inChunks } from '../../jobs/some-bytes.ts';
+import { aStoreFolder } from './a-store-folder.ts';
+import { itIsAStore } from './store-contract.ts';
+
+const aFolder = (): BackupStore => createFolderStore(aStoreFolder());
+
+describe('a store with a rate limit', () => {
+  itIsAStore(async () => rateLimitedStore(aFolder(), 1e12));
+
+  for (const way of ['write', 'read'] as const) {
+    it(`takes at least the time that the limit gives each byte: ${way}`, async (t: TestContext) => {
+      const folder = aFolder();
+      const bytes = Buffer.alloc(3_000);
+      if (way === 'read') {
+        await folder.write('a', inChunks(bytes), t.signal);
+      }
+      const store = rateLimitedStore(folder, 30_000);
+      const beganAtMs = performance.now();
+      if (way === 'write') {
+        await store.write('a', inChunks(bytes), t.signal);
+      } else {
+        await Array.fromAsync(await store.read('a', t.signal));
+      }
+      // Timers are whole milliseconds, and there may be one for each chunk.
+      assert.ok(performance.now() - beganAtMs > 50, 'they were let through at once');
+    });
+  }
+});

@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import type { RequestListener } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import { fetchRestored } from '../../../src/agent/act/fetch-restored.ts';
+import type { RestoreSource } from '../../../src/model/restore-source.ts';
+import { refusingOrigin, serveHttp, serveTcp } from '../../support/http-origin.ts';
+
+const FILES = { 'member/snap/db': 'all the keys', 'member/wal/0-0.wal': 'a log' };
+const LIST = JSON.stringify(
+  Object.entries(FILES).map(([path, text]) => ({ path, bytes: text.length, sha256: digestOf(text) })),
+);
+
+function digestOf(text: string): string {
+  return createHash('sha256').update(text).digest('hex');
+}
+
+/** Where those files are; `serve` may do something else with a request. */
+async function aSource(t: TestContext, serve?: RequestListener): Promise<RestoreSource> {
+  const files = new Map(Object.entries(FILES).map(([path, text]) => [`/files/${path}`, text]));
+  const url = await serveHttp(t, (request, response) => {
+    if (request.url === '/list') {
+      response.end(LIST);
+    } else if (serve === undefined) {
+      response.end(files.get(request.url ?? ''));
+    } else {
+      serve(request, response);
+    }
+  });
+  return { generation: 2, url, listSha256: digestOf(LIST) };
+}
+
+function aVolume(t: TestContext): string {
+  const volume = mkdtempSync(join(tmpdir(), 'quorate-fetch-'));
+  t.after(() => rmSync(volume, { recursive: true, force: true }));
+  return volume;
+}
+
+/** There is room, and nobody shows a certificate. */
+function into(volume: string) {
+  return { volume, identity: undefined, whyNoRoom: async () => undefined };
+}
+
+describe('fetching the data of a backup', () => {
+  it('puts all files on the volume, in place of what a killed agent has left there', async (t) => {
+    const volume = aVolume(t);
+    mkdirSync(join(volume, 'restored', 'member', 'snap'), { recursive: true });
+    writeFileSync(join(volume, 'restored', 'member', 'snap', 'db'), 'all the');
+    writeFileSync(join(volume, 'restored', 'stray'), '');
+    const fetched = await fetchRestored(await aSource(t), into(volume), t.signal);
+    assert.deepEqual(fetched, { kind: 'fetched', place: 'restored' });
+    assert.deepEqual(readdirSync(join(volume, 'restored')), ['member']);
+    for (const [path, text] of Object.entries(FILES)) {
+      assert.equal(readFileSync(join(volume, 'restored', path), 'utf8'), text);
+    }
+  });
+
+  it('writes nothing where there is no room, and counts what was left there as room', async (t) => {
+    const volume = aVolume(t);
+    mkdirSync(join(volume, 'restored'));
+    const asked: [number, readonly string[]][] = [];
+    const whyNoRoom = async (bytes: number): Promise<string> => {
+      asked.push([bytes, readdirSync(volume)]);
+      return 'It is full.';
+    };
+    const fetched = await fetchRestored(await aSource(t), { ...into(volume), whyNoRoom }, t.signal);
+    assert.deepEqual(fetched, { kind: 'no-room', why: 'It is full.' });
+    assert.deepEqual(asked, [[Object.values(FILES).join('').length, []]]);
+    assert.deepEqual(readdirSync(volume), []);
+  });
+
+  it('gives up whoever says nothing any more, so that the note is read again', async (t) => {
+    const options = { ...into(aVolume(t)), silentMsMax: 50 };
+    const mute = { ...(await aSource(t)), url: await serveTcp(t) };
+    await assert.rejects(fetchRestored(mute, options, t.signal), /has sent nothing for 0.05 s/);
+    const stuck = await aSource(t, (_request, response) => {
+      response.writeHead(200);
+      response.write('all');
+    });
+    await assert.rejects(fetchRestored(stuck, options, t.signal), /has sent nothing for 0.05 s/);
+  });
+
+  it('fails where nobody is, where other data is, and where a file is cut short', async (t) => {
+    const volume = aVolume(t);
+    const source = await aSource(t);
+    const gone = { ...source, url: await refusingOrigin() };
+    await assert.rejects(fetchRestored(gone, into(volume), t.signal), /ECONNREFUSED/);
+    const changed = { ...source, listSha256: 'a'.repeat(64) };
+    await assert.rejects(fetchRestored(changed, into(volume), t.signal), /other data than is noted/);
+    assert.equal(existsSync(join(volume, 'restored')), false);
+    const short = await aSource(t, (_request, response) => void response.end('all'));
+    await assert.rejects(fetchRestored(short, into(volume), t.signal), /3 of 12 bytes/);
+    assert.deepEqual(await fetchRestored(source, into(volume), t.signal), {
+      kind: 'fetched',
+      place: 'restored',
+    });
+  });
+});

@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { emptyHistory, remember } from '../../../src/agent/decide/remember.ts';
+import type { Decision } from '../../../src/model/decision.ts';
+import { waitedMs } from '../../../src/model/member-view.ts';
+import {
+  aHistory,
+  aMember,
+  aMemberView,
+  anUnstartedLearner,
+  aQuorum,
+  memberId,
+  NOW_MS,
+  running,
+} from '../../support/a-member-view.ts';
+
+const JOINING: Decision = { kind: 'wait', stage: 'joining', reason: 'JoinTurn', message: 'Wait.' };
+
+describe('what is remembered', () => {
+  it('is nothing at first, in the first stage, since now', () => {
+    const history = emptyHistory(NOW_MS);
+    assert.deepEqual([history.stage, history.stageSinceMs], ['gated', NOW_MS]);
+    assert.equal(history.hashCheck.verdict, 'unknown');
+  });
+
+  it('is since when a stage lasts', () => {
+    const view = aMemberView({ history: aHistory('joining', 700) });
+    assert.equal(waitedMs(view, 'joining'), 700);
+    assert.equal(remember(view, JOINING).stageSinceMs, NOW_MS - 700);
+  });
+
+  it('of leadership and alarm outlasts an etcd that does not answer, but not one that is gone', () => {
+    const history = aHistory('serving', 0, { leadingSinceMs: 1, corruptSinceMs: 2 });
+    const after = (kind: 'unresponsive' | 'absent') => {
+      const { leadingSinceMs, corruptSinceMs } = remember(aMemberView({ history, etcd: { kind } }), JOINING);
+      return [leadingSinceMs, corruptSinceMs];
+    };
+    assert.deepEqual(after('unresponsive'), [1, 2]);
+    assert.deepEqual(after('absent'), [null, null]);
+  });
+
+  it('of an alarm ends as it is lifted', () => {
+    const history = aHistory('serving', 0, { corruptSinceMs: 2 });
+    const view = aMemberView({ history, etcd: running({ errors: ['alarm:CORRUPT'] }) });
+    assert.equal(remember(view, JOINING).corruptSinceMs, 2);
+    assert.equal(remember(view, { ...JOINING, kind: 'disarm-corrupt-alarm' }).corruptSinceMs, null);
+  });
+
+  it('begins anew when the stage changes', () => {
+    const view = aMemberView({ history: aHistory('gated', 700) });
+    assert.equal(waitedMs(view, 'joining'), 0);
+    assert.equal(remember(view, JOINING).stageSinceMs, NOW_MS);
+  });
+
+  it('is since when it asks to be registered, until it does anything else', () => {
+    const join: Decision = { ...JOINING, kind: 'join-as-learner', peerUrl: '', voterUrl: '' };
+    const first = remember(aMemberView(), join);
+    assert.equal(first.registeringSinceMs, NOW_MS);
+    const later = aMemberView({ nowMs: NOW_MS + 700, history: first });
+    assert.equal(remember(later, join).registeringSinceMs, NOW_MS);
+    assert.equal(remember(later, JOINING).registeringSinceMs, null);
+  });
+
+  it('is since when the etcd beside it leads', () => {
+    const leading = aMemberView({ etcd: running({ leaderId: memberId(1) }) });
+    const first = remember(leading, JOINING);
+    assert.equal(first.leadingSinceMs, NOW_MS);
+    const later = { nowMs: NOW_MS + 700, history: first };
+    assert.equal(remember({ ...leading, ...later }, JOINING).leadingSinceMs, NOW_MS);
+    assert.equal(remember(aMemberView({ etcd: running(), ...later }), JOINING).leadingSinceMs, null);
+  });
+
+  it('is since when each unstarted member was seen so', () => {
+    const idleSinceMs = new Map([[memberId(1), 17]]);
+    const voters = aQuorum([aMember(0), anUnstartedLearner(1), anUnstartedLearner(2)]);
+    const history = remember(
+      aMemberView({ voters, history: aHistory('gated', 0, { idleSinceMs }) }),
+      JOINING,
+    );
+    assert.deepEqual(
+      [...history.idleSinceMs],
+      [
+        [memberId(1), 17],
+        [memberId(2), NOW_MS],
+      ],
+    );
+  });
+
+  it('is since when a learner has not answered the leader, which alone dials members', () => {
+    const down = { contact: { kind: 'refuses' } } as const;
+    const voters = aQuorum([aMember(1), aMember(0, down), aMember(2, { isLearner: true, ...down })]);
+    const leading = aMemberView({ voters, etcd: running({ leaderId: memberId(1) }) });
+    assert.deepEqual([...remember(leading, JOINING).idleSinceMs], [[memberId(2), NOW_MS]]);
+    const following = aMemberView({ voters, etcd: running({ leaderId: memberId(0) }) });
+    assert.equal(remember(following, JOINING).idleSinceMs.size, 0);
+  });
+
+  it('forgets a member that started or is listed no more', () => {
+    const idleSinceMs = new Map([
+      [memberId(1), 17],
+      [memberId(9), 17],
+    ]);
+    const voters = aQuorum([aMember(0), aMember(1)]);
+    const history = remember(
+      aMemberView({ voters, history: aHistory('gated', 0, { idleSinceMs }) }),
+      JOINING,
+    );
+    assert.equal(history.idleSinceMs.size, 0);
+  });
+
+  it('stays as it is while no list is at hand', () => {
+    const idleSinceMs = new Map([[memberId(1), 17]]);
+    const view = aMemberView({
+      voters: { kind: 'silent', why: 'nobody' },
+      history: aHistory('gated', 0, { idleSinceMs }),
+    });
+    assert.equal(remember(view, JOINING).idleSinceMs, idleSinceMs);
+  });
+
+  it('keeps what the last comparison of hashes said', () => {
+    const hashCheck = { membershipKey: 'a0', verdict: 'equal', checkedAtMs: 5 } as const;
+    const view = aMemberView({ history: aHistory('gated', 0, { hashCheck }) });
+    assert.equal(remember(view, JOINING).hashCheck, hashCheck);
+  });
+});

@@ -1,0 +1,82 @@
+/** An agent that must stop etcd for a restore, or whose volume is a copy. */
+import { known, unknown } from '../../../../src/model/known.ts';
+import type { MemberView } from '../../../../src/model/member-view.ts';
+import {
+  aMemberView,
+  aSelf,
+  CLUSTER,
+  dataVolume,
+  formed,
+  memberId,
+  NAMES,
+  NOW_MS,
+  RESTORE,
+  recorded,
+  running,
+  unformed,
+} from '../../../support/a-member-view.ts';
+import type { DecisionCase } from '../decision-case.ts';
+
+const HELD = known(
+  { record: formed(), resourceVersion: '7', hold: { generation: 1, by: 'uid', members: [] } },
+  NOW_MS,
+);
+const REPLACED = recorded(
+  { ...unformed(), generation: 2 },
+  { ...RESTORE, generation: 2, replaces: { clusterId: CLUSTER, generation: 1, at: '2026-03-01T12:00:00Z' } },
+);
+
+function stoppable(fields: Partial<MemberView>): MemberView {
+  return aMemberView({
+    self: aSelf({ canStopEtcd: true }),
+    volume: dataVolume(),
+    etcd: running(),
+    ...fields,
+  });
+}
+
+/** Views in which etcd must keep running. */
+export const NOT_TO_STOP: Readonly<Record<string, MemberView>> = {
+  'its record is from an earlier cycle': stoppable({ record: HELD, intent: unknown('not read') }),
+  'its Pod is deleted instead': stoppable({ record: HELD, self: aSelf() }),
+  'no restore is running': stoppable({}),
+};
+
+function writtenIn(namespace: string, ordinals: readonly number[]): MemberView {
+  const urls = ordinals.map(
+    (ordinal) =>
+      [memberId(ordinal), `http://${NAMES.cluster}-${ordinal}.peers.${namespace}.svc:2380`] as const,
+  );
+  return aMemberView({
+    volume: Object.assign(dataVolume(), { peers: new Map(urls) }),
+    voters: { kind: 'unasked' },
+  });
+}
+
+export const RESTORE_CASES: readonly DecisionCase[] = [
+  {
+    behaviour: 'stops an etcd that runs on replaced data',
+    view: stoppable({ record: REPLACED }),
+    expected: 'stop-etcd StoppingForRestore',
+  },
+  {
+    behaviour: 'stops an etcd whose data a recovery needs',
+    view: stoppable({ record: HELD }),
+    expected: 'stop-etcd StoppingForRestore',
+  },
+  {
+    behaviour: 'does not start data that was copied from another namespace',
+    view: writtenIn('original', [0, 1, 2]),
+    expected: 'wait DataCopied',
+  },
+  {
+    behaviour: 'starts a copy that has no peers',
+    view: writtenIn('original', [1]),
+    expected: 'resume OwnData',
+  },
+  {
+    behaviour: 'starts data that this Pod wrote',
+    view: writtenIn(NAMES.namespace, [0, 1, 2]),
+    expected: 'resume OwnData',
+  },
+];

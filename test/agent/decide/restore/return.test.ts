@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { decide } from '../../../../src/agent/decide/decide.ts';
+import {
+  CLUSTER,
+  dataVolume,
+  discarding,
+  emptyVolume,
+  FOREIGN_CLUSTER,
+  memberId,
+  recorded,
+  UID,
+} from '../../../support/a-member-view.ts';
+import { describeCases } from '../decision-case.ts';
+import { aCopy, aReturn, RETURN_CASES } from './return-cases.ts';
+
+describeCases('after a restore was given up', RETURN_CASES);
+
+describe('the marker of data that counts again', () => {
+  it('is the one that was beside it, for the cluster as it goes on and not started in it yet', () => {
+    const volume = emptyVolume({ generation: 2, clusterId: FOREIGN_CLUSTER, released: true });
+    assert.ok(volume.kind === 'readable');
+    const decision = decide(aReturn({ ...volume, discarded: [aCopy()] }));
+    assert.deepEqual(decision.kind === 'write-marker' && decision.marker, {
+      clusterUid: UID,
+      generation: 3,
+      maxLearners: 8,
+      clusterId: CLUSTER,
+      intent: { kind: 'none' },
+      released: false,
+      quotaBytes: 1_000_000_000,
+    });
+  });
+
+  it('keeps everything else where the data was never moved', () => {
+    const intent = { kind: 'join', memberId: memberId(1) } as const;
+    const decision = decide(aReturn(dataVolume({ intent, logCleanFor: 6 })));
+    assert.partialDeepStrictEqual(decision.kind === 'write-marker' && decision.marker, {
+      generation: 3,
+      intent,
+      logCleanFor: 6,
+      released: true,
+    });
+  });
+});
+
+describe('data that a restore replaces', () => {
+  it('is set aside with the generation that it makes way for', () => {
+    const decision = decide(aReturn(dataVolume(), { record: recorded({ ...discarding(), generation: 2 }) }));
+    assert.ok(decision.kind === 'set-data-aside');
+    assert.equal(decision.generation, 2);
+  });
+});

@@ -1,0 +1,20 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { decide } from '../../../../src/agent/decide/decide.ts';
+import { wantsOf } from '../../../../src/agent/decide/wants.ts';
+import { memberId } from '../../../support/a-member-view.ts';
+import { describeCases } from '../decision-case.ts';
+import { aViewWithHeartbeats, LATE_HEARTBEATS_CASES } from './late-heartbeats-cases.ts';
+
+describeCases('the agent of a leader whose heartbeats are late', LATE_HEARTBEATS_CASES);
+
+it('the voter with the quickest disk gets the leadership', () => {
+  const decision = decide(aViewWithHeartbeats(20));
+  assert.ok(decision.kind === 'hand-over');
+  assert.equal(decision.target, memberId(2));
+});
+
+it('the other agents are asked how they do only where the own heartbeats are late', () => {
+  assert.equal(wantsOf(aViewWithHeartbeats(20), false).siblings, true);
+  assert.equal(wantsOf(aViewWithHeartbeats(19), false).siblings, false);
+});

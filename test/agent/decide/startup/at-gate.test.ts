@@ -1,0 +1,127 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { decide } from '../../../../src/agent/decide/decide.ts';
+import { unknown } from '../../../../src/model/known.ts';
+import type { MemberView } from '../../../../src/model/member-view.ts';
+import {
+  aMemberView,
+  anIntent,
+  aSelf,
+  CLUSTER,
+  dataVolume,
+  FOREIGN_CLUSTER,
+  formed,
+  memberId,
+  recorded,
+  UID,
+  unformed,
+} from '../../../support/a-member-view.ts';
+import { ROLLED_BACK_CASES } from '../data/rolled-back-cases.ts';
+import { describeCases } from '../decision-case.ts';
+import { aRestart, GATE_CASES } from './gate-cases.ts';
+
+describeCases('at the gate', GATE_CASES);
+describeCases('at the gate with an old copy', ROLLED_BACK_CASES);
+
+describe('a volume whose files belong to somebody else', () => {
+  const messageFor = (owner: number, clusterUid?: string): string => {
+    const volume = { kind: 'unreadable', why: 'EACCES', denial: { owner, user: 65_532 } } as const;
+    const self = aSelf(clusterUid === undefined ? {} : { clusterUid });
+    return decide(aMemberView({ self, volume })).message;
+  };
+
+  it('is told with its user, and with the command that runs the Pods as that', () => {
+    assert.equal(
+      messageFor(1001, UID),
+      'The volume cannot be read (EACCES); touching nothing. Its files belong to user 1001, and this Pod runs as user 65532. Run the Pods as their owner: `kubectl --namespace default patch etcdcluster demo --type=merge --patch \'{"spec":{"podTemplate":{"securityContext":{"runAsUser":1001,"runAsGroup":1001,"fsGroup":1001}}}}\'`.',
+    );
+    assert.match(messageFor(0, UID), /"runAsUser":0,.*"runAsNonRoot":false/, 'else no kubelet starts them');
+    assert.doesNotMatch(messageFor(1001), /kubectl/, 'without an operator there is nothing to patch');
+  });
+});
+
+describe('a restart', () => {
+  const silent = { kind: 'silent', why: 'connection refused' } as const;
+  const away = unknown('connection refused');
+
+  it('bears the member’s own ID', () => {
+    const decision = decide(aRestart());
+    assert.ok(decision.kind === 'resume');
+    assert.equal(decision.memberId, memberId(1));
+  });
+
+  it('checks for corruption at start only while a quorum serves', () => {
+    const serving = decide(aRestart());
+    const alone = decide(aRestart({ voters: silent }));
+    assert.ok(serving.kind === 'resume' && serving.initialCorruptCheck);
+    assert.ok(alone.kind === 'resume' && !alone.initialCorruptCheck);
+  });
+
+  it('writes the database anew where that is wanted, pays, and takes nobody’s quorum or room', () => {
+    const space = { sizeBytes: 20e9, freeBytes: 10e9, leftBytes: 10e9, databaseBytes: 8e9 };
+    const asked = (readyPods: number): MemberView['intent'] =>
+      anIntent({ defrag: { freeRatio: 0.5, readyPods } });
+    const intent = asked(2);
+    const on = (fields: object): MemberView['volume'] => ({
+      ...dataVolume(),
+      ...{ space: { ...space, ...fields } },
+    });
+    const volume = on({});
+    const bytesOf = (fields: Parameters<typeof aRestart>[0]): unknown => {
+      const decision = decide(aRestart({ intent, volume, ...fields }));
+      return decision.kind === 'resume' && decision.defragFromBytes;
+    };
+    assert.equal(bytesOf({}), 3.6e9);
+    assert.equal(bytesOf({ intent: anIntent() }), undefined, 'not wanted');
+    assert.equal(bytesOf({ intent: away }), undefined, 'nobody knows');
+    assert.equal(bytesOf({ voters: silent }), 3.6e9, 'who was slow to answer serves all the same');
+    assert.equal(bytesOf({ intent: asked(1) }), undefined, 'the others need it');
+    assert.equal(
+      bytesOf({ intent: asked(3) }),
+      undefined,
+      'Kubernetes has not heard yet that this one is away',
+    );
+    assert.equal(bytesOf({ volume: on({ leftBytes: 3e9 }) }), undefined, 'no room');
+    const failed = { kind: 'at-gate', failedStarts: 1, sinceMs: 0 } as const;
+    assert.equal(bytesOf({ etcd: failed }), undefined, 'it may have failed for that');
+  });
+
+  it('takes the learner limit from the record, else from the marker, else the one of adopted clusters', () => {
+    const limitOf = (fields: Parameters<typeof aRestart>[0]): unknown => {
+      const decision = decide(aRestart({ voters: silent, ...fields }));
+      return decision.kind === 'resume' && decision.maxLearners;
+    };
+    assert.equal(limitOf({ record: recorded(formed({ maxLearners: 3 })) }), 3);
+    assert.equal(limitOf({ record: away, volume: dataVolume({ maxLearners: 5 }) }), 5);
+    assert.equal(limitOf({ record: away, volume: dataVolume({ maxLearners: null }) }), 1);
+  });
+});
+
+describe('foreign data before anything was formed', () => {
+  it('blocks the formation, and says whose it is and where', () => {
+    const decision = decide(
+      aMemberView({
+        record: recorded(unformed()),
+        volume: {
+          kind: 'readable',
+          marker: { kind: 'none' },
+          wal: { kind: 'present', clusterId: FOREIGN_CLUSTER, memberId: memberId(7) },
+          prunable: 0,
+        },
+      }),
+    );
+    assert.ok(decision.kind === 'block-formation' && decision.record.phase === 'Blocked');
+    assert.equal(decision.resourceVersion, '7');
+    assert.equal(decision.record.clusterUid, UID);
+    assert.match(decision.record.message, /ordinal 1 .* member a7 of cluster cf/);
+  });
+});
+
+describe('data nothing ties to this cluster', () => {
+  it('waits and names what is missing', () => {
+    const volume = dataVolume({ clusterId: FOREIGN_CLUSTER });
+    const decision = decide(aRestart({ record: unknown('the API server timed out'), volume }));
+    assert.equal(decision.reason, 'FormationUnknown');
+    assert.match(decision.message, new RegExp(`cluster ${CLUSTER} .* the API server timed out`));
+  });
+});

@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { decide } from '../../../../src/agent/decide/decide.ts';
+import { emptyHistory, remember } from '../../../../src/agent/decide/remember.ts';
+import type { Decision } from '../../../../src/model/decision.ts';
+import type { History, MemberView } from '../../../../src/model/member-view.ts';
+import { aMember, anIntent, aQuorum, dataVolume, memberId, NOW_MS } from '../../../support/a-member-view.ts';
+import { aLeadingView } from '../running/housekeeping-cases.ts';
+import { aRestart } from './gate-cases.ts';
+
+function aStart(
+  databaseBytes: number,
+  intent = anIntent({ defrag: { freeRatio: 0.5, readyPods: 2 } }),
+): MemberView {
+  const space = { sizeBytes: 20e9, freeBytes: 10e9, leftBytes: 10e9, databaseBytes };
+  return aRestart({ intent, volume: { ...dataVolume(), ...{ space } } });
+}
+
+/** What one agent decides on the last of these views. */
+function decisionAfter(...views: readonly MemberView[]): Decision | undefined {
+  return turnsOn(views).at(-1)?.decision;
+}
+
+/** What one agent decides on each of these views, and remembers after it. */
+function turnsOn(views: readonly MemberView[]): readonly { decision: Decision; history: History }[] {
+  let history = emptyHistory(NOW_MS);
+  return views.map((view) => {
+    const decision = decide({ ...view, history });
+    history = remember({ ...view, history }, decision);
+    return { decision, history };
+  });
+}
+
+describe('a start that defragments', () => {
+  const large = aStart(8e9);
+  const small = aStart(1e8);
+  const ordinary = aStart(8e9, anIntent());
+  const following = aLeadingView({}, { leaderId: memberId(0) });
+
+  it('has the others hash only a small database', () => {
+    const checks = [large, small, ordinary]
+      .map((view) => decide(view))
+      .map((decision) => (decision.kind === 'resume' ? decision.initialCorruptCheck : decision.kind));
+    assert.deepEqual(checks, [false, true, true]);
+  });
+
+  it('has nobody hash it at the next start where it has failed, as for want of memory', () => {
+    const again: MemberView = { ...large, etcd: { kind: 'at-gate', sinceMs: NOW_MS, failedStarts: 1 } };
+    const checks = [large, ordinary]
+      .map((first) => decisionAfter(first, again, again))
+      .map(
+        (decision) => decision?.kind === 'resume' && [decision.initialCorruptCheck, decision.defragFromBytes],
+      );
+    assert.deepEqual(checks, [
+      [false, undefined],
+      [true, undefined],
+    ]);
+  });
+
+  it('has no large database hashed when the leadership comes to its member', () => {
+    assert.equal(decisionAfter(large, following, aLeadingView())?.kind, 'settled');
+    assert.equal(decisionAfter(large, aLeadingView())?.kind, 'settled');
+    assert.equal(decisionAfter(small, following, aLeadingView())?.kind, 'compare-hashes');
+    assert.equal(decisionAfter(large, following, ordinary, aLeadingView())?.kind, 'compare-hashes');
+  });
+
+  it('spares no voters that have changed since, nor any that etcd finds to differ', () => {
+    const fewer = { ...following, voters: aQuorum([aMember(0), aMember(1)]) };
+    assert.equal(decisionAfter(large, fewer, following, aLeadingView())?.kind, 'compare-hashes');
+    const corrupt = aLeadingView({}, { errors: ['alarm:CORRUPT'] });
+    assert.equal(decisionAfter(large, following, corrupt)?.kind, 'compare-hashes');
+  });
+});
+
+describe('a member that was sent the whole database after a start that defragments', () => {
+  const start = aStart(8e9);
+  const running = (dbSizeBytes: number, leaderId = memberId(0), { volume } = start): MemberView => ({
+    ...aLeadingView({}, { leaderId, dbSizeBytes, dbSizeInUseBytes: 1e8 }),
+    volume,
+  });
+  const [wasteful, tight] = [running(8e9), running(1e8)];
+  const busy: MemberView = { ...wasteful, etcd: { kind: 'unresponsive' } };
+  const courseOf = (...views: readonly MemberView[]): readonly string[] =>
+    turnsOn(views).map(
+      ({ decision, history }) => `${decision.kind}${history.startDefrag ? ', not ready' : ''}`,
+    );
+
+  it('is defragmented once more before its Pod is ready', () => {
+    const [resume, defragment] = ['resume, not ready', 'defragment, not ready'];
+    assert.deepEqual(courseOf(start, wasteful, busy, tight), [
+      resume,
+      defragment,
+      'wait, not ready',
+      'settled',
+    ]);
+    assert.deepEqual(courseOf(start, tight, wasteful), [resume, 'settled', 'settled']);
+  });
+
+  it('gets ready all the same where that gives nothing back', () => {
+    assert.deepEqual(courseOf(start, wasteful, wasteful).at(-1), 'settled');
+  });
+
+  it('is left as it is where it leads, has no room for a copy, or was started for nothing of the kind', () => {
+    const space = { sizeBytes: 9e9, freeBytes: 9e7, leftBytes: 9e7, databaseBytes: 8e9 };
+    const full = { ...start, volume: { ...dataVolume(), ...{ space } } };
+    assert.notEqual(decisionAfter(start, running(8e9, memberId(1)))?.reason, 'DefragBeforeReady');
+    assert.notEqual(decisionAfter(start, running(8e9, memberId(0), full))?.reason, 'DefragBeforeReady');
+    assert.deepEqual(courseOf(aStart(8e9, anIntent()), wasteful), ['resume', 'settled']);
+  });
+});

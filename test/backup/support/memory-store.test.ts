@@ -1,5 +1,0 @@
-import { describe } from 'node:test';
-import { itIsAStore } from '../store-contract.ts';
-import { aMemoryStore } from './memory-store.ts';
-
-describe('a store in memory', () => itIsAStore(async () => aMemoryStore()));

@@ -1,4 +1,0 @@
-import { CORRUPT_ALARM_CASES } from './corrupt-alarm-cases.ts';
-import { describeCases } from './decision-case.ts';
-
-describeCases('the agent beside a leader that has raised CORRUPT', CORRUPT_ALARM_CASES);

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { confirmedList } from '../../../src/jobs/backup/find-member.ts';
+
+it('where nobody confirms the members, the first one that is asked says why, not one that never existed', async (t) => {
+  const lateAnswer = Promise.withResolvers<void>();
+  const listMembers = async (url: string) => {
+    if (url === 'http://demo-0:2379') {
+      await lateAnswer.promise;
+      return { kind: 'unknown', why: 'etcdserver: request timed out' } as const;
+    }
+    lateAnswer.resolve();
+    return { kind: 'unknown', why: 'it has no address' } as const;
+  };
+  await assert.rejects(
+    confirmedList({ listMembers }, ['http://demo-0:2379', 'http://demo-8:2379'], t.signal),
+    {
+      code: 'BACKUP_NO_MEMBER',
+      message: /demo-0:2379: etcdserver: request timed out/,
+    },
+  );
+});

@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, it } from 'node:test';
+import { createFolderStore } from '../../../src/adapters/storage/folder-store.ts';
+import { formatManifest, parseManifest } from '../../../src/catalog/manifest.ts';
+import { type SnapshotOrigin, storeSnapshot } from '../../../src/jobs/backup/store-snapshot.ts';
+import { type BackupKey, parseBackupKey } from '../../../src/jobs/format/key.ts';
+import { readSnapshot } from '../../../src/jobs/restore/read-snapshot.ts';
+import type { EtcdId } from '../../../src/model/member.ts';
+import { aStoreFolder } from '../../adapters/storage/a-store-folder.ts';
+import { seededBytes } from '../../support/test-seed.ts';
+import { allOf, aSnapshot, flipped, inChunks } from '../some-bytes.ts';
+
+const NEVER = new AbortController().signal;
+const ORIGIN: SnapshotOrigin = {
+  takenAt: '2026-01-02T03:04:05Z',
+  cluster: { name: 'demo', namespace: 'team', uid: 'uid-1', id: 'cdf818194e3a8c32' as EtcdId, generation: 1 },
+  schedule: null,
+  etcd: {
+    version: '3.6.16',
+    memberId: '8e9e05c52164694d' as EtcdId,
+    revision: 17,
+    hash: { value: 1_234, revision: 16, compactRevision: 3 },
+  },
+};
+
+const aKey = (): BackupKey => {
+  const key = parseBackupKey(seededBytes(32).toString('base64'));
+  assert.ok('bytes' in key);
+  return key;
+};
+
+/** A snapshot that was stored, and the folder it lies in. */
+async function stored(key: BackupKey | undefined, compression: 'none' | 'zstd' = 'zstd') {
+  const folder = aStoreFolder();
+  const store = createFolderStore(folder);
+  const snapshot = aSnapshot();
+  const seen: number[] = [];
+  const deps = { store, key, compression, onProgress: (bytes: number) => void seen.push(bytes) };
+  const manifest = await storeSnapshot(deps, 'demo/1', inChunks(snapshot), ORIGIN, NEVER);
+  return { folder, store, snapshot, manifest, seen };
+}
+
+describe('a stored snapshot', () => {
+  it('comes back as it was, from its manifest alone, packed in whatever way', async () => {
+    for (const key of [undefined, aKey()]) {
+      for (const compression of ['none', 'zstd'] as const) {
+        const { folder, store, snapshot, seen } = await stored(key, compression);
+        const manifest = parseManifest(readFileSync(join(folder, 'demo/1.json'), 'utf8'));
+        assert.ok('format' in manifest);
+        assert.deepEqual(await allOf(await readSnapshot(store, manifest, key, NEVER)), snapshot);
+        assert.equal(seen.at(-1), snapshot.length);
+      }
+    }
+  });
+
+  it('is no backup where its member sent a part of it', async () => {
+    const folder = aStoreFolder();
+    const store = createFolderStore(folder);
+    const deps = { store, key: undefined, compression: 'zstd' as const, onProgress: () => {} };
+    const part = inChunks(aSnapshot().subarray(0, -5_000));
+    await assert.rejects(storeSnapshot(deps, 'demo/1', part, ORIGIN, NEVER), { code: 'SNAPSHOT_DAMAGED' });
+    assert.deepEqual(await Array.fromAsync(store.list('', NEVER)), []);
+  });
+
+  it('never takes the place of another one, which stays as it is', async () => {
+    const { store, snapshot, manifest } = await stored(undefined);
+    const deps = { store, key: undefined, compression: 'zstd' as const, onProgress: () => {} };
+    const second = storeSnapshot(deps, 'demo/1', inChunks(aSnapshot()), ORIGIN, NEVER);
+    await assert.rejects(second, { code: 'STORE_OBJECT_EXISTS' });
+    assert.deepEqual(await allOf(await readSnapshot(store, manifest, undefined, NEVER)), snapshot);
+  });
+
+  it('is no backup where the store gives back something else', async () => {
+    const store = createFolderStore(aStoreFolder());
+    const lying = { ...store, read: async () => inChunks(Buffer.from('other bytes')) };
+    const deps = { store: lying, key: undefined, compression: 'none' as const, onProgress: () => {} };
+    const storing = storeSnapshot(deps, 'demo/1', inChunks(aSnapshot()), ORIGIN, NEVER);
+    await assert.rejects(storing, { code: 'BACKUP_STORED_DIFFERENTLY' });
+    assert.deepEqual(await Array.fromAsync(store.list('', NEVER)), []);
+  });
+
+  it('is refused once it is damaged, wherever that is', async () => {
+    for (const key of [undefined, aKey()]) {
+      const { folder, store, manifest } = await stored(key);
+      const path = join(folder, manifest.stored.name);
+      const whole = readFileSync(path);
+      const longer = Buffer.concat([whole, whole]);
+      for (const damaged of [
+        longer,
+        flipped(whole, 0),
+        flipped(whole, whole.length - 1),
+        whole.subarray(0, -1),
+      ]) {
+        writeFileSync(path, damaged);
+        await assert.rejects(async () => allOf(await readSnapshot(store, manifest, key, NEVER)));
+      }
+    }
+  });
+
+  it('says which key it wants', async () => {
+    const key = aKey();
+    const { store, manifest } = await stored(key);
+    for (const other of [undefined, aKey()]) {
+      const error = { code: 'BACKUP_KEY_WRONG', message: new RegExp(key.id) };
+      await assert.rejects(readSnapshot(store, manifest, other, NEVER), error);
+    }
+  });
+});
+
+describe('a manifest', () => {
+  it('of a newer format is refused in words that help', async () => {
+    const { manifest } = await stored(undefined);
+    const newer = parseManifest(JSON.stringify({ ...manifest, format: 2 }));
+    assert.ok('invalid' in newer);
+    assert.match(newer.invalid, /format 2.*newer release/);
+  });
+
+  it('tells when any of its values was changed', async () => {
+    const { manifest } = await stored(undefined);
+    const text = formatManifest(manifest);
+    assert.deepEqual(parseManifest(text), manifest);
+    const changed = parseManifest(text.replace('"name": "demo"', '"name": "prod"'));
+    assert.ok('invalid' in changed);
+    assert.equal(changed.why, 'damaged');
+  });
+
+  it('is nothing less than whole', async () => {
+    const { manifest } = await stored(undefined);
+    for (const text of ['', '{}', '[]', JSON.stringify({ ...manifest, stored: null })]) {
+      assert.ok('invalid' in parseManifest(text));
+    }
+  });
+});

@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
+import type { Outcome } from '../../../src/adapters/kube/outcome.ts';
+import { replacePod } from '../../../src/jobs/defrag/replace-pod.ts';
+
+const POD = { namespace: 'shop', name: 'demo-1' };
+
+function aPod(uid: string, isReady: boolean): Outcome<LiveObject> {
+  const conditions = [{ type: 'Ready', status: isReady ? 'True' : 'False' }];
+  const metadata = { ...POD, uid, resourceVersion: '1' };
+  return { kind: 'done', value: { metadata, status: { conditions } } };
+}
+
+/** What is read of the Pod one time after another, and what an eviction is answered. */
+function anApi(reads: readonly Outcome<LiveObject>[], answer: Outcome<'accepted'>) {
+  const left = [...reads];
+  const evicted: string[] = [];
+  return {
+    evicted,
+    read: async () => left.shift() ?? assert.fail('it reads on'),
+    evict: async (_pod: unknown, uid: string) => {
+      evicted.push(uid);
+      return answer;
+    },
+  };
+}
+
+const ACCEPTED: Outcome<'accepted'> = { kind: 'done', value: 'accepted' };
+
+describe('replacing the Pod of a member', () => {
+  it('waits until another Pod of its name is ready', async (t) => {
+    const gone: Outcome<LiveObject> = { kind: 'not-found', message: 'no such Pod' };
+    const api = anApi([aPod('a', true), aPod('a', true), gone, aPod('b', false), aPod('b', true)], ACCEPTED);
+    assert.deepEqual(await replacePod(api, POD, 60_000, t.signal), { kind: 'replaced' });
+    assert.deepEqual(api.evicted, ['a']);
+  });
+
+  it('tells a refusal that passes from one that lasts', async (t) => {
+    for (const [status, kind] of [
+      [429, 'refused-for-now'],
+      [403, 'refused'],
+    ] as const) {
+      const api = anApi([aPod('a', true)], { kind: 'refused', status, reason: '', message: 'no' });
+      assert.equal((await replacePod(api, POD, 60_000, t.signal)).kind, kind);
+    }
+  });
+
+  it('says so where the new Pod does not come', async (t) => {
+    const api = anApi([aPod('a', true)], ACCEPTED);
+    const why = 'the new Pod demo-1 is not ready';
+    assert.deepEqual(await replacePod(api, POD, 0, t.signal), { kind: 'still-away', why });
+  });
+});

@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { wholeSnapshot } from '../../../src/jobs/format/whole-snapshot.ts';
+import { allOf, aSnapshot, flipped, inChunks } from '../some-bytes.ts';
+
+describe('a whole snapshot', () => {
+  it('passes unchanged, in chunks of any size', async () => {
+    const snapshot = aSnapshot(5_000);
+    for (const chunkBytes of [1, 31, 32, 33, 4_999, 9_999]) {
+      assert.deepEqual(await allOf(wholeSnapshot(inChunks(snapshot, chunkBytes))), snapshot);
+    }
+  });
+
+  it('is told from one that was cut off, or changed on its way', async () => {
+    const snapshot = aSnapshot(5_000);
+    const damaged = [
+      Buffer.alloc(0),
+      snapshot.subarray(0, 20),
+      snapshot.subarray(0, 32),
+      snapshot.subarray(0, -1),
+      snapshot.subarray(0, -32),
+      flipped(snapshot, 0),
+      flipped(snapshot, 4_999),
+      flipped(snapshot, snapshot.length - 1),
+    ];
+    for (const each of damaged) {
+      await assert.rejects(allOf(wholeSnapshot(inChunks(each))), { code: 'SNAPSHOT_DAMAGED' });
+    }
+  });
+});

@@ -1,0 +1,221 @@
+/** The shipped backup, archive, retention and catalog code around a model of etcd, a store in memory and a virtual clock. */
+
+import assert from 'node:assert/strict';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { BackupStore } from '../../../src/adapters/storage/backup-store.ts';
+import type { History } from '../../../src/catalog/history.ts';
+import type { BackupManifest } from '../../../src/catalog/manifest.ts';
+import { readCatalog } from '../../../src/catalog/read-catalog.ts';
+import { afterNews, NO_ARCHIVE } from '../../../src/jobs/archive/archive-state.ts';
+import { readChanges } from '../../../src/jobs/archive/read-changes.ts';
+import type { ArchiveNews } from '../../../src/jobs/archive/record-changes.ts';
+import { recordCluster } from '../../../src/jobs/archive/record-cluster.ts';
+import { takeCatalogedBackup } from '../../../src/jobs/backup/take-cataloged-backup.ts';
+import type { BackupKey } from '../../../src/jobs/format/key.ts';
+import { parseBackupKey } from '../../../src/jobs/format/key.ts';
+import type { RestoreSourcePlan } from '../../../src/jobs/restore/plan-source.ts';
+import { planSource } from '../../../src/jobs/restore/plan-source.ts';
+import { readSnapshot } from '../../../src/jobs/restore/read-snapshot.ts';
+import type { RetentionPolicy } from '../../../src/jobs/retention/expired-backups.ts';
+import type { Pruned } from '../../../src/jobs/retention/prune-backups.ts';
+import { pruneBackups } from '../../../src/jobs/retention/prune-backups.ts';
+import type { BackupPick } from '../../../src/resources/restore/restore-order.ts';
+import type { Clock } from '../../../src/runtime/clock.ts';
+import { systemClock } from '../../../src/runtime/clock.ts';
+import { allOf } from '../some-bytes.ts';
+import { aMemoryStore } from './memory-store.ts';
+import type { Keys } from './model-etcd.ts';
+import { applied, ModelEtcd, modelApis } from './model-etcd.ts';
+
+const NEVER = new AbortController().signal;
+export const FOLDER = 'team/demo/';
+
+export function aKey(...words: readonly string[]): BackupKey {
+  const key = parseBackupKey(words.map((word) => Buffer.alloc(32, word).toString('base64')).join('\n'));
+  return 'invalid' in key ? assert.fail(key.invalid) : key;
+}
+
+type FolderPick = Partial<Extract<BackupPick, { kind: 'newest' }>>;
+
+export class BackupWorld {
+  etcd = new ModelEtcd('a1');
+  cluster: { uid: string; generation: number; parent?: string } = { uid: 'uid-1', generation: 1 };
+  key: BackupKey | undefined;
+  /** The true time, which the store uses. */
+  nowMs = Date.parse('2026-03-01T12:00:00Z');
+  /** How far the clocks of the Pods are ahead. */
+  skewMs = 0;
+  maxLagMs = 0;
+  readonly memory = aMemoryStore(() => this.nowMs);
+  store: BackupStore = this.memory;
+  readonly apis = modelApis(() => this.etcd);
+  readonly news: ArchiveNews[] = [];
+  state = NO_ARCHIVE;
+  #archive: { readonly stop: AbortController; readonly over: Promise<void> } | undefined;
+  #changed = Promise.withResolvers<void>();
+  readonly #timers = new Set<{ readonly atMs: number; readonly fire: () => void }>();
+
+  readonly wallMs = (): number => this.nowMs + this.skewMs;
+
+  readonly clock: Clock = {
+    ...systemClock,
+    nowMs: () => this.nowMs,
+    pause: (ms, signal) =>
+      ms <= 0 || signal.aborted
+        ? nextTurn()
+        : new Promise((fire) => {
+            this.#timers.add({ atMs: this.nowMs + ms, fire });
+            signal.addEventListener('abort', () => fire(), { once: true });
+          }),
+  };
+
+  get isArchiving(): boolean {
+    return this.#archive !== undefined;
+  }
+
+  /** Advances the clock second by second, so that a running archive takes its checkpoints. */
+  async pass(seconds: number): Promise<void> {
+    for (let second = 0; second < seconds; second++) {
+      this.jump(1_000);
+      await nextTurn();
+    }
+  }
+
+  /** Advances the clock at once, as a paused process would see it. */
+  jump(ms: number): void {
+    this.nowMs += ms;
+    for (const timer of [...this.#timers].filter(({ atMs }) => atMs <= this.nowMs)) {
+      this.#timers.delete(timer);
+      timer.fire();
+    }
+  }
+
+  /** Writes a key, waits until a running archive has stored it, and lets a second pass. */
+  async put(key: string, value: string | undefined = 'x'): Promise<number> {
+    const revision = this.etcd.put(key, value);
+    await this.synced();
+    await this.pass(1);
+    return Number(revision);
+  }
+
+  async backUp(
+    schedule: string | null = 'nightly',
+    key = this.key,
+    isContinuous = this.isArchiving,
+  ): Promise<BackupManifest> {
+    await this.pass(1);
+    const deps = { ...this.apis, store: this.store, key, compression: 'none' as const, nowMs: this.wallMs };
+    const cluster = { ...this.#identity(), schedule, isContinuous, clientUrls: ['http://m0'] };
+    const manifest = await takeCatalogedBackup({ ...deps, onMember() {}, onProgress() {} }, cluster, NEVER);
+    await this.pass(1);
+    return manifest;
+  }
+
+  prune(policy: Partial<RetentionPolicy>, schedule: string | null = 'nightly'): Promise<Pruned> {
+    const full = { maxBackups: undefined, maxAgeMs: undefined, keep: undefined, ...policy };
+    return pruneBackups(this.store, FOLDER, { ...this.cluster, schedule }, full, this.wallMs(), NEVER);
+  }
+
+  async startArchive(): Promise<void> {
+    await this.pass(1);
+    const [stop, seen] = [new AbortController(), this.news.length];
+    const onNews = (news: ArchiveNews): void => {
+      this.news.push(news);
+      this.state = afterNews(this.state, news);
+      this.#changed.resolve();
+      this.#changed = Promise.withResolvers();
+    };
+    const { store, key, maxLagMs, clock, wallMs } = this;
+    const deps = {
+      ...this.apis,
+      store,
+      key,
+      maxLagMs,
+      onNews,
+      compression: 'none' as const,
+      clientUrls: async () => ['http://m0'],
+    };
+    this.state = NO_ARCHIVE;
+    const over = recordCluster(deps, { ...this.#identity(), schedule: 'nightly' }, stop.signal, {
+      clock,
+      wallMs,
+      random: () => 0.5,
+    });
+    over.catch(() => undefined);
+    this.#archive = { stop, over };
+    await this.heard('follows', seen);
+    await this.synced();
+    await this.pass(1);
+  }
+
+  async stopArchive(): Promise<void> {
+    const archive = this.#archive;
+    this.#archive = undefined;
+    archive?.stop.abort();
+    await archive?.over;
+  }
+
+  /** Waits for a notification of this kind, from the index `from` on. Rejects if the archive ends first. */
+  heard(kind: ArchiveNews['kind'], from = 0): Promise<void> {
+    return this.#until(() => this.news.slice(from).some((each) => each.kind === kind));
+  }
+
+  /** Waits until a running archive has stored the current revision. */
+  async synced(): Promise<void> {
+    if (this.isArchiving && this.maxLagMs === 0) {
+      await this.#until(() => this.state.newestRevision === this.etcd.revision);
+    }
+  }
+
+  async histories(): Promise<readonly History[]> {
+    return (await readCatalog(this.store, FOLDER, NEVER)).histories;
+  }
+
+  plan(pick: FolderPick = {}, key = this.key): Promise<RestoreSourcePlan> {
+    return planSource(
+      { store: this.store, key },
+      { kind: 'newest', folder: FOLDER, ...pick },
+      this.wallMs(),
+      NEVER,
+    );
+  }
+
+  /** Returns the keys that a restore would give. */
+  async restore(pick: FolderPick = {}, key = this.key): Promise<Keys> {
+    const {
+      history,
+      revision,
+      routes: [route = assert.fail('no route')],
+    } = await this.plan(pick, key);
+    const snapshot = await allOf(await readSnapshot(this.store, route.snapshot.manifest, key, NEVER));
+    let keys: Keys = JSON.parse(snapshot.subarray(0, -32).toString());
+    const from = BigInt(route.snapshot.revision);
+    for await (const change of readChanges(
+      { store: this.store, key },
+      history.clusterId,
+      route.segments,
+      from,
+      NEVER,
+    )) {
+      keys = change.revision <= revision ? applied(keys, change.events) : keys;
+    }
+    return keys;
+  }
+
+  /** The same, as the sorted names of the keys. */
+  async names(pick: FolderPick = {}, key = this.key): Promise<string> {
+    return Object.keys(await this.restore(pick, key))
+      .toSorted()
+      .join(' ');
+  }
+
+  #identity() {
+    return { namespace: 'team', name: 'demo', ...this.cluster };
+  }
+
+  async #until(isSo: () => boolean): Promise<void> {
+    while (!isSo()) {
+      await Promise.race([this.#changed.promise, this.#archive?.over]);
+    }
+  }
+}

@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
+import {
+  judgeLastBackup,
+  LAST_BACKUP_MS_MAX,
+  lastBackupName,
+  onceLike,
+} from '../../../src/operator/backup/judge-last-backup.ts';
+
+const CREATED_MS = 1_000;
+
+describe('a backup before something that cannot be taken back', () => {
+  it('is waited for while it is under way, and for no longer than its time', () => {
+    const running = { phase: 'Running' } as const;
+    const until = CREATED_MS + LAST_BACKUP_MS_MAX;
+    assert.deepEqual(judgeLastBackup(running, CREATED_MS, until - 1), { kind: 'under-way' });
+    assert.equal(judgeLastBackup(running, CREATED_MS, until).kind, 'given-up');
+    assert.deepEqual(judgeLastBackup({ phase: 'Completed' }, CREATED_MS, until), { kind: 'complete' });
+  });
+
+  it('is given up with what was said of it once it has failed', () => {
+    const ready = { type: 'Ready', status: 'False', reason: 'X', message: 'No such bucket.' } as const;
+    const conditions = [{ ...ready, lastTransitionTime: '2026-01-01T00:00:00Z' }];
+    assert.deepEqual(judgeLastBackup({ phase: 'Failed', conditions }, CREATED_MS, CREATED_MS), {
+      kind: 'given-up',
+      why: 'No such bucket.',
+    });
+  });
+
+  it('is stored as the schedule stores its own, and made once', () => {
+    const nightly: EtcdBackupSpec = {
+      clusterName: 'demo',
+      storageType: 'S3',
+      s3: { bucket: 'backups' },
+      compression: true,
+      schedule: '@daily',
+      retentionPolicy: { maxBackups: 3 },
+      ttl: '1h',
+    };
+    assert.deepEqual(onceLike({ name: 'nightly', spec: nightly }, 'demo'), {
+      serviceAccountName: 'nightly-backup',
+      clusterName: 'demo',
+      storageType: 'S3',
+      s3: { bucket: 'backups' },
+      compression: true,
+    });
+  });
+
+  it('has a name that an EtcdBackup may have, however long that of the cluster is', () => {
+    assert.equal(lastBackupName('demo', 'end-1a2b3c4d'), 'demo-end-1a2b3c4d');
+    const long = lastBackupName(`${'a'.repeat(38)}-${'b'.repeat(14)}`, 'end-1a2b3c4d');
+    assert.equal(long, `${'a'.repeat(38)}-end-1a2b3c4d`);
+    assert.ok(long.length <= 52);
+  });
+});

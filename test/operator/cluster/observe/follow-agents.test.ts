@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { FollowedPod } from '../../../../src/operator/cluster/observe/agent-watch.ts';
+import { followAgents } from '../../../../src/operator/cluster/observe/follow-agents.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/an-observed-cluster.ts';
+
+const TLS = { client: 'tls', peer: 'tls' } as const;
+
+/** By what names agents are asked, and for how many clusters a certificate was got. */
+async function namesIn({ observed }: AnObservedCluster): Promise<readonly (string | undefined)[]> {
+  let followed: readonly FollowedPod[] = [];
+  let ensured = 0;
+  const deps = {
+    agents: {
+      follow: (_key: string, pods: readonly FollowedPod[]) => {
+        followed = pods;
+      },
+    },
+    identities: {
+      ensure: async () => {
+        ensured += 1;
+      },
+    },
+    clusterDomain: 'cluster.local',
+  };
+  const place = { key: 'default/demo', namespace: 'default', name: 'demo' };
+  await followAgents(deps, { ...observed, ...place }, new AbortController().signal);
+  assert.equal(ensured, followed.some(({ secureName }) => secureName !== undefined) ? 1 : 0);
+  return followed.map(({ secureName }) => secureName);
+}
+
+describe('agents', () => {
+  it('are asked by their addresses alone in plain text', async () => {
+    assert.deepEqual(await namesIn(anObservedCluster(2)), [undefined, undefined]);
+  });
+
+  it('are asked over TLS by the names that they go by, also while those change', async () => {
+    const members = [
+      { name: 'demo-1', peerURL: 'https://demo-1.demo-peer.default.svc.corp.internal:2380' },
+      { name: 'demo-2', peerURL: 'https://adopted-from-elsewhere:2380' },
+    ];
+    const secure = [0, 1, 2].reduce(
+      (cluster, ordinal) => cluster.pod(ordinal, { tls: TLS }),
+      anObservedCluster(3),
+    );
+    assert.deepEqual(await namesIn(secure.remembering({ members })), [
+      'demo-0.demo-peer.default.svc.cluster.local',
+      'demo-1.demo-peer.default.svc.corp.internal',
+      'demo-2.demo-peer.default.svc.cluster.local',
+    ]);
+  });
+});

@@ -1,0 +1,72 @@
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import type { KubeObject } from '../../../../src/adapters/kube/kube-object.ts';
+import type { RecoverySpec } from '../../../../src/api/types/etcd-cluster.ts';
+import { RESTORE_RULES } from '../../../../src/api/validation/restore-rules.ts';
+import { brokenRule } from '../../../../src/api/validation/rule.ts';
+import { beginRecovery } from '../../../../src/operator/cluster/reconcile/begin-recovery.ts';
+import type { ReconcileContext } from '../../../../src/operator/cluster/reconcile/reconcile-step.ts';
+import { anObservedCluster } from '../../../support/an-observed-cluster.ts';
+
+/** What is made for a cluster of generation 1 with that in its spec, and how the step ends. */
+async function begun(t: TestContext, recovery: RecoverySpec | undefined, schedule?: string) {
+  const { observed } = anObservedCluster(3).wanting(recovery === undefined ? {} : { recovery });
+  const made: KubeObject[] = [];
+  const schedules =
+    schedule === undefined
+      ? []
+      : [{ name: schedule, lastSuccessMs: undefined, lastVerifiedMs: undefined, late: undefined }];
+  const context = {
+    observed: { ...observed, schedules, namespace: 'shop', name: 'demo', uid: 'uid-1' },
+    records: {
+      create: async (_type: unknown, object: KubeObject) => {
+        made.push(object);
+        return { kind: 'done' };
+      },
+    },
+  } as unknown as ReconcileContext;
+  const end = await beginRecovery.run(context, t.signal);
+  return { end, made };
+}
+
+describe('a recovery that a spec declares', () => {
+  it('begins for the next generation alone', async (t) => {
+    for (const recovery of [undefined, { generation: 3, from: 'Survivor' } as const]) {
+      assert.deepEqual(await begun(t, recovery), { end: { kind: 'continue' }, made: [] });
+    }
+  });
+
+  it('is carried out by an EtcdRestore that the rules allow and that goes with the cluster', async (t) => {
+    const { made } = await begun(t, { generation: 2, from: 'Survivor' });
+    const [object] = made;
+    assert.ok(object);
+    assert.equal(object.metadata.name, 'demo-recovery-g2');
+    assert.equal(object.metadata.ownerReferences?.[0]?.uid, 'uid-1');
+    const spec = {
+      clusterName: 'demo',
+      clusterID: 'c1',
+      requireQuorumLoss: true,
+      restoreType: 'Replace',
+      survivor: 'Newest',
+    } as const;
+    assert.deepEqual(object['spec'], spec);
+    assert.equal(brokenRule(RESTORE_RULES, { metadata: object.metadata, spec }), undefined);
+  });
+
+  it('takes the backups that are made regularly, or says that there are none', async (t) => {
+    const pointInTime = { revision: 4711 };
+    const { made } = await begun(t, { generation: 2, from: 'PointInTime', pointInTime }, 'nightly');
+    const spec = {
+      clusterName: 'demo',
+      clusterID: 'c1',
+      requireQuorumLoss: true,
+      restoreType: 'Replace',
+      backupName: 'nightly',
+      pointInTime,
+    };
+    assert.deepEqual(made[0]?.['spec'], spec);
+    const { end } = await begun(t, { generation: 2, from: 'Backup' });
+    assert.ok(end.kind === 'failed');
+    assert.match(end.why, /recovery\.backupName/);
+  });
+});

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { it, type TestContext } from 'node:test';
+import { deleteScaledVolumes } from '../../../../src/operator/cluster/reconcile/delete-volumes.ts';
+import type { StepEnd } from '../../../../src/operator/cluster/reconcile/step.ts';
+import { VOLUMES_TO_DELETE_ANNOTATION } from '../../../../src/resources/volumes-to-delete.ts';
+import { anObservedCluster } from '../../../support/an-observed-cluster.ts';
+
+/** Member 2 has left, and its volume is to go; the API server says that the set has `replicas` Pods by now. */
+async function deleteWith(t: TestContext, replicas: number): Promise<readonly [StepEnd, readonly unknown[]]> {
+  const { observed } = anObservedCluster(2)
+    .wanting({ storage: { retentionPolicy: { whenScaled: 'Delete' } } })
+    .claiming(0, 1, 2)
+    .set({ volumesToDelete: [2] });
+  const annotations = { [VOLUMES_TO_DELETE_ANNOTATION]: '2' };
+  const set = {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'demo', namespace: 'shop', uid: 'set-1', resourceVersion: '7', annotations },
+    spec: { replicas },
+  };
+  const removed: unknown[] = [];
+  const end = await deleteScaledVolumes(
+    {
+      observed: { ...observed, namespace: 'shop', name: 'demo' },
+      reader: { read: async () => ({ kind: 'done', value: set }) },
+      writer: {
+        remove: async (type, name, options) => {
+          removed.push([type.kind, name, options]);
+          return { kind: 'done', value: 'accepted' };
+        },
+      },
+    },
+    t.signal,
+  );
+  return [end, removed];
+}
+
+it('deletes the very volume of a member that was scaled away and has left', async (t) => {
+  assert.deepEqual(await deleteWith(t, 2), [
+    { kind: 'continue' },
+    [['PersistentVolumeClaim', { namespace: 'shop', name: 'data-demo-2' }, { uid: 'claim-2' }]],
+  ]);
+});
+
+it('deletes no volume whose Pod is wanted back meanwhile', async (t) => {
+  assert.deepEqual(await deleteWith(t, 3), [{ kind: 'continue' }, []]);
+});

@@ -1,0 +1,175 @@
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { readCertificate } from '../../../../src/adapters/pki/read-certificate.ts';
+import { issueCa, issueLeaf } from '../../../../src/adapters/pki/x509-issuer.ts';
+import type { EtcdClusterStatus } from '../../../../src/api/types/cluster-status.ts';
+import type { AgentStatusMember } from '../../../../src/model/agent-status.ts';
+import { ROOT } from '../../../../src/model/etcd-auth.ts';
+import { AuthKeeper, type AuthMember } from '../../../../src/operator/auth/auth-keeper.ts';
+import type { ClusterObservation } from '../../../../src/operator/cluster/observe/observe-cluster.ts';
+import { keepAuth } from '../../../../src/operator/cluster/reconcile/keep-auth.ts';
+import { clusterStatus } from '../../../../src/operator/cluster/status/cluster-status.ts';
+import { findingsOf } from '../../../../src/operator/cluster/status/conditions/findings.ts';
+import { authEvents } from '../../../../src/operator/cluster/status/events/auth-events.ts';
+import { OperatorIdentities } from '../../../../src/operator/tls/operator-identities.ts';
+import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
+import {
+  type AnObservedCluster,
+  anObservedCluster,
+  aRow,
+  SETTINGS,
+  version,
+} from '../../../support/an-observed-cluster.ts';
+import { fakeAuthApi } from '../../../support/fake-auth-api.ts';
+
+const KEY = 'default/demo';
+const TLS = { client: 'tls', peer: 'tls' } as const;
+const VERSION = version('3.6.16');
+
+/** Three members that serve by TLS, of which ordinal 0 leads. */
+const secure = [0, 1, 2].reduce(
+  (cluster, ordinal) => cluster.pod(ordinal, { tls: TLS }),
+  anObservedCluster(3)
+    .set({ tls: TLS })
+    .listing(...[0, 1, 2].map((ordinal) => secureRow(ordinal)))
+    .wanting({ security: { tls: {} } }),
+);
+const wanting = secure.wanting({ security: { tls: {}, auth: { enabled: true, users: [{ name: 'app' }] } } });
+
+/** An operator that writes status after each reconcile, over a fake etcd. */
+async function anOperator(t: TestContext) {
+  const etcd = fakeAuthApi();
+  const records = fakeRecords();
+  const told: string[] = [];
+  let asked: readonly AuthMember[] = [];
+  let shown = '';
+  const nowMs = (): number => Date.now();
+  const issuer = { ca: issueCa, leaf: issueLeaf };
+  const identities = new OperatorIdentities({ secrets: records, issuer, nowMs });
+  t.after(() => identities.forget(KEY));
+  const current = await issueCa('etcd-ca-test', nowMs(), 86_400_000);
+  const nothing = { next: undefined, previous: undefined, given: undefined };
+  const ca = { ...nothing, current, sinceMs: 0, answered: '' };
+  await identities.take(KEY, { ca, agent: undefined });
+  const keeper = new AuthKeeper({
+    secrets: records,
+    nowMs,
+    open: async (members, { certificate }) => {
+      asked = members;
+      shown = readCertificate(certificate)?.commonName ?? '';
+      return { api: etcd, close: () => {} };
+    },
+  });
+  const deps = {
+    keeper,
+    encryption: { identities, clusterDomain: 'cluster.local', secretsAccess: undefined },
+  };
+  const reconcile = async ({
+    observed,
+  }: AnObservedCluster): Promise<{
+    readonly status: EtcdClusterStatus;
+    readonly ready: string;
+    readonly again: boolean;
+  }> => {
+    const observation: ClusterObservation = {
+      key: KEY,
+      namespace: 'default',
+      name: 'demo',
+      uid: 'uid-1',
+      ...observed,
+      claimTemplates: undefined,
+      olderClaims: [],
+      markOf: () => undefined,
+      hasPodLeft: () => false,
+    };
+    const { result, changes, againAtMs } = await keepAuth(deps, observation, VERSION, t.signal);
+    told.push(...authEvents(changes).map(({ type, reason }) => `${type} ${reason}`));
+    const plan = { ...anObservedCluster(3).plan, ...(result === undefined ? {} : { auth: result }) };
+    const status = clusterStatus(observed, plan, findingsOf(observed, plan), SETTINGS);
+    const said = status.conditions?.find(({ type }) => type === 'AuthReady');
+    return { status, ready: `${said?.status} ${said?.reason}`, again: againAtMs !== undefined };
+  };
+  return { etcd, store: etcd.store, told, reconcile, members: () => asked, shown: () => shown };
+}
+
+describe('the part of a reconcile that is about authentication', () => {
+  it('asks nobody where it is off and is to be, nor where nobody serves', async (t) => {
+    const { reconcile, etcd } = await anOperator(t);
+    assert.equal((await reconcile(anObservedCluster(3))).ready, 'False AuthDisabled');
+    const off = secure.after(
+      (await reconcile(secure.unwritten().set({ tls: { client: 'plain', peer: 'plain' } }))).status,
+    );
+    assert.equal((await reconcile(off)).ready, 'False AuthDisabled');
+    assert.equal((await reconcile(wanting.starting(0, 1, 2))).ready, 'False AuthUnderWay');
+    assert.deepEqual(etcd.calls, []);
+  });
+
+  it('says in status that it is under way before it turns it on, so that the next operator knows', async (t) => {
+    const { reconcile, store, told, etcd } = await anOperator(t);
+    const off = secure.after((await reconcile(anObservedCluster(3))).status).observed.cluster.status ?? {};
+    const first = await reconcile(wanting.after(off));
+    assert.deepEqual([first.ready, first.again], ['False AuthUnderWay', true]);
+    assert.deepEqual(etcd.calls, [], 'nobody is asked before that');
+    const second = await reconcile(wanting.after(first.status));
+    assert.equal(second.ready, 'True AuthEnabled');
+    assert.equal(store.enabled, true);
+    assert.deepEqual(told, ['Normal AuthChanged', 'Normal AuthEnabled']);
+    const third = await reconcile(wanting.after(second.status));
+    assert.deepEqual([third.ready, told.length], ['True AuthEnabled', 2]);
+  });
+
+  it('turns it on only once every member serves clients by TLS alone', async (t) => {
+    const { reconcile, store } = await anOperator(t);
+    const announced = wanting.after((await reconcile(wanting)).status);
+    for (const [why, cluster] of [
+      ['on the way', announced.set({ tls: { client: 'both', peer: 'prepared' } })],
+      ['an old Pod', announced.pod(2, { revision: 'r0' })],
+      ['a member that does not serve', announced.starting(2)],
+    ] as const) {
+      assert.equal((await reconcile(cluster)).ready, 'False AuthUnderWay', why);
+      assert.equal(store.enabled, false, why);
+    }
+    assert.equal((await reconcile(announced)).ready, 'True AuthEnabled');
+  });
+
+  it('turns it off where the spec asks for it no more, and then says so', async (t) => {
+    const { reconcile, store, told } = await anOperator(t);
+    let { status } = await reconcile(wanting);
+    ({ status } = await reconcile(wanting.after(status)));
+    assert.equal(store.enabled, true);
+    told.length = 0;
+    const off = await reconcile(secure.after(status));
+    assert.deepEqual(
+      [off.ready, store.enabled, told],
+      ['False AuthDisabled', false, ['Warning AuthDisabled']],
+    );
+    assert.equal(store.users.has(ROOT), true);
+  });
+
+  it('asks members by address and name, healthy voters alone, the leader first, as root', async (t) => {
+    const { reconcile, members, shown } = await anOperator(t);
+    const led = wanting
+      .word(0, { etcd: { leaderId: 'a2' } })
+      .word(1, { etcd: { leaderId: 'a2' } })
+      .word(2, { etcd: { leaderId: 'a2' } })
+      .pod(0, { podIP: 'fd00::7' })
+      .silent(1);
+    await reconcile(led.after((await reconcile(led)).status));
+    assert.deepEqual(members(), [
+      {
+        clientUrl: 'https://demo-2.demo-peer.default.svc.cluster.local:2379',
+        dialUrl: 'https://10.0.0.2:2379',
+      },
+      {
+        clientUrl: 'https://demo-0.demo-peer.default.svc.cluster.local:2379',
+        dialUrl: 'https://[fd00::7]:2379',
+      },
+    ]);
+    assert.equal(shown(), ROOT);
+  });
+});
+
+function secureRow(ordinal: number): AgentStatusMember {
+  const row = aRow(ordinal);
+  return { ...row, peerUrl: row.peerUrl.replace('http:', 'https:') };
+}

@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { rollOut } from '../../../../src/operator/cluster/reconcile/roll-out.ts';
+
+it('replaces no Pod where another one has left since the plan was made', async (t) => {
+  for (const hasLeft of [false, true]) {
+    const removed: string[] = [];
+    const context = {
+      observed: {
+        key: 'shop/demo',
+        namespace: 'shop',
+        name: 'demo',
+        markOf: () => undefined,
+        hasPodLeft: () => hasLeft,
+      },
+      plan: { rollout: { kind: 'replace', pod: { name: 'demo-1', uid: 'pod-1' } } },
+      applied: { isAheadOf: () => false },
+      own: { noteRemoval: () => undefined },
+      writer: {
+        remove: async (_type: unknown, { name }: { name: string }) => {
+          removed.push(name);
+          return { kind: 'done', value: 'accepted' };
+        },
+      },
+    };
+    // All that this step uses.
+    await rollOut.run(context as never, t.signal);
+    assert.deepEqual(removed, hasLeft ? [] : ['demo-1']);
+  }
+});

@@ -1,0 +1,86 @@
+/** The record, the Pods and each agent are heard on connections of their own, so any of them may be behind the others. */
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import type { AgentStatusMember } from '../../../../src/model/agent-status.ts';
+import type { Stage } from '../../../../src/model/decision.ts';
+import { clusterEvents } from '../../../../src/operator/cluster/status/events/cluster-events.ts';
+import { formed } from '../../../support/a-member-view.ts';
+import {
+  type AnObservedCluster,
+  anObservedCluster,
+  aRow,
+  NOW_MS,
+} from '../../../support/an-observed-cluster.ts';
+
+type Report = (cluster: AnObservedCluster, ordinal: number) => AnObservedCluster;
+
+const since = new Date(NOW_MS - 1_000).toISOString();
+
+function empty(
+  formation: string | null,
+  stage: Stage,
+  reason: string,
+  ...members: AgentStatusMember[]
+): Report {
+  return (cluster, ordinal) =>
+    cluster
+      .gated(ordinal, reason, { hasData: false, data: null, formation, members })
+      .word(ordinal, { decision: { stage, since } });
+}
+
+function running(...members: AgentStatusMember[]): Report {
+  return (cluster, ordinal) => cluster.word(ordinal, { members });
+}
+
+const BEFORE_THE_SEAL = {
+  'has just looked': empty(null, 'gated', 'NewVolume'),
+  'waits for the others': empty('Unformed', 'forming', 'VolumeUnheard'),
+};
+const OF_THE_SEED = {
+  ...BEFORE_THE_SEAL,
+  seeds: empty('Forming', 'starting', 'SeedClaimed'),
+  'serves alone': running(aRow(0)),
+  'serves with another': running(aRow(0), aRow(1)),
+};
+const OF_A_JOINER = {
+  ...BEFORE_THE_SEAL,
+  'waits for the seed': empty('Forming', 'forming', 'SeedElsewhere'),
+  'cannot reach the seed yet': empty('Formed', 'gated', 'PeersUnreachable'),
+  registers: empty('Formed', 'joining', 'NotListed', aRow(0)),
+  'starts as a learner': empty('Formed', 'starting', 'Registered', aRow(0), aRow(1, 'Unstarted')),
+};
+
+function warningsOf(before: AnObservedCluster, after: AnObservedCluster): readonly string[] {
+  return clusterEvents(before.observed.cluster.status, after.status)
+    .filter(({ type }) => type === 'Warning')
+    .map(({ reason }) => reason);
+}
+
+it('warns of nothing while a cluster forms, whichever report is heard late', () => {
+  const creating = anObservedCluster(3)
+    .after({ phase: 'Creating', size: 3 })
+    .pod(0, { ready: false })
+    .pod(1, { ready: false })
+    .pod(2, { ready: false });
+  const warned = Object.entries(OF_THE_SEED).flatMap(([seed, ofSeed]) =>
+    Object.entries(OF_A_JOINER).flatMap(([first, ofFirst]) =>
+      Object.entries(OF_A_JOINER).flatMap(([second, ofSecond]) =>
+        warningsOf(creating, ofSecond(ofFirst(ofSeed(creating, 0), 1), 2)).map(
+          (reason) => `${reason}: the seed ${seed}, one ${first}, one ${second}`,
+        ),
+      ),
+    ),
+  );
+  assert.deepEqual(warned, []);
+});
+
+it('takes no volume for lost that was emptied for another generation, or whose data is coming back', () => {
+  const whole = anObservedCluster(3).written();
+  const all = (report: Report): AnObservedCluster => report(report(report(whole, 0), 1), 2);
+  const lost = all(empty('Formed', 'gated', 'PeersUnreachable'));
+  assert.equal(lost.condition('DataLost'), 'True TooManyVolumesEmpty');
+  assert.equal(lost.recorded({ ...formed(), generation: 2 }).condition('DataLost'), 'False NoLossSeen');
+  for (const reason of ['DataTakenBack', 'RestoredDataServes']) {
+    assert.equal(all(empty('Formed', 'gated', reason)).condition('DataLost'), 'False NoLossSeen', reason);
+  }
+});

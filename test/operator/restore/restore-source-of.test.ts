@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { chosenBackup, type KnownBackup } from '../../../src/operator/restore/restore-source-of.ts';
+
+const STORE = { storageType: 'S3', s3: { bucket: 'backups', path: 'etcd' } } as const;
+const ONE: KnownBackup = {
+  name: 'one',
+  namespace: 'team',
+  spec: { ...STORE, clusterName: 'demo' },
+  status: {
+    phase: 'Completed',
+    storagePath: 's3://backups/etcd/team/demo/c1/snapshots/0000000000000000007-20260301T000000Z.db.zst',
+  },
+};
+
+describe('the backup that is restored', () => {
+  it('is the one that an object has stored, by its name below the path of the store', () => {
+    const chosen = chosenBackup({ clusterName: 'demo', backupName: 'one' }, ONE);
+    assert.ok(typeof chosen === 'object');
+    assert.deepEqual(chosen.pick, {
+      kind: 'named',
+      name: 'team/demo/c1/snapshots/0000000000000000007-20260301T000000Z.db.zst',
+    });
+  });
+
+  it('is the newest of a schedule that is not past a point', () => {
+    const nightly = { ...ONE, name: 'nightly', spec: { ...ONE.spec, schedule: '@daily' }, status: {} };
+    const pointInTime = { time: '2026-03-01T00:00:00Z' };
+    const chosen = chosenBackup({ clusterName: 'demo', backupName: 'nightly', pointInTime }, nightly);
+    assert.ok(typeof chosen === 'object');
+    const untilMs = Date.parse(pointInTime.time);
+    assert.deepEqual(chosen.pick, { kind: 'newest', folder: 'team/demo/', schedule: 'nightly', untilMs });
+  });
+
+  it('needs no object where its place is named', () => {
+    const source = { ...STORE, path: 'team/demo/c1/snapshots/7' };
+    const chosen = chosenBackup({ clusterName: 'demo', source }, undefined);
+    assert.deepEqual(chosen, {
+      store: STORE,
+      encryption: undefined,
+      pick: { kind: 'named', name: source.path },
+    });
+  });
+
+  it('is none while it is missing or not complete', () => {
+    assert.match(
+      String(chosenBackup({ clusterName: 'demo', backupName: 'one' }, undefined)),
+      /no EtcdBackup one/,
+    );
+    const running = { ...ONE, status: { phase: 'Running' } as const };
+    assert.match(String(chosenBackup({ clusterName: 'demo', backupName: 'one' }, running)), /not complete/);
+  });
+});

@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { etcdctlArguments } from '../../../src/plugin/act/etcdctl-arguments.ts';
+import { aCondition, anExamination, aSeenPod } from '../../support/an-observation.ts';
+
+const TLS = { client: 'tls', peer: 'tls' } as const;
+
+describe('etcdctl', () => {
+  it('runs in the container of a member, with its certificates where there are any', () => {
+    const seen = anExamination();
+    const plain = etcdctlArguments(seen, aSeenPod(1), ['http://a:2379', 'http://b:2379'], ['get', 'x']);
+    const begin = ['exec', '-i', 'demo-1', '-c', 'etcd', '--', 'etcdctl'];
+    assert.deepEqual(plain, [...begin, '--endpoints=http://a:2379,http://b:2379', 'get', 'x']);
+    const encrypted = etcdctlArguments(seen, aSeenPod(1, { tls: TLS }), ['https://a:2379'], ['get', 'x']);
+    assert.deepEqual(encrypted.slice(begin.length + 1), [
+      '--cacert=/etc/quorate/tls/client/ca.crt',
+      '--cert=/etc/quorate/tls/client/tls.crt',
+      '--key=/etc/quorate/tls/client/tls.key',
+      'get',
+      'x',
+    ]);
+  });
+
+  it('takes the password from its Secret where etcd asks for one, so that it is on no command line', () => {
+    const seen = anExamination({ status: { conditions: [aCondition('AuthReady', 'True', 'AuthEnabled')] } });
+    const args = etcdctlArguments(seen, aSeenPod(0, { tls: TLS }), ['https://a:2379'], ['member', 'list']);
+    assert.equal(args[0], 'run');
+    const overrides =
+      args.find((each) => each.startsWith('--overrides='))?.slice('--overrides='.length) ?? '';
+    const [container] = JSON.parse(overrides).spec.containers;
+    assert.deepEqual(container.command.slice(-2), ['member', 'list']);
+    assert.deepEqual(container.env[1].valueFrom, { secretKeyRef: { name: 'demo-root', key: 'password' } });
+  });
+});

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readComplaints } from '../../../src/plugin/inspect/examine-cluster.ts';
+import { supportBundle } from '../../../src/plugin/output/support-bundle.ts';
+import { anExamination } from '../../support/an-observation.ts';
+
+const PLANTED = 'planted-secret';
+
+test('a support bundle has none of the secrets that users put where they should not be', () => {
+  const env = [{ name: 'TOKEN', value: PLANTED }];
+  const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': PLANTED };
+  const container = { name: 'proxy', env, args: [`--password=${PLANTED}`], command: [PLANTED] };
+  const podTemplate = { env, metadata: { annotations }, spec: { containers: [container] } };
+  const log = JSON.stringify({ level: 'warn', ts: '2026-03-01T12:00:00Z', msg: 'slow', request: PLANTED });
+  const seen = anExamination({
+    spec: { podTemplate, clientService: { annotations } },
+    complaints: readComplaints('demo-0', log),
+  });
+  const cluster = { ...seen.cluster, metadata: { ...seen.cluster.metadata, annotations } };
+  const programs = { program: 'kubectl etcd', kubectl: 'kubectl' };
+  const text = JSON.stringify(supportBundle({ ...seen, cluster }, programs));
+  assert.ok(!text.includes(PLANTED));
+  assert.ok(
+    text.includes('TOKEN') && text.includes('"slow"') && text.includes('"proxy"'),
+    'the rest is there',
+  );
+});
