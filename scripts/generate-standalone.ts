@@ -1,13 +1,15 @@
 /** Writes manifests/standalone/: an etcd that needs no operator, from the operator's own builders. */
+
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
 import { maxLearnersOf } from '../src/model/etcd-version.ts';
 import type { AppliedObject } from '../src/resources/applied-object.ts';
-import { type Blueprint, blueprintOf } from '../src/resources/blueprint.ts';
 import { clusterObjects } from '../src/resources/cluster-objects.ts';
 import { formationConfigMap, unformedRecord } from '../src/resources/config-map.ts';
 import { IMAGE_NODE, IMAGE_PROGRAM } from '../src/resources/paths.ts';
+import { blueprintOf } from '../src/resources/resolve-spec.ts';
+import type { Blueprint } from '../src/resources/resolved-spec.ts';
 import { FRUGAL_ENVIRONMENT, frugalNodeFlagsFor } from '../src/runtime/frugal-process.ts';
 
 const FOLDER = 'manifests/standalone';

@@ -1,6 +1,6 @@
 /** What the calls of a run of tests say of the rights of operator and agents. Pure. */
 import { agentRole } from '../../src/resources/agent-role.ts';
-import { blueprintOf } from '../../src/resources/blueprint.ts';
+import { blueprintOf } from '../../src/resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import type { AuditedCall } from './audit-log.ts';
 import { callText, compareRights, type Exceptions, type RightsFindings } from './compare-rights.ts';

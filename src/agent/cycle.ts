@@ -3,7 +3,7 @@ import type { History, MemberView } from '../model/member-view.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { errorText } from '../runtime/error-text.ts';
 import type { Log } from '../runtime/logger.ts';
-import type { Performed } from './act/perform.ts';
+import type { Performed } from './act/action-result.ts';
 import type { AgentMetrics } from './agent-metrics.ts';
 import { emptyHistory } from './decide/remember.ts';
 import type { Rules } from './decide/rules.ts';

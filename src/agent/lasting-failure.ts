@@ -1,5 +1,5 @@
 import { type Decision, isSameDecision } from '../model/decision.ts';
-import type { Performed } from './act/perform.ts';
+import type { Performed } from './act/action-result.ts';
 
 /** What is tried again and again in vain, and since when. */
 export type LastingFailure = {

@@ -1,5 +1,4 @@
 import { agentEnvironment } from './agent-environment.ts';
-import type { Blueprint } from './blueprint.ts';
 import { CONTAINER_SECURITY, type Container, type Handler, type Probe } from './container.ts';
 import {
   AGENT_RESOURCES,
@@ -10,6 +9,7 @@ import {
 import { DATA_VOLUME } from './names.ts';
 import { API_ACCESS_PATH, GATE_FOLDER, GATE_PATH, VOLUME_PATH } from './paths.ts';
 import { PORTS } from './ports.ts';
+import type { Blueprint } from './resolved-spec.ts';
 import type { ResourceSettings } from './resource-settings.ts';
 import { tlsMountsOf } from './tls.ts';
 import { API_ACCESS_VOLUME, GATE_VOLUME } from './volumes.ts';

@@ -1,9 +1,9 @@
 import type { EnvironmentVariable } from '../api/types/kubernetes.ts';
 import { formatEtcdVersion } from '../model/etcd-version.ts';
-import type { Blueprint } from './blueprint.ts';
 import { API_ACCESS_PATH, GATE_PATH, VOLUME_PATH } from './paths.ts';
 import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-lifetime.ts';
 import { PORTS } from './ports.ts';
+import type { Blueprint } from './resolved-spec.ts';
 import { tlsEnvironmentOf } from './tls.ts';
 import { toldVolumeBytes } from './volume-bytes.ts';
 

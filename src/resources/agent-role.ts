@@ -2,12 +2,13 @@
  * What agents may do in Kubernetes: three reads and one write, of objects with these names only. The Job that defragments
  * runs as one of them, and replaces Pods for it.
  */
+
 import type { AppliedObject } from './applied-object.ts';
-import type { Blueprint } from './blueprint.ts';
 import { freeRatioAtStart } from './maintenance/defrag-wish.ts';
 import { everyPodNameOf } from './names.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { podTemplate } from './pod-template.ts';
+import type { Blueprint } from './resolved-spec.ts';
 
 type PolicyRule = {
   readonly apiGroups: readonly string[];

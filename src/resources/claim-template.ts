@@ -1,10 +1,10 @@
 import type { Annotations, Labels } from '../api/types/kubernetes.ts';
 import type { VolumeClaimSpec } from '../api/types/storage-spec.ts';
 import { storageClassOf, volumeSizeOf } from '../api/validation/storage-rules.ts';
-import type { Blueprint } from './blueprint.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { DATA_VOLUME } from './names.ts';
 import { quantityTexts } from './quantity-texts.ts';
+import type { Blueprint } from './resolved-spec.ts';
 
 /** What a member's PersistentVolumeClaim is made from. */
 export type ClaimTemplate = {

@@ -1,11 +1,11 @@
 import { agentRole, agentRoleBinding } from './agent-role.ts';
 import type { AppliedObject } from './applied-object.ts';
-import type { Blueprint } from './blueprint.ts';
 import { optionsConfigMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { defragCronJob } from './maintenance/defrag-cron-job.ts';
 import { wantsDefrag } from './maintenance/defrag-wish.ts';
 import { networkPolicy } from './network-policy.ts';
+import type { Blueprint } from './resolved-spec.ts';
 import { serviceAccount } from './service-account.ts';
 import { clientService, peerService } from './services.ts';
 import { type SetWish, statefulSet } from './stateful-set.ts';

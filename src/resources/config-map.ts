@@ -1,8 +1,8 @@
 import { type EtcdVersion, maxLearnersOf } from '../model/etcd-version.ts';
 import { type FormationRecord, formatFormationRecord } from '../model/formation-record.ts';
 import type { AppliedObject } from './applied-object.ts';
-import type { Blueprint } from './blueprint.ts';
 import { objectMetadata } from './object-metadata.ts';
+import type { Blueprint } from './resolved-spec.ts';
 
 type ConfigMap = AppliedObject & {
   readonly apiVersion: 'v1';

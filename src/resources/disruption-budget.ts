@@ -1,8 +1,8 @@
 import type { Labels } from '../api/types/kubernetes.ts';
 import type { AppliedObject } from './applied-object.ts';
-import type { Blueprint } from './blueprint.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { objectMetadata } from './object-metadata.ts';
+import type { Blueprint } from './resolved-spec.ts';
 import { KNOWN_SINCE } from './resource-settings.ts';
 
 type PodDisruptionBudget = AppliedObject & {

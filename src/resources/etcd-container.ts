@@ -1,10 +1,10 @@
-import type { Blueprint } from './blueprint.ts';
 import { CONTAINER_SECURITY, type Container } from './container.ts';
 import { etcdResourcesOf } from './container-resources.ts';
 import { etcdProbesOf } from './etcd-probes.ts';
 import { DATA_VOLUME } from './names.ts';
 import { GATE_FOLDER, GATE_PATH, VOLUME_PATH } from './paths.ts';
 import { PORTS } from './ports.ts';
+import type { Blueprint } from './resolved-spec.ts';
 import { tlsMountsOf } from './tls.ts';
 import { GATE_VOLUME } from './volumes.ts';
 

@@ -1,9 +1,9 @@
 import type { Labels } from '../api/types/kubernetes.ts';
 import type { AppliedObject } from './applied-object.ts';
-import type { Blueprint } from './blueprint.ts';
 import { restoreLabelsOf, selectorLabelsOf, TARGET_CLUSTER_LABEL } from './labels.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { PORTS } from './ports.ts';
+import type { Blueprint } from './resolved-spec.ts';
 
 type Selector = { readonly matchLabels: Labels };
 type Peer = { readonly podSelector: Selector; readonly namespaceSelector?: Selector };

@@ -1,7 +1,7 @@
 import type { Annotations } from '../api/types/kubernetes.ts';
 import type { AppliedMetadata, OwnerReference } from './applied-object.ts';
-import type { Blueprint } from './blueprint.ts';
 import { type Component, labelsOf } from './labels.ts';
+import type { Blueprint } from './resolved-spec.ts';
 
 /** The metadata of the object called `name`: labels, namespace, owner. */
 export function objectMetadata(

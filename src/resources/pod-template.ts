@@ -1,6 +1,5 @@
 import type { Annotations, Labels, LocalReference, PassThrough } from '../api/types/kubernetes.ts';
 import { agentNextToEtcd, agentSidecar, pipeMaker, statedForAgent } from './agent-container.ts';
-import type { Blueprint } from './blueprint.ts';
 import type { Container } from './container.ts';
 import { ETCD_CONTAINER, etcdContainer } from './etcd-container.ts';
 import { labelsOf } from './labels.ts';
@@ -9,6 +8,7 @@ import { brokenGuard } from './pod-guards.ts';
 import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-lifetime.ts';
 import { POD_MERGE_KEYS } from './pod-merge-keys.ts';
 import { POD_SECURITY } from './pod-security.ts';
+import type { Blueprint } from './resolved-spec.ts';
 import { patchFault, strategicMerge } from './strategic-merge.ts';
 import { tlsAnnotationsOf } from './tls.ts';
 import { type Volume, volumesOf } from './volumes.ts';

@@ -1,6 +1,6 @@
 import type { AppliedObject } from './applied-object.ts';
-import type { Blueprint } from './blueprint.ts';
 import { objectMetadata } from './object-metadata.ts';
+import type { Blueprint } from './resolved-spec.ts';
 
 type ServiceAccount = AppliedObject & {
   readonly apiVersion: 'v1';

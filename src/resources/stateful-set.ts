@@ -1,12 +1,12 @@
 import type { Annotations, Labels, PassThrough } from '../api/types/kubernetes.ts';
 import { DEFRAG_ANNOTATION } from '../model/defrag-start.ts';
 import type { AppliedObject } from './applied-object.ts';
-import type { Blueprint } from './blueprint.ts';
 import { type ClaimTemplate, claimTemplateOf } from './claim-template.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { freeRatioAtStart } from './maintenance/defrag-wish.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { type PodTemplate, podTemplate } from './pod-template.ts';
+import type { Blueprint } from './resolved-spec.ts';
 import { KNOWN_SINCE } from './resource-settings.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteText } from './volumes-to-delete.ts';
 

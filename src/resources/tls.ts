@@ -1,9 +1,10 @@
 /** What a Pod needs for TLS: the Secrets, where they are mounted, and the agent's configuration. */
+
 import type { Annotations, EnvironmentVariable } from '../api/types/kubernetes.ts';
-import type { Blueprint } from './blueprint.ts';
 import type { VolumeMount } from './container.ts';
 import { TLS_PATH } from './paths.ts';
 import { PORTS } from './ports.ts';
+import type { Blueprint } from './resolved-spec.ts';
 import { mountedSecretOf, TLS_ANNOTATION, type TlsMode, tlsAnnotationOf } from './tls-mode.ts';
 
 /** Common name of the certificates that members show each other, if we issue them. */

@@ -1,5 +1,5 @@
-import type { Blueprint } from './blueprint.ts';
 import { DATA_VOLUME } from './names.ts';
+import type { Blueprint } from './resolved-spec.ts';
 import { type TlsVolume, tlsVolumesOf } from './tls.ts';
 import { emptyDirLimitOf } from './volume-bytes.ts';
 

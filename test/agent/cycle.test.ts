@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { Answer, HashKv, MaintenanceApi } from '../../src/adapters/etcd/member-api.ts';
-import type { Performed } from '../../src/agent/act/perform.ts';
+import type { Performed } from '../../src/agent/act/action-result.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
 import { Cycle } from '../../src/agent/cycle.ts';
 import { emptyHistory } from '../../src/agent/decide/remember.ts';

@@ -40,18 +40,6 @@ export function readText(path: string): string {
   return readFileSync(join(ROOT, path), 'utf8');
 }
 
-/**
- * The first folder under `src`, such as `model`, or under `src/playground`, such as `playground/local`; empty for
- * `src/main.ts`.
- */
-export function folderOf(path: string): string {
-  const [, folder = '', ...rest] = path.split('/');
-  if (folder === 'playground' && rest.length > 1) {
-    return `${folder}/${rest[0]}`;
-  }
-  return rest.length === 0 ? '' : folder;
-}
-
 /** The package's name without what is inside it: `@grpc/grpc-js` of `@grpc/grpc-js/build/x`. */
 export function packageOf(from: string): string {
   const parts = from.split('/');

@@ -1,12 +1,13 @@
 /** The objects of a cluster on a real API server: applied, applied again, admitted, and enough for the agent. */
+
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import * as v from 'valibot';
 import { createHttpClusterApi } from '../../src/agent/kubernetes/http-cluster-api.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
-import type { Blueprint } from '../../src/resources/blueprint.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
+import type { Blueprint } from '../../src/resources/resolved-spec.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import { type SetWish, statefulSet } from '../../src/resources/stateful-set.ts';
 import { systemClock } from '../../src/runtime/clock.ts';

@@ -7,10 +7,10 @@ import { planVolumeGrowth } from '../../src/operator/cluster/plan/volume-growth.
 import { clusterStatus } from '../../src/operator/cluster/status/cluster-status.ts';
 import { findingsOf } from '../../src/operator/cluster/status/conditions/findings.ts';
 import { clusterEvents } from '../../src/operator/cluster/status/events/cluster-events.ts';
-import { blueprintOf } from '../../src/resources/blueprint.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import type { ObservedCluster, TypedCluster } from '../../src/resources/read/observed-cluster.ts';
 import { readCluster } from '../../src/resources/read/read-cluster.ts';
+import { blueprintOf } from '../../src/resources/resolve-spec.ts';
 import { aWish, someSettings } from '../resources/a-blueprint.ts';
 import { anySpec } from '../resources/any-spec.ts';
 import { aNewCluster, anObservedCluster, SETTINGS } from '../support/an-observed-cluster.ts';

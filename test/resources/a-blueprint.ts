@@ -1,6 +1,8 @@
 /** What the builders are tried on. */
+
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
-import { type Blueprint, blueprintOf, type ClusterSource } from '../../src/resources/blueprint.ts';
+import { blueprintOf } from '../../src/resources/resolve-spec.ts';
+import type { Blueprint, ClusterSource } from '../../src/resources/resolved-spec.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import type { SetWish } from '../../src/resources/stateful-set.ts';
 import type { TlsBlueprint } from '../../src/resources/tls-mode.ts';

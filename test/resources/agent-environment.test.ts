@@ -5,9 +5,9 @@ import { readAgentConfig } from '../../src/agent/config.ts';
 import type { EnvironmentVariable } from '../../src/api/types/kubernetes.ts';
 import { peerUrlOf } from '../../src/model/naming.ts';
 import { agentEnvironment } from '../../src/resources/agent-environment.ts';
-import type { Blueprint } from '../../src/resources/blueprint.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
 import { etcdContainer } from '../../src/resources/etcd-container.ts';
+import type { Blueprint } from '../../src/resources/resolved-spec.ts';
 import { aBlueprint, FULL_SPEC } from './a-blueprint.ts';
 
 const DOWNWARD: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 /** Specs as the API server lets them pass, for properties. */
 
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
-import type { ClusterSource } from '../../src/resources/blueprint.ts';
+import type { ClusterSource } from '../../src/resources/resolved-spec.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import fc from '../support/fast-check.ts';
 import { someSettings } from './a-blueprint.ts';

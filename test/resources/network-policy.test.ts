@@ -1,14 +1,15 @@
 /** Who reaches which port of a member, by the policy as it is rendered. */
+
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { parseAllDocuments } from 'yaml';
 import { INSTALL_FILE } from '../../scripts/chart/render-install.ts';
-import type { Blueprint } from '../../src/resources/blueprint.ts';
 import { networkPolicy } from '../../src/resources/network-policy.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
 import { PORTS } from '../../src/resources/ports.ts';
+import type { Blueprint } from '../../src/resources/resolved-spec.ts';
 import fc from '../support/fast-check.ts';
 import { isLetThrough, type NetworkPod } from '../support/network-verdict.ts';
 import { valueAt } from '../support/real-api-server-client.ts';

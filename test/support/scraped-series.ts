@@ -1,10 +1,10 @@
 /** What Prometheus has after it scraped the operator's own metrics, and those of etcd, through the states of a cluster. */
 
-import type { ObservedSchedule } from '../../src/operator/cluster/observe/known-schedules.ts';
 import { OwnWrites } from '../../src/operator/cluster/observe/own-writes.ts';
 import { report } from '../../src/operator/cluster/status/report-cluster.ts';
 import { createOperatorMetrics, type OperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import type { Expiry } from '../../src/operator/tls/expiry.ts';
+import type { ObservedSchedule } from '../../src/resources/read/observed-cluster.ts';
 import { type AnObservedCluster, SETTINGS } from './an-observed-cluster.ts';
 
 /** How things are for some minutes. */

@@ -3,8 +3,8 @@ import { assertNever } from '../../model/assert-never.ts';
 import type { DecisionOf } from '../../model/decision.ts';
 import type { RestoreSource } from '../../model/restore-source.ts';
 import type { Log } from '../../runtime/logger.ts';
+import type { Performed } from './action-result.ts';
 import type { Fetched } from './fetch-restored.ts';
-import type { Performed } from './perform.ts';
 
 export type ChangeVolumeDeps = {
   readonly volume: VolumeStore;

@@ -1,11 +1,5 @@
 import type { EtcdGate } from '../../adapters/etcd/etcd-gate.ts';
-import type {
-  Answer,
-  ChangeOutcome,
-  MaintenanceApi,
-  MemberApi,
-  Refusal,
-} from '../../adapters/etcd/member-api.ts';
+import type { Answer, ChangeOutcome, MaintenanceApi, MemberApi } from '../../adapters/etcd/member-api.ts';
 import { type EtcdStart, renderConfig } from '../../adapters/etcd/render-config.ts';
 import { dataDirectoryOf } from '../../adapters/volume/move-data.ts';
 import { VolumeUnwritableError } from '../../adapters/volume/volume-store.ts';
@@ -14,7 +8,6 @@ import type { Decision, DecisionOf } from '../../model/decision.ts';
 import type { EtcdOptions } from '../../model/etcd-options.ts';
 import type { MemberView } from '../../model/member-view.ts';
 import { clientUrlOf } from '../../model/naming.ts';
-import type { Reason } from '../../model/reason.ts';
 import { optionsOn } from '../../model/space-budget.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
@@ -27,6 +20,7 @@ import type { HashComparison } from '../observe/hash-comparison.ts';
 import { etcdTlsOf } from '../tls/etcd-tls.ts';
 import type { MemberCertificates } from '../tls/member-certificates.ts';
 import { unlessAsked } from '../unless-asked.ts';
+import type { Performed } from './action-result.ts';
 import { type ChangeVolumeDeps, changeVolume } from './change-volume.ts';
 import type { MembershipCalls } from './membership-calls.ts';
 
@@ -43,17 +37,6 @@ export type PerformDeps = ChangeVolumeDeps & {
   readonly api: ClusterApi;
   readonly certificates: Pick<MemberCertificates, 'noteStarted'>;
 };
-
-/** What came of an action. `failed` needs a human or time; everything else shows in the next view. */
-export type Performed =
-  | { readonly kind: 'done' }
-  | { readonly kind: 'answered-gate' }
-  /** etcd refused for a reason that passes; asking again at once would be refused again. */
-  | { readonly kind: 'refused'; readonly refusal: Refusal }
-  /** The process stood still after it had looked, and did nothing. */
-  | { readonly kind: 'outdated'; readonly ageMs: number }
-  /** `reason` where the failure is one that people have to mend if it lasts. */
-  | { readonly kind: 'failed'; readonly why: string; readonly reason?: Reason };
 
 /**
  * Carries out one decision: at most one call that changes anything. What became of a membership call is

@@ -2,7 +2,7 @@ import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { RestoreRecord } from '../../model/restore-record.ts';
 import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
-import { blueprintOf } from '../../resources/blueprint.ts';
+import { blueprintOf } from '../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import { specOfVersion } from '../../resources/spec-of-version.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';

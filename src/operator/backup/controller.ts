@@ -19,8 +19,8 @@ import type { BackupOptions, Workloads } from './backup-deps.ts';
 import type { OfCluster } from './cluster-index.ts';
 import { ClusterIndex, clusterKeyOf } from './cluster-index.ts';
 import { finishJob } from './finish-jobs.ts';
+import type { ScheduleMemory } from './observe-schedule.ts';
 import { readDeployment, readJob, readJobPod } from './read-workloads.ts';
-import type { ScheduleMemory } from './reconcile-schedule.ts';
 import { reconcileSchedule } from './reconcile-schedule.ts';
 import { reconcileSingle } from './reconcile-single.ts';
 

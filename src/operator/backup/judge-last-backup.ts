@@ -1,9 +1,6 @@
 /** Backups that are made before something which cannot be taken back. Pure. */
 
-import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
-import { nameEndingWith } from '../../resources/backup/run-name.ts';
-import { podSettingsOf, storeOf } from '../../resources/backup/store-identity.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 
 export type LastBackup =
   | { readonly kind: 'complete' }
@@ -29,20 +26,6 @@ export function judgeLastBackup(
   return nowMs - createdAtMs < LAST_BACKUP_MS_MAX
     ? { kind: 'under-way' }
     : { kind: 'given-up', why: `it was not complete after ${LAST_BACKUP_MS_MAX / 60_000} minutes: ${said}` };
-}
-
-/** Returns the spec of a single backup with the store, the encryption and the Pod settings of `model`. */
-export function onceLike(model: Pick<KeptBackup, 'name' | 'spec'>, clusterName: string): EtcdBackupSpec {
-  const { compression, encryption, rateLimit, resources } = model.spec;
-  const present = Object.entries({ compression, encryption, rateLimit, resources }).filter(
-    ([, value]) => value !== undefined,
-  );
-  return { clusterName, ...storeOf(model.spec), ...Object.fromEntries(present), ...podSettingsOf(model) };
-}
-
-/** Such as `demo-before-3-7-g4`. */
-export function lastBackupName(cluster: string, occasion: string): string {
-  return nameEndingWith(cluster, `-${occasion}`);
 }
 
 /** Enough of a UID to tell an object from an earlier one of its name. */

@@ -4,9 +4,10 @@ import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { ObjectReader, RecordKeeper } from '../../adapters/kube/object-api.ts';
 import { type Failure, failureText, type Outcome } from '../../adapters/kube/outcome.ts';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import { lastBackupName, onceLike } from '../../resources/backup/one-off-backup.ts';
 import type { KeptBackup } from '../../resources/read/read-backup.ts';
 import { readBackup } from '../../resources/read/read-backup.ts';
-import { judgeLastBackup, type LastBackup, lastBackupName, onceLike } from './judge-last-backup.ts';
+import { judgeLastBackup, type LastBackup } from './judge-last-backup.ts';
 
 export type LastBackupDeps = {
   readonly reader: Pick<ObjectReader, 'read' | 'list'>;

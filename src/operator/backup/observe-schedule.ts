@@ -1,4 +1,5 @@
 /** Gathers the facts from which the health of a schedule is derived. */
+
 import { archiveNameOf } from '../../resources/backup/archive-deployment.ts';
 import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
 import { drillNameOf } from '../../resources/backup/drill-job.ts';
@@ -7,8 +8,7 @@ import type { KeptBackup } from '../../resources/read/read-backup.ts';
 import type { BackupDeps, Workloads } from './backup-deps.ts';
 import { failedAttemptOf } from './failed-attempt.ts';
 import type { CachedJob } from './read-workloads.ts';
-import type { ScheduleMemory } from './reconcile-schedule.ts';
-import type { ObservedRun, ScheduleFacts } from './schedule-health.ts';
+import type { ObservedRun, ScheduleFacts, ScheduleProblems } from './schedule-health.ts';
 import { backupDueMs, START_MS_MAX } from './schedule-health.ts';
 import { currentCatalog, lastSuccessMsOf } from './schedule-status.ts';
 import { archivePodProblem, isFinishedJob, jobProblem, stuckObjects } from './workload-problems.ts';
@@ -92,3 +92,12 @@ export async function observeSchedule(
     archiveSilentMs: nowMs - (memory.report?.seenAtMs ?? nowMs),
   };
 }
+
+/** What the operator remembers of a schedule. After a restart, a silent archive is noticed up to a minute later. */
+export type ScheduleMemory = {
+  /** The desired objects as JSON, and since when they have been desired. */
+  desired: { readonly digest: string; readonly sinceMs: number } | undefined;
+  /** The last `reportTime` of the archive, and when the operator first saw it. Its clock may differ from ours. */
+  report: { readonly time: string | undefined; readonly seenAtMs: number } | undefined;
+  problems: Partial<ScheduleProblems>;
+};

@@ -5,20 +5,18 @@ import { transitionTime } from '../../api/transition-time.ts';
 import type { BackupPhase, EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
+import type { KeptBackup } from '../../resources/read/read-backup.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { failedAttemptOf } from './failed-attempt.ts';
 import type { CachedJob } from './read-workloads.ts';
 import { sentenceOf } from './workload-problems.ts';
 
-export type ObservedBackup = {
+export type ObservedBackup = Pick<
+  KeptBackup,
+  'createdAtMs' | 'generation' | 'spec' | 'invalid' | 'status'
+> & {
   /** The wall clock, in milliseconds since 1970. */
   readonly nowMs: number;
-  readonly createdAtMs: number;
-  readonly generation: number;
-  readonly spec: EtcdBackupSpec;
-  /** Why the spec is invalid. */
-  readonly invalid: string | undefined;
-  readonly status: EtcdBackupStatus;
   readonly job: Pick<CachedJob, 'failure' | 'isComplete'> | undefined;
   /** Why its Job cannot be created, cannot start, or has failed. */
   readonly problem: Problem | undefined;

@@ -20,11 +20,12 @@ import { timestampOf } from '../../runtime/timestamp.ts';
 import { applyOwned } from './apply-owned.ts';
 import type { BackupDeps, Workloads } from './backup-deps.ts';
 import { POLL, throwUnlessChanged, writeStatus } from './backup-deps.ts';
+import type { ScheduleMemory } from './observe-schedule.ts';
 import { nowMsOf, observeSchedule, timesOf } from './observe-schedule.ts';
 import { clusterMissing } from './plan-backup.ts';
 import type { CachedJob } from './read-workloads.ts';
 import { removeOwn } from './remove-own.ts';
-import type { ScheduleFacts, ScheduleProblems } from './schedule-health.ts';
+import type { ScheduleFacts } from './schedule-health.ts';
 import { ARCHIVE_SILENT, backupDueMs, SILENCE_MS_MAX, scheduleProblems } from './schedule-health.ts';
 import {
   currentCatalog,
@@ -35,15 +36,6 @@ import {
   scheduleStatusOf,
 } from './schedule-status.ts';
 import { isFinishedJob } from './workload-problems.ts';
-
-/** What the operator remembers of a schedule. After a restart, a silent archive is noticed up to a minute later. */
-export type ScheduleMemory = {
-  /** The desired objects as JSON, and since when they have been desired. */
-  desired: { readonly digest: string; readonly sinceMs: number } | undefined;
-  /** The last `reportTime` of the archive, and when the operator first saw it. Its clock may differ from ours. */
-  report: { readonly time: string | undefined; readonly seenAtMs: number } | undefined;
-  problems: Partial<ScheduleProblems>;
-};
 
 type Schedule = KeptBackup & { readonly spec: ScheduleFacts['spec'] };
 type Cluster = BackupBlueprint['cluster'];

@@ -8,9 +8,9 @@ import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
+import type { ObservedSchedule } from '../../resources/read/observed-cluster.ts';
 import type { KeptBackup } from '../../resources/read/read-backup.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import type { ObservedSchedule } from '../cluster/observe/known-schedules.ts';
 
 type Cluster = Pick<BackupBlueprint['cluster'], 'uid' | 'createdAtMs' | 'isHibernated'>;
 

@@ -1,8 +1,9 @@
 /** What the operator measures of clusters. Most gauges are read off at a scrape, from what was last reported. */
+
 import { Gauge, type Registry } from 'prom-client';
 import { keyOf } from '../../adapters/controller-runtime/cache/object-store.ts';
+import type { ObservedSchedule } from '../../resources/read/observed-cluster.ts';
 import type { Expiry } from '../tls/expiry.ts';
-import type { ObservedSchedule } from './observe/known-schedules.ts';
 import type { ClusterFigures } from './status/cluster-figures.ts';
 import type { ClusterMetrics } from './status/report-cluster.ts';
 

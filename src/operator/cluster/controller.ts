@@ -3,7 +3,7 @@
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ConditionReason } from '../../api/condition-reasons.ts';
 import type { Problem } from '../../model/problem.ts';
-import { blueprintOf } from '../../resources/blueprint.ts';
+import { blueprintOf } from '../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { readinessDoubtedUntilMs } from './members/member-health.ts';
@@ -16,10 +16,10 @@ import { type ClusterObservation, type ObserveDeps, observeCluster } from './obs
 import { suspectsOf } from './observe/suspects.ts';
 import type { Warnings } from './observe/warnings.ts';
 import { type ClusterPlan, planCluster } from './plan/cluster-plan.ts';
+import type { Reconciled } from './plan/reconcile-result.ts';
 import { strandedMembers } from './plan/stranded-members.ts';
 import { type CarriedOut, type CarryOutDeps, carryOut } from './reconcile/carry-out.ts';
 import { renewCertificates } from './reconcile/keep-certificates.ts';
-import type { Reconciled } from './reconcile/reconciled.ts';
 import { CONTINUE } from './reconcile/step.ts';
 import { LAST_STEP, takeDown } from './reconcile/take-down.ts';
 import { announcerOf, type ClusterReportDeps, report, reportAuthChanges } from './status/report-cluster.ts';

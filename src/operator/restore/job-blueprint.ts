@@ -3,10 +3,10 @@ import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules
 import { DEFAULT_ETCD_VERSION, formatEtcdVersion } from '../../model/etcd-version.ts';
 import { podNameOf } from '../../model/naming.ts';
 import type { Transaction } from '../../model/restore-record.ts';
-import { blueprintOf } from '../../resources/blueprint.ts';
 import { memberHostOf, objectNamesOf } from '../../resources/names.ts';
 import { PORTS } from '../../resources/ports.ts';
 import type { CachedRestore } from '../../resources/read/read-restore.ts';
+import { blueprintOf } from '../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import type { RestoreBlueprint } from '../../resources/restore/restore-job.ts';
 import { specOfVersion } from '../../resources/spec-of-version.ts';

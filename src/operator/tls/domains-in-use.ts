@@ -1,5 +1,5 @@
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
-import type { CertificatesOf } from './certificate-keeper.ts';
+import type { CertificatesOf } from './certificate-request.ts';
 import { pairOf } from './secret-contents.ts';
 import type { Stock } from './stock.ts';
 

@@ -1,4 +1,5 @@
 /** Asks cert-manager for the certificates of members, and reads what it has issued. */
+
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
 import { SECRET } from '../../resources/kinds.ts';
@@ -16,7 +17,7 @@ import {
   unreadyMessageOf,
 } from './issuer-certificates.ts';
 import { dataIn } from './secret-contents.ts';
-import type { SourceAsker, SourceReaderDeps } from './source-reader.ts';
+import type { SourceAsker, SourceReaderDeps } from './source-request.ts';
 import { because, secretMissing, type Unusable } from './unusable.ts';
 
 type IssuerSource = Extract<CertificateSource, { kind: 'issuer' }>;

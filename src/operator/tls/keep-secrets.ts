@@ -1,10 +1,11 @@
 /** One look at the Secrets with the certificates of a cluster: what is missing, old or not as wanted is written. */
+
 import type { ObjectWriter, RecordKeeper } from '../../adapters/kube/object-api.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { ClusterSecrets } from '../objects/cluster-secrets.ts';
 import { ownerUidOf } from '../objects/is-ours.ts';
 import { type Advanced, advance } from './advance.ts';
-import type { CertificatesOf, Kept } from './certificate-keeper.ts';
+import type { CertificatesOf, Kept } from './certificate-request.ts';
 import { type CertificateSource, sourceOf } from './certificate-source.ts';
 import { type ClusterCa, caFacts } from './cluster-ca.ts';
 import { domainsInUse } from './domains-in-use.ts';

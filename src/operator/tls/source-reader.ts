@@ -1,9 +1,7 @@
 /** Reads given certificates and CAs, and checks that members could use them. */
-import type { ObjectWriter, RecordKeeper } from '../../adapters/kube/object-api.ts';
+
 import type { KeyPair } from '../../adapters/pki/certificate.ts';
 import { certificatesIn } from '../../adapters/pki/read-certificate.ts';
-import type { AppliedMetadata } from '../../resources/applied-object.ts';
-import type { ObjectNames } from '../../resources/names.ts';
 import { readSecret } from '../objects/cluster-secrets.ts';
 import { isOurs } from '../objects/is-ours.ts';
 import type { CertificateSource } from './certificate-source.ts';
@@ -17,8 +15,8 @@ import {
 } from './given-certificates.ts';
 import { readIssued } from './issuer-reader.ts';
 import { dataIn } from './secret-contents.ts';
+import type { SourceAsker, SourceReaderDeps } from './source-request.ts';
 import { certificateUnusable, secretMissing, type Unusable } from './unusable.ts';
-import type { LeafWish } from './wanted-leaves.ts';
 
 export type Provided =
   /** Nothing is given: the operator issues everything. */
@@ -31,25 +29,6 @@ export type Provided =
       readonly problem?: Unusable['problem'] | undefined;
     }
   | Unusable;
-
-/** The cluster that asks. */
-export type SourceAsker = {
-  readonly names: ObjectNames;
-  readonly namespace: string;
-  readonly wishes: readonly LeafWish[];
-  /** The DNS names of the members. */
-  readonly hosts: readonly string[];
-  readonly metadataOf: (name: string) => AppliedMetadata;
-  /** Whether nothing may be asked of others: what they have renewed by themselves is taken. */
-  readonly isHeld: boolean;
-};
-
-export type SourceReaderDeps = {
-  readonly secrets: RecordKeeper;
-  /** For requests to cert-manager. */
-  readonly writer: Pick<ObjectWriter, 'apply'>;
-  readonly nowMs: () => number;
-};
 
 /** What `source` gives now. @throws SecretsError if it cannot be read */
 export async function readSource(

@@ -1,5 +1,5 @@
 import type { EtcdBackup } from '../../api/types/etcd-backup.ts';
-import { lastBackupName, onceLike } from '../../operator/backup/judge-last-backup.ts';
+import { lastBackupName, onceLike } from '../../resources/backup/one-off-backup.ts';
 import type { KeptBackup } from '../../resources/read/read-backup.ts';
 import { CtlError } from '../ctl-error.ts';
 import { momentText } from '../output/moment-text.ts';

@@ -1,5 +1,5 @@
 /** What the spec of a cluster says of defragmenting it. */
-import type { Blueprint } from '../blueprint.ts';
+import type { Blueprint } from '../resolved-spec.ts';
 
 /** As the schema says it where the spec does not. */
 const FREE_RATIO = 0.3;

@@ -11,7 +11,6 @@ import type { FormationRecord } from '../../model/formation-record.ts';
 import type { HoldNote } from '../../model/hold-note.ts';
 import type { RestoreRecord } from '../../model/restore-record.ts';
 import type { RestoreSource } from '../../model/restore-source.ts';
-import type { ObservedSchedule } from '../../operator/cluster/observe/known-schedules.ts';
 import type { TlsMode } from '../tls-mode.ts';
 
 /** An EtcdCluster of which every field has the type that its schema gives it. */
@@ -147,3 +146,19 @@ export type ObservedRecord =
     }
   | { readonly kind: 'absent' }
   | { readonly kind: 'unreadable'; readonly why: string };
+
+export type ObservedSchedule = {
+  /** Name of the EtcdBackup. */
+  readonly name: string;
+  readonly lastSuccessMs: number | undefined;
+  readonly lastVerifiedMs: number | undefined;
+  /** Why the schedule does not keep its promise, as a sentence. */
+  readonly late: string | undefined;
+  /** The sentences that point to the backups of an earlier cluster of this name. */
+  readonly predecessor?: string;
+  readonly createdAtMs?: number;
+  /** Whether it stores the changes between its backups, too. */
+  readonly isContinuous?: boolean;
+  /** Its last backup that is complete, for as long as the EtcdBackup of that exists. */
+  readonly lastRun?: { readonly sizeBytes: number; readonly durationMs: number };
+};

@@ -8,12 +8,16 @@ import { BACKUP_RULES } from '../../api/validation/backup-rules.ts';
 import { fittingFields } from '../../api/validation/object-schema.ts';
 import { brokenRule, type Judged } from '../../api/validation/rule.ts';
 import { valueAt } from '../../api/validation/value-at.ts';
-import type { ObservedBackup } from '../../operator/backup/plan-backup.ts';
 import { jobNameOf } from '../backup/backup-blueprint.ts';
 import { JOB_ANNOTATION, SCHEDULE_LABEL } from '../backup/backup-order.ts';
 import { whyNoJobPod } from '../backup/job-pod-settings.ts';
 
-export type KeptBackup = Pick<ObservedBackup, 'generation' | 'spec' | 'invalid' | 'status'> & {
+export type KeptBackup = {
+  readonly generation: number;
+  readonly spec: EtcdBackupSpec;
+  /** Why the spec is invalid. */
+  readonly invalid: string | undefined;
+  readonly status: EtcdBackupStatus;
   readonly name: string;
   readonly namespace: string;
   readonly uid: string;

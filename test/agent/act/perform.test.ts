@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { Performed } from '../../../src/agent/act/action-result.ts';
 import { createMembershipCalls } from '../../../src/agent/act/membership-calls.ts';
-import { type PerformDeps, type Performed, perform } from '../../../src/agent/act/perform.ts';
+import { type PerformDeps, perform } from '../../../src/agent/act/perform.ts';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
 import { RULES } from '../../../src/agent/decide/rules.ts';
 import type { Decision, DecisionOf } from '../../../src/model/decision.ts';

@@ -1,12 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
-import {
-  judgeLastBackup,
-  LAST_BACKUP_MS_MAX,
-  lastBackupName,
-  onceLike,
-} from '../../../src/operator/backup/judge-last-backup.ts';
+import { judgeLastBackup, LAST_BACKUP_MS_MAX } from '../../../src/operator/backup/judge-last-backup.ts';
+import { lastBackupName, onceLike } from '../../../src/resources/backup/one-off-backup.ts';
 
 const CREATED_MS = 1_000;
 

@@ -4,7 +4,8 @@ import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate
 import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { TlsSpec } from '../../../src/api/types/security-spec.ts';
-import type { Keeping, Kept } from '../../../src/operator/tls/certificate-keeper.ts';
+import type { Keeping } from '../../../src/operator/tls/certificate-keeper.ts';
+import type { Kept } from '../../../src/operator/tls/certificate-request.ts';
 import { CLIENTS_MS } from '../../../src/operator/tls/rotation.ts';
 import { aForeignCa } from '../../adapters/pki/a-foreign-ca.ts';
 import { aCertifiedCluster, DAY_MS, HOSTS, START_MS } from './a-certified-cluster.ts';

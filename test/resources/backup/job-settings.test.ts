@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AzureStore } from '../../../src/api/types/backup-store.ts';
 import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
-import { onceLike } from '../../../src/operator/backup/judge-last-backup.ts';
 import { chosenBackup } from '../../../src/operator/restore/restore-source-of.ts';
 import { archiveDeployment } from '../../../src/resources/backup/archive-deployment.ts';
 import type { BackupBlueprint } from '../../../src/resources/backup/backup-blueprint.ts';
@@ -11,6 +10,7 @@ import { parseBackupOrder } from '../../../src/resources/backup/backup-order.ts'
 import { checkJob } from '../../../src/resources/backup/check-job.ts';
 import { drillCronJob, drillNameOf } from '../../../src/resources/backup/drill-job.ts';
 import { whyNoJobPod } from '../../../src/resources/backup/job-pod-settings.ts';
+import { onceLike } from '../../../src/resources/backup/one-off-backup.ts';
 import { runNameOf } from '../../../src/resources/backup/run-name.ts';
 import { selectorLabelsOf } from '../../../src/resources/labels.ts';
 import { aBackupBlueprint } from './a-backup-blueprint.ts';

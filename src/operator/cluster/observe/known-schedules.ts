@@ -1,20 +1,5 @@
 /** What is known of the schedules of backups, by their clusters: for status, and for metrics. */
-
-export type ObservedSchedule = {
-  /** Name of the EtcdBackup. */
-  readonly name: string;
-  readonly lastSuccessMs: number | undefined;
-  readonly lastVerifiedMs: number | undefined;
-  /** Why the schedule does not keep its promise, as a sentence. */
-  readonly late: string | undefined;
-  /** The sentences that point to the backups of an earlier cluster of this name. */
-  readonly predecessor?: string;
-  readonly createdAtMs?: number;
-  /** Whether it stores the changes between its backups, too. */
-  readonly isContinuous?: boolean;
-  /** Its last backup that is complete, for as long as the EtcdBackup of that exists. */
-  readonly lastRun?: { readonly sizeBytes: number; readonly durationMs: number };
-};
+import type { ObservedSchedule } from '../../../resources/read/observed-cluster.ts';
 
 export class KnownSchedules {
   readonly #byCluster = new Map<string, ReadonlyMap<string, ObservedSchedule>>();

@@ -1,7 +1,7 @@
 /** Carries out the plan for a cluster: its certificates first, then its objects, then etcd's users and roles. */
 
 import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../../adapters/kube/object-api.ts';
-import { blueprintOf } from '../../../resources/blueprint.ts';
+import { blueprintOf } from '../../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../../resources/resource-settings.ts';
 import { specOfVersion } from '../../../resources/spec-of-version.ts';
 import type { AppliedObjects } from '../../objects/applied-objects.ts';

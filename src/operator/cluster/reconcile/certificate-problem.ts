@@ -1,6 +1,7 @@
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem.ts';
-import type { Keeping, Kept } from '../../tls/certificate-keeper.ts';
+import type { Keeping } from '../../tls/certificate-keeper.ts';
+import type { Kept } from '../../tls/certificate-request.ts';
 import { nameTaken } from './name-taken.ts';
 
 /** The names for a RoleBinding that lets the operator keep Secrets in a namespace. */

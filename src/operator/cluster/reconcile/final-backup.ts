@@ -3,17 +3,18 @@
 import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
 import { failureText } from '../../../adapters/kube/outcome.ts';
 import { ETCD_BACKUP } from '../../../api/own-kinds.ts';
+import { lastBackupName } from '../../../resources/backup/one-off-backup.ts';
 import { CLAIM } from '../../../resources/kinds.ts';
 import { readBackup } from '../../../resources/read/read-backup.ts';
 import type { LastBackup } from '../../backup/judge-last-backup.ts';
-import { LAST_BACKUP_MS_MAX, lastBackupName, occasionOf } from '../../backup/judge-last-backup.ts';
+import { LAST_BACKUP_MS_MAX, occasionOf } from '../../backup/judge-last-backup.ts';
 import type { LastBackupDeps } from '../../backup/make-last-backup.ts';
 import { makeLastBackup } from '../../backup/make-last-backup.ts';
 import { sentenceOf } from '../../backup/workload-problems.ts';
 import { formationOf } from '../members/formation.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { isEphemeral } from '../plan/out-of-turn.ts';
-import type { Announce } from './reconcile-step.ts';
+import type { Announce } from '../plan/reconcile-result.ts';
 import type { Step } from './step.ts';
 import { CONTINUE, unlessChanged } from './step.ts';
 

@@ -12,9 +12,9 @@ import { clusterIdOf } from '../members/formation.ts';
 import { isHealthyVoter, isMember, leaderIdOf } from '../members/member-health.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { isAuthAnnounced, isAuthWanted, mayAuthBeOn } from '../plan/auth-intent.ts';
+import type { AuthResult } from '../plan/reconcile-result.ts';
 import { certificateProblem } from './certificate-problem.ts';
 import { isSettled, type KeepCertificatesDeps } from './keep-certificates.ts';
-import type { AuthResult } from './reconciled.ts';
 
 export type KeepAuthDeps = {
   readonly keeper: AuthKeeper;

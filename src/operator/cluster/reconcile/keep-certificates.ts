@@ -6,7 +6,8 @@ import { memberHostOf, objectNamesOf } from '../../../resources/names.ts';
 import { objectMetadata } from '../../../resources/object-metadata.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isPlain, PLAIN, type TlsBlueprint } from '../../../resources/tls-mode.ts';
-import type { CertificateKeeper, CertificatesOf, Kept } from '../../tls/certificate-keeper.ts';
+import type { CertificateKeeper } from '../../tls/certificate-keeper.ts';
+import type { CertificatesOf, Kept } from '../../tls/certificate-request.ts';
 import type { OperatorIdentities } from '../../tls/operator-identities.ts';
 import { CLIENTS_MS, rotationText } from '../../tls/rotation.ts';
 import { certifiedUsers } from '../../tls/wanted-leaves.ts';
@@ -16,8 +17,8 @@ import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { mayAuthBeOn } from '../plan/auth-intent.ts';
 import { wantedSize } from '../plan/plan-size.ts';
 import { needsNoCertificates, planTls, type TlsPlan, tlsGoalOf } from '../plan/plan-tls.ts';
+import type { TlsResult } from '../plan/reconcile-result.ts';
 import { certificateProblem, type SecretsAccess } from './certificate-problem.ts';
-import type { TlsResult } from './reconciled.ts';
 
 export type KeepCertificatesDeps = {
   readonly certificates: CertificateKeeper;

@@ -1,9 +1,10 @@
 import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../../adapters/kube/object-api.ts';
-import type { Blueprint } from '../../../resources/blueprint.ts';
+import type { Blueprint } from '../../../resources/resolved-spec.ts';
 import type { AppliedObjects } from '../../objects/applied-objects.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { OwnWrites } from '../observe/own-writes.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
+import type { Announce } from '../plan/reconcile-result.ts';
 import type { Step } from './step.ts';
 
 /** What the steps of a reconcile work with: the observation and the plan from before the first step. */
@@ -18,11 +19,5 @@ export type ReconcileContext = {
   readonly own: OwnWrites;
   readonly announce: Announce;
 };
-
-/** Hears, in a sentence, of what a step has done and what nobody could see afterwards; it becomes an Event. */
-export type Announce = (
-  reason: 'WithoutBackup' | 'VolumeGivenUp' | 'ClusterRolledBack',
-  message: string,
-) => void;
 
 export type ReconcileStep = Step<ReconcileContext>;

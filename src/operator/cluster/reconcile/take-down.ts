@@ -9,9 +9,9 @@ import { CONFIG_MAP, keyOfRecord, STATEFUL_SET } from '../../../resources/kinds.
 import type { LastBackupDeps } from '../../backup/make-last-backup.ts';
 import { ownerUidOf } from '../../objects/is-ours.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import type { Announce } from '../plan/reconcile-result.ts';
 import { FINALIZER } from './claim-cluster.ts';
 import { awaitFinalBackup, deleteBackedUpVolumes } from './final-backup.ts';
-import type { Announce } from './reconcile-step.ts';
 import { CONTINUE, failed, runSteps, type Step, type StepEnd, unlessChanged } from './step.ts';
 
 type TakeDownContext = LastBackupDeps & {

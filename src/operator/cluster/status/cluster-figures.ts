@@ -7,7 +7,7 @@ import { freshStatus, isSilent } from '../members/member-health.ts';
 import { isStuck } from '../members/pod-report.ts';
 import { ordinalsOf } from '../members/wholeness.ts';
 import { wantedSize } from '../plan/plan-size.ts';
-import type { Reconciled } from '../reconcile/reconciled.ts';
+import type { Reconciled } from '../plan/reconcile-result.ts';
 import { failureOf } from './conditions/failure.ts';
 import { featuresOf, knownBugsOf } from './conditions/known-bugs.ts';
 

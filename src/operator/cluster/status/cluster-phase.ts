@@ -8,7 +8,7 @@ import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import { isRollingOut } from '../plan/plan-rollout.ts';
 import { wantedSize } from '../plan/plan-size.ts';
 import { isSameVersion, isVersionRolling } from '../plan/plan-version.ts';
-import type { Reconciled } from '../reconcile/reconciled.ts';
+import type { Reconciled } from '../plan/reconcile-result.ts';
 import type { Finding } from './conditions/conditions.ts';
 import { failureOf } from './conditions/failure.ts';
 

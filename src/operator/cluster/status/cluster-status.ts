@@ -12,7 +12,7 @@ import { clusterIdOf, generationOf } from '../members/formation.ts';
 import { freshStatus } from '../members/member-health.ts';
 import { firstReport } from '../members/pod-report.ts';
 import { wantedSize } from '../plan/plan-size.ts';
-import type { Reconciled } from '../reconcile/reconciled.ts';
+import type { Reconciled } from '../plan/reconcile-result.ts';
 import { clusterPhase } from './cluster-phase.ts';
 import { conditionsOf, type Finding, shortened, worstMessage } from './conditions/conditions.ts';
 import { failureOf } from './conditions/failure.ts';

@@ -3,7 +3,7 @@
 import type { ConditionReason } from '../../../../api/condition-reasons.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { isAuthWanted, lastAuthCondition, mayAuthBeOn } from '../../plan/auth-intent.ts';
-import type { AuthResult } from '../../reconcile/reconciled.ts';
+import type { AuthResult } from '../../plan/reconcile-result.ts';
 import type { Verdict } from './conditions.ts';
 
 type AuthVerdict = Verdict & {

@@ -10,7 +10,7 @@ import { anybodyServes, freshStatus, mayServe, waitsWithoutData } from '../../me
 import { mayHaveVoted, membershipOf } from '../../members/membership.ts';
 import { planOldData } from '../../plan/old-data.ts';
 import { wantedSize } from '../../plan/plan-size.ts';
-import type { Reconciled } from '../../reconcile/reconciled.ts';
+import type { Reconciled } from '../../plan/reconcile-result.ts';
 
 /** Reasons for a blocked plan that are no failure, since somebody asked for them. */
 const ASKED_FOR: ReadonlySet<string> = new Set<ConditionReason>(['Deleting', 'Paused']);

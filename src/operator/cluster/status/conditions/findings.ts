@@ -8,7 +8,7 @@ import { whyPodsAreMissing } from '../../members/missing-pods.ts';
 import { firstReport } from '../../members/pod-report.ts';
 import { wantedSize } from '../../plan/plan-size.ts';
 import { isSameVersion } from '../../plan/plan-version.ts';
-import type { Reconciled } from '../../reconcile/reconciled.ts';
+import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { authVerdict } from './auth-condition.ts';
 import { backupVerdict, predecessorVerdict } from './backup-condition.ts';
 import type { Finding } from './conditions.ts';

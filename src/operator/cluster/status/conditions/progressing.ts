@@ -8,8 +8,8 @@ import { firstReport, isStuck } from '../../members/pod-report.ts';
 import { gapsOf, nameGaps } from '../../members/wholeness.ts';
 import type { ClusterPlan } from '../../plan/cluster-plan.ts';
 import { wantedSize } from '../../plan/plan-size.ts';
+import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { volumesGrowing } from '../../plan/volume-growth.ts';
-import type { Reconciled } from '../../reconcile/reconciled.ts';
 import type { Finding } from './conditions.ts';
 import { failureOf } from './failure.ts';
 

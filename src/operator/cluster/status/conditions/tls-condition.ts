@@ -4,7 +4,7 @@ import { objectNamesOf } from '../../../../resources/names.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { isPlain, PLAIN, type TlsMode, tlsModeText } from '../../../../resources/tls-mode.ts';
 import { tlsGoalOf } from '../../plan/plan-tls.ts';
-import type { Reconciled, TlsResult } from '../../reconcile/reconciled.ts';
+import type { Reconciled, TlsResult } from '../../plan/reconcile-result.ts';
 import { expiryVerdict } from './certificate-expiry.ts';
 import type { Verdict } from './conditions.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isAuthAnnounced } from '../../../../../src/operator/cluster/plan/auth-intent.ts';
-import type { AuthResult } from '../../../../../src/operator/cluster/reconcile/reconciled.ts';
+import type { AuthResult } from '../../../../../src/operator/cluster/plan/reconcile-result.ts';
 import { clusterPhase } from '../../../../../src/operator/cluster/status/cluster-phase.ts';
 import { authVerdict } from '../../../../../src/operator/cluster/status/conditions/auth-condition.ts';
 import { findingsOf } from '../../../../../src/operator/cluster/status/conditions/findings.ts';

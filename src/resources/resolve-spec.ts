@@ -1,8 +1,6 @@
-import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
 import { REPOSITORY_DEFAULT } from '../api/validation/image-rules.ts';
 import {
   DEFAULT_ETCD_VERSION,
-  type EtcdVersion,
   isSupported,
   parseEtcdVersion,
   SUPPORTED_MINORS,
@@ -11,40 +9,11 @@ import type { Problem } from '../model/problem.ts';
 import { whyNoJobPod } from './backup/job-pod-settings.ts';
 import { etcdOptionsText } from './etcd-options-text.ts';
 import { imageReferenceOf } from './image-reference.ts';
-import { type ObjectNames, objectNamesOf } from './names.ts';
+import { objectNamesOf } from './names.ts';
 import { whyNoPod } from './pod-template.ts';
+import type { Blueprint, ClusterSource } from './resolved-spec.ts';
 import type { ResourceSettings } from './resource-settings.ts';
 import type { TlsBlueprint } from './tls-mode.ts';
-
-/** The cluster whose objects are to be built. */
-export type ClusterSource = {
-  readonly name: string;
-  /** Undefined for manifests that can be applied to any namespace. */
-  readonly namespace: string | undefined;
-  /** metadata.uid of the EtcdCluster that will own the objects; undefined if there is no operator. */
-  readonly uid: string | undefined;
-  readonly spec: EtcdClusterSpec;
-  /** What the smallest volume has while they still grow to the size in the spec, in bytes; undefined: they have it. */
-  readonly volumeBytes?: number | undefined;
-};
-
-/** Everything that the builders of objects need: the spec with its defaults, checked. */
-export type Blueprint = {
-  readonly names: ObjectNames;
-  readonly namespace: string | undefined;
-  readonly ownerUid: string | undefined;
-  readonly spec: EtcdClusterSpec;
-  /** See `ClusterSource`. */
-  readonly volumeBytes: number | undefined;
-  readonly version: EtcdVersion;
-  /** etcd's image. */
-  readonly image: string;
-  /** etcd's options as the agent reads them, in JSON. */
-  readonly options: string;
-  readonly settings: ResourceSettings;
-  /** Undefined for a cluster that speaks plain text. */
-  readonly tls: TlsBlueprint | undefined;
-};
 
 /**
  * Fills in defaults and checks what the builders need, or says why nothing can be built. The rules of src/api are for

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
 import type { Problem } from '../../src/model/problem.ts';
-import { blueprintOf } from '../../src/resources/blueprint.ts';
+import { blueprintOf } from '../../src/resources/resolve-spec.ts';
 import { aBlueprint, aSource, someSettings } from './a-blueprint.ts';
 
 function problemOf(spec: EtcdClusterSpec): Problem {

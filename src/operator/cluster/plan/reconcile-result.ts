@@ -2,8 +2,8 @@ import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem.ts';
 import type { AuthEnd } from '../../auth/auth-keeper.ts';
 import type { Expiry } from '../../tls/expiry.ts';
-import type { ClusterPlan } from '../plan/cluster-plan.ts';
-import type { TlsPlan } from '../plan/plan-tls.ts';
+import type { ClusterPlan } from './cluster-plan.ts';
+import type { TlsPlan } from './plan-tls.ts';
 
 /** A plan, and what came of carrying it out, as far as that went. Status is derived from it. */
 export type Reconciled = ClusterPlan & {
@@ -28,3 +28,9 @@ export type TlsResult = TlsPlan & {
 export type AuthResult =
   | Exclude<AuthEnd, { kind: 'unknown' | 'forbidden' | 'name-taken' }>
   | { readonly kind: 'blocked'; readonly problem: Problem<ConditionReason> };
+
+/** Hears, in a sentence, of what a step has done and what nobody could see afterwards; it becomes an Event. */
+export type Announce = (
+  reason: 'WithoutBackup' | 'VolumeGivenUp' | 'ClusterRolledBack',
+  message: string,
+) => void;

@@ -1,0 +1,137 @@
+/** The rules that `import-rules.test.ts` checks. All paths are relative to `src`, unless they start with `src/`. */
+
+const BASE = ['model', 'runtime'];
+const KUBERNETES = [...BASE, 'api', 'resources', 'adapters/kube', 'adapters/controller-runtime'];
+const CLI = ['runtime/cli', 'runtime/terminal'];
+const adapters = (...names: readonly string[]): string[] => names.map((name) => `adapters/${name}`);
+const operator = (...names: readonly string[]): string[] => names.map((name) => `operator/${name}`);
+const playground = (...names: readonly string[]): string[] => names.map((name) => `playground/${name}`);
+
+/**
+ * The components that each component may import. A file belongs to the component with the longest matching path. The
+ * only program that imports other programs is the playground, which runs them on a laptop.
+ */
+export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
+  model: [],
+  runtime: ['model'],
+  'runtime/cli': BASE,
+  'runtime/terminal': [],
+  api: ['model'],
+  resources: ['model', 'api', 'adapters/kube'],
+  catalog: [...BASE, 'api', 'adapters/storage'],
+
+  'adapters/controller-runtime': ['runtime', 'adapters/kube'],
+  'adapters/dns': BASE,
+  'adapters/etcd': BASE,
+  'adapters/kube': ['runtime'],
+  'adapters/pki': ['runtime'],
+  'adapters/storage': ['runtime'],
+  'adapters/transfer': [...BASE, ...adapters('pki', 'volume')],
+  'adapters/volume': [...BASE, 'adapters/etcd'],
+
+  '': ['agent', 'operator', 'runtime/cli'],
+
+  'agent/decide': ['model'],
+  agent: [...BASE, 'agent/decide', 'runtime/cli', ...adapters('dns', 'etcd', 'pki', 'volume', 'transfer')],
+
+  // In the operator, data flows from observation through planning and reconciliation to status.
+  'operator/objects': KUBERNETES,
+  'operator/tls': [...KUBERNETES, 'adapters/pki', 'operator/objects'],
+  'operator/auth': [...KUBERNETES, 'adapters/etcd', 'operator/objects'],
+  'operator/webhook': [...KUBERNETES, 'adapters/pki'],
+  'operator/cluster/observe': [...KUBERNETES, 'operator/objects'],
+  'operator/cluster/members': [...KUBERNETES, 'operator/cluster/observe'],
+  'operator/cluster/plan': [...KUBERNETES, ...operator('cluster/members', 'auth', 'tls')],
+  'operator/cluster/reconcile': [
+    ...KUBERNETES,
+    ...operator('cluster/observe', 'cluster/members', 'cluster/plan', 'objects', 'tls', 'auth', 'backup'),
+  ],
+  'operator/cluster/status': [
+    ...KUBERNETES,
+    ...operator('cluster/observe', 'cluster/members', 'cluster/plan', 'tls'),
+  ],
+  'operator/cluster': [
+    ...KUBERNETES,
+    ...operator(
+      'cluster/observe',
+      'cluster/members',
+      'cluster/plan',
+      'cluster/reconcile',
+      'cluster/status',
+      'tls',
+    ),
+  ],
+  'operator/backup': [...KUBERNETES, ...operator('cluster/observe', 'objects')],
+  'operator/restore': [
+    ...KUBERNETES,
+    ...operator('cluster/observe', 'cluster/members', 'cluster/plan', 'objects', 'backup'),
+  ],
+  operator: [
+    ...[...KUBERNETES, 'runtime/cli', ...adapters('dns', 'etcd', 'pki')],
+    ...operator('cluster', 'cluster/observe', 'cluster/reconcile'),
+    ...operator('auth', 'backup', 'objects', 'restore', 'tls', 'webhook'),
+  ],
+
+  jobs: [
+    ...BASE,
+    'api',
+    'resources',
+    'catalog',
+    ...adapters('dns', 'etcd', 'kube', 'pki', 'storage', 'transfer'),
+  ],
+
+  plugin: [...KUBERNETES, ...CLI, 'catalog', 'adapters/storage'],
+
+  'playground/install': BASE,
+  'playground/local': [...BASE, ...adapters('dns', 'etcd', 'volume', 'transfer')],
+  'playground/demo': [...BASE, 'adapters/etcd', 'runtime/terminal', 'playground/local'],
+  'playground/commands': [
+    ...[...BASE, ...CLI, 'catalog', 'jobs', ...adapters('etcd', 'storage')],
+    ...playground('install', 'local', 'demo'),
+  ],
+  playground: ['agent', 'operator', 'plugin', 'runtime/cli', 'playground/commands'],
+};
+
+/** Returns the component of a file such as `src/model/member.ts`. */
+export function componentOf(path: string): string {
+  const matching = Object.keys(ALLOWED_IMPORTS).filter((name) => path.startsWith(`src/${name}/`));
+  return matching.toSorted((a, b) => b.length - a.length)[0] ?? '';
+}
+
+/** The only files that may import each library. */
+export const LIBRARIES: Readonly<Record<string, readonly string[]>> = {
+  etcd3: ['src/**/etcd3-*.ts'],
+  cockatiel: ['src/adapters/etcd/etcd3-*.ts'],
+  '@grpc/grpc-js': ['src/**/etcd3-*.ts'],
+  'dns-packet': ['src/adapters/dns/*.ts', 'src/playground/local/dns-*.ts'],
+  undici: ['src/playground/install/*.ts'],
+  croner: ['src/operator/backup/next-run.ts'],
+  pino: ['src/runtime/logger.ts'],
+  'prom-client': [
+    'src/agent/agent-metrics.ts',
+    'src/agent/http/status-server.ts',
+    'src/operator/*.ts',
+    'src/operator/cluster/*.ts',
+    'src/runtime/process-metrics.ts',
+  ],
+  commander: [
+    ...[
+      'src/runtime/cli/*.ts',
+      'src/{agent,operator}/*command.ts',
+      'src/runtime/terminal/output-option.ts',
+      'src/plugin/commands/*.ts',
+    ],
+    ...['src/playground/commands/*.ts'],
+  ],
+  'cli-table3': ['src/runtime/terminal/*.ts', 'src/playground/*/*.ts'],
+  'js-yaml': ['src/runtime/terminal/print-result.ts'],
+  '@bomb.sh/tab': ['src/plugin/commands/run-complete.ts'],
+  '@peculiar/x509': ['src/adapters/pki/x509-issuer.ts'],
+  'reflect-metadata': ['src/adapters/pki/x509-issuer.ts'],
+  '@kubernetes/client-node': ['src/adapters/kube/kube-config-credentials.ts'],
+  '@aws-sdk/client-s3': ['src/adapters/storage/s3-*.ts', 'src/adapters/storage/multipart-uploads.ts'],
+  '@azure/identity': ['src/adapters/storage/azure-store.ts'],
+  '@azure/storage-blob': ['src/adapters/storage/azure-store.ts'],
+  '@google-cloud/storage': ['src/adapters/storage/gcs-store.ts'],
+  valibot: ['src/!(runtime)/**/*.ts'],
+};

@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { basename } from 'node:path';
+import { describe, it } from 'node:test';
+import { readSources } from './source-files.ts';
+
+const SOURCES = readSources('src');
+const LINES_MAX = 300;
+const EXPORTED = /^export (?:async )?(?:function\*?|const|class|type) (\w+)/gm;
+
+describe('a source file', () => {
+  it('has at most 300 lines', () => {
+    const long = SOURCES.filter(({ lines }) => lines > LINES_MAX);
+    assert.deepEqual(
+      long.map(({ path, lines }) => `${path}: ${lines}`),
+      [],
+    );
+  });
+
+  it('has a specific name', () => {
+    const vague = /^(utils?|helpers?|common|misc|shared|types|index|constants)\.ts$/;
+    const wrong = [...SOURCES, ...readSources('test')].filter(({ path }) => vague.test(basename(path)));
+    assert.deepEqual(
+      wrong.map(({ path }) => path),
+      [],
+    );
+  });
+
+  it('is named in kebab-case', () => {
+    const wrong = SOURCES.filter(({ path }) => !/^[a-z0-9]+(-[a-z0-9]+)*\.ts$/.test(basename(path)));
+    assert.deepEqual(
+      wrong.map(({ path }) => path),
+      [],
+    );
+  });
+
+  it('has no any', () => {
+    const wrong = SOURCES.filter(({ code }) =>
+      /(:|\bas|<|\||,)\s*any\b(?!\s*\()|\bany\[\]/.test(withoutStrings(code)),
+    );
+    assert.deepEqual(
+      wrong.map(({ path }) => path),
+      [],
+    );
+  });
+
+  it('has no unused export, except for API types', () => {
+    const files = [...SOURCES, ...readSources('test'), ...readSources('scripts'), ...readSources('bench')];
+    const counts = new Map<string, number>();
+    for (const word of files.flatMap(({ code }) => [...new Set(code.match(/\w+/g))])) {
+      counts.set(word, (counts.get(word) ?? 0) + 1);
+    }
+    const unused = SOURCES.filter(({ path }) => !path.startsWith('src/api/')).flatMap(({ path, code }) =>
+      [...code.matchAll(EXPORTED)].flatMap(([, name = '']) =>
+        counts.get(name) === 1 ? [`${path}: ${name}`] : [],
+      ),
+    );
+    assert.deepEqual(unused, []);
+  });
+
+  it('does not import tests', () => {
+    const wrong = SOURCES.filter(({ imports }) =>
+      imports.some((each) => each.file?.startsWith('test/') === true),
+    );
+    assert.deepEqual(wrong, []);
+  });
+});
+
+function withoutStrings(code: string): string {
+  return code.replace(/'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`/g, "''");
+}
