@@ -8,8 +8,8 @@ import type { AppliedObject } from '../src/resources/applied-object.ts';
 import { clusterObjects } from '../src/resources/cluster-objects.ts';
 import { formationConfigMap, unformedRecord } from '../src/resources/config-map.ts';
 import { IMAGE_NODE, IMAGE_PROGRAM } from '../src/resources/paths.ts';
-import { blueprintOf } from '../src/resources/resolve-spec.ts';
-import type { Blueprint } from '../src/resources/resolved-spec.ts';
+import { resolveSpec } from '../src/resources/resolve-spec.ts';
+import type { ResolvedSpec } from '../src/resources/resolved-spec.ts';
 import { FRUGAL_ENVIRONMENT, frugalNodeFlagsFor } from '../src/runtime/frugal-process.ts';
 
 const FOLDER = 'manifests/standalone';
@@ -59,7 +59,7 @@ const MAX_LEARNERS = [
 export function renderStandalone(root: string): ReadonlyMap<string, string> {
   const image = `quorate:${versionIn(root)}`;
   const wish = { replicas: REPLICAS, claimTemplates: undefined };
-  const objects = clusterObjects(blueprintFor('etcd', undefined, image), wish);
+  const objects = clusterObjects(resolvedSpecFor('etcd', undefined, image), wish);
   return new Map([
     [`${FOLDER}/etcd.yaml`, `${OBJECTS_HEAD}---\n${objects.map(yamlOf).join('---\n')}`],
     [`${FOLDER}/formation.gotemplate`, `${TEMPLATE_HEAD}${formationTemplate(image)}`],
@@ -67,14 +67,14 @@ export function renderStandalone(root: string): ReadonlyMap<string, string> {
 }
 
 function formationTemplate(image: string): string {
-  const blueprint = blueprintFor('{{.metadata.name}}', '{{.metadata.namespace}}', image);
-  const record = unformedRecord('{{.metadata.uid}}', blueprint.version);
-  const text = yamlOf(formationConfigMap(blueprint, record));
+  const resolved = resolvedSpecFor('{{.metadata.name}}', '{{.metadata.namespace}}', image);
+  const record = unformedRecord('{{.metadata.uid}}', resolved.version);
+  const text = yamlOf(formationConfigMap(resolved, record));
   return text.replace(`"maxLearners":${record.maxLearners}`, `"maxLearners":${MAX_LEARNERS}`);
 }
 
-function blueprintFor(name: string, namespace: string | undefined, image: string): Blueprint {
-  const blueprint = blueprintOf(
+function resolvedSpecFor(name: string, namespace: string | undefined, image: string): ResolvedSpec {
+  const resolved = resolveSpec(
     { name, namespace, uid: undefined, spec: {} },
     {
       agent: {
@@ -90,10 +90,10 @@ function blueprintFor(name: string, namespace: string | undefined, image: string
     },
     'plain',
   );
-  if ('reason' in blueprint) {
-    throw new Error(blueprint.message);
+  if ('reason' in resolved) {
+    throw new Error(resolved.message);
   }
-  return blueprint;
+  return resolved;
 }
 
 function yamlOf(object: AppliedObject): string {

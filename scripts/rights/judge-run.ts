@@ -1,6 +1,6 @@
 /** What the calls of a run of tests say of the rights of operator and agents. Pure. */
 import { agentRole } from '../../src/resources/agent-role.ts';
-import { blueprintOf } from '../../src/resources/resolve-spec.ts';
+import { resolveSpec } from '../../src/resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import type { AuditedCall } from './audit-log.ts';
 import { callText, compareRights, type Exceptions, type RightsFindings } from './compare-rights.ts';
@@ -151,11 +151,11 @@ function ofAgents(call: AuditedCall, isTests: (namespace: string) => boolean): A
 function agentRights(): readonly Permission[] {
   const spec = { maintenance: { defrag: { schedule: '@yearly' } } };
   const source = { name: CLUSTER, namespace: undefined, uid: 'any', spec };
-  const blueprint = blueprintOf(source, NO_SETTINGS, 'plain');
-  if ('reason' in blueprint) {
-    throw new Error(blueprint.message);
+  const resolved = resolveSpec(source, NO_SETTINGS, 'plain');
+  if ('reason' in resolved) {
+    throw new Error(resolved.message);
   }
-  return permissionsOf(agentRole(blueprint).rules);
+  return permissionsOf(agentRole(resolved).rules);
 }
 
 /** No Role depends on any. */

@@ -9,7 +9,7 @@ import {
 import { DATA_VOLUME } from './names.ts';
 import { API_ACCESS_PATH, GATE_FOLDER, GATE_PATH, VOLUME_PATH } from './paths.ts';
 import { PORTS } from './ports.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 import type { ResourceSettings } from './resource-settings.ts';
 import { tlsMountsOf } from './tls.ts';
 import { API_ACCESS_VOLUME, GATE_VOLUME } from './volumes.ts';
@@ -37,9 +37,9 @@ const LIVENESS: Probe = {
  * etcd's always finds the pipe; without it etcd would fail and wait for its restart. It has no startup probe, which
  * would only delay etcd, and no readiness of its own.
  */
-export function agentSidecar(blueprint: Blueprint): Container {
+export function agentSidecar(resolved: ResolvedSpec): Container {
   return {
-    ...agent(blueprint, { postStart: { exec: { command: MAKE_PIPE } } }),
+    ...agent(resolved, { postStart: { exec: { command: MAKE_PIPE } } }),
     restartPolicy: 'Always',
   };
 }
@@ -48,8 +48,8 @@ export function agentSidecar(blueprint: Blueprint): Container {
  * The agent as a container next to etcd's. Both are told to stop at the same time, so its own preStop hook keeps it
  * alive until the departure that etcd's hook asks for is over. Both hooks get the same answer.
  */
-export function agentNextToEtcd(blueprint: Blueprint): Container {
-  return agent(blueprint, { preStop: { httpGet: { path: '/leave', port: PORTS.agent } } });
+export function agentNextToEtcd(resolved: ResolvedSpec): Container {
+  return agent(resolved, { preStop: { httpGet: { path: '/leave', port: PORTS.agent } } });
 }
 
 /** Creates the pipe before any container starts, for Kubernetes without native sidecars. */
@@ -67,33 +67,33 @@ export function pipeMaker(settings: ResourceSettings, stated: StatedResources): 
 }
 
 /** What the spec says of the containers that we put beside etcd's. */
-export function statedForAgent({ spec: { agent, resources } }: Pick<Blueprint, 'spec'>): StatedResources {
+export function statedForAgent({ spec: { agent, resources } }: Pick<ResolvedSpec, 'spec'>): StatedResources {
   return { own: agent?.resources, ofEtcd: resources };
 }
 
 function agent(
-  blueprint: Blueprint,
+  resolved: ResolvedSpec,
   lifecycle: { readonly postStart?: Handler; readonly preStop?: Handler },
 ): Container {
-  const { image, pullPolicy, command } = blueprint.settings.agent;
+  const { image, pullPolicy, command } = resolved.settings.agent;
   return {
     name: AGENT_CONTAINER,
     image,
     imagePullPolicy: pullPolicy,
     command,
-    env: agentEnvironment(blueprint),
+    env: agentEnvironment(resolved),
     ports: [
       { name: 'agent', containerPort: PORTS.agent, protocol: 'TCP' },
-      ...(blueprint.tls === undefined
+      ...(resolved.tls === undefined
         ? []
         : [{ name: 'agent-tls', containerPort: PORTS.agentTls, protocol: 'TCP' } as const]),
     ],
-    resources: resourcesBesideEtcd(AGENT_RESOURCES, statedForAgent(blueprint)),
+    resources: resourcesBesideEtcd(AGENT_RESOURCES, statedForAgent(resolved)),
     volumeMounts: [
       { name: DATA_VOLUME, mountPath: VOLUME_PATH },
       { name: GATE_VOLUME, mountPath: GATE_FOLDER },
       { name: API_ACCESS_VOLUME, mountPath: API_ACCESS_PATH, readOnly: true },
-      ...tlsMountsOf(blueprint, 'agent'),
+      ...tlsMountsOf(resolved, 'agent'),
     ],
     lifecycle,
     livenessProbe: LIVENESS,

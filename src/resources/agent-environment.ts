@@ -3,14 +3,14 @@ import { formatEtcdVersion } from '../model/etcd-version.ts';
 import { API_ACCESS_PATH, GATE_PATH, VOLUME_PATH } from './paths.ts';
 import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-lifetime.ts';
 import { PORTS } from './ports.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 import { tlsEnvironmentOf } from './tls.ts';
 import { toldVolumeBytes } from './volume-bytes.ts';
 
 /** The agent's configuration. It is the same for every Pod and every size of the cluster. */
-export function agentEnvironment(blueprint: Blueprint): readonly EnvironmentVariable[] {
-  const { names, ownerUid, settings, spec, version } = blueprint;
-  const volumeBytes = toldVolumeBytes(spec, blueprint.volumeBytes);
+export function agentEnvironment(resolved: ResolvedSpec): readonly EnvironmentVariable[] {
+  const { names, ownerUid, settings, spec, version } = resolved;
+  const volumeBytes = toldVolumeBytes(spec, resolved.volumeBytes);
   return [
     value('QUORATE_CLUSTER', names.cluster),
     // Tells this cluster from an earlier one of the same name while the API server cannot be asked.
@@ -28,14 +28,14 @@ export function agentEnvironment(blueprint: Blueprint): readonly EnvironmentVari
     value('QUORATE_PEER_PORT', PORTS.peer),
     value('QUORATE_METRICS_PORT', PORTS.metrics),
     value('QUORATE_AGENT_PORT', PORTS.agent),
-    ...tlsEnvironmentOf(blueprint),
+    ...tlsEnvironmentOf(resolved),
     value('QUORATE_VOLUME', VOLUME_PATH),
     ...(volumeBytes === undefined ? [] : [value('QUORATE_VOLUME_BYTES', volumeBytes)]),
     value('QUORATE_GATE', GATE_PATH),
-    ...(stopsEtcdInPlace(blueprint) ? [value('QUORATE_STOP_ETCD', 'true')] : []),
+    ...(stopsEtcdInPlace(resolved) ? [value('QUORATE_STOP_ETCD', 'true')] : []),
     value('QUORATE_ETCD_VERSION', formatEtcdVersion(version)),
     // Not read from the ConfigMap: an agent that restarts must not see new options before it is its member's turn.
-    value('QUORATE_ETCD_OPTIONS', blueprint.options),
+    value('QUORATE_ETCD_OPTIONS', resolved.options),
     value('QUORATE_GRACE_SECONDS', gracePeriodSecondsOf(spec)),
     value('QUORATE_API_TOKEN_FILE', `${API_ACCESS_PATH}/token`),
     value('QUORATE_API_CA_FILE', `${API_ACCESS_PATH}/ca.crt`),

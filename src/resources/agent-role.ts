@@ -8,7 +8,7 @@ import { freeRatioAtStart } from './maintenance/defrag-wish.ts';
 import { everyPodNameOf } from './names.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { podTemplate } from './pod-template.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 
 type PolicyRule = {
   readonly apiGroups: readonly string[];
@@ -31,12 +31,12 @@ type RoleBinding = AppliedObject & {
 };
 
 /** Names every Pod that can ever exist, so that scaling changes no permission. */
-export function agentRole(blueprint: Blueprint): Role {
-  const { names } = blueprint;
+export function agentRole(resolved: ResolvedSpec): Role {
+  const { names } = resolved;
   return {
     apiVersion: 'rbac.authorization.k8s.io/v1',
     kind: 'Role',
-    metadata: objectMetadata(blueprint, names.agent),
+    metadata: objectMetadata(resolved, names.agent),
     rules: [
       { apiGroups: ['apps'], resources: ['statefulsets'], resourceNames: [names.cluster], verbs: ['get'] },
       {
@@ -51,7 +51,7 @@ export function agentRole(blueprint: Blueprint): Role {
         resourceNames: everyPodNameOf(names.cluster),
         verbs: ['get'],
       },
-      ...(freeRatioAtStart(blueprint) === undefined ? [] : [evictionRule(names.cluster)]),
+      ...(freeRatioAtStart(resolved) === undefined ? [] : [evictionRule(names.cluster)]),
     ],
   };
 }
@@ -65,13 +65,13 @@ function evictionRule(cluster: string): PolicyRule {
  * Binds the role to the agents, also those whose Pods are still to be replaced since their owner has named another
  * ServiceAccount. A subject without a namespace is in that of the binding.
  */
-export function agentRoleBinding(blueprint: Blueprint): RoleBinding {
-  const { agent } = blueprint.names;
-  const accounts = new Set([agent, podTemplate(blueprint).spec.serviceAccountName]);
+export function agentRoleBinding(resolved: ResolvedSpec): RoleBinding {
+  const { agent } = resolved.names;
+  const accounts = new Set([agent, podTemplate(resolved).spec.serviceAccountName]);
   return {
     apiVersion: 'rbac.authorization.k8s.io/v1',
     kind: 'RoleBinding',
-    metadata: objectMetadata(blueprint, agent),
+    metadata: objectMetadata(resolved, agent),
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: agent },
     subjects: [...accounts].map((name) => ({ kind: 'ServiceAccount', name })),
   };

@@ -4,7 +4,7 @@ import { storageClassOf, volumeSizeOf } from '../api/validation/storage-rules.ts
 import { selectorLabelsOf } from './labels.ts';
 import { DATA_VOLUME } from './names.ts';
 import { quantityTexts } from './quantity-texts.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 
 /** What a member's PersistentVolumeClaim is made from. */
 export type ClaimTemplate = {
@@ -36,7 +36,7 @@ export const KEPT_BY_ARGO_CD: Annotations = {
  * The claim template; undefined for Ephemeral. The claim templates of a StatefulSet are immutable, so it has no label
  * that depends on the release or the version of etcd.
  */
-export function claimTemplateOf({ names, spec: { storage } }: Blueprint): ClaimTemplate | undefined {
+export function claimTemplateOf({ names, spec: { storage } }: ResolvedSpec): ClaimTemplate | undefined {
   if (storage?.medium === 'Ephemeral') {
     return undefined;
   }

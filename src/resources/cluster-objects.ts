@@ -5,7 +5,7 @@ import { disruptionBudget } from './disruption-budget.ts';
 import { defragCronJob } from './maintenance/defrag-cron-job.ts';
 import { wantsDefrag } from './maintenance/defrag-wish.ts';
 import { networkPolicy } from './network-policy.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 import { serviceAccount } from './service-account.ts';
 import { clientService, peerService } from './services.ts';
 import { type SetWish, statefulSet } from './stateful-set.ts';
@@ -14,30 +14,30 @@ import { type SetWish, statefulSet } from './stateful-set.ts';
  * Every object of a cluster that each reconcile applies. The order makes sure that every object finds what it needs;
  * the StatefulSet is last. The formation record is not included (see `formationConfigMap`).
  */
-export function clusterObjects(blueprint: Blueprint, wish: SetWish): readonly AppliedObject[] {
+export function clusterObjects(resolved: ResolvedSpec, wish: SetWish): readonly AppliedObject[] {
   return [
-    serviceAccount(blueprint),
-    agentRole(blueprint),
-    agentRoleBinding(blueprint),
+    serviceAccount(resolved),
+    agentRole(resolved),
+    agentRoleBinding(resolved),
     // Only an operator would keep it up to date.
-    ...(blueprint.ownerUid === undefined ? [] : [optionsConfigMap(blueprint)]),
-    peerService(blueprint),
-    clientService(blueprint),
-    disruptionBudget(blueprint),
-    ...(wantsNetworkPolicy(blueprint) ? [networkPolicy(blueprint)] : []),
-    ...(wantsDefrag(blueprint) ? [defragCronJob(blueprint)] : []),
-    statefulSet(blueprint, wish),
+    ...(resolved.ownerUid === undefined ? [] : [optionsConfigMap(resolved)]),
+    peerService(resolved),
+    clientService(resolved),
+    disruptionBudget(resolved),
+    ...(wantsNetworkPolicy(resolved) ? [networkPolicy(resolved)] : []),
+    ...(wantsDefrag(resolved) ? [defragCronJob(resolved)] : []),
+    statefulSet(resolved, wish),
   ];
 }
 
 /** Objects that this cluster does not need and others do. They are deleted if they are ours. */
-export function surplusObjects(blueprint: Blueprint): readonly AppliedObject[] {
+export function surplusObjects(resolved: ResolvedSpec): readonly AppliedObject[] {
   return [
-    ...(wantsNetworkPolicy(blueprint) ? [] : [networkPolicy(blueprint)]),
-    ...(wantsDefrag(blueprint) ? [] : [defragCronJob(blueprint)]),
+    ...(wantsNetworkPolicy(resolved) ? [] : [networkPolicy(resolved)]),
+    ...(wantsDefrag(resolved) ? [] : [defragCronJob(resolved)]),
   ];
 }
 
-function wantsNetworkPolicy({ spec }: Blueprint): boolean {
+function wantsNetworkPolicy({ spec }: ResolvedSpec): boolean {
   return spec.security?.networkPolicy === true;
 }

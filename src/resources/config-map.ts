@@ -2,7 +2,7 @@ import { type EtcdVersion, maxLearnersOf } from '../model/etcd-version.ts';
 import { type FormationRecord, formatFormationRecord } from '../model/formation-record.ts';
 import type { AppliedObject } from './applied-object.ts';
 import { objectMetadata } from './object-metadata.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 
 type ConfigMap = AppliedObject & {
   readonly apiVersion: 'v1';
@@ -17,12 +17,12 @@ const OPTIONS_KEY = 'etcd-options.json';
 const RECORD_KEY = 'record';
 
 /** The wanted options of etcd, for people and tools. Each Pod uses those that it was created with. */
-export function optionsConfigMap(blueprint: Blueprint): ConfigMap {
+export function optionsConfigMap(resolved: ResolvedSpec): ConfigMap {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
-    metadata: objectMetadata(blueprint, blueprint.names.config),
-    data: { [OPTIONS_KEY]: blueprint.options },
+    metadata: objectMetadata(resolved, resolved.names.config),
+    data: { [OPTIONS_KEY]: resolved.options },
   };
 }
 
@@ -31,14 +31,14 @@ export function optionsConfigMap(blueprint: Blueprint): ConfigMap {
  * again would undo their changes. `notes` stand beside it.
  */
 export function formationConfigMap(
-  blueprint: Blueprint,
+  resolved: ResolvedSpec,
   record: FormationRecord,
   notes: Readonly<Record<string, string>> = {},
 ): ConfigMap {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
-    metadata: objectMetadata(blueprint, blueprint.names.formation),
+    metadata: objectMetadata(resolved, resolved.names.formation),
     data: { ...notes, [RECORD_KEY]: formatFormationRecord(record) },
   };
 }

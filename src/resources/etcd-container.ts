@@ -4,7 +4,7 @@ import { etcdProbesOf } from './etcd-probes.ts';
 import { DATA_VOLUME } from './names.ts';
 import { GATE_FOLDER, GATE_PATH, VOLUME_PATH } from './paths.ts';
 import { PORTS } from './ports.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 import { tlsMountsOf } from './tls.ts';
 import { GATE_VOLUME } from './volumes.ts';
 
@@ -16,8 +16,8 @@ export const ETCD_CONTAINER = 'etcd';
  * agent has decided. Its preStop hook lets the agent leave the cluster or hand over leadership before etcd is
  * stopped.
  */
-export function etcdContainer(blueprint: Blueprint): Container {
-  const { image, spec, version } = blueprint;
+export function etcdContainer(resolved: ResolvedSpec): Container {
+  const { image, spec, version } = resolved;
   const env = spec.podTemplate?.env;
   return {
     name: ETCD_CONTAINER,
@@ -36,7 +36,7 @@ export function etcdContainer(blueprint: Blueprint): Container {
     volumeMounts: [
       { name: DATA_VOLUME, mountPath: VOLUME_PATH },
       { name: GATE_VOLUME, mountPath: GATE_FOLDER, readOnly: true },
-      ...tlsMountsOf(blueprint, 'etcd'),
+      ...tlsMountsOf(resolved, 'etcd'),
     ],
     lifecycle: { preStop: { httpGet: { path: '/leave', port: PORTS.agent } } },
     ...etcdProbesOf(version),

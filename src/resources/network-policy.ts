@@ -3,7 +3,7 @@ import type { AppliedObject } from './applied-object.ts';
 import { restoreLabelsOf, selectorLabelsOf, TARGET_CLUSTER_LABEL } from './labels.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { PORTS } from './ports.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 
 type Selector = { readonly matchLabels: Labels };
 type Peer = { readonly podSelector: Selector; readonly namespaceSelector?: Selector };
@@ -26,8 +26,8 @@ type NetworkPolicy = AppliedObject & {
  * clients and metrics to all.
  * Probes and hooks of the kubelet are never blocked, since a node can always reach its own Pods.
  */
-export function networkPolicy(blueprint: Blueprint): NetworkPolicy {
-  const { names, settings } = blueprint;
+export function networkPolicy(resolved: ResolvedSpec): NetworkPolicy {
+  const { names, settings } = resolved;
   const podSelector: Selector = { matchLabels: selectorLabelsOf(names.cluster) };
   const members: Peer = { podSelector };
   // The second selector is for a recovery that an earlier release started.
@@ -38,7 +38,7 @@ export function networkPolicy(blueprint: Blueprint): NetworkPolicy {
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
-    metadata: objectMetadata(blueprint, names.cluster),
+    metadata: objectMetadata(resolved, names.cluster),
     spec: {
       podSelector,
       policyTypes: ['Ingress'],
@@ -46,7 +46,7 @@ export function networkPolicy(blueprint: Blueprint): NetworkPolicy {
         { from: [members], ports: [tcp(PORTS.peer)] },
         {
           from: [members, ...recoveries, ...operatorOf(settings.operator)],
-          ports: [tcp(PORTS.agent), ...(blueprint.tls === undefined ? [] : [tcp(PORTS.agentTls)])],
+          ports: [tcp(PORTS.agent), ...(resolved.tls === undefined ? [] : [tcp(PORTS.agentTls)])],
         },
         { ports: [tcp(PORTS.client), tcp(PORTS.metrics), tcp(PORTS.agentMetrics)] },
       ],
@@ -55,7 +55,7 @@ export function networkPolicy(blueprint: Blueprint): NetworkPolicy {
 }
 
 /** Namespaces have their name as a label since Kubernetes 1.21. */
-function operatorOf(operator: Blueprint['settings']['operator']): readonly Peer[] {
+function operatorOf(operator: ResolvedSpec['settings']['operator']): readonly Peer[] {
   return operator === undefined
     ? []
     : [

@@ -1,11 +1,11 @@
 import type { Annotations } from '../api/types/kubernetes.ts';
 import type { AppliedMetadata, OwnerReference } from './applied-object.ts';
 import { type Component, labelsOf } from './labels.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 
 /** The metadata of the object called `name`: labels, namespace, owner. */
 export function objectMetadata(
-  { names, namespace, ownerUid, version }: Pick<Blueprint, 'names' | 'namespace' | 'ownerUid' | 'version'>,
+  { names, namespace, ownerUid, version }: Pick<ResolvedSpec, 'names' | 'namespace' | 'ownerUid' | 'version'>,
   name: string,
   component: Component = 'database',
   annotations?: Annotations,

@@ -8,7 +8,7 @@ import { brokenGuard } from './pod-guards.ts';
 import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-lifetime.ts';
 import { POD_MERGE_KEYS } from './pod-merge-keys.ts';
 import { POD_SECURITY } from './pod-security.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 import { patchFault, strategicMerge } from './strategic-merge.ts';
 import { tlsAnnotationsOf } from './tls.ts';
 import { type Volume, volumesOf } from './volumes.ts';
@@ -41,9 +41,9 @@ type PodSpec = {
  * The template of the members' Pods. It must not depend on anything that scaling changes, or a new size would restart
  * all members.
  */
-export function podTemplate(blueprint: Blueprint): PodTemplate {
-  const own = ownTemplate(blueprint);
-  const piece = blueprint.spec.podTemplate?.spec;
+export function podTemplate(resolved: ResolvedSpec): PodTemplate {
+  const own = ownTemplate(resolved);
+  const piece = resolved.spec.podTemplate?.spec;
   return piece === undefined ? own : { ...own, spec: withPiece(own.spec, piece) };
 }
 
@@ -51,8 +51,8 @@ export function podTemplate(blueprint: Blueprint): PodTemplate {
 const SENTENCE_CHARS_MAX = 1_000;
 
 /** Why the owner's piece of a Pod's spec cannot be merged into ours; undefined where it can, or there is none. */
-export function whyNoPod(blueprint: Blueprint): string | undefined {
-  const piece = blueprint.spec.podTemplate?.spec;
+export function whyNoPod(resolved: ResolvedSpec): string | undefined {
+  const piece = resolved.spec.podTemplate?.spec;
   if (piece === undefined) {
     return undefined;
   }
@@ -60,7 +60,7 @@ export function whyNoPod(blueprint: Blueprint): string | undefined {
   if (fault !== undefined) {
     return `podTemplate.spec cannot be merged: ${fault}`.slice(0, SENTENCE_CHARS_MAX);
   }
-  const own = ownTemplate(blueprint).spec;
+  const own = ownTemplate(resolved).spec;
   return brokenGuard(own, withPiece(own, piece))?.slice(0, SENTENCE_CHARS_MAX);
 }
 
@@ -69,8 +69,8 @@ function withPiece(own: PodSpec, piece: PassThrough): PodSpec {
   return strategicMerge(own, piece, POD_MERGE_KEYS) as PodSpec;
 }
 
-function ownTemplate(blueprint: Blueprint): PodTemplate {
-  const { names, version, ownerUid, spec } = blueprint;
+function ownTemplate(resolved: ResolvedSpec): PodTemplate {
+  const { names, version, ownerUid, spec } = resolved;
   const { metadata, securityContext } = spec.podTemplate ?? {};
   const cluster = { name: names.cluster, version, isManaged: ownerUid !== undefined };
   return {
@@ -79,7 +79,7 @@ function ownTemplate(blueprint: Blueprint): PodTemplate {
       annotations: {
         'kubectl.kubernetes.io/default-container': ETCD_CONTAINER,
         ...metadata?.annotations,
-        ...tlsAnnotationsOf(blueprint),
+        ...tlsAnnotationsOf(resolved),
       },
     },
     spec: {
@@ -88,24 +88,24 @@ function ownTemplate(blueprint: Blueprint): PodTemplate {
       enableServiceLinks: false,
       terminationGracePeriodSeconds: gracePeriodSecondsOf(spec),
       securityContext: { ...POD_SECURITY, ...securityContext },
-      ...(stopsEtcdInPlace(blueprint) ? { shareProcessNamespace: true } : {}),
-      ...containersOf(blueprint),
-      volumes: volumesOf(blueprint),
-      ...placementOf(blueprint),
+      ...(stopsEtcdInPlace(resolved) ? { shareProcessNamespace: true } : {}),
+      ...containersOf(resolved),
+      volumes: volumesOf(resolved),
+      ...placementOf(resolved),
     },
   };
 }
 
-function containersOf(blueprint: Blueprint): Pick<PodSpec, 'initContainers' | 'containers'> {
-  const etcd = etcdContainer(blueprint);
-  switch (blueprint.settings.sidecarMode) {
+function containersOf(resolved: ResolvedSpec): Pick<PodSpec, 'initContainers' | 'containers'> {
+  const etcd = etcdContainer(resolved);
+  switch (resolved.settings.sidecarMode) {
     case 'native':
-      return { initContainers: [agentSidecar(blueprint)], containers: [etcd] };
+      return { initContainers: [agentSidecar(resolved)], containers: [etcd] };
     case 'ordinary':
       // Containers start in this order, and the agent takes longer than etcd.
       return {
-        initContainers: [pipeMaker(blueprint.settings, statedForAgent(blueprint))],
-        containers: [agentNextToEtcd(blueprint), etcd],
+        initContainers: [pipeMaker(resolved.settings, statedForAgent(resolved))],
+        containers: [agentNextToEtcd(resolved), etcd],
       };
   }
 }
@@ -113,7 +113,7 @@ function containersOf(blueprint: Blueprint): Pick<PodSpec, 'initContainers' | 'c
 function placementOf({
   names,
   spec: { podTemplate: given = {} },
-}: Blueprint): Pick<
+}: ResolvedSpec): Pick<
   PodSpec,
   | 'affinity'
   | 'topologySpreadConstraints'

@@ -11,19 +11,19 @@ import { etcdOptionsText } from './etcd-options-text.ts';
 import { imageReferenceOf } from './image-reference.ts';
 import { objectNamesOf } from './names.ts';
 import { whyNoPod } from './pod-template.ts';
-import type { Blueprint, ClusterSource } from './resolved-spec.ts';
+import type { ClusterSource, ResolvedSpec } from './resolved-spec.ts';
 import type { ResourceSettings } from './resource-settings.ts';
-import type { TlsBlueprint } from './tls-mode.ts';
+import type { ResolvedTls } from './tls-mode.ts';
 
 /**
  * Fills in defaults and checks what the builders need, or says why nothing can be built. The rules of src/api are for
  * the caller to check. `encryption` is the mode for now, since a cluster may be on its way to the one in its spec.
  */
-export function blueprintOf(
+export function resolveSpec(
   source: ClusterSource,
   settings: ResourceSettings,
-  encryption: TlsBlueprint | 'plain',
-): Blueprint | Problem<'VersionUnsupported' | 'RepositoryInvalid' | 'OptionsInvalid' | 'SpecInvalid'> {
+  encryption: ResolvedTls | 'plain',
+): ResolvedSpec | Problem<'VersionUnsupported' | 'RepositoryInvalid' | 'OptionsInvalid' | 'SpecInvalid'> {
   const { spec } = source;
   const written = spec.version ?? DEFAULT_ETCD_VERSION;
   const version = parseEtcdVersion(written);
@@ -43,7 +43,7 @@ export function blueprintOf(
     return options;
   }
   const { name, namespace, uid: ownerUid } = source;
-  const blueprint: Blueprint = {
+  const resolved: ResolvedSpec = {
     names: objectNamesOf(name),
     namespace,
     ownerUid,
@@ -55,8 +55,8 @@ export function blueprintOf(
     settings,
     tls: encryption === 'plain' ? undefined : encryption,
   };
-  const refusal = whyNoPod(blueprint) ?? whyNoJobPod('jobPodTemplate', spec.jobPodTemplate);
+  const refusal = whyNoPod(resolved) ?? whyNoJobPod('jobPodTemplate', spec.jobPodTemplate);
   return refusal === undefined
-    ? blueprint
+    ? resolved
     : { reason: 'SpecInvalid', message: `spec.${refusal}. Until this is corrected nothing is changed.` };
 }

@@ -2,7 +2,7 @@ import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
 import type { EtcdVersion } from '../model/etcd-version.ts';
 import type { ObjectNames } from './names.ts';
 import type { ResourceSettings } from './resource-settings.ts';
-import type { TlsBlueprint } from './tls-mode.ts';
+import type { ResolvedTls } from './tls-mode.ts';
 
 /** The cluster whose objects are to be built. */
 export type ClusterSource = {
@@ -17,7 +17,7 @@ export type ClusterSource = {
 };
 
 /** Everything that the builders of objects need: the spec with its defaults, checked. */
-export type Blueprint = {
+export type ResolvedSpec = {
   readonly names: ObjectNames;
   readonly namespace: string | undefined;
   readonly ownerUid: string | undefined;
@@ -31,5 +31,5 @@ export type Blueprint = {
   readonly options: string;
   readonly settings: ResourceSettings;
   /** Undefined for a cluster that speaks plain text. */
-  readonly tls: TlsBlueprint | undefined;
+  readonly tls: ResolvedTls | undefined;
 };

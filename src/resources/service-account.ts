@@ -1,6 +1,6 @@
 import type { AppliedObject } from './applied-object.ts';
 import { objectMetadata } from './object-metadata.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 
 type ServiceAccount = AppliedObject & {
   readonly apiVersion: 'v1';
@@ -9,11 +9,11 @@ type ServiceAccount = AppliedObject & {
 };
 
 /** The identity of the agents. Only the agent's container gets its token. */
-export function serviceAccount(blueprint: Blueprint): ServiceAccount {
+export function serviceAccount(resolved: ResolvedSpec): ServiceAccount {
   return {
     apiVersion: 'v1',
     kind: 'ServiceAccount',
-    metadata: objectMetadata(blueprint, blueprint.names.agent),
+    metadata: objectMetadata(resolved, resolved.names.agent),
     automountServiceAccountToken: false,
   };
 }

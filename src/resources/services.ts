@@ -3,7 +3,7 @@ import type { AppliedObject } from './applied-object.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { PORTS } from './ports.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 
 type ServicePort = {
   readonly name: string;
@@ -48,43 +48,43 @@ const AGENT_TLS_PORT = portOf('agent-tls', PORTS.agentTls, 'https');
  * The DNS names of the members. They are published before a Pod is ready, or members that wait for each other would
  * never find each other.
  */
-export function peerService(blueprint: Blueprint): Service {
-  const { names } = blueprint;
+export function peerService(resolved: ResolvedSpec): Service {
+  const { names } = resolved;
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: objectMetadata(blueprint, names.peerService, 'peer'),
+    metadata: objectMetadata(resolved, names.peerService, 'peer'),
     spec: {
       type: 'ClusterIP',
       clusterIP: 'None',
       publishNotReadyAddresses: true,
       selector: selectorLabelsOf(names.cluster),
-      ports: [...PEER_PORTS, ...(blueprint.tls === undefined ? [] : [AGENT_TLS_PORT])],
-      ...familiesOf(blueprint),
+      ports: [...PEER_PORTS, ...(resolved.tls === undefined ? [] : [AGENT_TLS_PORT])],
+      ...familiesOf(resolved),
     },
   };
 }
 
 /** The address for clients. Only members that can serve are behind it. */
-export function clientService(blueprint: Blueprint): Service {
-  const { names, spec } = blueprint;
+export function clientService(resolved: ResolvedSpec): Service {
+  const { names, spec } = resolved;
   const { type = 'ClusterIP', annotations, nodePort, ...balancer } = spec.clientService ?? {};
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: objectMetadata(blueprint, names.clientService, 'client', annotations),
+    metadata: objectMetadata(resolved, names.clientService, 'client', annotations),
     spec: {
       type,
       selector: selectorLabelsOf(names.cluster),
       ports: [{ ...CLIENT_PORT, ...(nodePort === undefined ? {} : { nodePort }) }],
       ...balancer,
-      ...familiesOf(blueprint),
+      ...familiesOf(resolved),
     },
   };
 }
 
 /** Of all Services alike: members that listen on one family are not found under the other. */
-function familiesOf({ spec }: Blueprint): Pick<Service['spec'], 'ipFamilies' | 'ipFamilyPolicy'> {
+function familiesOf({ spec }: ResolvedSpec): Pick<Service['spec'], 'ipFamilies' | 'ipFamilyPolicy'> {
   const { ipFamilies = [], ipFamilyPolicy } = spec;
   // What the API server assumes of a new Service. One that is there would keep its policy, and fail for it.
   const assumed = [undefined, 'SingleStack', 'RequireDualStack'] as const;

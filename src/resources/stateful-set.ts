@@ -6,7 +6,7 @@ import { selectorLabelsOf } from './labels.ts';
 import { freeRatioAtStart } from './maintenance/defrag-wish.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { type PodTemplate, podTemplate } from './pod-template.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 import { KNOWN_SINCE } from './resource-settings.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteText } from './volumes-to-delete.ts';
 
@@ -53,29 +53,29 @@ const TRIED_AT_ANNOTATION = 'etcd.etcd.io/tried-at';
  * replaces Pods has to know whether the other members are healthy and which one leads. Without an operator,
  * Kubernetes replaces them one after another.
  */
-export function statefulSet(blueprint: Blueprint, wish: SetWish): StatefulSet {
-  const { names, ownerUid } = blueprint;
+export function statefulSet(resolved: ResolvedSpec, wish: SetWish): StatefulSet {
+  const { names, ownerUid } = resolved;
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
-    metadata: objectMetadata(blueprint, names.cluster, 'database', annotationsOf(blueprint, wish)),
+    metadata: objectMetadata(resolved, names.cluster, 'database', annotationsOf(resolved, wish)),
     spec: {
       replicas: wish.replicas,
       serviceName: names.peerService,
       podManagementPolicy: 'Parallel',
       updateStrategy: { type: ownerUid === undefined ? 'RollingUpdate' : 'OnDelete' },
       selector: { matchLabels: selectorLabelsOf(names.cluster) },
-      template: podTemplate(blueprint),
-      ...claimsOf(blueprint, wish),
+      template: podTemplate(resolved),
+      ...claimsOf(resolved, wish),
     },
   };
 }
 
 function annotationsOf(
-  blueprint: Blueprint,
+  resolved: ResolvedSpec,
   { volumesToDelete = [], triedAt }: SetWish,
 ): Annotations | undefined {
-  const freeRatio = freeRatioAtStart(blueprint);
+  const freeRatio = freeRatioAtStart(resolved);
   const annotations = {
     ...(freeRatio === undefined ? {} : { [DEFRAG_ANNOTATION]: String(freeRatio) }),
     ...(volumesToDelete.length === 0
@@ -91,18 +91,18 @@ function annotationsOf(
  * where a member could not leave the cluster. The operator deletes them instead.
  */
 function claimsOf(
-  blueprint: Blueprint,
+  resolved: ResolvedSpec,
   wish: SetWish,
 ): Pick<StatefulSet['spec'], 'volumeClaimTemplates' | 'persistentVolumeClaimRetentionPolicy'> {
-  const template = claimTemplateOf(blueprint);
+  const template = claimTemplateOf(resolved);
   if (template === undefined) {
     return {};
   }
   const volumeClaimTemplates = wish.claimTemplates ?? [template];
-  if (blueprint.settings.kubernetesMinor < KNOWN_SINCE.claimRetention) {
+  if (resolved.settings.kubernetesMinor < KNOWN_SINCE.claimRetention) {
     return { volumeClaimTemplates };
   }
-  const { storage, backupBeforeDelete } = blueprint.spec;
+  const { storage, backupBeforeDelete } = resolved.spec;
   // With a final backup, the operator deletes the volumes itself, and only after that backup has completed.
   const whenDeleted =
     backupBeforeDelete === undefined ? (storage?.retentionPolicy?.whenDeleted ?? 'Retain') : 'Retain';

@@ -12,7 +12,7 @@ export type TlsMode = {
   readonly aside?: readonly string[];
 };
 
-export type TlsBlueprint = TlsMode & {
+export type ResolvedTls = TlsMode & {
   /** SHA-256 of the CAs that members trust on each side, as hex. When it changes, members restart. */
   readonly trust: Readonly<Record<EtcdSide, string>>;
   /**

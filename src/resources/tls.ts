@@ -4,7 +4,7 @@ import type { Annotations, EnvironmentVariable } from '../api/types/kubernetes.t
 import type { VolumeMount } from './container.ts';
 import { TLS_PATH } from './paths.ts';
 import { PORTS } from './ports.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 import { mountedSecretOf, TLS_ANNOTATION, type TlsMode, tlsAnnotationOf } from './tls-mode.ts';
 
 /** Common name of the certificates that members show each other, if we issue them. */
@@ -24,8 +24,8 @@ const FILE_MODE = 0o440;
 type Folder = 'client' | 'peer' | 'agent';
 
 /** The Secrets as volumes; none without TLS. */
-export function tlsVolumesOf(blueprint: Blueprint): readonly TlsVolume[] {
-  const { tls, names } = blueprint;
+export function tlsVolumesOf(resolved: ResolvedSpec): readonly TlsVolume[] {
+  const { tls, names } = resolved;
   if (tls === undefined) {
     return [];
   }
@@ -40,7 +40,7 @@ export function tlsVolumesOf(blueprint: Blueprint): readonly TlsVolume[] {
 }
 
 /** etcd gets its own certificates and trusted CAs, the agent all of them. */
-export function tlsMountsOf({ tls }: Blueprint, container: 'etcd' | 'agent'): readonly VolumeMount[] {
+export function tlsMountsOf({ tls }: ResolvedSpec, container: 'etcd' | 'agent'): readonly VolumeMount[] {
   const folders = tls === undefined ? [] : foldersOf(tls);
   return folders
     .filter((folder) => container === 'agent' || folder !== 'agent')
@@ -48,7 +48,7 @@ export function tlsMountsOf({ tls }: Blueprint, container: 'etcd' | 'agent'): re
 }
 
 /** What the agent is told; nothing without TLS. */
-export function tlsEnvironmentOf({ tls }: Blueprint): readonly EnvironmentVariable[] {
+export function tlsEnvironmentOf({ tls }: ResolvedSpec): readonly EnvironmentVariable[] {
   if (tls === undefined) {
     return [];
   }
@@ -68,7 +68,7 @@ export function tlsEnvironmentOf({ tls }: Blueprint): readonly EnvironmentVariab
 }
 
 /** Annotations of the Pods. */
-export function tlsAnnotationsOf({ tls }: Blueprint): Annotations {
+export function tlsAnnotationsOf({ tls }: ResolvedSpec): Annotations {
   return tls === undefined ? {} : { [TLS_ANNOTATION]: tlsAnnotationOf(tls) };
 }
 

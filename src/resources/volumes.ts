@@ -1,5 +1,5 @@
 import { DATA_VOLUME } from './names.ts';
-import type { Blueprint } from './resolved-spec.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
 import { type TlsVolume, tlsVolumesOf } from './tls.ts';
 import { emptyDirLimitOf } from './volume-bytes.ts';
 
@@ -53,9 +53,9 @@ export const apiAccess = {
  * The volumes that every Pod brings along. Persistent data is not among them: the StatefulSet adds each
  * Pod's own claim. The token is a volume of its own, so that only the agent's container gets it.
  */
-export function volumesOf(blueprint: Blueprint): readonly Volume[] {
-  const { spec } = blueprint;
-  const own: readonly Volume[] = [gateVolume, apiAccess, ...tlsVolumesOf(blueprint)];
+export function volumesOf(resolved: ResolvedSpec): readonly Volume[] {
+  const { spec } = resolved;
+  const own: readonly Volume[] = [gateVolume, apiAccess, ...tlsVolumesOf(resolved)];
   return spec.storage?.medium === 'Ephemeral'
     ? [{ name: DATA_VOLUME, emptyDir: { sizeLimit: emptyDirLimitOf(spec) } }, ...own]
     : own;

@@ -18,10 +18,10 @@ import { agentEnvironment } from '../../src/resources/agent-environment.ts';
 import { selectorLabelsOf } from '../../src/resources/labels.ts';
 import { GATE_PATH, TLS_PATH } from '../../src/resources/paths.ts';
 import { type PodTemplate, podTemplate } from '../../src/resources/pod-template.ts';
-import type { Blueprint } from '../../src/resources/resolved-spec.ts';
+import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { fakeRecords } from '../adapters/controller-runtime/election/fake-records.ts';
-import { aBlueprint, TLS } from '../resources/a-blueprint.ts';
+import { aResolvedSpec, TLS } from '../resources/a-blueprint.ts';
 import { aManualClock } from '../support/a-clock.ts';
 import { aMemberView } from '../support/a-member-view.ts';
 import { captureLog } from '../support/captured-log.ts';
@@ -62,10 +62,10 @@ export async function aSecuredMember(t: TestContext, version: string): Promise<S
   const at = (path: string): string => join(root, path);
   const { secrets, trust } = await issuedSecrets(t.signal);
   const spec = { version, security: { tls: { enabled: true, autoTLS: true } } };
-  const blueprint = aBlueprint(spec, {}, { namespace: NAMESPACE }, { ...TLS, trust });
-  const template = podTemplate(blueprint);
+  const resolved = aResolvedSpec(spec, {}, { namespace: NAMESPACE }, { ...TLS, trust });
+  const template = podTemplate(resolved);
   await mountSecrets(template, secrets, at);
-  const config = agentConfigOf(blueprint, addresses.of(0), at);
+  const config = agentConfigOf(resolved, addresses.of(0), at);
   await mkdir(config.volume, { recursive: true });
   await mkdir(dirname(at(GATE_PATH)), { recursive: true });
   const document = await answeredDocument(config, t.signal);
@@ -88,7 +88,7 @@ export async function issuedSecrets(
     nowMs: Date.now,
     random: seededRandom,
   });
-  const { names } = aBlueprint({}, {}, { namespace: NAMESPACE });
+  const { names } = aResolvedSpec({}, {}, { namespace: NAMESPACE });
   const labels = { ...selectorLabelsOf(names.cluster), 'app.kubernetes.io/managed-by': 'quorate' };
   const kept = await keeper.keep(
     {
@@ -136,14 +136,14 @@ async function mountSecrets(
 }
 
 /** What the agent reads out of the environment that its Pod gives it, but for addresses, which here are loopback's. */
-function agentConfigOf(blueprint: Blueprint, address: string, at: (path: string) => string): AgentConfig {
-  const told = agentEnvironment(blueprint).flatMap(({ name, value }): [string, string][] =>
+function agentConfigOf(resolved: ResolvedSpec, address: string, at: (path: string) => string): AgentConfig {
+  const told = agentEnvironment(resolved).flatMap(({ name, value }): [string, string][] =>
     value === undefined ? [] : [[name, value.startsWith('/') ? at(value) : value]],
   );
   const finding = readAgentConfig({
     ...Object.fromEntries(told),
     QUORATE_NAMESPACE: NAMESPACE,
-    QUORATE_POD_NAME: `${blueprint.names.cluster}-0`,
+    QUORATE_POD_NAME: `${resolved.names.cluster}-0`,
     QUORATE_POD_UID: 'pod-0',
     QUORATE_POD_IP: address,
     QUORATE_LISTEN_ADDRESS: address,

@@ -21,7 +21,7 @@ import { agentRole } from '../../src/resources/agent-role.ts';
 import { CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { BACKUP_CASES } from '../api/backup-cases.ts';
 import { RESTORE_CASES } from '../api/restore-cases.ts';
-import { aBlueprint } from '../resources/a-blueprint.ts';
+import { aResolvedSpec } from '../resources/a-blueprint.ts';
 import {
   createRealApiClient,
   type RealApiAnswer,
@@ -141,7 +141,7 @@ describe('the operator with the rights of its chart', () => {
       const cluster = await createCluster(ground, namespace, 'demo', { size: 1 });
       const uid = String(valueAt(await cluster.read(), 'metadata.uid'));
       const maintenance = { defrag: { schedule: '@weekly' } };
-      const blueprint = aBlueprint({ maintenance }, {}, { namespace, uid });
+      const resolved = aResolvedSpec({ maintenance }, {}, { namespace, uid });
       await using weak = createRealApiClient({
         ...ground.server(),
         token: ground.server().tokenOf(account),
@@ -151,9 +151,9 @@ describe('the operator with the rights of its chart', () => {
         granted().filter((permission) => permissionText(permission) !== text),
       );
       const missing = MISSING[text] ?? /^$/;
-      await untilAnswered(weak, agentRole(blueprint), (answer) => missing.test(messageOf(answer)));
+      await untilAnswered(weak, agentRole(resolved), (answer) => missing.test(messageOf(answer)));
       await entitle(account, granted());
-      await untilAnswered(weak, agentRole(blueprint), ({ status }) => status === 201);
+      await untilAnswered(weak, agentRole(resolved), ({ status }) => status === 201);
     });
   }
 });

@@ -7,8 +7,8 @@ import { PROMTOOL } from '../../scripts/tools/go-tools.ts';
 import type { Labels } from '../../src/api/types/kubernetes.ts';
 import { archiveDeployment } from '../../src/resources/backup/archive-deployment.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
-import { aBlueprint } from '../resources/a-blueprint.ts';
-import { aBackupBlueprint } from '../resources/backup/a-backup-blueprint.ts';
+import { aResolvedSpec } from '../resources/a-blueprint.ts';
+import { aResolvedBackup } from '../resources/backup/a-backup-blueprint.ts';
 import { promtool } from '../support/promtool.ts';
 import { podRelabelings } from '../support/shipped-monitors.ts';
 
@@ -58,7 +58,7 @@ describe('the PodMonitor', () => {
   before(() => ensureGoTool(PROMTOOL), { timeout: BUILD_TIMEOUT_MS });
 
   it('has etcd and the agent of a member scraped, over IPv4 and IPv6', async (t) => {
-    const pod = discovered('demo-1', podTemplate(aBlueprint({}, {}, { name: 'demo' })).metadata.labels);
+    const pod = discovered('demo-1', podTemplate(aResolvedSpec({}, {}, { name: 'demo' })).metadata.labels);
     const names = { cluster: 'demo', etcd_cluster: 'demo', member: 'demo-1' };
     for (const host of ['10.0.0.1', '[fd00::1]']) {
       assert.deepEqual(await scraped(`${host}:2381`, pod, t.signal), [
@@ -77,7 +77,7 @@ describe('the PodMonitor', () => {
   });
 
   it('has what stores the changes of a schedule scraped, once, by the name of the schedule', async (t) => {
-    const { template } = archiveDeployment(aBackupBlueprint()).spec;
+    const { template } = archiveDeployment(aResolvedBackup()).spec;
     const pod = discovered('nightly-archive-x', v.parse(templateSchema, template).metadata.labels);
     assert.deepEqual(await scraped('10.0.0.1:2385', pod, t.signal), [
       {

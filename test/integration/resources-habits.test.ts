@@ -7,7 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import type { EtcdCluster } from '../../src/api/types/etcd-cluster.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
-import { aBlueprint, aWish } from '../resources/a-blueprint.ts';
+import { aResolvedSpec, aWish } from '../resources/a-blueprint.ts';
 import { apply, createPod } from '../resources/apply-object.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
@@ -160,11 +160,11 @@ describe('a cluster by the habits of other charts', () => {
       const made = await create(server.client, object, '?fieldValidation=Strict');
       assert.equal(made.status, 201, messageOf(made));
       const stored = (made.body as EtcdCluster).spec;
-      const blueprint = aBlueprint(stored, {}, { name, namespace: NAMESPACE });
-      for (const each of clusterObjects(blueprint, aWish())) {
+      const resolved = aResolvedSpec(stored, {}, { name, namespace: NAMESPACE });
+      for (const each of clusterObjects(resolved, aWish())) {
         await apply(server.client, each);
       }
-      const { template, volumeClaimTemplates } = statefulSet(blueprint, aWish()).spec;
+      const { template, volumeClaimTemplates } = statefulSet(resolved, aWish()).spec;
       const pod = await createPod(
         server.client,
         NAMESPACE,

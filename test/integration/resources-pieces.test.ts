@@ -7,7 +7,7 @@ import type { PassThrough } from '../../src/api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../src/api/types/pod-template-spec.ts';
 import { POD_MERGE_KEYS } from '../../src/resources/pod-merge-keys.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
-import { aBlueprint, aWish } from '../resources/a-blueprint.ts';
+import { aResolvedSpec, aWish } from '../resources/a-blueprint.ts';
 import { apply, pathOfObject } from '../resources/apply-object.ts';
 import { PIECES } from '../resources/pod-pieces.ts';
 import fc from '../support/fast-check.ts';
@@ -33,7 +33,7 @@ after(async () => {
 const RUNS = 60;
 
 const setOf = (name: string, spec: EtcdClusterSpec = {}) =>
-  statefulSet(aBlueprint(spec, {}, { name, namespace: 'default' }), aWish());
+  statefulSet(aResolvedSpec(spec, {}, { name, namespace: 'default' }), aWish());
 
 /** What our merge makes of a Pod, and what the API server's makes of it, both with all defaults filled in. */
 async function bothWays(base: PodTemplateSpec, piece: PassThrough): Promise<readonly [unknown, unknown]> {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { clientService, peerService } from '../../src/resources/services.ts';
-import { aBlueprint } from '../resources/a-blueprint.ts';
+import { aResolvedSpec } from '../resources/a-blueprint.ts';
 import { apply } from '../resources/apply-object.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
@@ -25,8 +25,8 @@ after(async () => {
 });
 
 async function servicesOf(name: string, spec: EtcdClusterSpec): Promise<readonly unknown[]> {
-  const blueprint = aBlueprint(spec, {}, { name, namespace: 'default' });
-  return Promise.all([clientService(blueprint), peerService(blueprint)].map((each) => apply(api, each)));
+  const resolved = aResolvedSpec(spec, {}, { name, namespace: 'default' });
+  return Promise.all([clientService(resolved), peerService(resolved)].map((each) => apply(api, each)));
 }
 
 describe('the Services of a cluster', () => {

@@ -7,12 +7,12 @@ import { createHttpClusterApi } from '../../src/agent/kubernetes/http-cluster-ap
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
-import type { Blueprint } from '../../src/resources/resolved-spec.ts';
+import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import { type SetWish, statefulSet } from '../../src/resources/stateful-set.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
-import { aBlueprint, aWish, FULL_SPEC } from '../resources/a-blueprint.ts';
+import { aResolvedSpec, aWish, FULL_SPEC } from '../resources/a-blueprint.ts';
 import { apply, createPod, pathOfObject } from '../resources/apply-object.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
@@ -54,12 +54,12 @@ async function aNamespace(name: string): Promise<string> {
 }
 
 async function aCluster(name: string, spec: EtcdClusterSpec = {}, settings: Partial<ResourceSettings> = {}) {
-  return aBlueprint(spec, settings, { name, namespace: await aNamespace(`of-${name}`) });
+  return aResolvedSpec(spec, settings, { name, namespace: await aNamespace(`of-${name}`) });
 }
 
-async function applyAll(blueprint: Blueprint, wish: SetWish): Promise<ReadonlyMap<string, unknown>> {
+async function applyAll(resolved: ResolvedSpec, wish: SetWish): Promise<ReadonlyMap<string, unknown>> {
   const versions = new Map<string, unknown>();
-  for (const object of clusterObjects(blueprint, wish)) {
+  for (const object of clusterObjects(resolved, wish)) {
     const live = await apply(api, object);
     versions.set(`${object.kind} ${object.metadata.name}`, valueAt(live, 'metadata.resourceVersion'));
   }
@@ -68,30 +68,30 @@ async function applyAll(blueprint: Blueprint, wish: SetWish): Promise<ReadonlyMa
 
 for (const [name, [spec, settings]] of Object.entries(CASES)) {
   describe(`a cluster of the kind "${name}"`, () => {
-    let blueprint: Blueprint;
+    let resolved: ResolvedSpec;
     before(async () => {
-      blueprint = await aCluster(name, spec, settings);
+      resolved = await aCluster(name, spec, settings);
     });
 
     it('is applied, and a second time changes nothing', async () => {
-      const first = await applyAll(blueprint, aWish());
+      const first = await applyAll(resolved, aWish());
       assert.ok([...first.values()].every((version) => typeof version === 'string'));
-      assert.deepEqual(await applyAll(blueprint, aWish()), first);
+      assert.deepEqual(await applyAll(resolved, aWish()), first);
     });
 
     it('has Pods that are admitted where Pod Security is restricted', async () => {
-      const { template, volumeClaimTemplates } = statefulSet(blueprint, aWish()).spec;
+      const { template, volumeClaimTemplates } = statefulSet(resolved, aWish()).spec;
       const hasClaim = volumeClaimTemplates !== undefined;
       const pod = await createPod(api, `of-${name}`, name, template, hasClaim);
       assert.equal(valueAt(pod, 'spec.containers.0.securityContext.readOnlyRootFilesystem'), true);
-      const mode = blueprint.settings.sidecarMode === 'native' ? 'Always' : undefined;
+      const mode = resolved.settings.sidecarMode === 'native' ? 'Always' : undefined;
       assert.equal(valueAt(pod, 'spec.initContainers.0.restartPolicy'), mode);
     });
 
     it('changes its size and nothing else', async () => {
-      const before = await apply(api, statefulSet(blueprint, aWish()));
+      const before = await apply(api, statefulSet(resolved, aWish()));
       for (const replicas of [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]) {
-        const live = await apply(api, statefulSet(blueprint, aWish({ replicas })));
+        const live = await apply(api, statefulSet(resolved, aWish({ replicas })));
         assert.equal(valueAt(live, 'spec.replicas'), replicas);
         assert.deepEqual(valueAt(live, 'spec.template'), valueAt(before, 'spec.template'));
       }
@@ -106,7 +106,7 @@ describe('a change of a living cluster', () => {
     const { body } = await api.send('GET', pathOfObject(statefulSet(before, aWish())));
     const claimTemplates = v.parse(templatesSchema, valueAt(body, 'spec.volumeClaimTemplates'));
     const storage = { ...FULL_SPEC.storage, size: '50Gi' };
-    const next = aBlueprint({ ...FULL_SPEC, storage }, {}, { name: 'changed', namespace: 'of-changed' });
+    const next = aResolvedSpec({ ...FULL_SPEC, storage }, {}, { name: 'changed', namespace: 'of-changed' });
     const first = await applyAll(next, aWish({ claimTemplates }));
     assert.deepEqual(await applyAll(next, aWish({ claimTemplates })), first);
     const live = (await api.send('GET', pathOfObject(statefulSet(next, aWish())))).body;
@@ -117,28 +117,28 @@ describe('a change of a living cluster', () => {
   it('of its Service goes to every type and back', async () => {
     await aNamespace('of-exposed');
     for (const type of ['ClusterIP', 'NodePort', 'LoadBalancer', 'ClusterIP'] as const) {
-      const blueprint = aBlueprint(
+      const resolved = aResolvedSpec(
         { clientService: { type } },
         {},
         { name: 'exposed', namespace: 'of-exposed' },
       );
-      const versions = await applyAll(blueprint, aWish());
-      assert.deepEqual(await applyAll(blueprint, aWish()), versions);
+      const versions = await applyAll(resolved, aWish());
+      assert.deepEqual(await applyAll(resolved, aWish()), versions);
     }
   });
 });
 
 describe('the agent’s permissions', () => {
   it('suffice for everything it asks of Kubernetes', async () => {
-    const blueprint = await aCluster('asked');
-    await applyAll(blueprint, aWish());
-    const record = unformedRecord('its-uid', blueprint.version);
-    const created = formationConfigMap(blueprint, record);
+    const resolved = await aCluster('asked');
+    await applyAll(resolved, aWish());
+    const record = unformedRecord('its-uid', resolved.version);
+    const created = formationConfigMap(resolved, record);
     const path = pathOfObject(created);
     assert.equal((await api.send('POST', path.slice(0, path.lastIndexOf('/')), created)).status, 201);
-    const { template } = statefulSet(blueprint, aWish()).spec;
+    const { template } = statefulSet(resolved, aWish()).spec;
     await createPod(api, 'of-asked', 'asked', template, true);
-    const agent = await anAgentsApi(blueprint);
+    const agent = await anAgentsApi(resolved);
 
     const { signal } = new AbortController();
     const [set, found, pod, absent] = await Promise.all([
@@ -160,8 +160,8 @@ describe('the agent’s permissions', () => {
   });
 
   it('end there', async () => {
-    const blueprint = await aCluster('bounded');
-    await applyAll(blueprint, aWish());
+    const resolved = await aCluster('bounded');
+    await applyAll(resolved, aWish());
     const asked = [
       ['get', '', 'pods', 'bounded-8', true],
       ['get', '', 'pods', 'bounded-9', false],
@@ -191,7 +191,7 @@ describe('the agent’s permissions', () => {
 });
 
 /** The agent's own adapter, with a token of its ServiceAccount and nothing more. */
-async function anAgentsApi({ names, namespace = '' }: Blueprint) {
+async function anAgentsApi({ names, namespace = '' }: ResolvedSpec) {
   const account = `/api/v1/namespaces/${namespace}/serviceaccounts/${names.agent}/token`;
   const { body } = await api.send('POST', account, {
     apiVersion: 'authentication.k8s.io/v1',

@@ -12,7 +12,7 @@ import { CLUSTER_CASES, CLUSTER_CHANGES } from '../api/cluster-cases.ts';
 import { CRON_LINES } from '../api/cron-cases.ts';
 import { RESTORE_CASES, RESTORE_CHANGES } from '../api/restore-cases.ts';
 import { NAMESPACE, type RuleCase, type TransitionCase } from '../api/rule-case.ts';
-import { aBackupBlueprint } from '../resources/backup/a-backup-blueprint.ts';
+import { aResolvedBackup } from '../resources/backup/a-backup-blueprint.ts';
 import { type RealApiAnswer, valueAt } from '../support/real-api-server-client.ts';
 import {
   type ServerWithKinds,
@@ -72,7 +72,7 @@ function judgesAlike<Spec>(
 
 it('Kubernetes accepts the CronJob of every cron line that the rules accept', async () => {
   for (const [typed] of CRON_LINES) {
-    const { metadata, ...cronJob } = backupCronJob(aBackupBlueprint(), typed);
+    const { metadata, ...cronJob } = backupCronJob(aResolvedBackup(), typed);
     const path = `/apis/batch/v1/namespaces/${NAMESPACE}/cronjobs?dryRun=All`;
     const answer = await server.client.send('POST', path, { ...cronJob, metadata: { name: metadata.name } });
     assert.equal(answer.status, 201, `${typed}: ${messageOf(answer)}`);

@@ -10,7 +10,7 @@ import { clusterEvents } from '../../src/operator/cluster/status/events/cluster-
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import type { ObservedCluster, TypedCluster } from '../../src/resources/read/observed-cluster.ts';
 import { readCluster } from '../../src/resources/read/read-cluster.ts';
-import { blueprintOf } from '../../src/resources/resolve-spec.ts';
+import { resolveSpec } from '../../src/resources/resolve-spec.ts';
 import { aWish, someSettings } from '../resources/a-blueprint.ts';
 import { anySpec } from '../resources/any-spec.ts';
 import { aNewCluster, anObservedCluster, SETTINGS } from '../support/an-observed-cluster.ts';
@@ -67,18 +67,18 @@ const WORLDS: Readonly<Record<string, ObservedCluster>> = {
 /** All that a reconcile works out of an object; the objects it would apply, where it would. */
 function workedOut(world: ObservedCluster, cluster: TypedCluster) {
   const observed = { ...world, cluster };
-  const blueprint = blueprintOf(
+  const resolved = resolveSpec(
     { name: 'demo', namespace: 'shop', uid: 'u', spec: cluster.spec },
     someSettings(),
     'plain',
   );
-  const plan = planCluster(observed, 'reason' in blueprint ? blueprint : undefined);
+  const plan = planCluster(observed, 'reason' in resolved ? resolved : undefined);
   const status = clusterStatus(observed, plan, findingsOf(observed, plan), SETTINGS);
   clusterEvents(cluster.status, status);
   planOldData(observed);
   planVolumeGrowth(observed);
-  const isBuilt = plan.blocked === undefined && !('reason' in blueprint);
-  return { plan, status, objects: isBuilt ? clusterObjects(blueprint, aWish()) : [] };
+  const isBuilt = plan.blocked === undefined && !('reason' in resolved);
+  return { plan, status, objects: isBuilt ? clusterObjects(resolved, aWish()) : [] };
 }
 
 describe('any object that its schema lets pass', () => {

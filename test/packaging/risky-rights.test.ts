@@ -6,7 +6,7 @@ import { describe, it } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
 import { INSTALL_FILE } from '../../scripts/chart/render-install.ts';
 import { agentRole, agentRoleBinding } from '../../src/resources/agent-role.ts';
-import { aBlueprint, TLS } from '../resources/a-blueprint.ts';
+import { aResolvedSpec, TLS } from '../resources/a-blueprint.ts';
 import { riskyRights } from '../support/risky-rights.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
@@ -38,8 +38,8 @@ describe('rights', () => {
   }
 
   it('of the agents of a cluster have none either, with TLS as without', () => {
-    for (const blueprint of [aBlueprint(), aBlueprint({}, {}, {}, TLS)]) {
-      assert.deepEqual(riskyRights([agentRole(blueprint), agentRoleBinding(blueprint)]), []);
+    for (const resolved of [aResolvedSpec(), aResolvedSpec({}, {}, {}, TLS)]) {
+      assert.deepEqual(riskyRights([agentRole(resolved), agentRoleBinding(resolved)]), []);
     }
   });
 

@@ -1,11 +1,11 @@
 /** What the builders are tried on. */
 
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
-import { blueprintOf } from '../../src/resources/resolve-spec.ts';
-import type { Blueprint, ClusterSource } from '../../src/resources/resolved-spec.ts';
+import { resolveSpec } from '../../src/resources/resolve-spec.ts';
+import type { ClusterSource, ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import type { SetWish } from '../../src/resources/stateful-set.ts';
-import type { TlsBlueprint } from '../../src/resources/tls-mode.ts';
+import type { ResolvedTls } from '../../src/resources/tls-mode.ts';
 
 export function someSettings(fields: Partial<ResourceSettings> = {}): ResourceSettings {
   return {
@@ -29,21 +29,21 @@ export function aSource(spec: EtcdClusterSpec = {}, fields: Partial<ClusterSourc
 }
 
 /** A blueprint that can be built, or an assertion's error with the reason why not. */
-export function aBlueprint(
+export function aResolvedSpec(
   spec: EtcdClusterSpec = {},
   settings: Partial<ResourceSettings> = {},
   source: Partial<ClusterSource> = {},
-  tls?: TlsBlueprint,
-): Blueprint {
-  const blueprint = blueprintOf(aSource(spec, source), someSettings(settings), tls ?? 'plain');
-  if ('reason' in blueprint) {
-    throw new Error(`${blueprint.reason}: ${blueprint.message}`);
+  tls?: ResolvedTls,
+): ResolvedSpec {
+  const resolved = resolveSpec(aSource(spec, source), someSettings(settings), tls ?? 'plain');
+  if ('reason' in resolved) {
+    throw new Error(`${resolved.reason}: ${resolved.message}`);
   }
-  return blueprint;
+  return resolved;
 }
 
 /** Both sides over TLS, with certificates that the operator issues. */
-export const TLS: TlsBlueprint = {
+export const TLS: ResolvedTls = {
   client: 'tls',
   peer: 'tls',
   trust: { client: 'ab'.repeat(32), peer: 'cd'.repeat(32) },

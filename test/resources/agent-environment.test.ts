@@ -7,8 +7,8 @@ import { peerUrlOf } from '../../src/model/naming.ts';
 import { agentEnvironment } from '../../src/resources/agent-environment.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
 import { etcdContainer } from '../../src/resources/etcd-container.ts';
-import type { Blueprint } from '../../src/resources/resolved-spec.ts';
-import { aBlueprint, FULL_SPEC } from './a-blueprint.ts';
+import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
+import { aResolvedSpec, FULL_SPEC } from './a-blueprint.ts';
 
 const DOWNWARD: Readonly<Record<string, string>> = {
   'metadata.namespace': 'shop',
@@ -20,8 +20,8 @@ const DOWNWARD: Readonly<Record<string, string>> = {
 const sourceSchema = v.strictObject({ fieldRef: v.strictObject({ fieldPath: v.string() }) });
 
 /** The environment as the kubelet makes it for Pod `demo-2`. */
-function asInAPod(blueprint: Blueprint): Readonly<Record<string, string>> {
-  const entries = agentEnvironment(blueprint).map((each) => [each.name, textOf(each)]);
+function asInAPod(resolved: ResolvedSpec): Readonly<Record<string, string>> {
+  const entries = agentEnvironment(resolved).map((each) => [each.name, textOf(each)]);
   return { ...Object.fromEntries(entries), KUBERNETES_SERVICE_HOST: '10.96.0.1' };
 }
 
@@ -35,23 +35,23 @@ function textOf({ value, valueFrom }: EnvironmentVariable): string | undefined {
 
 describe('the agent’s environment', () => {
   it('is one the agent takes, and nothing in it is unknown to it', () => {
-    for (const blueprint of [aBlueprint(), aBlueprint(FULL_SPEC), aBlueprint({ version: '3.5.9' })]) {
-      const finding = readAgentConfig(asInAPod(blueprint));
+    for (const resolved of [aResolvedSpec(), aResolvedSpec(FULL_SPEC), aResolvedSpec({ version: '3.5.9' })]) {
+      const finding = readAgentConfig(asInAPod(resolved));
       assert.deepEqual(finding.ok ? [] : finding.problems, []);
     }
   });
 
   it('leads to the names, ports and paths of the other objects', () => {
-    const blueprint = aBlueprint(FULL_SPEC);
-    const finding = readAgentConfig(asInAPod(blueprint));
+    const resolved = aResolvedSpec(FULL_SPEC);
+    const finding = readAgentConfig(asInAPod(resolved));
     assert.ok(finding.ok);
     const { config } = finding;
     assert.equal(
       config.recordConfigMap,
-      formationConfigMap(blueprint, unformedRecord('u', blueprint.version)).metadata.name,
+      formationConfigMap(resolved, unformedRecord('u', resolved.version)).metadata.name,
     );
     assert.equal(peerUrlOf(config.names, 2), 'http://demo-2.demo-peer.shop.svc.cluster.local:2380');
-    const etcd = etcdContainer(blueprint);
+    const etcd = etcdContainer(resolved);
     assert.deepEqual(
       etcd.ports?.map(({ containerPort }) => containerPort),
       [config.names.clientPort, config.names.peerPort, config.metricsPort],
@@ -65,7 +65,7 @@ describe('the agent’s environment', () => {
   });
 
   it('has no variable twice', () => {
-    const names = agentEnvironment(aBlueprint()).map(({ name }) => name);
+    const names = agentEnvironment(aResolvedSpec()).map(({ name }) => name);
     assert.equal(new Set(names).size, names.length);
   });
 });

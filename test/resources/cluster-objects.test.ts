@@ -9,12 +9,12 @@ import { clusterObjects, surplusObjects } from '../../src/resources/cluster-obje
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
 import { selectorLabelsOf, selectorTextOf } from '../../src/resources/labels.ts';
 import { claimNameOf } from '../../src/resources/names.ts';
-import { blueprintOf } from '../../src/resources/resolve-spec.ts';
-import type { Blueprint } from '../../src/resources/resolved-spec.ts';
+import { resolveSpec } from '../../src/resources/resolve-spec.ts';
+import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import { clientService, peerService } from '../../src/resources/services.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
 import fc from '../support/fast-check.ts';
-import { aBlueprint, aWish, FULL_SPEC } from './a-blueprint.ts';
+import { aResolvedSpec, aWish, FULL_SPEC } from './a-blueprint.ts';
 import { anyIdentity, anySettings, anySpec } from './any-spec.ts';
 
 function kindsOf(objects: readonly AppliedObject[]): readonly string[] {
@@ -23,13 +23,13 @@ function kindsOf(objects: readonly AppliedObject[]): readonly string[] {
 
 describe('the objects of a cluster', () => {
   it('are what the operator’s client applies', () => {
-    const objects: readonly KubeObject[] = clusterObjects(aBlueprint(), aWish());
-    const set: KubeObject = statefulSet(aBlueprint(), aWish());
+    const objects: readonly KubeObject[] = clusterObjects(aResolvedSpec(), aWish());
+    const set: KubeObject = statefulSet(aResolvedSpec(), aWish());
     assert.deepEqual(objects.at(-1), set);
   });
 
   it('come in an order in which nothing misses another', () => {
-    assert.deepEqual(kindsOf(clusterObjects(aBlueprint(), aWish())), [
+    assert.deepEqual(kindsOf(clusterObjects(aResolvedSpec(), aWish())), [
       'ServiceAccount demo-agent',
       'Role demo-agent',
       'RoleBinding demo-agent',
@@ -44,7 +44,7 @@ describe('the objects of a cluster', () => {
   it('include what not every cluster wants, and say where it is not wanted', () => {
     const some = ['NetworkPolicy demo', 'CronJob demo-defrag'];
     const maintenance = { defrag: { schedule: '@weekly' } };
-    const [wanted, unwanted] = [aBlueprint({ ...FULL_SPEC, maintenance }), aBlueprint()];
+    const [wanted, unwanted] = [aResolvedSpec({ ...FULL_SPEC, maintenance }), aResolvedSpec()];
     const kinds = kindsOf(clusterObjects(wanted, aWish()));
     assert.deepEqual(
       some.filter((kind) => !kinds.includes(kind)),
@@ -55,23 +55,23 @@ describe('the objects of a cluster', () => {
   });
 
   it('are owned by the EtcdCluster, and by nobody where there is none', () => {
-    for (const { metadata } of clusterObjects(aBlueprint(FULL_SPEC), aWish())) {
+    for (const { metadata } of clusterObjects(aResolvedSpec(FULL_SPEC), aWish())) {
       assert.deepEqual(
         metadata.ownerReferences?.map(({ kind, name, controller }) => [kind, name, controller]),
         [['EtcdCluster', 'demo', true]],
       );
       assert.equal(metadata.labels['app.kubernetes.io/managed-by'], 'quorate');
     }
-    for (const { metadata } of clusterObjects(aBlueprint({}, {}, { uid: undefined }), aWish())) {
+    for (const { metadata } of clusterObjects(aResolvedSpec({}, {}, { uid: undefined }), aWish())) {
       assert.equal('ownerReferences' in metadata, false);
       assert.equal('app.kubernetes.io/managed-by' in metadata.labels, false);
     }
   });
 
   it('lie in the cluster’s namespace, or wherever they are applied', () => {
-    const namespaces = clusterObjects(aBlueprint(), aWish()).map(({ metadata }) => metadata.namespace);
+    const namespaces = clusterObjects(aResolvedSpec(), aWish()).map(({ metadata }) => metadata.namespace);
     assert.deepEqual(new Set(namespaces), new Set(['shop']));
-    const anywhere = clusterObjects(aBlueprint({}, {}, { namespace: undefined }), aWish());
+    const anywhere = clusterObjects(aResolvedSpec({}, {}, { namespace: undefined }), aWish());
     assert.ok(anywhere.every(({ metadata }) => !('namespace' in metadata)));
   });
 });
@@ -82,8 +82,8 @@ describe('the formation record', () => {
       ['3.5.35', 1],
       ['3.6.16', 8],
     ] as const) {
-      const blueprint = aBlueprint({ version });
-      const { data } = formationConfigMap(blueprint, unformedRecord('its-uid', blueprint.version));
+      const resolved = aResolvedSpec({ version });
+      const { data } = formationConfigMap(resolved, unformedRecord('its-uid', resolved.version));
       assert.deepEqual(parseFormationRecord(data['record'] ?? ''), {
         phase: 'Unformed',
         clusterUid: 'its-uid',
@@ -94,14 +94,14 @@ describe('the formation record', () => {
   });
 
   it('is never among what is applied again and again', () => {
-    const names = kindsOf(clusterObjects(aBlueprint(FULL_SPEC), aWish()));
+    const names = kindsOf(clusterObjects(aResolvedSpec(FULL_SPEC), aWish()));
     assert.ok(!names.includes('ConfigMap demo-formation'));
   });
 });
 
 describe('the agent’s role', () => {
   it('names every object, and lists or watches none', () => {
-    const { rules } = agentRole(aBlueprint());
+    const { rules } = agentRole(aResolvedSpec());
     assert.ok(rules.every(({ resourceNames }) => resourceNames.length > 0));
     const verbs = rules.flatMap((rule) => rule.verbs.map((verb) => `${verb} ${rule.resources}`));
     assert.deepEqual(verbs, ['get statefulsets', 'get configmaps', 'update configmaps', 'get pods']);
@@ -110,14 +110,14 @@ describe('the agent’s role', () => {
   it('lets the Job that defragments replace Pods whose volumes stay, and nobody else', () => {
     const maintenance = { defrag: { schedule: '@weekly' } };
     const evicts = (spec: EtcdClusterSpec): boolean =>
-      agentRole(aBlueprint(spec)).rules.some(({ resources }) => resources.includes('pods/eviction'));
+      agentRole(aResolvedSpec(spec)).rules.some(({ resources }) => resources.includes('pods/eviction'));
     assert.equal(evicts({ maintenance }), true);
     assert.equal(evicts({}), false);
     assert.equal(evicts({ maintenance, storage: { medium: 'Ephemeral', size: '1Gi' } }), false);
   });
 
   it('is the same for every size', () => {
-    const rules = [0, 1, 9].map((size) => JSON.stringify(agentRole(aBlueprint({ size })).rules));
+    const rules = [0, 1, 9].map((size) => JSON.stringify(agentRole(aResolvedSpec({ size })).rules));
     assert.equal(new Set(rules).size, 1);
     assert.match(rules[0] ?? '', /demo-8/);
   });
@@ -125,8 +125,8 @@ describe('the agent’s role', () => {
 
 describe('the Services', () => {
   it('publish members before they are ready, and clients only after', () => {
-    const { spec: peers } = peerService(aBlueprint());
-    const { spec: clients } = clientService(aBlueprint());
+    const { spec: peers } = peerService(aResolvedSpec());
+    const { spec: clients } = clientService(aResolvedSpec());
     assert.deepEqual([peers.clusterIP, peers.publishNotReadyAddresses], ['None', true]);
     assert.equal('publishNotReadyAddresses' in clients, false);
     assert.deepEqual(
@@ -136,18 +136,18 @@ describe('the Services', () => {
   });
 
   it('are of the given type and carry the given annotations, the clients’ alone', () => {
-    const blueprint = aBlueprint(FULL_SPEC);
-    assert.equal(clientService(blueprint).spec.type, 'NodePort');
-    assert.deepEqual(clientService(blueprint).metadata.annotations, {
+    const resolved = aResolvedSpec(FULL_SPEC);
+    assert.equal(clientService(resolved).spec.type, 'NodePort');
+    assert.deepEqual(clientService(resolved).metadata.annotations, {
       'example.com/dns': 'etcd.shop.example',
     });
-    assert.equal(peerService(blueprint).metadata.annotations, undefined);
+    assert.equal(peerService(resolved).metadata.annotations, undefined);
   });
 
   it('have the port, the class and the networks that are given', () => {
     const loadBalancerSourceRanges = ['192.0.2.0/24'];
     const { spec } = clientService(
-      aBlueprint({
+      aResolvedSpec({
         clientService: {
           type: 'LoadBalancer',
           nodePort: 32379,
@@ -163,7 +163,7 @@ describe('the Services', () => {
 
   it('are all of the given IP families', () => {
     const familiesOf = (spec: EtcdClusterSpec) =>
-      [peerService(aBlueprint(spec)), clientService(aBlueprint(spec))].map(
+      [peerService(aResolvedSpec(spec)), clientService(aResolvedSpec(spec))].map(
         ({ spec: { ipFamilies, ipFamilyPolicy } }) => [ipFamilies, ipFamilyPolicy],
       );
     const twice = (...one: readonly unknown[]) => [one, one];
@@ -178,18 +178,18 @@ describe('the Services', () => {
 });
 
 describe('whatever valid spec there is, its objects', () => {
-  const anyBlueprint: fc.Arbitrary<Blueprint> = fc
+  const anyResolvedSpec: fc.Arbitrary<ResolvedSpec> = fc
     .tuple(anyIdentity, anySpec, anySettings)
     .map(([identity, spec, settings]) => {
-      const blueprint = blueprintOf({ ...identity, spec }, settings, 'plain');
-      assert.ok(!('reason' in blueprint), JSON.stringify(blueprint));
-      return blueprint;
+      const resolved = resolveSpec({ ...identity, spec }, settings, 'plain');
+      assert.ok(!('reason' in resolved), JSON.stringify(resolved));
+      return resolved;
     });
-  const holds = (judge: (blueprint: Blueprint, objects: readonly AppliedObject[]) => void): void => {
+  const holds = (judge: (resolved: ResolvedSpec, objects: readonly AppliedObject[]) => void): void => {
     const replicas = fc.integer({ min: 0, max: 9 });
     fc.assert(
-      fc.property(anyBlueprint, replicas, (blueprint, count) =>
-        judge(blueprint, clusterObjects(blueprint, aWish({ replicas: count }))),
+      fc.property(anyResolvedSpec, replicas, (resolved, count) =>
+        judge(resolved, clusterObjects(resolved, aWish({ replicas: count }))),
       ),
     );
   };
@@ -216,9 +216,9 @@ describe('whatever valid spec there is, its objects', () => {
   });
 
   it('have a template in which every mount has its volume, and every port and variable its own name', () => {
-    holds((blueprint) => {
-      const { volumes, initContainers, containers } = statefulSet(blueprint, aWish()).spec.template.spec;
-      const claims = blueprint.spec.storage?.medium === 'Ephemeral' ? [] : ['data'];
+    holds((resolved) => {
+      const { volumes, initContainers, containers } = statefulSet(resolved, aWish()).spec.template.spec;
+      const claims = resolved.spec.storage?.medium === 'Ephemeral' ? [] : ['data'];
       const known = new Set([...volumes.map(({ name }) => name), ...claims]);
       const all = [...initContainers, ...containers];
       for (const { volumeMounts, env = [] } of all) {
@@ -231,9 +231,9 @@ describe('whatever valid spec there is, its objects', () => {
   });
 
   it('have the same template at every size', () => {
-    holds((blueprint) => {
+    holds((resolved) => {
       const at = (replicas: number): string => {
-        const resized = { ...blueprint, spec: { ...blueprint.spec, size: replicas } };
+        const resized = { ...resolved, spec: { ...resolved.spec, size: replicas } };
         return JSON.stringify(statefulSet(resized, aWish({ replicas })).spec.template);
       };
       assert.equal(new Set([0, 1, 3, 5, 7, 9].map(at)).size, 1);

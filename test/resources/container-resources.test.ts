@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { etcdResourcesOf } from '../../src/resources/container-resources.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
-import { aBlueprint } from './a-blueprint.ts';
+import { aResolvedSpec } from './a-blueprint.ts';
 
 describe('the resources of etcd’s container', () => {
   const defaults = { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '1000m', memory: '1Gi' } };
@@ -37,7 +37,7 @@ describe('the resources of etcd’s container', () => {
 
 describe('the resources of the containers beside it', () => {
   const limitsOf = (spec: EtcdClusterSpec, sidecarMode: 'native' | 'ordinary' = 'native') => {
-    const { initContainers, containers } = podTemplate(aBlueprint(spec, { sidecarMode })).spec;
+    const { initContainers, containers } = podTemplate(aResolvedSpec(spec, { sidecarMode })).spec;
     return Object.fromEntries(
       [...initContainers, ...containers]
         .filter(({ name }) => name !== 'etcd')

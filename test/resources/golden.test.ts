@@ -9,10 +9,10 @@ import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
-import type { TlsBlueprint } from '../../src/resources/tls-mode.ts';
-import { aBlueprint, aWish, FULL_SPEC, TLS } from './a-blueprint.ts';
+import type { ResolvedTls } from '../../src/resources/tls-mode.ts';
+import { aResolvedSpec, aWish, FULL_SPEC, TLS } from './a-blueprint.ts';
 
-const CASES: Readonly<Record<string, readonly [EtcdClusterSpec, Partial<ResourceSettings>?, TlsBlueprint?]>> =
+const CASES: Readonly<Record<string, readonly [EtcdClusterSpec, Partial<ResourceSettings>?, ResolvedTls?]>> =
   {
     'the defaults': [{}],
     'every field': [FULL_SPEC],
@@ -41,10 +41,10 @@ const YAML_STYLE = { lineWidth: 0, aliasDuplicateObjects: false };
 describe('the objects of a cluster', () => {
   for (const [title, [spec, settings, tls]] of Object.entries(CASES)) {
     it(`are those in the file: ${title}`, (context) => {
-      const blueprint = aBlueprint(spec, settings, {}, tls);
+      const resolved = aResolvedSpec(spec, settings, {}, tls);
       const objects = [
-        formationConfigMap(blueprint, unformedRecord('its-uid', blueprint.version)),
-        ...clusterObjects(blueprint, aWish({ replicas: spec.size ?? 3 })),
+        formationConfigMap(resolved, unformedRecord('its-uid', resolved.version)),
+        ...clusterObjects(resolved, aWish({ replicas: spec.size ?? 3 })),
       ];
       const path = join(import.meta.dirname, 'golden', `${title.replaceAll(' ', '-')}.yaml`);
       context.assert.fileSnapshot(objects, path, {

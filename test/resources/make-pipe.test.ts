@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { agentSidecar, pipeMaker } from '../../src/resources/agent-container.ts';
 import { GATE_PATH } from '../../src/resources/paths.ts';
 import { aGate } from '../support/a-gate.ts';
-import { aBlueprint, someSettings } from './a-blueprint.ts';
+import { aResolvedSpec, someSettings } from './a-blueprint.ts';
 
 const PIPE_MAKER = pipeMaker(someSettings(), { own: undefined, ofEtcd: undefined });
 
@@ -56,6 +56,6 @@ describe('the command that makes the pipe', () => {
 
   it('is the one that the sidecar runs', () => {
     const { command } = PIPE_MAKER;
-    assert.deepEqual(agentSidecar(aBlueprint()).lifecycle?.postStart, { exec: { command } });
+    assert.deepEqual(agentSidecar(aResolvedSpec()).lifecycle?.postStart, { exec: { command } });
   });
 });

@@ -9,11 +9,11 @@ import { INSTALL_FILE } from '../../scripts/chart/render-install.ts';
 import { networkPolicy } from '../../src/resources/network-policy.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
 import { PORTS } from '../../src/resources/ports.ts';
-import type { Blueprint } from '../../src/resources/resolved-spec.ts';
+import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import fc from '../support/fast-check.ts';
 import { isLetThrough, type NetworkPod } from '../support/network-verdict.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
-import { aBlueprint, TLS } from './a-blueprint.ts';
+import { aResolvedSpec, TLS } from './a-blueprint.ts';
 
 const OPERATOR = 'quorate-system';
 const SPEC = { security: { networkPolicy: true } };
@@ -24,8 +24,8 @@ const SETTINGS = {
   },
 };
 
-function memberOf(blueprint: Blueprint): NetworkPod {
-  return { namespace: blueprint.namespace ?? '', labels: podTemplate(blueprint).metadata.labels };
+function memberOf(resolved: ResolvedSpec): NetworkPod {
+  return { namespace: resolved.namespace ?? '', labels: podTemplate(resolved).metadata.labels };
 }
 
 /** As the chart renders its Pods. */
@@ -37,13 +37,13 @@ function operatorPod(): NetworkPod {
   return { namespace: OPERATOR, labels: Object(valueAt(deployment, 'spec.template.metadata.labels')) };
 }
 
-const PLAIN = aBlueprint(SPEC, SETTINGS);
+const PLAIN = aResolvedSpec(SPEC, SETTINGS);
 const MEMBER = memberOf(PLAIN);
 const PODS = {
-  'another member': memberOf(aBlueprint({ ...SPEC, version: '3.7.3' }, SETTINGS)),
+  'another member': memberOf(aResolvedSpec({ ...SPEC, version: '3.7.3' }, SETTINGS)),
   'the operator': operatorPod(),
-  'a member of another cluster': memberOf(aBlueprint(SPEC, SETTINGS, { name: 'other' })),
-  'a member of a namesake elsewhere': memberOf(aBlueprint(SPEC, SETTINGS, { namespace: 'elsewhere' })),
+  'a member of another cluster': memberOf(aResolvedSpec(SPEC, SETTINGS, { name: 'other' })),
+  'a member of a namesake elsewhere': memberOf(aResolvedSpec(SPEC, SETTINGS, { namespace: 'elsewhere' })),
   'who calls himself the operator': { ...operatorPod(), namespace: 'shop' },
   'another Pod of the operator’s namespace': { namespace: OPERATOR, labels: {} },
   'a Pod of the cluster that is no member': {
@@ -72,9 +72,9 @@ const REACHED: Readonly<Record<Who, readonly number[]>> = {
 /** Every port of a member, and one that none has. */
 const ALL_PORTS = [...Object.values(PORTS), 22];
 
-function reachedBy(who: NetworkPod, blueprint: Blueprint): readonly number[] {
-  const policy = networkPolicy(blueprint);
-  return ALL_PORTS.filter((port) => isLetThrough([policy], who, memberOf(blueprint), port));
+function reachedBy(who: NetworkPod, resolved: ResolvedSpec): readonly number[] {
+  const policy = networkPolicy(resolved);
+  return ALL_PORTS.filter((port) => isLetThrough([policy], who, memberOf(resolved), port));
 }
 
 const sorted = (ports: readonly number[]): readonly number[] => ports.toSorted();
@@ -83,7 +83,7 @@ describe('the NetworkPolicy of a cluster', () => {
   for (const who of Object.keys(PODS) as Who[]) {
     it(`lets ${who} reach ${sorted(REACHED[who]).join(', ')} and no other port`, () => {
       assert.deepEqual(
-        sorted(reachedBy(PODS[who], aBlueprint(SPEC, SETTINGS, {}, TLS))),
+        sorted(reachedBy(PODS[who], aResolvedSpec(SPEC, SETTINGS, {}, TLS))),
         sorted(REACHED[who]),
       );
       assert.deepEqual(
@@ -94,9 +94,9 @@ describe('the NetworkPolicy of a cluster', () => {
   }
 
   it('lets members alone reach agents where nobody knows from where the operator comes', () => {
-    const blueprint = aBlueprint(SPEC, { operator: undefined }, {}, TLS);
-    assert.deepEqual(sorted(reachedBy(PODS['the operator'], blueprint)), sorted(EVERYBODY));
-    assert.deepEqual(sorted(reachedBy(PODS['another member'], blueprint)), sorted(REACHED['another member']));
+    const resolved = aResolvedSpec(SPEC, { operator: undefined }, {}, TLS);
+    assert.deepEqual(sorted(reachedBy(PODS['the operator'], resolved)), sorted(EVERYBODY));
+    assert.deepEqual(sorted(reachedBy(PODS['another member'], resolved)), sorted(REACHED['another member']));
   });
 
   it('lets nobody reach peers and agents by labels that anybody may give, but by those of a member', () => {

@@ -5,30 +5,30 @@ import type { PassThrough } from '../../src/api/types/kubernetes.ts';
 import { agentRoleBinding } from '../../src/resources/agent-role.ts';
 import { POD_MERGE_KEYS } from '../../src/resources/pod-merge-keys.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
-import { blueprintOf } from '../../src/resources/resolve-spec.ts';
+import { resolveSpec } from '../../src/resources/resolve-spec.ts';
 import { strategicMerge } from '../../src/resources/strategic-merge.ts';
 import fc from '../support/fast-check.ts';
 import { withAnyPart } from '../support/wrong-types.ts';
-import { aBlueprint, aSource, someSettings, TLS } from './a-blueprint.ts';
+import { aResolvedSpec, aSource, someSettings, TLS } from './a-blueprint.ts';
 import { PIECES, REFUSED_PIECES } from './pod-pieces.ts';
 
 const withPiece = (spec: PassThrough): EtcdClusterSpec => ({ podTemplate: { spec } });
-const podOf = (piece: PassThrough) => podTemplate(aBlueprint(withPiece(piece))).spec;
+const podOf = (piece: PassThrough) => podTemplate(aResolvedSpec(withPiece(piece))).spec;
 
 function refusalOf(spec: EtcdClusterSpec): string | undefined {
-  const blueprint = blueprintOf(aSource(spec), someSettings(), 'plain');
-  return 'reason' in blueprint ? `${blueprint.reason}: ${blueprint.message}` : undefined;
+  const resolved = resolveSpec(aSource(spec), someSettings(), 'plain');
+  return 'reason' in resolved ? `${resolved.reason}: ${resolved.message}` : undefined;
 }
 
 describe('a piece of a Pod’s spec', () => {
   for (const [title, piece] of Object.entries(PIECES)) {
     it(`is taken with TLS, too: ${title}`, () => {
-      assert.ok(podTemplate(aBlueprint(withPiece(piece), {}, {}, TLS)).spec.containers.length > 0);
+      assert.ok(podTemplate(aResolvedSpec(withPiece(piece), {}, {}, TLS)).spec.containers.length > 0);
     });
   }
 
   it('changes nothing where it says nothing', () => {
-    assert.deepEqual(podOf({}), podTemplate(aBlueprint()).spec);
+    assert.deepEqual(podOf({}), podTemplate(aResolvedSpec()).spec);
   });
 
   it('puts new containers before those that are there, whose order stays', () => {
@@ -44,12 +44,12 @@ describe('a piece of a Pod’s spec', () => {
   });
 
   it('may name another ServiceAccount, which gets what agents may do', () => {
-    const binding = agentRoleBinding(aBlueprint(withPiece({ serviceAccountName: 'cloud' })));
+    const binding = agentRoleBinding(aResolvedSpec(withPiece({ serviceAccountName: 'cloud' })));
     assert.deepEqual(
       binding.subjects.map(({ name }) => name),
       ['demo-agent', 'cloud'],
     );
-    assert.equal(agentRoleBinding(aBlueprint()).subjects.length, 1);
+    assert.equal(agentRoleBinding(aResolvedSpec()).subjects.length, 1);
   });
 });
 

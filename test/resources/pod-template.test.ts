@@ -5,7 +5,7 @@ import { AGENT_CONTAINER } from '../../src/resources/agent-container.ts';
 import { ETCD_CONTAINER } from '../../src/resources/etcd-container.ts';
 import { type PodTemplate, podTemplate } from '../../src/resources/pod-template.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
-import { aBlueprint, aWish, FULL_SPEC } from './a-blueprint.ts';
+import { aResolvedSpec, aWish, FULL_SPEC } from './a-blueprint.ts';
 
 /** A change of it restarts every member of every cluster at the next upgrade of the operator. */
 const GOLDEN_HASH = 'd0ff38c51b4fb868';
@@ -15,7 +15,7 @@ function hashOf(template: PodTemplate): string {
 }
 
 function hashForSize(size: number): string {
-  return hashOf(statefulSet(aBlueprint({ size }), aWish({ replicas: size })).spec.template);
+  return hashOf(statefulSet(aResolvedSpec({ size }), aWish({ replicas: size })).spec.template);
 }
 
 describe('the Pod template', () => {
@@ -25,7 +25,7 @@ describe('the Pod template', () => {
   });
 
   it('is the same while nothing but the cluster around it changes', () => {
-    const before = hashOf(podTemplate(aBlueprint()));
+    const before = hashOf(podTemplate(aResolvedSpec()));
     for (const spec of [
       { pause: true },
       { clientService: { type: 'LoadBalancer' } },
@@ -34,17 +34,17 @@ describe('the Pod template', () => {
       { maintenance: { defrag: { freeRatio: 0.5 } } },
       { recovery: { generation: 2, from: 'Survivor' } },
     ] as const) {
-      assert.equal(hashOf(podTemplate(aBlueprint(spec))), before, JSON.stringify(spec));
+      assert.equal(hashOf(podTemplate(aResolvedSpec(spec))), before, JSON.stringify(spec));
     }
   });
 
   it('changes with etcd’s options, which every member gets at its turn', () => {
-    const template = podTemplate(aBlueprint({ etcd: { snapshotCount: 5000 } }));
+    const template = podTemplate(aResolvedSpec({ etcd: { snapshotCount: 5000 } }));
     assert.notEqual(hashOf(template), GOLDEN_HASH);
   });
 
   it('starts the agent first and etcd after it, by a sidecar of Kubernetes’ own', () => {
-    const { initContainers, containers } = podTemplate(aBlueprint()).spec;
+    const { initContainers, containers } = podTemplate(aResolvedSpec()).spec;
     assert.deepEqual(
       initContainers.map(({ name, restartPolicy }) => [name, restartPolicy]),
       [[AGENT_CONTAINER, 'Always']],
@@ -59,7 +59,7 @@ describe('the Pod template', () => {
   });
 
   it('makes the pipe before both where there are no such sidecars', () => {
-    const { initContainers, containers } = podTemplate(aBlueprint({}, { sidecarMode: 'ordinary' })).spec;
+    const { initContainers, containers } = podTemplate(aResolvedSpec({}, { sidecarMode: 'ordinary' })).spec;
     assert.deepEqual(
       initContainers.map(({ name, restartPolicy }) => [name, restartPolicy]),
       [['gate', undefined]],
@@ -73,7 +73,7 @@ describe('the Pod template', () => {
 
   it('gives the agent’s container the token, and no other', () => {
     for (const sidecarMode of ['native', 'ordinary'] as const) {
-      const { spec } = podTemplate(aBlueprint({}, { sidecarMode }));
+      const { spec } = podTemplate(aResolvedSpec({}, { sidecarMode }));
       assert.equal(spec.automountServiceAccountToken, false);
       const holders = [...spec.initContainers, ...spec.containers].filter(({ volumeMounts }) =>
         volumeMounts.some(({ name }) => name === 'api-access'),
@@ -86,7 +86,7 @@ describe('the Pod template', () => {
   });
 
   it('shares the directory of the pipe, never the pipe alone', () => {
-    const { spec } = podTemplate(aBlueprint());
+    const { spec } = podTemplate(aResolvedSpec());
     const mounts = [...spec.initContainers, ...spec.containers].flatMap(({ volumeMounts }) => volumeMounts);
     const gates = mounts.filter(({ name }) => name === 'gate');
     assert.equal(gates.length, 2);
@@ -94,7 +94,7 @@ describe('the Pod template', () => {
   });
 
   it('lays the given security context over its own', () => {
-    const { securityContext } = podTemplate(aBlueprint(FULL_SPEC)).spec;
+    const { securityContext } = podTemplate(aResolvedSpec(FULL_SPEC)).spec;
     assert.deepEqual(securityContext, {
       runAsNonRoot: true,
       runAsUser: 1001,
@@ -107,7 +107,7 @@ describe('the Pod template', () => {
 
   it('passes on everything else that is given', () => {
     const given = FULL_SPEC.podTemplate ?? {};
-    const { spec, metadata } = podTemplate(aBlueprint(FULL_SPEC));
+    const { spec, metadata } = podTemplate(aResolvedSpec(FULL_SPEC));
     assert.equal(spec.nodeSelector, given.nodeSelector);
     assert.equal(spec.affinity, given.affinity);
     assert.equal(spec.tolerations, given.tolerations);
@@ -122,13 +122,13 @@ describe('the Pod template', () => {
 
   it('keeps the labels by which Pods are found, whatever is given', () => {
     const labels = { 'app.kubernetes.io/instance': 'other', team: 'shop' };
-    const { metadata } = podTemplate(aBlueprint({ podTemplate: { metadata: { labels } } }));
+    const { metadata } = podTemplate(aResolvedSpec({ podTemplate: { metadata: { labels } } }));
     assert.equal(metadata.labels['app.kubernetes.io/instance'], 'demo');
     assert.equal(metadata.labels['team'], 'shop');
   });
 
   it('spreads its Pods over nodes and zones, and never leaves one out for it', () => {
-    const { affinity, topologySpreadConstraints } = podTemplate(aBlueprint()).spec;
+    const { affinity, topologySpreadConstraints } = podTemplate(aResolvedSpec()).spec;
     const text = JSON.stringify([affinity, topologySpreadConstraints]);
     assert.match(text, /preferredDuringScheduling/);
     assert.doesNotMatch(text, /requiredDuringScheduling|DoNotSchedule/);

@@ -3,18 +3,18 @@ import { describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
 import type { Problem } from '../../src/model/problem.ts';
-import { blueprintOf } from '../../src/resources/resolve-spec.ts';
-import { aBlueprint, aSource, someSettings } from './a-blueprint.ts';
+import { resolveSpec } from '../../src/resources/resolve-spec.ts';
+import { aResolvedSpec, aSource, someSettings } from './a-blueprint.ts';
 
 function problemOf(spec: EtcdClusterSpec): Problem {
-  const blueprint = blueprintOf(aSource(spec), someSettings(), 'plain');
-  assert.ok('reason' in blueprint);
-  return blueprint;
+  const resolved = resolveSpec(aSource(spec), someSettings(), 'plain');
+  assert.ok('reason' in resolved);
+  return resolved;
 }
 
 describe('a blueprint', () => {
   it('has a default for everything', () => {
-    const { image, options, names } = aBlueprint();
+    const { image, options, names } = aResolvedSpec();
     assert.equal(image, `quay.io/coreos/etcd:v${DEFAULT_ETCD_VERSION}`);
     assert.equal(options, '{}');
     assert.deepEqual(names, {
@@ -44,13 +44,13 @@ describe('a blueprint', () => {
     ['registry.example/not-bitnami-at-all', '3.6.16', 'registry.example/not-bitnami-at-all:v3.6.16'],
   ] as const) {
     it(`names the tag that ${repository} has for ${version}`, () => {
-      assert.equal(aBlueprint({ repository, version }).image, image);
+      assert.equal(aResolvedSpec({ repository, version }).image, image);
     });
   }
 
   it('takes a whole reference as it is', () => {
     const image = `registry.example:5000/mirror/etcd@sha256:${'0a'.repeat(32)}`;
-    assert.equal(aBlueprint({ image, version: '3.5.35' }).image, image);
+    assert.equal(aResolvedSpec({ image, version: '3.5.35' }).image, image);
   });
 
   for (const [repository, what] of [
@@ -82,8 +82,8 @@ describe('a blueprint', () => {
   });
 
   it('has the same text for the same options, in whatever order they were written', () => {
-    const one = aBlueprint({ etcd: { extraArgs: { 'max-wals': '3', cors: '*' }, snapshotCount: 7 } });
-    const other = aBlueprint({ etcd: { snapshotCount: 7, extraArgs: { cors: '*', 'max-wals': '3' } } });
+    const one = aResolvedSpec({ etcd: { extraArgs: { 'max-wals': '3', cors: '*' }, snapshotCount: 7 } });
+    const other = aResolvedSpec({ etcd: { snapshotCount: 7, extraArgs: { cors: '*', 'max-wals': '3' } } });
     assert.equal(one.options, other.options);
   });
 });

@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import { blockToTry, namesOf, pathsOf } from '../../src/playground/local/cluster-layout.ts';
 import { agentCommand, etcdCommand } from '../../src/playground/local/pod-commands.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
-import { aBlueprint, aWish } from './a-blueprint.ts';
+import { aResolvedSpec, aWish } from './a-blueprint.ts';
 
 const PASSWORD = 'correct-horse-battery-staple';
 
@@ -12,7 +12,7 @@ it('a password in the environment of a Pod stays there: no command, label or ann
     { name: 'PASSWORD', value: PASSWORD },
     { name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'shop', key: 'token' } } },
   ];
-  const objects = clusterObjects(aBlueprint({ podTemplate: { env } }), aWish());
+  const objects = clusterObjects(aResolvedSpec({ podTemplate: { env } }), aWish());
   const found = objects.flatMap((object) => placesOf(object, PASSWORD, object.kind));
   assert.ok(found.length > 0, 'it was planted');
   for (const place of found) {

@@ -5,17 +5,17 @@ import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
 import {
   PLAIN,
-  type TlsBlueprint,
+  type ResolvedTls,
   type TlsMode,
   tlsAnnotationOf,
   tlsModeIn,
 } from '../../src/resources/tls-mode.ts';
-import { aBlueprint, aWish, TLS } from './a-blueprint.ts';
+import { aResolvedSpec, aWish, TLS } from './a-blueprint.ts';
 
 const SPEC = { security: { tls: {} } };
 
-function environmentOf(tls: TlsBlueprint): Readonly<Record<string, string | undefined>> {
-  const { initContainers } = podTemplate(aBlueprint(SPEC, {}, {}, tls)).spec;
+function environmentOf(tls: ResolvedTls): Readonly<Record<string, string | undefined>> {
+  const { initContainers } = podTemplate(aResolvedSpec(SPEC, {}, {}, tls)).spec;
   const env = initContainers[0]?.env ?? [];
   return Object.fromEntries(env.map((each) => [each.name, 'value' in each ? each.value : undefined]));
 }
@@ -38,7 +38,7 @@ describe('TLS in the Pods', () => {
 
   it('mounts no Secret that is somebody else’s, neither in Pods nor in Jobs', () => {
     const mode = { ...TLS, aside: ['demo-server-tls'] };
-    const mounted = [podTemplate(aBlueprint(SPEC, {}, {}, mode)).spec, tlsVolumes('demo', mode)];
+    const mounted = [podTemplate(aResolvedSpec(SPEC, {}, {}, mode)).spec, tlsVolumes('demo', mode)];
     for (const each of mounted) {
       const names = new Set(JSON.stringify(each).match(/demo-(server|agent)-tls[a-z-]*/g));
       assert.deepEqual([...names].toSorted(), ['demo-agent-tls', 'demo-server-tls-quorate']);
@@ -46,7 +46,7 @@ describe('TLS in the Pods', () => {
   });
 
   it('gives the agents’ certificate to no etcd, and the CA’s key to nobody', () => {
-    const template = podTemplate(aBlueprint(SPEC, {}, {}, TLS));
+    const template = podTemplate(aResolvedSpec(SPEC, {}, {}, TLS));
     const [etcd] = template.spec.containers;
     assert.deepEqual(
       etcd?.volumeMounts.map(({ name }) => name).filter((name) => name.startsWith('tls-')),
@@ -75,18 +75,18 @@ describe('TLS in the Pods', () => {
 
   it('restarts members when whom they trust changes, and for no new certificate', () => {
     const template = (peer: string) =>
-      JSON.stringify(podTemplate(aBlueprint(SPEC, {}, {}, { ...TLS, trust: { ...TLS.trust, peer } })));
+      JSON.stringify(podTemplate(aResolvedSpec(SPEC, {}, {}, { ...TLS, trust: { ...TLS.trust, peer } })));
     assert.notEqual(template('a'), template('b'));
     assert.ok(!template('a').includes('serial'));
   });
 
   it('asks the agent whether etcd has started, since a kubelet cannot ask etcd', () => {
-    const { startupProbe } = podTemplate(aBlueprint(SPEC, {}, {}, TLS)).spec.containers[0] ?? {};
+    const { startupProbe } = podTemplate(aResolvedSpec(SPEC, {}, {}, TLS)).spec.containers[0] ?? {};
     assert.deepEqual(startupProbe, { ...startupProbe, httpGet: { path: '/started', port: 2382 } });
   });
 
   it('changes nothing about a cluster that speaks plain text', () => {
-    const objects = clusterObjects(aBlueprint(), aWish());
+    const objects = clusterObjects(aResolvedSpec(), aWish());
     assert.doesNotMatch(JSON.stringify(objects), /tls|TLS|2383|https/);
   });
 });

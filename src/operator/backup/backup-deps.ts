@@ -6,7 +6,7 @@ import { failureText } from '../../adapters/kube/outcome.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
-import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
+import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
 import type { KeptBackup } from '../../resources/read/read-backup.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -22,7 +22,7 @@ export type BackupOptions = {
   readonly writer: ObjectWriter;
   readonly settings: ResourceSettings;
   /** Returns the cluster `namespace/name` if it can be backed up. */
-  readonly clusterOf: (key: string) => BackupBlueprint['cluster'] | undefined;
+  readonly clusterOf: (key: string) => ResolvedBackup['cluster'] | undefined;
   /** Returns the cached mark of a CronJob, ServiceAccount, Role or RoleBinding. */
   readonly childOf: (type: ResourceType, namespace: string, name: string) => LiveMark | undefined;
   /** Receives the health of each schedule, for the status and the metrics of its cluster. */

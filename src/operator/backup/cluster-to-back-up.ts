@@ -1,8 +1,8 @@
 import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { RestoreRecord } from '../../model/restore-record.ts';
-import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
-import { blueprintOf } from '../../resources/resolve-spec.ts';
+import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
+import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import { specOfVersion } from '../../resources/spec-of-version.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
@@ -11,7 +11,7 @@ import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 export function clusterToBackUp(
   observed: ClusterObservation | undefined,
   settings: ResourceSettings,
-): BackupBlueprint['cluster'] | undefined {
+): ResolvedBackup['cluster'] | undefined {
   if (observed === undefined || observed.record.kind !== 'present' || observed.statefulSet === undefined) {
     return undefined;
   }
@@ -22,8 +22,8 @@ export function clusterToBackUp(
   }
   const { namespace } = observed;
   const spec = specOfVersion(cluster.spec, version, statefulSet.templateImage);
-  const blueprint = blueprintOf({ name, namespace, uid, spec }, settings, 'plain');
-  return 'reason' in blueprint
+  const resolved = resolveSpec({ name, namespace, uid, spec }, settings, 'plain');
+  return 'reason' in resolved
     ? undefined
     : {
         name,
@@ -38,7 +38,7 @@ export function clusterToBackUp(
         tls: statefulSet.tls,
         podTemplate: cluster.spec.podTemplate,
         resources: cluster.spec.resources,
-        image: blueprint.image,
+        image: resolved.image,
         volumeSize: String(volumeSizeOf(cluster.spec.storage)),
         storageClassName: storageClassOf(cluster.spec.storage),
       };

@@ -1,7 +1,7 @@
 /** Gathers the facts from which the health of a schedule is derived. */
 
 import { archiveNameOf } from '../../resources/backup/archive-deployment.ts';
-import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
+import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
 import { drillNameOf } from '../../resources/backup/drill-job.ts';
 import { CRON_JOB } from '../../resources/kinds.ts';
 import type { KeptBackup } from '../../resources/read/read-backup.ts';
@@ -15,7 +15,7 @@ import { archivePodProblem, isFinishedJob, jobProblem, stuckObjects } from './wo
 
 type Scene = {
   readonly backup: KeptBackup & { readonly spec: ScheduleFacts['spec'] };
-  readonly cluster: BackupBlueprint['cluster'];
+  readonly cluster: ResolvedBackup['cluster'];
   readonly workloads: Workloads;
   readonly memory: ScheduleMemory;
   readonly needsCheck: boolean;

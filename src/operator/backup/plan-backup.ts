@@ -4,7 +4,7 @@ import { timeSpanMs } from '../../api/time-span.ts';
 import { transitionTime } from '../../api/transition-time.ts';
 import type { BackupPhase, EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Problem } from '../../model/problem.ts';
-import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
+import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
 import type { KeptBackup } from '../../resources/read/read-backup.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { failedAttemptOf } from './failed-attempt.ts';
@@ -23,7 +23,7 @@ export type ObservedBackup = Pick<
   /** Whether the Job of a schedule created this object, and so is its Job. */
   readonly isCarriedOut: boolean;
   /** Undefined if the cluster cannot be backed up yet. */
-  readonly cluster: BackupBlueprint['cluster'] | undefined;
+  readonly cluster: ResolvedBackup['cluster'] | undefined;
 };
 
 type BackupPlan =
@@ -31,7 +31,7 @@ type BackupPlan =
   | { readonly kind: 'finished'; readonly deleteAtMs?: number }
   | { readonly kind: 'wait' }
   | { readonly kind: 'report'; readonly status: EtcdBackupStatus }
-  | { readonly kind: 'start'; readonly cluster: BackupBlueprint['cluster'] }
+  | { readonly kind: 'start'; readonly cluster: ResolvedBackup['cluster'] }
   | { readonly kind: 'delete' };
 
 /** The cache of Jobs may lag behind that of EtcdBackups. */

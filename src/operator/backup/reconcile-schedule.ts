@@ -8,7 +8,7 @@ import type { Problem } from '../../model/problem.ts';
 import type { AppliedObject } from '../../resources/applied-object.ts';
 import { archiveDeployment, archiveNameOf } from '../../resources/backup/archive-deployment.ts';
 import { backupAccess } from '../../resources/backup/backup-access.ts';
-import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
+import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
 import { isPaused } from '../../resources/backup/backup-blueprint.ts';
 import { backupCronJob } from '../../resources/backup/backup-job.ts';
 import { STATUS_OWNERS } from '../../resources/backup/backup-order.ts';
@@ -38,7 +38,7 @@ import {
 import { isFinishedJob } from './workload-problems.ts';
 
 type Schedule = KeptBackup & { readonly spec: ScheduleFacts['spec'] };
-type Cluster = BackupBlueprint['cluster'];
+type Cluster = ResolvedBackup['cluster'];
 
 const SLOW_POLL_MS = 30_000;
 
@@ -99,8 +99,8 @@ async function applyAndJudge(
       clusterMissing(backup.spec)
     );
   }
-  const blueprint = { backup, cluster, settings: deps.settings };
-  const objects = objectsOf(blueprint, backup.spec.schedule);
+  const resolved = { backup, cluster, settings: deps.settings };
+  const objects = objectsOf(resolved, backup.spec.schedule);
   const digest = createHash('sha256').update(JSON.stringify(objects)).digest('base64');
   if (memory.desired?.digest !== digest) {
     await removeUndesired(deps, backup, signal);
@@ -109,11 +109,11 @@ async function applyAndJudge(
   // The archive reports the catalog itself.
   const needsCheck =
     backup.spec.continuous === undefined &&
-    !isPaused(blueprint) &&
+    !isPaused(resolved) &&
     currentCatalog(backup, cluster) === undefined;
   const check = await currentCheck(
     deps,
-    needsCheck ? checkJob(blueprint) : undefined,
+    needsCheck ? checkJob(resolved) : undefined,
     backup,
     workloads,
     signal,
@@ -121,11 +121,11 @@ async function applyAndJudge(
   const rejection = await applyOwned(
     deps,
     backup,
-    [...objects, ...(needsCheck ? [checkJob(blueprint)] : [])],
+    [...objects, ...(needsCheck ? [checkJob(resolved)] : [])],
     workloads,
     signal,
   );
-  if (isPaused(blueprint)) {
+  if (isPaused(resolved)) {
     return rejection;
   }
   const facts = await observeSchedule(
@@ -137,13 +137,13 @@ async function applyAndJudge(
   return rejection ?? Object.values(memory.problems).find((problem) => problem !== undefined);
 }
 
-function objectsOf(blueprint: BackupBlueprint, schedule: string): readonly AppliedObject[] {
-  const { continuous, drill } = blueprint.backup.spec;
+function objectsOf(resolved: ResolvedBackup, schedule: string): readonly AppliedObject[] {
+  const { continuous, drill } = resolved.backup.spec;
   return [
-    ...backupAccess(blueprint),
-    backupCronJob(blueprint, schedule),
-    ...(continuous === undefined ? [] : [archiveDeployment(blueprint)]),
-    ...(drill === undefined ? [] : [drillCronJob(blueprint, drill.schedule)]),
+    ...backupAccess(resolved),
+    backupCronJob(resolved, schedule),
+    ...(continuous === undefined ? [] : [archiveDeployment(resolved)]),
+    ...(drill === undefined ? [] : [drillCronJob(resolved, drill.schedule)]),
   ];
 }
 

@@ -46,11 +46,11 @@ export async function reconcileSingle(
     cluster: deps.clusterOf(`${namespace}/${spec.clusterName}`),
   });
   if (plan.kind === 'start') {
-    const blueprint = { backup, cluster: plan.cluster, settings: deps.settings };
+    const resolved = { backup, cluster: plan.cluster, settings: deps.settings };
     const rejection = await applyOwned(
       deps,
       backup,
-      [...backupAccess(blueprint), backupJob(blueprint)],
+      [...backupAccess(resolved), backupJob(resolved)],
       workloads,
       signal,
     );

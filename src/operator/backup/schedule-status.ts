@@ -7,12 +7,12 @@ import type { BackupCatalog } from '../../api/types/backup-catalog.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import type { Problem } from '../../model/problem.ts';
-import type { BackupBlueprint } from '../../resources/backup/backup-blueprint.ts';
+import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
 import type { ObservedSchedule } from '../../resources/read/observed-cluster.ts';
 import type { KeptBackup } from '../../resources/read/read-backup.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 
-type Cluster = Pick<BackupBlueprint['cluster'], 'uid' | 'createdAtMs' | 'isHibernated'>;
+type Cluster = Pick<ResolvedBackup['cluster'], 'uid' | 'createdAtMs' | 'isHibernated'>;
 
 const MESSAGE_CHARS_MAX = 1_024;
 

@@ -3,7 +3,7 @@
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ConditionReason } from '../../api/condition-reasons.ts';
 import type { Problem } from '../../model/problem.ts';
-import { blueprintOf } from '../../resources/resolve-spec.ts';
+import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { readinessDoubtedUntilMs } from './members/member-health.ts';
@@ -142,8 +142,8 @@ function whyUnbuildable(
   { name, namespace, uid, cluster: { spec } }: ClusterObservation,
   settings: ResourceSettings,
 ): Problem<ConditionReason> | undefined {
-  const blueprint = blueprintOf({ name, namespace, uid, spec }, settings, 'plain');
-  return 'reason' in blueprint ? blueprint : undefined;
+  const resolved = resolveSpec({ name, namespace, uid, spec }, settings, 'plain');
+  return 'reason' in resolved ? resolved : undefined;
 }
 
 function isOneSpec(one: ClusterObservation, other: ClusterObservation): boolean {

@@ -5,12 +5,12 @@ import type { Progress, RestoreFacts, StoredState } from '../../model/restore/fa
 import type { Transaction } from '../../model/restore-record.ts';
 import { readBackup } from '../../resources/read/read-backup.ts';
 import { type CachedRestore, isFinished } from '../../resources/read/read-restore.ts';
-import type { RestoreBlueprint } from '../../resources/restore/restore-job.ts';
+import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
 import { occasionOf } from '../backup/judge-last-backup.ts';
 import { makeLastBackup } from '../backup/make-last-backup.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { clusterFactsOf } from './cluster-facts.ts';
-import { restoreBlueprint } from './job-blueprint.ts';
+import { resolveRestore } from './job-blueprint.ts';
 import { nameConflictOf, requestOf } from './request-of.ts';
 import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
 import { observeRestoreJob } from './restore-jobs.ts';
@@ -19,7 +19,7 @@ import { type ChosenBackup, chosenBackup } from './restore-source-of.ts';
 export type Gathered = {
   readonly facts: RestoreFacts;
   /** The object of the running restore, and its Job or the reason why none can be built. */
-  readonly running?: { readonly restore: CachedRestore; readonly blueprint: RestoreBlueprint | string };
+  readonly running?: { readonly restore: CachedRestore; readonly resolved: ResolvedRestore | string };
 };
 
 type Scene = {
@@ -51,16 +51,16 @@ export async function gatherFacts(deps: RestoreDeps, scene: Scene, signal: Abort
   }
   const source = backups[index] ?? sourceOf(active, stored);
   const { settings } = deps;
-  const blueprint =
-    typeof source === 'string' ? source : restoreBlueprint({ restore, active, observed, source, settings });
+  const resolved =
+    typeof source === 'string' ? source : resolveRestore({ restore, active, observed, source, settings });
   return {
     facts: {
       ...facts,
-      job: await observeRestoreJob(deps, { restore, active, blueprint }, signal),
+      job: await observeRestoreJob(deps, { restore, active, resolved }, signal),
       isSafetyBackupRunning:
         !restore.isDeleted && (await isSafetyBackupRunning(deps, observed, active, signal)),
     },
-    running: { restore, blueprint },
+    running: { restore, resolved },
   };
 }
 

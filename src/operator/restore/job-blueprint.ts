@@ -6,9 +6,9 @@ import type { Transaction } from '../../model/restore-record.ts';
 import { memberHostOf, objectNamesOf } from '../../resources/names.ts';
 import { PORTS } from '../../resources/ports.ts';
 import type { CachedRestore } from '../../resources/read/read-restore.ts';
-import { blueprintOf } from '../../resources/resolve-spec.ts';
+import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
-import type { RestoreBlueprint } from '../../resources/restore/restore-job.ts';
+import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
 import { specOfVersion } from '../../resources/spec-of-version.ts';
 import { PLAIN, type TlsMode } from '../../resources/tls-mode.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
@@ -25,20 +25,20 @@ type BlueprintSource = {
 };
 
 /** A sentence where nothing can be built from the spec of the cluster. */
-export function restoreBlueprint({
+export function resolveRestore({
   restore: { spec, uid: restoreUid, name: restoreName, generation },
   active,
   observed,
   source: chosen,
   settings,
-}: BlueprintSource): RestoreBlueprint | string {
+}: BlueprintSource): ResolvedRestore | string {
   const { name, namespace, uid, statefulSet, cluster } = observed;
   const { security, storage, podTemplate, version } = cluster.spec;
   // A new cluster has no Pods yet; it gets what it asks for.
   const tls = statefulSet?.tls ?? (security?.tls?.enabled === true ? ENCRYPTED : PLAIN);
   const running = statefulSet?.templateVersion;
   const runs = running === undefined ? (version ?? DEFAULT_ETCD_VERSION) : formatEtcdVersion(running);
-  const blueprint = blueprintOf(
+  const resolved = resolveSpec(
     {
       name,
       namespace,
@@ -51,8 +51,8 @@ export function restoreBlueprint({
     settings,
     'plain',
   );
-  if ('reason' in blueprint) {
-    return blueprint.message;
+  if ('reason' in resolved) {
+    return resolved.message;
   }
   const memberName = 'survivor' in chosen ? chosen.survivor : podNameOf(name, 0);
   const host = memberHostOf(objectNamesOf(name), memberName, namespace, settings.clusterDomain);
@@ -89,7 +89,7 @@ export function restoreBlueprint({
     },
     cluster: {
       name,
-      image: blueprint.image,
+      image: resolved.image,
       tls,
       podTemplate,
       resources: cluster.spec.resources,

@@ -128,6 +128,6 @@ async function applyJobAction(
   if (running !== undefined && action.kind === 'stop-job') {
     await stopJob(deps, running.restore, signal);
   }
-  const problem = action.kind === 'start-job' ? await startJob(deps, running?.blueprint, signal) : undefined;
+  const problem = action.kind === 'start-job' ? await startJob(deps, running?.resolved, signal) : undefined;
   return { reason: 'PodWaits', message: problem ?? 'Starting the restore Job.' };
 }

@@ -11,7 +11,7 @@ import { REVISION_MARGIN } from '../../model/revision-bump.ts';
 import { appliedKindOf, JOB } from '../../resources/kinds.ts';
 import type { CachedRestore } from '../../resources/read/read-restore.ts';
 import {
-  type RestoreBlueprint,
+  type ResolvedRestore,
   restoreJobNameOf,
   restoreObjects,
   TARGET_ANNOTATION,
@@ -24,7 +24,7 @@ import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
 type JobSubject = {
   readonly restore: CachedRestore;
   readonly active: Transaction;
-  readonly blueprint: RestoreBlueprint | string;
+  readonly resolved: ResolvedRestore | string;
 };
 
 /** A Job creates one Pod for each attempt. */
@@ -65,13 +65,13 @@ export async function observeRestoreJob(
   );
 }
 
-function isObsolete(job: LiveObject, { restore, active, blueprint }: JobSubject): boolean {
+function isObsolete(job: LiveObject, { restore, active, resolved }: JobSubject): boolean {
   const target = job.metadata.annotations?.[TARGET_ANNOTATION];
   // A Job of format 1 has no annotation. Once its data is offered to the seed, it may keep serving.
   const isForAnotherTarget =
     target === undefined
       ? active.cutover === undefined
-      : typeof blueprint !== 'string' && target !== targetDigestOf(blueprint);
+      : typeof resolved !== 'string' && target !== targetDigestOf(resolved);
   const isLeaving = job.metadata.deletionTimestamp !== undefined;
   return !isOwnedBy(job, restore.uid) || isForAnotherTarget || isComplete(job) || isLeaving;
 }
@@ -124,13 +124,13 @@ function isServing(pod: LiveObject, { podUID, url }: RestoredData): boolean {
 /** Returns a sentence that says why the Job cannot be created, or undefined if it was created. */
 export async function startJob(
   { writer }: RestoreDeps,
-  blueprint: RestoreBlueprint | string | undefined,
+  resolved: ResolvedRestore | string | undefined,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  if (typeof blueprint !== 'object') {
-    return blueprint;
+  if (typeof resolved !== 'object') {
+    return resolved;
   }
-  for (const object of restoreObjects(blueprint)) {
+  for (const object of restoreObjects(resolved)) {
     const outcome = await writer.apply(appliedKindOf(object), object, signal);
     if (outcome.kind !== 'done') {
       return `Failed to create ${object.kind} ${object.metadata.name}: ${failureText(outcome)}. Retrying.`;

@@ -1,6 +1,6 @@
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { AppliedObject } from '../applied-object.ts';
-import { type BackupBlueprint, backupLabels, backupMetadata, isPaused } from './backup-blueprint.ts';
+import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './backup-blueprint.ts';
 import { backupPod } from './backup-job.ts';
 import { ARCHIVE_PORT } from './backup-order.ts';
 import { podOf } from './job-pod.ts';
@@ -30,11 +30,11 @@ export function archiveNameOf(backup: { readonly name: string }): string {
 }
 
 /** What stores all changes since the last backup of a schedule. */
-export function archiveDeployment(blueprint: BackupBlueprint): Deployment {
-  const metadata = backupMetadata(blueprint);
-  const name = archiveNameOf(blueprint.backup);
+export function archiveDeployment(resolved: ResolvedBackup): Deployment {
+  const metadata = backupMetadata(resolved);
+  const name = archiveNameOf(resolved.backup);
   const labels = {
-    ...backupLabels(blueprint),
+    ...backupLabels(resolved),
     'app.kubernetes.io/component': 'archive',
     'app.kubernetes.io/instance': name,
   };
@@ -43,7 +43,7 @@ export function archiveDeployment(blueprint: BackupBlueprint): Deployment {
     kind: 'Deployment',
     metadata: { ...metadata, name, labels },
     spec: {
-      replicas: isPaused(blueprint) ? 0 : 1,
+      replicas: isPaused(resolved) ? 0 : 1,
       // Two would do no harm, but a volume may take only one at a time; etcd keeps what comes meanwhile.
       strategy: { type: 'Recreate' },
       selector: {
@@ -51,7 +51,7 @@ export function archiveDeployment(blueprint: BackupBlueprint): Deployment {
       },
       template: podOf(
         {
-          ...backupPod(blueprint, 'archive'),
+          ...backupPod(resolved, 'archive'),
           ports: [{ name: 'metrics', containerPort: ARCHIVE_PORT, protocol: 'TCP' }],
           livenessProbe: LIVENESS,
         },

@@ -1,17 +1,17 @@
 /** Who the Job of a backup is to the API server, and the little that it may do there. */
 import type { AppliedObject } from '../applied-object.ts';
-import { type BackupBlueprint, backupMetadata, jobNameOf } from './backup-blueprint.ts';
+import { backupMetadata, jobNameOf, type ResolvedBackup } from './backup-blueprint.ts';
 
 type Access = AppliedObject & Readonly<Record<string, unknown>>;
 
 /** Somebody's own ServiceAccount gets the right, too: it may be one that a cloud knows. */
-export function serviceAccountOf(blueprint: Pick<BackupBlueprint, 'backup'>): string {
-  return blueprint.backup.spec.serviceAccountName ?? jobNameOf(blueprint);
+export function serviceAccountOf(resolved: Pick<ResolvedBackup, 'backup'>): string {
+  return resolved.backup.spec.serviceAccountName ?? jobNameOf(resolved);
 }
 
-export function backupAccess(blueprint: Pick<BackupBlueprint, 'backup'>): readonly Access[] {
-  const { backup } = blueprint;
-  const metadata = backupMetadata(blueprint);
+export function backupAccess(resolved: Pick<ResolvedBackup, 'backup'>): readonly Access[] {
+  const { backup } = resolved;
+  const metadata = backupMetadata(resolved);
   const group = 'rbac.authorization.k8s.io';
   const account: Access = {
     apiVersion: 'v1',
@@ -32,7 +32,7 @@ export function backupAccess(blueprint: Pick<BackupBlueprint, 'backup'>): readon
       kind: 'RoleBinding',
       metadata,
       roleRef: { apiGroup: group, kind: 'Role', name: metadata.name },
-      subjects: [{ kind: 'ServiceAccount', name: serviceAccountOf(blueprint) }],
+      subjects: [{ kind: 'ServiceAccount', name: serviceAccountOf(resolved) }],
     },
   ];
 }

@@ -9,7 +9,7 @@ import type { ResourceSettings } from '../resource-settings.ts';
 import type { TlsMode } from '../tls-mode.ts';
 
 /** Everything that the objects of one EtcdBackup are built from. */
-export type BackupBlueprint = {
+export type ResolvedBackup = {
   readonly backup: {
     readonly name: string;
     readonly namespace: string;
@@ -49,12 +49,12 @@ export function jobNameOf({ backup }: { readonly backup: { readonly name: string
 }
 
 /** All objects of a backup are removed after its EtcdBackup. Nobody has to wait for that. */
-export function backupMetadata(blueprint: Pick<BackupBlueprint, 'backup'>): AppliedMetadata {
-  const { backup } = blueprint;
+export function backupMetadata(resolved: Pick<ResolvedBackup, 'backup'>): AppliedMetadata {
+  const { backup } = resolved;
   return {
-    name: jobNameOf(blueprint),
+    name: jobNameOf(resolved),
     namespace: backup.namespace,
-    labels: backupLabels(blueprint),
+    labels: backupLabels(resolved),
     ownerReferences: [
       {
         apiVersion: 'etcd.etcd.io/v1alpha1',
@@ -68,7 +68,7 @@ export function backupMetadata(blueprint: Pick<BackupBlueprint, 'backup'>): Appl
   };
 }
 
-export function backupLabels({ backup }: Pick<BackupBlueprint, 'backup'>): Readonly<Record<string, string>> {
+export function backupLabels({ backup }: Pick<ResolvedBackup, 'backup'>): Readonly<Record<string, string>> {
   const { clusterName } = backup.spec;
   return {
     'app.kubernetes.io/name': 'etcd',
@@ -80,6 +80,6 @@ export function backupLabels({ backup }: Pick<BackupBlueprint, 'backup'>): Reado
 }
 
 /** A hibernated cluster has no member to back up, and its data does not change. */
-export function isPaused({ backup, cluster }: Pick<BackupBlueprint, 'backup' | 'cluster'>): boolean {
+export function isPaused({ backup, cluster }: Pick<ResolvedBackup, 'backup' | 'cluster'>): boolean {
   return backup.spec.suspend === true || cluster.isHibernated === true;
 }

@@ -9,7 +9,7 @@ import { jobPodLabelsOf } from '../labels.ts';
 import { objectNamesOf } from '../names.ts';
 import { PORTS } from '../ports.ts';
 import { serviceAccountOf } from './backup-access.ts';
-import { type BackupBlueprint, backupLabels, backupMetadata, isPaused } from './backup-blueprint.ts';
+import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './backup-blueprint.ts';
 import { type BackupOrder, JOB_VARIABLE, ORDER_VARIABLE, type OrderedStore } from './backup-order.ts';
 import { type CronJobSpec, cronJobSpec } from './cron-job.ts';
 import { type JobPod, type JobSpec, jobSpecOf, jsonVariable } from './job-pod.ts';
@@ -32,69 +32,69 @@ const MAX_LAG_MS = 10_000;
 const MAX_LAG_MS_MIN = 1_000;
 
 /** The Job that makes one backup. Kubernetes tries it again when its Pod, or the node below it, fails. */
-export function backupJob(blueprint: BackupBlueprint): Job {
+export function backupJob(resolved: ResolvedBackup): Job {
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
-    metadata: backupMetadata(blueprint),
-    spec: jobSpec(blueprint),
+    metadata: backupMetadata(resolved),
+    spec: jobSpec(resolved),
   };
 }
 
 /** What makes the backups of a schedule, also while no operator runs. */
-export function backupCronJob(blueprint: BackupBlueprint, schedule: string): CronJob {
-  const template = { metadata: { labels: backupLabels(blueprint) }, spec: jobSpec(blueprint) };
-  return cronJob(blueprint, blueprint.backup.name, schedule, template);
+export function backupCronJob(resolved: ResolvedBackup, schedule: string): CronJob {
+  const template = { metadata: { labels: backupLabels(resolved) }, spec: jobSpec(resolved) };
+  return cronJob(resolved, resolved.backup.name, schedule, template);
 }
 
 /** Runs `jobTemplate` by the clock of the schedule's own time zone, as long as that is not suspended. */
 export function cronJob(
-  blueprint: BackupBlueprint,
+  resolved: ResolvedBackup,
   name: string,
   schedule: string,
   jobTemplate: CronJobSpec['jobTemplate'],
 ): CronJob {
-  const { schedule: own = '', timeZone = parseCronLine(own).timeZone } = blueprint.backup.spec;
+  const { schedule: own = '', timeZone = parseCronLine(own).timeZone } = resolved.backup.spec;
   return {
     apiVersion: 'batch/v1',
     kind: 'CronJob',
-    metadata: { ...backupMetadata(blueprint), name, labels: jobTemplate.metadata.labels },
+    metadata: { ...backupMetadata(resolved), name, labels: jobTemplate.metadata.labels },
     spec: cronJobSpec(
-      { schedule, timeZone, suspend: isPaused(blueprint), catchesUp: true },
+      { schedule, timeZone, suspend: isPaused(resolved), catchesUp: true },
       jobTemplate,
-      blueprint.settings,
+      resolved.settings,
     ),
   };
 }
 
-function jobSpec(blueprint: BackupBlueprint): JobSpec {
-  const pod = backupPod(blueprint, 'backup');
+function jobSpec(resolved: ResolvedBackup): JobSpec {
+  const pod = backupPod(resolved, 'backup');
   const job = { name: JOB_VARIABLE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['job-name']" } } };
   return jobSpecOf({ ...pod, environment: [...pod.environment, job] });
 }
 
 /** The Pod that reads a cluster and writes to the store of its backups. */
-export function backupPod(blueprint: BackupBlueprint, task: JobTask): JobPod {
+export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
   const {
     cluster,
     backup: { name, spec },
-  } = blueprint;
+  } = resolved;
   return {
     task,
     labels: jobPodLabelsOf(cluster.name, `${name}-${task}`, task),
-    serviceAccount: serviceAccountOf(blueprint),
-    environment: [jsonVariable(ORDER_VARIABLE, orderOf(blueprint))],
+    serviceAccount: serviceAccountOf(resolved),
+    environment: [jsonVariable(ORDER_VARIABLE, orderOf(resolved))],
     // No room for the snapshot, which is never kept on its way.
     volumes: [...storeVolumes(spec, spec.encryption), ...tlsVolumes(cluster.name, cluster.tls)],
     needs: BACKUP_RESOURCES,
     stated: { own: spec.resources, ofEtcd: cluster.resources },
     podTemplate: cluster.podTemplate,
     templates: [identityTemplateOf(spec), cluster.jobPodTemplate, spec.podTemplate],
-    settings: blueprint.settings,
+    settings: resolved.settings,
   };
 }
 
-function orderOf({ backup, cluster, settings }: BackupBlueprint): BackupOrder {
+function orderOf({ backup, cluster, settings }: ResolvedBackup): BackupOrder {
   const { name, namespace, uid, generation, spec } = backup;
   const { clusterId: id, parent } = cluster;
   return {
@@ -120,8 +120,8 @@ function orderOf({ backup, cluster, settings }: BackupBlueprint): BackupOrder {
 
 /** How a Job reaches the members of a cluster. */
 export function membersOf(
-  { name, tls }: Pick<BackupBlueprint['cluster'], 'name' | 'tls'>,
-  { clusterDomain }: Pick<BackupBlueprint['settings'], 'clusterDomain'>,
+  { name, tls }: Pick<ResolvedBackup['cluster'], 'name' | 'tls'>,
+  { clusterDomain }: Pick<ResolvedBackup['settings'], 'clusterDomain'>,
 ): BackupOrder['members'] {
   return {
     service: objectNamesOf(name).peerService,
@@ -131,7 +131,7 @@ export function membersOf(
   };
 }
 
-function scheduleOf(backup: BackupBlueprint['backup']): NonNullable<BackupOrder['schedule']> {
+function scheduleOf(backup: ResolvedBackup['backup']): NonNullable<BackupOrder['schedule']> {
   const {
     schedule: _,
     timeZone: _zone,

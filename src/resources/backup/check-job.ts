@@ -1,5 +1,5 @@
 import type { AppliedObject } from '../applied-object.ts';
-import type { BackupBlueprint } from './backup-blueprint.ts';
+import type { ResolvedBackup } from './backup-blueprint.ts';
 import { backupLabels, backupMetadata } from './backup-blueprint.ts';
 import { backupPod } from './backup-job.ts';
 import type { JobSpec } from './job-pod.ts';
@@ -17,18 +17,18 @@ export function checkNameOf(backup: { readonly name: string }): string {
 export const CHECKED_ANNOTATION = 'etcd.etcd.io/checks';
 
 /** Lists the store when a schedule is created or changed, so that a mistake shows before the first backup is due. */
-export function checkJob(blueprint: BackupBlueprint): AppliedObject & { readonly spec: JobSpec } {
-  const { backup, cluster } = blueprint;
-  const labels = { ...backupLabels(blueprint), 'app.kubernetes.io/component': 'check' };
+export function checkJob(resolved: ResolvedBackup): AppliedObject & { readonly spec: JobSpec } {
+  const { backup, cluster } = resolved;
+  const labels = { ...backupLabels(resolved), 'app.kubernetes.io/component': 'check' };
   const annotations = { [CHECKED_ANNOTATION]: `${backup.generation} ${cluster.uid}` };
   const pod = {
-    ...backupPod(blueprint, 'check'),
+    ...backupPod(resolved, 'check'),
     volumes: storeVolumes(backup.spec, backup.spec.encryption),
   };
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
-    metadata: { ...backupMetadata(blueprint), name: checkNameOf(backup), labels, annotations },
+    metadata: { ...backupMetadata(resolved), name: checkNameOf(backup), labels, annotations },
     spec: { ...jobSpecOf(pod), backoffLimit: 1, ttlSecondsAfterFinished: KEPT_SECONDS },
   };
 }

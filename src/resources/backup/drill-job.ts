@@ -1,5 +1,5 @@
 import { RESTORE_RESOURCES } from '../container-resources.ts';
-import type { BackupBlueprint } from './backup-blueprint.ts';
+import type { ResolvedBackup } from './backup-blueprint.ts';
 import { backupLabels } from './backup-blueprint.ts';
 import type { CronJob } from './backup-job.ts';
 import { backupPod, cronJob } from './backup-job.ts';
@@ -15,10 +15,10 @@ export function drillNameOf(backup: { readonly name: string }): string {
   return uniqueNameEndingWith(backup.name, '-drill');
 }
 
-export function drillCronJob(blueprint: BackupBlueprint, schedule: string): CronJob {
-  const { backup, cluster } = blueprint;
-  const labels = { ...backupLabels(blueprint), 'app.kubernetes.io/component': 'drill' };
-  const pod = backupPod(blueprint, 'drill');
+export function drillCronJob(resolved: ResolvedBackup, schedule: string): CronJob {
+  const { backup, cluster } = resolved;
+  const labels = { ...backupLabels(resolved), 'app.kubernetes.io/component': 'drill' };
+  const pod = backupPod(resolved, 'drill');
   const spec = {
     ...jobSpecOf({
       ...pod,
@@ -28,5 +28,5 @@ export function drillCronJob(blueprint: BackupBlueprint, schedule: string): Cron
     }),
     ttlSecondsAfterFinished: KEPT_SECONDS,
   };
-  return cronJob(blueprint, drillNameOf(backup), schedule, { metadata: { labels }, spec });
+  return cronJob(resolved, drillNameOf(backup), schedule, { metadata: { labels }, spec });
 }

@@ -7,7 +7,7 @@ import { uniqueNameEndingWith } from '../backup/run-name.ts';
 import { BACKUP_RESOURCES } from '../container-resources.ts';
 import { jobPodLabelsOf } from '../labels.ts';
 import { objectMetadata } from '../object-metadata.ts';
-import type { Blueprint } from '../resolved-spec.ts';
+import type { ResolvedSpec } from '../resolved-spec.ts';
 import { PLAIN } from '../tls-mode.ts';
 import { DEFRAG_ORDER_VARIABLE, type DefragOrder } from './defrag-order.ts';
 import { freeRatioAtStart, freeRatioOf } from './defrag-wish.ts';
@@ -19,17 +19,17 @@ type DefragCronJob = AppliedObject & {
 };
 
 /** What has the databases of a cluster defragmented regularly, also while no operator runs. */
-export function defragCronJob(blueprint: Blueprint): DefragCronJob {
-  const { names, namespace = '', spec, settings, tls = PLAIN } = blueprint;
+export function defragCronJob(resolved: ResolvedSpec): DefragCronJob {
+  const { names, namespace = '', spec, settings, tls = PLAIN } = resolved;
   const { schedule = '@yearly' } = spec.maintenance?.defrag ?? {};
   const order: DefragOrder = {
     cluster: names.cluster,
     namespace,
     members: membersOf({ name: names.cluster, tls }, settings),
-    freeRatio: freeRatioOf(blueprint),
-    restarts: freeRatioAtStart(blueprint) !== undefined,
+    freeRatio: freeRatioOf(resolved),
+    restarts: freeRatioAtStart(resolved) !== undefined,
   };
-  const metadata = objectMetadata(blueprint, uniqueNameEndingWith(names.cluster, '-defrag'), 'defrag');
+  const metadata = objectMetadata(resolved, uniqueNameEndingWith(names.cluster, '-defrag'), 'defrag');
   const { 'app.kubernetes.io/version': _version, ...labels } = metadata.labels ?? {};
   const template = {
     metadata: { labels },

@@ -22,7 +22,7 @@ import {
 } from './restore-order.ts';
 
 /** Everything that the objects of one EtcdRestore are built from. */
-export type RestoreBlueprint = {
+export type ResolvedRestore = {
   readonly restore: RestoreOrder['restore'];
   /** Undefined where no backup is restored. */
   readonly store: BackupStore | undefined;
@@ -61,17 +61,17 @@ export function restoreJobNameOf(restore: string): string {
 /** On the Job: what its data is built for. If the cluster is upgraded or gets TLS meanwhile, the Job is replaced. */
 export const TARGET_ANNOTATION = 'etcd.etcd.io/restore-target';
 
-export function targetDigestOf({ target, cluster }: RestoreBlueprint): string {
+export function targetDigestOf({ target, cluster }: ResolvedRestore): string {
   return `${target.version} ${target.peerUrl} ${cluster.tls.client}`;
 }
 
 /** Who the Job is to the API server, the one thing that it may do there, and the Job itself. */
-export function restoreObjects(blueprint: RestoreBlueprint): readonly AppliedObject[] {
-  const { restore } = blueprint;
-  const metadata = metadataOf(blueprint);
+export function restoreObjects(resolved: ResolvedRestore): readonly AppliedObject[] {
+  const { restore } = resolved;
+  const metadata = metadataOf(resolved);
   const group = 'rbac.authorization.k8s.io';
   const access: readonly (AppliedObject & Readonly<Record<string, unknown>>)[] = [
-    ...(blueprint.serviceAccountName === undefined
+    ...(resolved.serviceAccountName === undefined
       ? [{ apiVersion: 'v1', kind: 'ServiceAccount', metadata, automountServiceAccountToken: false }]
       : []),
     {
@@ -85,10 +85,10 @@ export function restoreObjects(blueprint: RestoreBlueprint): readonly AppliedObj
       kind: 'RoleBinding',
       metadata,
       roleRef: { apiGroup: group, kind: 'Role', name: metadata.name },
-      subjects: [{ kind: 'ServiceAccount', name: blueprint.serviceAccountName ?? metadata.name }],
+      subjects: [{ kind: 'ServiceAccount', name: resolved.serviceAccountName ?? metadata.name }],
     },
   ];
-  return [...access, jobOf(blueprint)];
+  return [...access, jobOf(resolved)];
 }
 
 /** The Job of a restore tells how it goes, and does nothing else. */
@@ -103,7 +103,7 @@ export function restoreRules(restore: string) {
   ];
 }
 
-function metadataOf({ restore, cluster }: RestoreBlueprint): AppliedObject['metadata'] {
+function metadataOf({ restore, cluster }: ResolvedRestore): AppliedObject['metadata'] {
   return {
     name: restoreJobNameOf(restore.name),
     namespace: restore.namespace,
@@ -125,27 +125,27 @@ function labelsOf(cluster: string): Readonly<Record<string, string>> {
   return { ...restoreLabelsOf(cluster), 'app.kubernetes.io/managed-by': MANAGED_BY };
 }
 
-function jobOf(blueprint: RestoreBlueprint): Job {
-  const { cluster, encryption, pick, restore, settings, target } = blueprint;
+function jobOf(resolved: ResolvedRestore): Job {
+  const { cluster, encryption, pick, restore, settings, target } = resolved;
   const isSecure = cluster.tls.client !== 'plain';
   const order: RestoreOrder = {
     restore,
-    store: blueprint.store === undefined ? null : (storeOf(blueprint.store) as OrderedStore),
-    secrets: blueprint.store === undefined ? [] : secretSourcesOf(blueprint.store, encryption),
+    store: resolved.store === undefined ? null : (storeOf(resolved.store) as OrderedStore),
+    secrets: resolved.store === undefined ? [] : secretSourcesOf(resolved.store, encryption),
     isEncrypted: encryption !== undefined,
     pick,
     target,
     isSecure,
-    replaces: blueprint.isReplacing ? { cluster: cluster.name, members: membersOf(cluster, settings) } : null,
+    replaces: resolved.isReplacing ? { cluster: cluster.name, members: membersOf(cluster, settings) } : null,
   };
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
-    metadata: { ...metadataOf(blueprint), annotations: { [TARGET_ANNOTATION]: targetDigestOf(blueprint) } },
+    metadata: { ...metadataOf(resolved), annotations: { [TARGET_ANNOTATION]: targetDigestOf(resolved) } },
     spec: jobSpecOf({
       task: 'restore',
       labels: jobPodLabelsOf(cluster.name, restoreJobNameOf(restore.name), 'restore'),
-      serviceAccount: blueprint.serviceAccountName ?? restoreJobNameOf(restore.name),
+      serviceAccount: resolved.serviceAccountName ?? restoreJobNameOf(restore.name),
       environment: [
         jsonVariable(RESTORE_ORDER_VARIABLE, order),
         { name: POD_ADDRESS_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
@@ -153,15 +153,15 @@ function jobOf(blueprint: RestoreBlueprint): Job {
       ],
       ports: [{ name: 'data', containerPort: RESTORE_PORT, protocol: 'TCP' }],
       volumes: [
-        ...(blueprint.store === undefined ? [API_VOLUME] : storeVolumes(blueprint.store, encryption)),
+        ...(resolved.store === undefined ? [API_VOLUME] : storeVolumes(resolved.store, encryption)),
         ...tlsVolumes(cluster.name, cluster.tls),
         workVolume(cluster),
       ],
       needs: RESTORE_RESOURCES,
-      stated: { own: blueprint.resources, ofEtcd: cluster.resources },
+      stated: { own: resolved.resources, ofEtcd: cluster.resources },
       etcdImage: cluster.image,
       podTemplate: cluster.podTemplate,
-      templates: [identityTemplateOf(blueprint.store), ...(blueprint.templates ?? [])],
+      templates: [identityTemplateOf(resolved.store), ...(resolved.templates ?? [])],
       settings,
     }),
   };

@@ -11,7 +11,7 @@ import {
 } from '../../../src/operator/backup/schedule-status.ts';
 import type { KeptBackup } from '../../../src/resources/read/read-backup.ts';
 import { readBackup } from '../../../src/resources/read/read-backup.ts';
-import { aBackupBlueprint } from '../../resources/backup/a-backup-blueprint.ts';
+import { aResolvedBackup } from '../../resources/backup/a-backup-blueprint.ts';
 
 const NOW_MS = Date.parse('2026-03-02T12:00:00Z');
 const CLUSTER = { uid: 'uid-c', createdAtMs: Date.parse('2026-01-01T00:00:00Z') };
@@ -26,7 +26,7 @@ const NIGHT = '2026-03-02T02:00:00Z';
 
 function aSchedule(status: EtcdBackupStatus, annotations = {}): KeptBackup {
   const metadata = { name: 'nightly', namespace: 'team', uid: 'u', resourceVersion: '1', annotations };
-  return readBackup({ metadata, spec: aBackupBlueprint().backup.spec, status });
+  return readBackup({ metadata, spec: aResolvedBackup().backup.spec, status });
 }
 
 describe('the status of a schedule', () => {

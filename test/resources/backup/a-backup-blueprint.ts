@@ -1,5 +1,5 @@
 import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
-import type { BackupBlueprint } from '../../../src/resources/backup/backup-blueprint.ts';
+import type { ResolvedBackup } from '../../../src/resources/backup/backup-blueprint.ts';
 import { versionOf } from '../../support/a-render-input.ts';
 import { someSettings } from '../a-blueprint.ts';
 
@@ -12,7 +12,7 @@ const SPEC: EtcdBackupSpec = {
 };
 
 /** Of a schedule called `nightly`, which stores every change in between. */
-export function aBackupBlueprint(spec: Partial<EtcdBackupSpec> = {}): BackupBlueprint {
+export function aResolvedBackup(spec: Partial<EtcdBackupSpec> = {}): ResolvedBackup {
   return {
     backup: { name: 'nightly', namespace: 'team', uid: 'uid-b', generation: 1, spec: { ...SPEC, ...spec } },
     cluster: {

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { archiveDeployment } from '../../../src/resources/backup/archive-deployment.ts';
 import { backupCronJob } from '../../../src/resources/backup/backup-job.ts';
 import { ORDER_VARIABLE, parseBackupOrder } from '../../../src/resources/backup/backup-order.ts';
-import { aBackupBlueprint } from './a-backup-blueprint.ts';
+import { aResolvedBackup } from './a-backup-blueprint.ts';
 
 type Pod = {
   readonly metadata: { readonly labels: Readonly<Record<string, string>> };
@@ -25,33 +25,32 @@ function orderIn({ spec: { containers } }: Pod) {
 
 describe('the Deployment that stores changes', () => {
   it('selects its own Pod, and not those of the schedule’s Jobs', () => {
-    const { spec } = archiveDeployment(aBackupBlueprint());
+    const { spec } = archiveDeployment(aResolvedBackup());
     const { metadata } = podOf(spec.template);
-    const job = podOf(backupCronJob(aBackupBlueprint(), '0 2 * * *').spec.jobTemplate.spec.template);
+    const job = podOf(backupCronJob(aResolvedBackup(), '0 2 * * *').spec.jobTemplate.spec.template);
     const selects = (labels: Readonly<Record<string, string>>): boolean =>
       Object.entries(spec.selector.matchLabels).every(([name, value]) => labels[name] === value);
     assert.deepEqual([selects(metadata.labels), selects(job.metadata.labels)], [true, false]);
   });
 
   it('runs on, and knows how much may be missing', () => {
-    const pod = podOf(archiveDeployment(aBackupBlueprint()).spec.template);
+    const pod = podOf(archiveDeployment(aResolvedBackup()).spec.template);
     assert.equal(pod.spec.restartPolicy, 'Always');
     assert.equal(pod.spec.containers[0].command.at(-1), 'archive');
     assert.equal(orderIn(pod).schedule?.maxLagMs, 30_000);
     assert.equal(
-      orderIn(podOf(archiveDeployment(aBackupBlueprint({ continuous: {} })).spec.template)).schedule
-        ?.maxLagMs,
+      orderIn(podOf(archiveDeployment(aResolvedBackup({ continuous: {} })).spec.template)).schedule?.maxLagMs,
       10_000,
     );
   });
 
   it('stands still with its schedule', () => {
-    assert.equal(archiveDeployment(aBackupBlueprint()).spec.replicas, 1);
-    assert.equal(archiveDeployment(aBackupBlueprint({ suspend: true })).spec.replicas, 0);
+    assert.equal(archiveDeployment(aResolvedBackup()).spec.replicas, 1);
+    assert.equal(archiveDeployment(aResolvedBackup({ suspend: true })).spec.replicas, 0);
   });
 
   it('is no matter of the single backups that the schedule makes', () => {
-    const job = podOf(backupCronJob(aBackupBlueprint(), '0 2 * * *').spec.jobTemplate.spec.template);
+    const job = podOf(backupCronJob(aResolvedBackup(), '0 2 * * *').spec.jobTemplate.spec.template);
     assert.deepEqual(orderIn(job).schedule?.runSpec, {
       clusterName: 'demo',
       storageType: 'Local',

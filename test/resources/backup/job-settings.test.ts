@@ -4,7 +4,7 @@ import type { AzureStore } from '../../../src/api/types/backup-store.ts';
 import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
 import { chosenBackup } from '../../../src/operator/restore/restore-source-of.ts';
 import { archiveDeployment } from '../../../src/resources/backup/archive-deployment.ts';
-import type { BackupBlueprint } from '../../../src/resources/backup/backup-blueprint.ts';
+import type { ResolvedBackup } from '../../../src/resources/backup/backup-blueprint.ts';
 import { backupCronJob } from '../../../src/resources/backup/backup-job.ts';
 import { parseBackupOrder } from '../../../src/resources/backup/backup-order.ts';
 import { checkJob } from '../../../src/resources/backup/check-job.ts';
@@ -13,7 +13,7 @@ import { whyNoJobPod } from '../../../src/resources/backup/job-pod-settings.ts';
 import { onceLike } from '../../../src/resources/backup/one-off-backup.ts';
 import { runNameOf } from '../../../src/resources/backup/run-name.ts';
 import { selectorLabelsOf } from '../../../src/resources/labels.ts';
-import { aBackupBlueprint } from './a-backup-blueprint.ts';
+import { aResolvedBackup } from './a-backup-blueprint.ts';
 
 type Template = {
   metadata: { labels: Record<string, string>; annotations?: Record<string, string> };
@@ -23,15 +23,15 @@ type Template = {
 /** Returns the Pod templates of the backup, the archive, the restore test and the store check of a schedule. */
 function podsOf(
   spec: Partial<EtcdBackupSpec>,
-  cluster: Partial<BackupBlueprint['cluster']> = {},
+  cluster: Partial<ResolvedBackup['cluster']> = {},
 ): readonly Template[] {
-  const base = aBackupBlueprint(spec);
-  const blueprint = { ...base, cluster: { ...base.cluster, ...cluster } };
+  const base = aResolvedBackup(spec);
+  const resolved = { ...base, cluster: { ...base.cluster, ...cluster } };
   return [
-    backupCronJob(blueprint, '@daily').spec.jobTemplate.spec.template,
-    archiveDeployment(blueprint).spec.template,
-    drillCronJob(blueprint, '@weekly').spec.jobTemplate.spec.template,
-    checkJob(blueprint).spec.template,
+    backupCronJob(resolved, '@daily').spec.jobTemplate.spec.template,
+    archiveDeployment(resolved).spec.template,
+    drillCronJob(resolved, '@weekly').spec.jobTemplate.spec.template,
+    checkJob(resolved).spec.template,
   ] as Template[];
 }
 
@@ -137,9 +137,9 @@ describe('the Pods of Jobs', () => {
 describe('the CronJobs of a schedule', () => {
   it('have only the fields that each Kubernetes version knows', () => {
     const specOn = (kubernetesMinor: number) => {
-      const blueprint = aBackupBlueprint({ timeZone: 'Asia/Tokyo' });
+      const resolved = aResolvedBackup({ timeZone: 'Asia/Tokyo' });
       const { schedule, timeZone, jobTemplate } = backupCronJob(
-        { ...blueprint, settings: { ...blueprint.settings, kubernetesMinor } },
+        { ...resolved, settings: { ...resolved.settings, kubernetesMinor } },
         '0 2 * * 7',
       ).spec;
       return [schedule, timeZone, jobTemplate.spec.podFailurePolicy !== undefined];
@@ -160,7 +160,7 @@ describe('the CronJobs of a schedule', () => {
   });
 
   it('pass their cloud identity on to restores and safety backups', () => {
-    const { backup } = aBackupBlueprint({
+    const { backup } = aResolvedBackup({
       storageType: 'S3',
       s3: { bucket: 'b' },
       local: undefined as never,

@@ -20,7 +20,7 @@ const SEEN_MS = 5_000;
 export const applyObjects: ReconcileStep = {
   name: 'objects',
   run: async (context, signal) => {
-    const { observed, plan, blueprint } = context;
+    const { observed, plan, resolved } = context;
     const { replicas } = plan.size;
     const wish = {
       replicas,
@@ -28,7 +28,7 @@ export const applyObjects: ReconcileStep = {
       volumesToDelete: volumesToDelete(observed, replicas),
       triedAt: triedAtOf(observed),
     };
-    const objects = clusterObjects(blueprint, wish);
+    const objects = clusterObjects(resolved, wish);
     const needed = objects.slice(0, -1).filter(({ kind }) => kind !== CRON_JOB.kind);
     const ends = await Promise.all(needed.map((object) => applyOne(context, object, signal)));
     const stopped = ends.find((end) => end.kind !== 'continue');
@@ -41,7 +41,7 @@ export const applyObjects: ReconcileStep = {
 export const applyDefragSchedule: ReconcileStep = {
   name: 'defrag',
   run: async (context, signal) =>
-    wantsDefrag(context.blueprint) ? applyOne(context, defragCronJob(context.blueprint), signal) : CONTINUE,
+    wantsDefrag(context.resolved) ? applyOne(context, defragCronJob(context.resolved), signal) : CONTINUE,
 };
 
 /**
@@ -122,7 +122,7 @@ function titleOf({ kind, metadata }: AppliedObject): string {
 export const removeSurplus: ReconcileStep = {
   name: 'surplus',
   run: async (context, signal) => {
-    for (const object of surplusObjects(context.blueprint)) {
+    for (const object of surplusObjects(context.resolved)) {
       const end =
         context.observed.markOf(object) === undefined ? CONTINUE : await remove(context, object, signal);
       if (end.kind !== 'continue') {

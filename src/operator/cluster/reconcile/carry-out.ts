@@ -1,7 +1,7 @@
 /** Carries out the plan for a cluster: its certificates first, then its objects, then etcd's users and roles. */
 
 import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../../adapters/kube/object-api.ts';
-import { blueprintOf } from '../../../resources/resolve-spec.ts';
+import { resolveSpec } from '../../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../../resources/resource-settings.ts';
 import { specOfVersion } from '../../../resources/spec-of-version.ts';
 import type { AppliedObjects } from '../../objects/applied-objects.ts';
@@ -86,7 +86,7 @@ export async function carryOut(
   const { name, namespace, uid, cluster } = observed;
   const { version } = plan.version;
   const tls = await keepCertificates(deps.encryption, observed, version, signal);
-  if (tls.blueprint === undefined) {
+  if (tls.resolved === undefined) {
     // Pods without certificates could not take part, so nothing is created. What runs goes on.
     const { problem } = tls.result;
     const end: StepEnd =
@@ -95,11 +95,11 @@ export async function carryOut(
   }
   const spec = specOfVersion(cluster.spec, version, observed.statefulSet?.templateImage);
   const source = { name, namespace, uid, spec, volumeBytes: bytesWhileGrowing(observed) };
-  const blueprint = blueprintOf(source, deps.settings, tls.blueprint);
-  if ('reason' in blueprint) {
-    return { step: 'blueprint', end: { kind: 'failed', why: blueprint.message } };
+  const resolved = resolveSpec(source, deps.settings, tls.resolved);
+  if ('reason' in resolved) {
+    return { step: 'blueprint', end: { kind: 'failed', why: resolved.message } };
   }
-  const context: ReconcileContext = { ...deps, observed, plan, blueprint };
+  const context: ReconcileContext = { ...deps, observed, plan, resolved };
   const ended = await runSteps(STEPS, context, signal);
   // Neither depends on how the steps ended: etcd may serve in any case.
   const noted = await runSteps([noteAppliedIndexes], context, signal);

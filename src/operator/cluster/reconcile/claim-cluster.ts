@@ -14,14 +14,14 @@ const MAX_LEARNERS_ANNOTATION = 'etcd.etcd.io/max-learners';
 /** Adds the finalizer before any object exists, so that the cluster is always taken down in order. */
 export const claimCluster: ReconcileStep = {
   name: 'claim',
-  run: async ({ observed, writer, blueprint }, signal) => {
+  run: async ({ observed, writer, resolved }, signal) => {
     const { cluster, record } = observed;
     const { apiVersion, kind, metadata } = cluster;
     // Adopted data brings its own limit.
     const limit =
       record.kind === 'present'
         ? record.record.maxLearners
-        : maxLearnersFor(metadata.annotations, blueprint.version);
+        : maxLearnersFor(metadata.annotations, resolved.version);
     const annotations = { [MAX_LEARNERS_ANNOTATION]: String(limit) };
     const isClaimed =
       metadata.finalizers?.includes(FINALIZER) === true &&

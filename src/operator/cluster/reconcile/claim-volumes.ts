@@ -14,8 +14,8 @@ import { CONTINUE } from './step.ts';
 export const claimVolumes: ReconcileStep = {
   name: 'claims',
   run: async (context, signal) => {
-    const { observed, records, blueprint } = context;
-    const template = claimTemplateOf(blueprint);
+    const { observed, records, resolved } = context;
+    const template = claimTemplateOf(resolved);
     if (template === undefined) {
       return CONTINUE;
     }

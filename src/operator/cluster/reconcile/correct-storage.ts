@@ -23,8 +23,8 @@ const AWAITED: StepEnd = {
 export const correctStorage: ReconcileStep = {
   name: 'storage',
   run: async (context, signal) => {
-    const { observed, writer, blueprint } = context;
-    const plan = planStorageCorrection(observed, observed.claimTemplates, claimTemplateOf(blueprint));
+    const { observed, writer, resolved } = context;
+    const plan = planStorageCorrection(observed, observed.claimTemplates, claimTemplateOf(resolved));
     const { statefulSet, namespace, name } = observed;
     if (plan.kind === 'none') {
       return CONTINUE;

@@ -21,7 +21,7 @@ const RECORD_OF_ANOTHER_MS = 10_000;
 export const ensureRecord: ReconcileStep = {
   name: 'formation-record',
   run: async (context, signal) => {
-    const { observed, records, blueprint } = context;
+    const { observed, records, resolved } = context;
     if (observed.record.kind !== 'absent') {
       return CONTINUE;
     }
@@ -35,7 +35,7 @@ export const ensureRecord: ReconcileStep = {
         'the formation record is missing and no cluster ID is known. The cluster may have been formed, so nothing starts until a human writes the record again';
       return { kind: 'wait', why, afterMs: RECORD_LOST_MS };
     }
-    const object = formationConfigMap(blueprint, record);
+    const object = formationConfigMap(resolved, record);
     const outcome = await records.create(CONFIG_MAP, { ...object }, signal);
     const isThere = outcome.kind === 'conflict' && outcome.reason === 'AlreadyExists';
     if (isThere) {
@@ -72,14 +72,14 @@ async function whoseRecord(
 
 /** Undefined if it is unknown whether the cluster was formed. */
 function recordToCreate(
-  { observed, blueprint }: Pick<ReconcileContext, 'observed' | 'blueprint'>,
+  { observed, resolved }: Pick<ReconcileContext, 'observed' | 'resolved'>,
   oldVolumes: readonly string[],
 ): FormationRecord | undefined {
   const { cluster, statefulSet } = observed;
   const base = {
     clusterUid: observed.uid,
     generation: cluster.status?.generation ?? 1,
-    maxLearners: maxLearnersFor(cluster.metadata.annotations, blueprint.version),
+    maxLearners: maxLearnersFor(cluster.metadata.annotations, resolved.version),
   };
   const clusterId = etcdIdOfHex(cluster.status?.clusterID ?? '');
   if (clusterId !== undefined) {

@@ -5,7 +5,7 @@ import { podNameOf } from '../../../model/naming.ts';
 import { memberHostOf, objectNamesOf } from '../../../resources/names.ts';
 import { objectMetadata } from '../../../resources/object-metadata.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { isPlain, PLAIN, type TlsBlueprint } from '../../../resources/tls-mode.ts';
+import { isPlain, PLAIN, type ResolvedTls } from '../../../resources/tls-mode.ts';
 import type { CertificateKeeper } from '../../tls/certificate-keeper.ts';
 import type { CertificatesOf, Kept } from '../../tls/certificate-request.ts';
 import type { OperatorIdentities } from '../../tls/operator-identities.ts';
@@ -31,7 +31,7 @@ export type KeepCertificatesDeps = {
 export type TlsKept = {
   readonly result: TlsResult;
   /** For Pods that are created now; undefined if there are no certificates for them. */
-  readonly blueprint: TlsBlueprint | 'plain' | undefined;
+  readonly resolved: ResolvedTls | 'plain' | undefined;
   readonly againAtMs: number | undefined;
 };
 
@@ -54,7 +54,7 @@ export async function keepCertificates(
     mayAuthBeOn: mayAuthBeOn(observed),
   });
   if (needsNoCertificates(plan)) {
-    return { result: resultOf(plan), blueprint: 'plain', againAtMs: undefined };
+    return { result: resultOf(plan), resolved: 'plain', againAtMs: undefined };
   }
   const kept = await keep(deps, observed, plan, certificatesOf(deps, observed, version), signal);
   const { againAtMs } = kept;
@@ -94,13 +94,13 @@ async function keep(
     const problem = certificateProblem(keeping, observed.namespace, deps.secretsAccess);
     // They go on to expire while nobody can look at them.
     const expiries = deps.certificates.expiriesOf(observed.key);
-    return { result: { ...resultOf(plan), problem, expiries }, blueprint: undefined, againAtMs: undefined };
+    return { result: { ...resultOf(plan), problem, expiries }, resolved: undefined, againAtMs: undefined };
   }
   await deps.identities.take(observed.key, keeping);
   const { expiries, problem, againAtMs } = keeping;
   return {
     result: { ...resultOf(plan), problem, rotation: rotationOf(keeping), expiries },
-    blueprint: blueprintOf(plan, keeping),
+    resolved: resolveSpec(plan, keeping),
     againAtMs,
   };
 }
@@ -149,7 +149,7 @@ function certificatesOf(
   };
 }
 
-function blueprintOf({ mode }: TlsPlan, { trust, ca, aside }: Kept): TlsBlueprint | 'plain' {
+function resolveSpec({ mode }: TlsPlan, { trust, ca, aside }: Kept): ResolvedTls | 'plain' {
   const { client, peer } = trust;
   const { aside: _, ...bare } = mode;
   return isPlain(mode)

@@ -1,5 +1,5 @@
 import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../../adapters/kube/object-api.ts';
-import type { Blueprint } from '../../../resources/resolved-spec.ts';
+import type { ResolvedSpec } from '../../../resources/resolved-spec.ts';
 import type { AppliedObjects } from '../../objects/applied-objects.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { OwnWrites } from '../observe/own-writes.ts';
@@ -11,7 +11,7 @@ import type { Step } from './step.ts';
 export type ReconcileContext = {
   readonly observed: ClusterObservation;
   readonly plan: ClusterPlan;
-  readonly blueprint: Blueprint;
+  readonly resolved: ResolvedSpec;
   readonly reader: Pick<ObjectReader, 'read' | 'list'>;
   readonly writer: ObjectWriter;
   readonly records: RecordKeeper;

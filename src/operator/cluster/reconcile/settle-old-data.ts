@@ -10,13 +10,13 @@ import { CONTINUE, failed } from './step.ts';
  */
 export const settleOldData: ReconcileStep = {
   name: 'old-data',
-  run: async ({ observed, records, blueprint }, signal) => {
+  run: async ({ observed, records, resolved }, signal) => {
     const plan = planOldData(observed);
     if (plan.kind !== 'decided') {
       return CONTINUE;
     }
     const notes = observed.record.kind === 'present' ? observed.record.notes : undefined;
-    const object = formationConfigMap(blueprint, plan.record, notes);
+    const object = formationConfigMap(resolved, plan.record, notes);
     const metadata = { ...object.metadata, resourceVersion: plan.resourceVersion };
     const outcome = await records.update(CONFIG_MAP, { ...object, metadata }, signal);
     // A conflict means that an agent has written it meanwhile; the next reconcile decides anew.

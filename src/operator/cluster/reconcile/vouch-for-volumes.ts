@@ -8,7 +8,7 @@ import { CONTINUE, failed } from './step.ts';
 /** Lets a new cluster be formed without members whose volumes are known to be new; the record itself stays as it is. */
 export const vouchForVolumes: ReconcileStep = {
   name: 'new-volumes',
-  run: async ({ observed, records, blueprint }, signal) => {
+  run: async ({ observed, records, resolved }, signal) => {
     const plan = planNewVolumes(observed);
     if (plan.kind === 'none') {
       return CONTINUE;
@@ -17,7 +17,7 @@ export const vouchForVolumes: ReconcileStep = {
       return { kind: 'wait', why: 'members of a new cluster are late', afterMs: plan.afterMs };
     }
     const notes = observed.record.kind === 'present' ? observed.record.notes : undefined;
-    const object = formationConfigMap(blueprint, plan.record, notes);
+    const object = formationConfigMap(resolved, plan.record, notes);
     const metadata = { ...object.metadata, resourceVersion: plan.resourceVersion };
     const data = { ...object.data, [FORM_WITHOUT_KEY]: plan.names.join(' ') };
     const outcome = await records.update(CONFIG_MAP, { ...object, metadata, data }, signal);

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { StorageSpec } from '../../../../src/api/types/storage-spec.ts';
 import { planStorageCorrection } from '../../../../src/operator/cluster/plan/storage-correction.ts';
 import { claimTemplateOf } from '../../../../src/resources/claim-template.ts';
-import { aBlueprint } from '../../../resources/a-blueprint.ts';
+import { aResolvedSpec } from '../../../resources/a-blueprint.ts';
 import { blocked, unformed } from '../../../support/a-member-view.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../support/an-observed-cluster.ts';
 
@@ -12,7 +12,7 @@ const NO_CLASS = 'storageclass.storage.k8s.io "standard" not found';
 
 /** Three claims that never got a volume, of which the spec now says `wanted`; the StatefulSet is as it was made. */
 function planned(cluster: AnObservedCluster, wanted: StorageSpec, made = AS_MADE): string {
-  const template = (storage: StorageSpec) => claimTemplateOf(aBlueprint({ storage }));
+  const template = (storage: StorageSpec) => claimTemplateOf(aResolvedSpec({ storage }));
   const live = template(made);
   const plan = planStorageCorrection(
     cluster.observed,
