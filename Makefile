@@ -83,9 +83,10 @@ manifests: deps ## Generate CRDs, docs/api.md, standalone, the chart, alerts, th
 # == Check and test
 
 .PHONY: check
-check: deps ## Types, lint, format and import rules
+check: deps ## Types, lint, format and prose
 	$(NODE) node_modules/typescript/bin/tsc --noEmit -p .
 	node_modules/.bin/biome check --error-on-warnings .
+	$(NODE) scripts/check-prose.ts
 
 .PHONY: lint-manifests
 lint-manifests: deps ## kubeconform and kube-score over every manifest; needs Go
