@@ -71,7 +71,7 @@ const REMEDIES: readonly (readonly [says: RegExp, remedy: string])[] = [
 ];
 
 /** `text` as a sentence, and what to do about it, if that is known. */
-export function withRemedy(text: string): string {
+export function withRemedy(text: string, _reason?: string): string {
   // Kubernetes ends its messages without a full stop.
   const sentence = /[.!?]$/.test(text) ? text : `${text}.`;
   const remedy = REMEDIES.find(([says]) => says.test(text))?.[1];
