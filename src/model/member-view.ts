@@ -80,6 +80,8 @@ export type History = {
   /** Since when each member has been seen to be of no use, by ID: it never started, or is a learner that does not answer. */
   readonly idleSinceMs: ReadonlyMap<EtcdId, number>;
   readonly hashCheck: HashCheck;
+  /** Whether etcd is starting as a new member (a seed or a new learner) and has not been seen running yet. */
+  readonly isFirstStart: boolean;
   /**
    * After a start without hashes, the voters of that time, once they are listed: they are not compared when the leadership
    * comes here, as it does next. Null after any other start.

@@ -35,6 +35,7 @@ import { decideForming, decideUnformed } from './startup/at-gate-forming.ts';
 import { decideJoining } from './startup/at-gate-joining.ts';
 import { decideUnreadableData, decideWithData } from './startup/at-gate-with-data.ts';
 import { markerOf, sawItFormed } from './startup/ownership.ts';
+import { decideStarting } from './startup/starting.ts';
 
 /** The next decision for the agent whose view this is. */
 export function decide(view: MemberView): Decision {
@@ -67,7 +68,7 @@ export function decide(view: MemberView): Decision {
     );
   }
   if (etcd.kind === 'starting') {
-    return decideStarting(etcd);
+    return decideStarting(view, etcd);
   }
   return superseded(view) ?? portTaken(etcd) ?? certificatesUnusable(view) ?? decideAtGate(view, volume);
 }
@@ -94,20 +95,6 @@ function ownerText({ names, clusterUid }: Self, { owner, user }: Denial): string
   return clusterUid === undefined
     ? `${whose} Run the Pod as their owner, or have them belong to that user.`
     : `${whose} Run the Pods as their owner: \`kubectl --namespace ${names.namespace} patch etcdcluster ${names.cluster} --type=merge --patch '${patch}'\`.`;
-}
-
-function decideStarting(etcd: Extract<LocalEtcd, { kind: 'starting' }>): Decision {
-  if (!etcd.alive) {
-    return wait('starting', 'EtcdStarting', 'etcd was let start and does not answer yet.');
-  }
-  // A voter fed by a snapshot repeats its lost registration only after 7 s (measured on 3.5 to 3.7).
-  return etcd.hasLeader
-    ? wait(
-        'starting',
-        'ClientPortShut',
-        'etcd has joined and follows a leader; it opens its client port once it has caught up.',
-      )
-    : wait('starting', 'QuorumLost', 'etcd is up and waits for a quorum of its members; changing nothing.');
 }
 
 /** Two Pods can claim one ordinal after a forced deletion; the one the API does not know stays down (F16). */

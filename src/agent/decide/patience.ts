@@ -7,6 +7,8 @@ export const PATIENCE_MS = {
   seedPerOrdinal: 10_000,
   /** After starts that failed for another reason than the data, the next is let this much later: a human may have mended it. */
   failedStart: 60_000,
+  /** A new member finds a leader within seconds of its first start. After this time, the agent reports `QuorumLost`. */
+  firstLeader: 30_000,
   /** An adopted member's own agent corrects its peer URL within seconds; a first start could not dial the old one. */
   peerUrl: 10_000,
   /** A leader whose peers all answer agrees to a change 5 s after the last of them connected (`HealthInterval`). */

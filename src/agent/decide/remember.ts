@@ -4,6 +4,7 @@ import { type History, isBesideLeader, type MemberView } from '../../model/membe
 import type { ContactedMember } from '../../model/voters-report.ts';
 import { isCorrupt, membershipKeyOf } from './data/differing-data.ts';
 import { startDefragAfter, startsWithoutHashes } from './startup/defrag-at-start.ts';
+import { isFirstStartAfter } from './startup/starting.ts';
 
 /** What an agent remembers when it has just started. */
 export function emptyHistory(nowMs: number): History {
@@ -12,6 +13,7 @@ export function emptyHistory(nowMs: number): History {
     stageSinceMs: nowMs,
     idleSinceMs: new Map(),
     hashCheck: { membershipKey: '', verdict: 'unknown', checkedAtMs: nowMs },
+    isFirstStart: false,
     unhashedStart: null,
     startDefrag: null,
     registeringSinceMs: null,
@@ -28,6 +30,7 @@ export function remember(view: MemberView, decision: Decision): History {
     stageSinceMs: history.stage === decision.stage ? history.stageSinceMs : view.nowMs,
     idleSinceMs: idleSince(view),
     hashCheck: history.hashCheck,
+    isFirstStart: isFirstStartAfter(view, decision),
     unhashedStart: unhashedStart(view, decision),
     startDefrag: startDefragAfter(view, decision),
     registeringSinceMs:
