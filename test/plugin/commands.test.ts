@@ -91,7 +91,7 @@ describe('kubectl etcd', () => {
   it('names the cause first, and what its agent said of it below', async (t) => {
     const { code, stdout } = await type(t, 'why', 'demo');
     assert.equal(code, 1);
-    assert.match(stdout, /^demo-2 does not run: .* Next: kubectl .* logs demo-2 -c etcd --previous\n/);
+    assert.match(stdout, /^demo-2 cannot run: .* Next: kubectl .* logs demo-2 -c etcd --previous\n/);
     assert.match(stdout, /^\S+Z +agent +demo-\d +EtcdFails etcd ended\.$/m);
   });
 

@@ -1,12 +1,12 @@
 /** What `upgrade --plan` does once its command line is read. */
 import type { Command } from 'commander';
 import { type EtcdVersion, parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../model/etcd-version.ts';
+import { type Programs, patchCommand } from '../../resources/diagnosis/patch-command.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { planUpgrade, type UpgradePlan } from '../act/upgrade-plan.ts';
 import { CtlError } from '../ctl-error.ts';
-import { type Programs, patchCommand } from '../diagnose/patch-command.ts';
 import { findBackups } from '../inspect/find-backups.ts';
 import { findNamed } from '../inspect/find-clusters.ts';
 import { programsOf, withAccess } from './with-access.ts';

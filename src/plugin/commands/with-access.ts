@@ -1,12 +1,12 @@
 /** What every command does before and after its own work. */
 import type { Command } from 'commander';
+import type { Programs } from '../../resources/diagnosis/patch-command.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { pathOf } from '../../runtime/cli/usage-errors.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { interruptible } from '../../runtime/terminal/interruptible.ts';
 import { type Access, type ConnectOptions, connect } from '../access.ts';
 import { CtlError } from '../ctl-error.ts';
-import type { Programs } from '../diagnose/patch-command.ts';
 
 /** Does `work` with the access that the command line names, and gives the exit code. Says in a line why it cannot. */
 export function withAccess(

@@ -16,7 +16,7 @@ export function contradictionsOf({ cluster, pods = [], probes = {} }: Observatio
     .map(({ name }) => ({
       reason: 'NotReady',
       member: name,
-      message: `${name} does not serve, although the status says Running.`,
+      message: 'Not serving clients, although the cluster phase is Running.',
     }));
 }
 

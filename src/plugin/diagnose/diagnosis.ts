@@ -1,12 +1,12 @@
 /** What `doctor` finds: one line for each thing that can be wrong, in the order in which they matter. */
 import { storageClassOf } from '../../api/validation/storage-rules.ts';
 import { quorumOf } from '../../model/member.ts';
+import { suggestCommand } from '../../resources/diagnosis/diagnosis-table.ts';
+import { type Programs, patchCommand } from '../../resources/diagnosis/patch-command.ts';
+import { memoryLimitOf, moreMemory, quotaBytesOf } from '../../resources/diagnosis/spec-patches.ts';
 import type { Examination } from '../inspect/examination.ts';
 import { bytesText } from '../output/status-table.ts';
 import { findTroubles, trueCondition } from './find-troubles.ts';
-import { type Programs, patchCommand } from './patch-command.ts';
-import { remedyCommand } from './remedy-command.ts';
-import { memoryLimitOf, moreMemory, quotaBytesOf } from './spec-patches.ts';
 import type { Trouble } from './trouble.ts';
 
 export type Finding = {
@@ -96,7 +96,7 @@ function ofTroubles(
   const trouble = findTroubles(seen).find(isMeant);
   return trouble === undefined
     ? good(otherwise)
-    : { verdict: 'bad', message: messageOf(trouble), remedy: remedyCommand(trouble, seen, programs) };
+    : { verdict: 'bad', message: messageOf(trouble), remedy: suggestCommand(trouble, { ...seen, programs }) };
 }
 
 function messageOf({ member, message }: Trouble): string {
@@ -165,7 +165,7 @@ function ofCondition(wanted: 'TLSReady' | 'AuthReady', says: RegExp): Check {
     const { reason, message } = found;
     return found.status === 'True' || isUnwanted
       ? complaining(says, message, 'get secrets')(seen, programs)
-      : { verdict: 'bad', message, remedy: remedyCommand({ reason, message }, seen, programs) };
+      : { verdict: 'bad', message, remedy: suggestCommand({ reason, message }, { ...seen, programs }) };
   };
 }
 
@@ -178,7 +178,11 @@ function space(seen: Examination, programs: Programs): Verdict {
   const message = `the largest database has ${bytesText(largest)} of ${bytesText(quota)}`;
   return largest < FULL_SHARE * quota
     ? good(message)
-    : { verdict: 'warning', message, remedy: remedyCommand({ reason: 'SpaceLow', message }, seen, programs) };
+    : {
+        verdict: 'warning',
+        message,
+        remedy: suggestCommand({ reason: 'SpaceLow', message }, { ...seen, programs }),
+      };
 }
 
 /** By the database as it is: the default limit is below the default quota, and most databases stay far below both. */
@@ -207,7 +211,11 @@ function versions(seen: Examination, programs: Programs): Verdict {
   const bugs = seen.cluster.status?.conditions?.find(({ type }) => type === 'UpgradeBlocked');
   if (bugs !== undefined && (bugs.status === 'True' || bugs.reason === 'KnownBugs')) {
     const { reason, message } = bugs;
-    return { verdict: 'warning', message, remedy: remedyCommand({ reason, message }, seen, programs) };
+    return {
+      verdict: 'warning',
+      message,
+      remedy: suggestCommand({ reason, message }, { ...seen, programs }),
+    };
   }
   const run = new Set((seen.cluster.status?.members ?? []).flatMap(({ version }) => version ?? []));
   return good(run.size === 0 ? 'no member has said' : `etcd ${[...run].join(' and ')}`);

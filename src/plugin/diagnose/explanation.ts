@@ -1,17 +1,23 @@
 /** What `why` says. */
 
+import {
+  type Cause,
+  findCause,
+  suggestCommand,
+  summarizeSymptom,
+} from '../../resources/diagnosis/diagnosis-table.ts';
+import type { Programs } from '../../resources/diagnosis/patch-command.ts';
 import type { Happening, Observation } from '../inspect/observation.ts';
 import { isStatusConfirmed } from './contradictions.ts';
 import { findTroubles } from './find-troubles.ts';
-import type { Programs } from './patch-command.ts';
-import { plainWords } from './plain-words.ts';
-import { remedyCommand } from './remedy-command.ts';
 import { timelineOf } from './timeline.ts';
 import type { Trouble } from './trouble.ts';
 
 /** A trouble that somebody can do something about. */
 export type Explained = Trouble & {
-  /** The trouble in one sentence. */
+  /** The row of the diagnosis table that matches the problem. */
+  readonly diagnosis: Cause;
+  /** The problem in one sentence. */
   readonly cause: string;
   /** What to type. */
   readonly remedy: string;
@@ -36,8 +42,9 @@ export function explain(
   return {
     troubles: findTroubles(observation, member).map((trouble) => ({
       ...trouble,
-      cause: plainWords(trouble, name),
-      remedy: remedyCommand(trouble, observation, programs),
+      diagnosis: findCause(trouble),
+      cause: summarizeSymptom(trouble, trouble.member ?? name),
+      remedy: suggestCommand(trouble, { ...observation, programs }),
     })),
     otherwise: allIsWell(observation, member),
     timeline: timelineOf(observation, member),

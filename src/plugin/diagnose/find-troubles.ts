@@ -1,14 +1,15 @@
 /** What is wrong with a cluster, the cause before what follows from it. */
 
+import { quoted } from '../../api/condition-reasons.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import { worstCondition } from '../../api/worst-condition.ts';
 import { podNameOf } from '../../model/naming.ts';
 import { needsHuman, warns } from '../../resources/diagnosis/attention.ts';
+import { hangingMembers, unavailableOperator } from '../../resources/diagnosis/command-builders.ts';
 import { withRemedy } from '../../resources/diagnosis/remedies.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { Observation } from '../inspect/observation.ts';
 import { contradictionsOf } from './contradictions.ts';
-import { hangingMembers } from './hanging-members.ts';
 import { failingBackups, interruptedArchives, waitingRestores } from './job-troubles.ts';
 import { stalenessOf } from './stale-status.ts';
 import type { Trouble } from './trouble.ts';
@@ -71,17 +72,17 @@ function stuckPods({ pods = [] }: Observation): readonly Trouble[] {
   return pods.flatMap((pod): readonly Trouble[] => {
     const { name: member, problem } = pod;
     if (pod.isNodeLost) {
-      const message = `${member} is away with its node ${pod.nodeName}, which does not answer: bring that back.`;
+      const message = `Node ${pod.nodeName} is not responding. Bring the node back.`;
       return [{ reason: 'NodeLost', member, message }];
     }
     if (problem === undefined || pod.ready) {
       return [];
     }
+    const { reason, message, container } = problem;
     const last = pod.ends.at(-1);
-    const isKilled = problem.reason === 'CrashLoopBackOff' && last?.reason === 'OOMKilled';
-    return isKilled
-      ? [{ reason: 'OutOfMemory', member, message: `The container ${last.container} was killed for memory.` }]
-      : [{ reason: problem.reason, member, message: withRemedy(problem.message) }];
+    return reason === 'CrashLoopBackOff' && last?.reason === 'OOMKilled'
+      ? [{ reason: 'OutOfMemory', member, message: `Container ${last.container} was OOMKilled.` }]
+      : [{ reason: quoted(reason), member, container, message: withRemedy(message, reason, container) }];
   });
 }
 
@@ -94,7 +95,7 @@ function waitingClaims({ claims, happenings, cluster }: Observation): readonly T
         ? []
         : [
             {
-              reason: said.reason,
+              reason: quoted(said.reason),
               member: `${cluster.metadata.name}-${ordinal}`,
               message: withRemedy(`its volume is not there: ${said.message}`),
             },
@@ -120,7 +121,7 @@ function missingPods({ cluster, pods, replicas, happenings }: Observation): read
           message: `${names}, and Kubernetes does not say why.`,
         },
       ]
-    : [{ reason: said.reason, message: `${names}: ${withRemedy(said.message)}` }];
+    : [{ reason: quoted(said.reason), message: `${names}: ${withRemedy(said.message)}` }];
 }
 
 /** Before a cluster has a quorum to lose, the operator may lack what it makes Pods of. */
@@ -130,7 +131,7 @@ function whyNobodyMakesThem(cluster: Observation['cluster']): Trouble | undefine
   const failure = conditions.find((each) => each.type === 'Available' && each.status === 'False');
   return phase !== 'Failed' || isLost || failure === undefined
     ? undefined
-    : { reason: failure.reason, message: failure.message };
+    : { reason: quoted(failure.reason), message: failure.message };
 }
 
 /** Kubernetes gives an etcd that hangs ten minutes, since it may be busy; without a quorum nobody waits so long. */
@@ -144,31 +145,25 @@ function lossByHanging({ cluster }: Observation): readonly Trouble[] {
 /** Agents that wait for a human, as the operator has last heard them. */
 function agentsInNeed({ cluster }: Observation): readonly Trouble[] {
   return (cluster.status?.members ?? []).flatMap(({ name: member, reason = '', message = '' }) =>
-    needsHuman(reason) ? [{ reason, member, message: withRemedy(message) }] : [],
+    needsHuman(reason) ? [{ reason: quoted(reason), member, message: withRemedy(message, reason) }] : [],
   );
 }
 
 function silentOperator(observation: Observation): readonly Trouble[] {
-  const { operators = [], atMs } = observation;
+  const { operators, atMs } = observation;
   const stale = stalenessOf(observation, atMs);
-  const [down] = operators.some(({ isAvailable }) => isAvailable) ? [] : operators;
+  const down = unavailableOperator(operators);
   const since = Math.min(down?.sinceMs ?? atMs, stale?.sinceMs ?? atMs);
-  const sinceText = since === atMs ? '' : ` since ${timestampOf(since)}`;
+  const sinceText = since === atMs ? '' : ` (since ${timestampOf(since)})`;
   if (down !== undefined) {
-    const place = `kubectl -n ${down.namespace}`;
-    const remedy = down.isWanted
-      ? `${place} describe deployment ${down.name}`
-      : `${place} scale deployment ${down.name} --replicas=1`;
-    const message = `No operator runs${sinceText}, so that nothing is scaled, upgraded or backed up, and the status is old.`;
-    return [{ reason: 'OperatorSilent', message, remedy }];
+    const message = `No operator is running${sinceText}, so nothing is scaled, upgraded or backed up, and the status is stale.`;
+    return [{ reason: 'OperatorSilent', message }];
   }
   if (stale === undefined) {
     return [];
   }
-  const message = `No operator follows this cluster${sinceText}: ${stale.sign}.`;
-  return [
-    { reason: 'OperatorSilent', message, remedy: 'kubectl get pods -A -l app.kubernetes.io/name=quorate' },
-  ];
+  const message = `No operator is reconciling this cluster${sinceText}: ${stale.sign}.`;
+  return [{ reason: 'OperatorSilent', message }];
 }
 
 /** `known`: of members. That voters do not serve follows from that; a lost quorum has to be told all the same. */
@@ -192,7 +187,7 @@ function conditions({ cluster, pods = [] }: Observation, known: readonly Trouble
     quorumLoss?.nextRecovery !== undefined &&
     quorumLoss.cause !== 'ScaledDown';
   const lost = isForGood ? 'QuorumLost' : 'NoQuorum';
-  const reason = worst.type === 'QuorumLost' ? lost : worst.reason;
+  const reason = worst.type === 'QuorumLost' ? lost : quoted(worst.reason);
   return isPassing || isTold ? [] : [{ reason, message: worst.message }];
 }
 
@@ -201,7 +196,7 @@ function warnings({ cluster, backups }: Observation): readonly Trouble[] {
   const { members = [], conditions: all = [] } = cluster.status ?? {};
   return [
     ...members.flatMap(({ name: member, reason = '', message = '' }) =>
-      warns(reason) ? [{ reason, member, message: withRemedy(withoutRole(message)) }] : [],
+      warns(reason) ? [{ reason: quoted(reason), member, message: withRemedy(message, reason) }] : [],
     ),
     ...all.flatMap(({ type, status, reason, message }) =>
       // A schedule that can be read reports its problem itself.
@@ -211,15 +206,10 @@ function warnings({ cluster, backups }: Observation): readonly Trouble[] {
       type === 'PredecessorFound' ||
       reason === 'KnownBugs' ||
       reason === 'CertificateExpiring'
-        ? [{ reason, message }]
+        ? [{ reason: quoted(reason), message }]
         : [],
     ),
   ];
-}
-
-/** An agent that warns begins with what is well: `Serving as leader.` */
-function withoutRole(message: string): string {
-  return message.replace(/^Serving as [^.]*\. /, '');
 }
 
 function unready({ cluster, pods }: Observation, member: string): readonly Trouble[] {
@@ -232,7 +222,7 @@ function unready({ cluster, pods }: Observation, member: string): readonly Troub
     ? [{ reason: 'NoPod', message: `${member} has no Pod.` }]
     : [
         {
-          reason: row?.reason ?? 'NotReady',
+          reason: row?.reason === undefined ? 'NotReady' : quoted(row.reason),
           member,
           message: row?.message ?? 'Its agent has not been heard yet.',
         },

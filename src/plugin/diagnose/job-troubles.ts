@@ -34,9 +34,9 @@ function succeededAfter({ status }: KeptBackup, ms: number): boolean {
   return Date.parse(status.completionTime ?? '') > ms;
 }
 
-function reasonOfTrouble({ reason }: Condition, isSchedule: boolean, isRetried: boolean): string {
+function reasonOfTrouble({ reason }: Condition, isSchedule: boolean, isRetried: boolean): Trouble['reason'] {
   if (isSchedule) {
-    return reason === 'ArchiveInterrupted' ? reason : 'BackupLate';
+    return reason === 'ArchiveInterrupted' ? 'ArchiveInterrupted' : 'BackupLate';
   }
   return isRetried ? 'BackupRetried' : 'BackupFailed';
 }

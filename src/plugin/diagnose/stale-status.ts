@@ -2,6 +2,7 @@
  * Whether anybody still writes the status of a cluster. A quiet cluster has an old one, so its age proves nothing; what
  * happened since and is not in it does.
  */
+import { unavailableOperator } from '../../resources/diagnosis/command-builders.ts';
 import type { OperatorSeen, SeenCluster } from '../inspect/observation.ts';
 
 /** An operator follows within a second, and a new one takes over within half a minute. */
@@ -23,7 +24,7 @@ export function stalenessOf(seen: SeenCluster, atMs: number): Staleness | undefi
 
 /** Returns the staleness of every status if operators are installed and none of them works. */
 export function operatorOutage(operators: readonly OperatorSeen[], atMs: number): Staleness | undefined {
-  const [down] = operators.some(({ isAvailable }) => isAvailable) ? [] : operators;
+  const down = unavailableOperator(operators);
   return (
     down && {
       sinceMs: down.sinceMs ?? atMs,

@@ -1,13 +1,8 @@
-/** Something that is wrong with a cluster, before anybody has said what to do about it. */
-export type Trouble = {
-  /** One word, as an agent, a kubelet, a controller or the operator has it. */
-  readonly reason: string;
-  /** In plain words; one sentence or a few. */
-  readonly message: string;
-  /** Whose Pod it is about. */
-  readonly member?: string;
-  /** Kind and name for kubectl, where it is about neither the cluster nor a member. */
-  readonly object?: string;
-  /** What to type, where whoever found it knows best. */
-  readonly remedy?: string;
+import type { QuotedReason } from '../../api/condition-reasons.ts';
+import type { QuorateReason, Symptom } from '../../resources/diagnosis/diagnosis-row.ts';
+
+/** A problem of a cluster, before the diagnosis table has added a summary and a command. */
+export type Trouble = Symptom & {
+  /** A reason from one of quorate's lists, or a reason that was read from a status or an Event. */
+  readonly reason: QuorateReason | QuotedReason;
 };

@@ -9,9 +9,15 @@ import { checkLease } from './operator-lease.ts';
 /** As the chart and install.yaml label it. */
 const OPERATOR = 'app.kubernetes.io/name=quorate,app.kubernetes.io/component=operator';
 
+const SECRETS_ROLE_FLAG = '--secrets-role=';
+
+const podSpecSchema = v.object({
+  serviceAccountName: maybe(v.string()),
+  containers: v.array(v.object({ args: maybe(v.array(v.string())) })),
+});
 const deploymentSchema = v.object({
   metadata: v.object({ name: v.string(), namespace: v.string() }),
-  spec: v.object({ replicas: maybe(v.number()) }),
+  spec: v.object({ replicas: maybe(v.number()), template: maybe(v.object({ spec: podSpecSchema })) }),
   status: maybe(
     v.object({
       availableReplicas: maybe(v.number()),
@@ -44,9 +50,24 @@ export async function findOperators(
       isAvailable: (status?.availableReplicas ?? 0) > 0,
       isWanted: spec.replicas !== 0,
       sinceMs: Number.isNaN(since) ? undefined : since,
+      secretsAccess:
+        spec.template == null ? undefined : secretsAccessOf(metadata.namespace, spec.template.spec),
     };
   });
   return Promise.all(operators.map((operator) => withLease(api, operator, signal)));
+}
+
+function secretsAccessOf(
+  namespace: string,
+  { serviceAccountName, containers }: v.InferOutput<typeof podSpecSchema>,
+): OperatorSeen['secretsAccess'] {
+  const flag = containers.flatMap(({ args }) => args ?? []).find((arg) => arg.startsWith(SECRETS_ROLE_FLAG));
+  return flag === undefined
+    ? undefined
+    : {
+        clusterRole: flag.slice(SECRETS_ROLE_FLAG.length),
+        serviceAccount: `${namespace}:${serviceAccountName ?? 'default'}`,
+      };
 }
 
 /** The chart names the Lease after the Deployment. */

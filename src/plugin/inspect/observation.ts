@@ -1,5 +1,6 @@
 /** What is seen of clusters at one instant. All that is told of them is a pure function of this. */
 
+import type { OperatorDeployment } from '../../resources/diagnosis/diagnosis-row.ts';
 import type { ObservedClaim, ObservedPod, TypedCluster } from '../../resources/read/observed-cluster.ts';
 import type { KeptBackup } from '../../resources/read/read-backup.ts';
 import type { CachedRestore } from '../../resources/read/read-restore.ts';
@@ -46,14 +47,9 @@ export type Happening = {
 };
 
 /** The Deployment of an operator, where it may be read. */
-export type OperatorSeen = {
-  readonly namespace: string;
-  readonly name: string;
-  readonly isAvailable: boolean;
+export type OperatorSeen = OperatorDeployment & {
   /** Undefined if its Lease cannot be read. */
   readonly isRenewingLease?: boolean | undefined;
-  /** Whether it is to have any Pod. */
-  readonly isWanted: boolean;
   /** Since when it has none that works. */
   readonly sinceMs: number | undefined;
 };

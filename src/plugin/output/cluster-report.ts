@@ -99,7 +99,7 @@ function whyOf(
   arePodsKnown: boolean,
 ): Pick<MemberReport, 'reason' | 'message'> {
   if (pod?.problem !== undefined && !pod.ready) {
-    return pod.problem;
+    return { reason: pod.problem.reason, message: pod.problem.message };
   }
   if (pod === undefined && arePodsKnown) {
     return { reason: 'NoPod', message: 'It has no Pod.' };

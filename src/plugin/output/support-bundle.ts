@@ -3,9 +3,9 @@
  * into specs the places are emptied where secrets may stand.
  */
 
+import type { Programs } from '../../resources/diagnosis/patch-command.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { explain } from '../diagnose/explanation.ts';
-import type { Programs } from '../diagnose/patch-command.ts';
 import type { Examination } from '../inspect/examination.ts';
 import { clusterReportOf } from './cluster-report.ts';
 

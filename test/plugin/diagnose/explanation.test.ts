@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { explain } from '../../../src/plugin/diagnose/explanation.ts';
 import { explanationText } from '../../../src/plugin/output/explanation-text.ts';
+import { readBackup } from '../../../src/resources/read/read-backup.ts';
 import { noPaint } from '../../../src/runtime/terminal/paint.ts';
 import { aCondition, aHappening, anExamination, aSeenPod, NOW_MS } from '../../support/an-observation.ts';
 
@@ -18,9 +19,14 @@ function patch(spec: object): string {
 
 const pulling = {
   reason: 'ImagePullBackOff',
+  container: 'etcd',
   message: 'container etcd: Back-off pulling image "quay.io/coreos/etcd:v3.6.99"',
 };
-const crashing = { reason: 'CrashLoopBackOff', message: 'container etcd: back-off 10s restarting' };
+const crashing = {
+  reason: 'CrashLoopBackOff',
+  container: 'etcd',
+  message: 'container etcd: back-off 10s restarting',
+};
 const lost = aCondition(
   'QuorumLost',
   'True',
@@ -47,7 +53,7 @@ describe('the first line names the cause, and the command against it', () => {
         replicas: 1,
         status: { targetVersion: 'v3.6.99' },
       },
-      `demo-2 does not start, since its image quay.io/coreos/etcd:v3.6.99 cannot be had. Next: ${patch({ version: 'v3.6.16' })}`,
+      `demo-2 cannot start: failed to pull image quay.io/coreos/etcd:v3.6.99. Next: ${patch({ version: 'v3.6.16' })}`,
     ],
     'too little memory': [
       {
@@ -61,7 +67,7 @@ describe('the first line names the cause, and the command against it', () => {
         replicas: 1,
         spec: { resources: { limits: { memory: '2Gi' } } },
       },
-      `demo-0 is killed for memory again and again. Next: ${patch({ resources: { limits: { memory: '4096Mi' } } })}`,
+      `demo-0 cannot run: the container keeps running out of memory. Next: ${patch({ resources: { limits: { memory: '4096Mi' } } })}`,
     ],
     'a StorageClass that is not there': [
       {
@@ -72,7 +78,7 @@ describe('the first line names the cause, and the command against it', () => {
           }),
         ],
       },
-      `demo-2 gets no volume: there is no StorageClass "fsat". Next: ${patch({ storage: { storageClassName: null } })}`,
+      `demo-2 cannot get a volume: StorageClass "fsat" does not exist. Next: ${patch({ storage: { storageClassName: null } })}`,
     ],
     'a quota': [
       {
@@ -83,11 +89,11 @@ describe('the first line names the cause, and the command against it', () => {
           }),
         ],
       },
-      'demo gets no Pod, since the quota small is used up. Next: kubectl -n prod describe resourcequota',
+      'demo cannot proceed: ResourceQuota small would be exceeded. Next: kubectl -n prod describe resourcequota',
     ],
     'a node that is gone': [
       { pods: [aSeenPod(0), aSeenPod(1), aSeenPod(2, { ready: false, isNodeLost: true })] },
-      'demo-2 is away with its node node2, which does not answer: bring that back. Next: kubectl describe node node2',
+      'demo-2: Node node2 is not responding. Next: kubectl describe node node2',
     ],
     'a quorum that is gone for good': [
       {
@@ -102,7 +108,7 @@ describe('the first line names the cause, and the command against it', () => {
           },
         },
       },
-      'Nothing can be written: the quorum is lost. Next: kubectl etcd -n prod recover demo',
+      'The cluster cannot accept writes: quorum is lost. Next: kubectl etcd -n prod recover demo',
     ],
     'members that hang': [
       {
@@ -120,19 +126,20 @@ describe('the first line names the cause, and the command against it', () => {
       {
         pods: [],
         replicas: undefined,
+        operators: [
+          {
+            ...{ namespace: 'etcd', name: 'op', isAvailable: true, isWanted: true, sinceMs: undefined },
+            secretsAccess: { clusterRole: 'x', serviceAccount: 'etcd:operator' },
+          },
+        ],
         status: {
           phase: 'Failed',
           conditions: [
-            aCondition(
-              'Available',
-              'False',
-              'SecretsForbidden',
-              'The operator has no access to Secrets. To give it access: kubectl --namespace prod create rolebinding x --serviceaccount=etcd:operator',
-            ),
+            aCondition('Available', 'False', 'SecretsForbidden', 'The operator has no access to Secrets.'),
           ],
         },
       },
-      'The operator has no access to Secrets. Next: kubectl --namespace prod create rolebinding x --serviceaccount=etcd:operator',
+      'The operator has no access to Secrets. Next: kubectl -n prod create rolebinding x --clusterrole=x --serviceaccount=etcd:operator',
     ],
     'a database that is nearly full': [
       {
@@ -147,22 +154,23 @@ describe('the first line names the cause, and the command against it', () => {
           ],
         },
       },
-      `demo-0: The database takes more than 80 % of its quota of 1074 MB. Next: ${patch({ etcd: { quotaBackendBytes: '2048Mi' } })}`,
+      `demo-0 may soon reject writes: the database is close to its quota. Next: ${patch({ etcd: { quotaBackendBytes: '2048Mi' } })}`,
     ],
     'a backup that has failed': [
       {
+        backups: [
+          readBackup({
+            metadata: { name: 'nightly', uid: 'u', resourceVersion: '1' },
+            spec: { schedule: '@daily' },
+          }),
+        ],
         status: {
           conditions: [
-            aCondition(
-              'BackupReady',
-              'False',
-              'BackupLate',
-              'EtcdBackup nightly is behind: the one of today has failed. See: kubectl describe etcdbackup nightly',
-            ),
+            aCondition('BackupReady', 'False', 'BackupLate', 'EtcdBackup nightly: The last run failed.'),
           ],
         },
       },
-      'EtcdBackup nightly is behind: the one of today has failed. Next: kubectl -n prod describe etcdbackup nightly',
+      'EtcdBackup nightly: The last run failed. Next: kubectl -n prod describe etcdbackup nightly',
     ],
     'a certificate of somebody’s own that ends': [
       {
@@ -179,9 +187,10 @@ describe('the first line names the cause, and the command against it', () => {
       { status: { conditions: [aCondition('Progressing', 'False', 'Paused', 'spec.pause is true.')] } },
       `spec.pause is true. Next: ${patch({ pause: false })}`,
     ],
-    'a version with a known hole': [
+    'a version with a known bug': [
       {
         status: {
+          targetVersion: 'v3.6.3',
           conditions: [
             aCondition(
               'UpgradeBlocked',
@@ -192,7 +201,7 @@ describe('the first line names the cause, and the command against it', () => {
           ],
         },
       },
-      `etcd 3.6.3 can fail. Next: ${patch({ version: 'v3.6.4' })}`,
+      `etcd 3.6.3 can fail. Next: ${patch({ version: 'v3.6.16' })}`,
     ],
   };
   for (const [what, [parts, line]] of Object.entries(cases)) {
@@ -208,7 +217,7 @@ describe('the first line names the cause, and the command against it', () => {
       sinceMs: undefined,
     };
     const line = firstLine({ operators: [operator] });
-    assert.match(line, /^No operator runs, .* Next: kubectl -n etcd scale deployment op --replicas=1$/);
+    assert.match(line, /^No operator is running, .* Next: kubectl -n etcd scale deployment op --replicas=1$/);
   });
 });
 
@@ -263,7 +272,7 @@ describe('an explanation', () => {
     assert.match(firstLine({}), /neither a member nor the operator's Lease could confirm/);
     assert.match(
       firstLine({ probes: { 'demo-2': false } }),
-      /^Nothing can be written|^No member confirms a quorum/,
+      /^The cluster cannot accept writes .* status demo --watch$/,
     );
   });
 
@@ -272,7 +281,7 @@ describe('an explanation', () => {
     assert.equal(firstLine({ pods, replicas: 2 }, 'demo-0'), 'demo-0 serves.');
     assert.match(
       firstLine({ pods, replicas: 2 }, 'demo-1'),
-      /^demo-1 does not run: its container etcd ends again/,
+      /^demo-1 .*container etcd.* logs demo-1 -c etcd --previous$/,
     );
   });
 });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { withRemedy } from '../../../src/resources/diagnosis/remedies.ts';
 
-/** What Kubernetes 1.34 and agents say, and the field or the command that helps. */
-const CASES: readonly (readonly [said: string, remedy: RegExp])[] = [
+/** Messages of Kubernetes 1.34, each with the field or command that its advice must name. */
+const CASES: readonly (readonly [message: string, advice: RegExp])[] = [
   [
     'pods "demo-0" is forbidden: failed quota: team: must specify limits.cpu for: agent; limits.memory for: agent',
     /spec\.agent\.resources/,
@@ -18,7 +18,7 @@ const CASES: readonly (readonly [said: string, remedy: RegExp])[] = [
   ],
   [
     'services "demo-client" is forbidden: exceeded quota: team, requested: count/services=1, used: count/services=5, limited: count/services=5',
-    /quota raised\.$/,
+    /^\. Raise the ResourceQuota\.$/,
   ],
   [
     'pods "demo-0" is forbidden: [maximum cpu usage per Container is 500m, but limit is 1]',
@@ -56,33 +56,49 @@ const CASES: readonly (readonly [said: string, remedy: RegExp])[] = [
     '0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims. not found',
     /`kubectl describe pvc`/,
   ],
-  [
-    'No voter answers (demo-0.demo-peer.shop.svc.corp.internal has no address); waiting, never starting a new cluster.',
-    /--cluster-domain .*clusterDomain/,
-  ],
   ['0/3 nodes are available: 3 Insufficient memory. preemption: 0/3 nodes are available', /spec\.resources/],
   ['0/3 nodes are available: 3 node(s) had untolerated taint {dedicated: db}', /tolerations/],
   ["0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector", /nodeSelector/],
   ["0/3 nodes are available: 3 node(s) didn't match pod anti-affinity rules", /spec\.podTemplate\.affinity/],
-  ['0/3 nodes are available: 1 node(s) had volume node affinity conflict', /bring one of them back/],
+  [
+    '0/3 nodes are available: 1 node(s) had volume node affinity conflict',
+    /out-of-service=nodeshutdown:NoExecute/,
+  ],
 ];
 
-describe('what Kubernetes says', () => {
-  for (const [said, remedy] of CASES) {
-    it(`is told with what to do: ${said.slice(0, 90)}`, () => {
-      const told = withRemedy(said);
-      assert.ok(told.startsWith(said));
-      assert.match(told.slice(said.length), remedy);
+describe('withRemedy', () => {
+  for (const [message, advice] of CASES) {
+    it(`appends advice to: ${message.slice(0, 90)}`, () => {
+      const result = withRemedy(message);
+      assert.ok(result.startsWith(message));
+      assert.match(result.slice(message.length), advice);
     });
   }
 
-  it('is told as it is where nothing is known to help', () => {
+  it('adds only a period if no advice is known', () => {
     assert.equal(withRemedy('the sky is falling'), 'the sky is falling.');
   });
 
-  it('never gets a remedy that takes something away from anybody', () => {
-    for (const [said] of CASES) {
-      assert.doesNotMatch(withRemedy(said).slice(said.length), /\b(delete|remove|force)\b/i);
+  it('never advises a destructive action', () => {
+    for (const [message] of CASES) {
+      assert.doesNotMatch(withRemedy(message).slice(message.length), /\b(delete|remove|force)\b/i);
+    }
+  });
+
+  it('names only the setting for the image of the affected container', () => {
+    const settingsFor = (container: string) =>
+      withRemedy('Back-off pulling image "x:1"', 'ImagePullBackOff', container).match(
+        /spec\.image|--agent-image/g,
+      );
+    assert.deepEqual(settingsFor('etcd'), ['spec.image']);
+    assert.deepEqual(settingsFor('agent'), ['--agent-image']);
+    assert.deepEqual(settingsFor('gate'), ['--agent-image']);
+  });
+
+  it("recognizes an agent's problem by its reason, not by its sentence", () => {
+    assert.match(withRemedy('Any wording.', 'PeersUnreachable'), /--cluster-domain .*clusterDomain/);
+    for (const message of ['demo-0 has no address.', 'Secret ca not found.', 'Insufficient space.']) {
+      assert.equal(withRemedy(message, 'VolumeFull'), message);
     }
   });
 });

@@ -4,7 +4,7 @@ import { numberOf } from '../../api/quantity.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import { volumeSizeOf } from '../../api/validation/storage-rules.ts';
 import { QUOTA_BYTES_DEFAULT, quotaFitting } from '../../model/space-budget.ts';
-import { etcdResourcesOf } from '../../resources/container-resources.ts';
+import { etcdResourcesOf } from '../container-resources.ts';
 
 const MEBIBYTE = 1024 ** 2;
 const GIBIBYTE = 1024 ** 3;
@@ -51,4 +51,10 @@ export function fewerRequests({ resources }: EtcdClusterSpec): object | undefine
     ([name, quantity]) => (numberOf(asked[name] ?? 0) ?? 0) > (numberOf(quantity) ?? 0),
   );
   return isMore ? { resources: { requests: usual } } : undefined;
+}
+
+/** Returns a patch that expands the volumes by `extraBytes`, or doubles them if that amount is unknown. */
+export function largerVolume({ storage }: EtcdClusterSpec, extraBytes: number | undefined): object {
+  const volumeBytes = numberOf(volumeSizeOf(storage)) ?? 0;
+  return { storage: { size: `${Math.ceil((volumeBytes + (extraBytes ?? volumeBytes)) / GIBIBYTE)}Gi` } };
 }

@@ -1,0 +1,19 @@
+/**
+ * The reasons of the problems that `kubectl etcd` detects itself. The plugin also reports the reasons of agents
+ * (`REASONS`), of the operator (`CONDITION_REASONS`) and of Kubernetes.
+ */
+export const PLUGIN_REASONS = [
+  'NodeLost',
+  'NoPod',
+  'NotReady',
+  'EtcdHangs',
+  'NoQuorum',
+  'DataLost',
+  'OperatorSilent',
+  'BackupRetried',
+  'BackupFailed',
+  'ArchiveInterrupted',
+  'RestoreWaits',
+] as const;
+
+export type PluginReason = (typeof PLUGIN_REASONS)[number];
