@@ -56,7 +56,7 @@ const DECISION = JSON.stringify({
   time: ago(5),
   decision: 'wait',
   reason: 'EtcdFails',
-  msg: 'etcd ended.',
+  msg: 'etcd exited.',
 });
 
 /** Types it, where kubectl says what it was told, and fails. */
@@ -92,7 +92,7 @@ describe('kubectl etcd', () => {
     const { code, stdout } = await type(t, 'why', 'demo');
     assert.equal(code, 1);
     assert.match(stdout, /^demo-2 cannot run: .* Next: kubectl .* logs demo-2 -c etcd --previous\n/);
-    assert.match(stdout, /^\S+Z +agent +demo-\d +EtcdFails etcd ended\.$/m);
+    assert.match(stdout, /^\S+Z +agent +demo-0,demo-1,demo-2 +EtcdFails \(x3\) etcd exited\.$/m);
   });
 
   it('examines it, and writes the same into a support bundle', async (t) => {

@@ -7,6 +7,7 @@ import { memoryLimitOf, moreMemory, quotaBytesOf } from '../../resources/diagnos
 import type { Examination } from '../inspect/examination.ts';
 import { bytesText } from '../output/status-table.ts';
 import { findTroubles, trueCondition } from './find-troubles.ts';
+import { isSetupInProgress } from './normal-steps.ts';
 import type { Trouble } from './trouble.ts';
 
 export type Finding = {
@@ -114,6 +115,9 @@ function quorum({ cluster, pods = [] }: Examination, { program }: Programs): Ver
       ? good('none is wanted: the cluster hibernates')
       : { verdict: 'unknown', message: 'nobody has told who votes', remedy: why };
   }
+  if (serving < needed && cluster.status?.phase === 'Creating') {
+    return { verdict: 'unknown', message: `${counted}; the cluster is still being created`, remedy: why };
+  }
   if (serving < needed) {
     return { verdict: 'bad', message: `${counted}: nothing can be written`, remedy: why };
   }
@@ -163,6 +167,10 @@ function ofCondition(wanted: 'TLSReady' | 'AuthReady', says: RegExp): Check {
     }
     const isUnwanted = found.reason === 'PlainText' || found.reason === 'AuthDisabled';
     const { reason, message } = found;
+    if (isSetupInProgress(reason)) {
+      const remedy = `${programs.program} status ${seen.cluster.metadata.name} --watch`;
+      return { verdict: 'unknown', message, remedy };
+    }
     return found.status === 'True' || isUnwanted
       ? complaining(says, message, 'get secrets')(seen, programs)
       : { verdict: 'bad', message, remedy: suggestCommand({ reason, message }, { ...seen, programs }) };

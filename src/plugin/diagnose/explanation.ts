@@ -7,10 +7,11 @@ import {
   summarizeSymptom,
 } from '../../resources/diagnosis/diagnosis-table.ts';
 import type { Programs } from '../../resources/diagnosis/patch-command.ts';
-import type { Happening, Observation } from '../inspect/observation.ts';
+import type { Observation } from '../inspect/observation.ts';
 import { isStatusConfirmed } from './contradictions.ts';
-import { findTroubles } from './find-troubles.ts';
-import { timelineOf } from './timeline.ts';
+import { findTroubles, trueCondition } from './find-troubles.ts';
+import { activityOf } from './normal-steps.ts';
+import { type CountedEntry, timelineOf } from './timeline.ts';
 import type { Trouble } from './trouble.ts';
 
 /** A trouble that somebody can do something about. */
@@ -28,7 +29,7 @@ export type Explanation = {
   readonly troubles: readonly Explained[];
   /** What is under way, or that all is well, for where nothing is wrong. */
   readonly otherwise: string;
-  readonly timeline: readonly Happening[];
+  readonly timeline: readonly CountedEntry[];
   /** What could not be looked at. */
   readonly unseen: readonly string[];
 };
@@ -46,25 +47,35 @@ export function explain(
       cause: summarizeSymptom(trouble, trouble.member ?? name),
       remedy: suggestCommand(trouble, { ...observation, programs }),
     })),
-    otherwise: allIsWell(observation, member),
+    otherwise: member === undefined ? describeCluster(observation) : describeMember(observation, member),
     timeline: timelineOf(observation, member),
     unseen: observation.unseen,
   };
 }
 
-function allIsWell(observation: Observation, member: string | undefined): string {
+function describeMember({ cluster, pods = [] }: Observation, member: string): string {
+  if (pods.some(({ name, ready }) => name === member && ready)) {
+    return `${member} is serving.`;
+  }
+  const activity = activityOf(cluster);
+  if (activity === undefined) {
+    return `${member} is not ready.`;
+  }
+  const message = cluster.status?.members?.find(({ name }) => name === member)?.message ?? '';
+  return `${member} is not ready yet, while ${cluster.metadata.name} is ${activity}. ${message}`.trim();
+}
+
+function describeCluster(observation: Observation): string {
   const { cluster, pods = [] } = observation;
   const { name } = cluster.metadata;
-  if (member !== undefined) {
-    return `${member} serves.`;
+  const progress = trueCondition(cluster, 'Progressing');
+  const activity = activityOf(cluster);
+  if (progress !== undefined || activity !== undefined) {
+    return `${name} is ${activity ?? `in phase ${cluster.status?.phase}, with a change in progress`}. ${progress?.message ?? ''}`.trim();
   }
-  const { phase = 'Creating', conditions = [] } = cluster.status ?? {};
-  const progress = conditions.find(({ type, status }) => type === 'Progressing' && status === 'True');
-  const serving = pods.filter(({ ready }) => ready).length;
-  if (progress === undefined && !isStatusConfirmed(observation)) {
+  if (!isStatusConfirmed(observation)) {
     return `The status of ${name} reports no problem, but neither a member nor the operator's Lease could confirm that.`;
   }
-  return progress === undefined
-    ? `${name} is well: ${serving} of ${cluster.spec.size ?? serving} members serve.`
-    : `${name} is ${phase}, which takes its time: ${progress.message}`;
+  const serving = pods.filter(({ ready }) => ready).length;
+  return `${name} is healthy: ${serving} of ${cluster.spec.size ?? serving} members are serving.`;
 }

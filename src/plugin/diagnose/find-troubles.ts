@@ -6,16 +6,18 @@ import { worstCondition } from '../../api/worst-condition.ts';
 import { podNameOf } from '../../model/naming.ts';
 import { needsHuman, warns } from '../../resources/diagnosis/attention.ts';
 import { hangingMembers, unavailableOperator } from '../../resources/diagnosis/command-builders.ts';
+import { findCause } from '../../resources/diagnosis/diagnosis-table.ts';
 import { withRemedy } from '../../resources/diagnosis/remedies.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { Observation } from '../inspect/observation.ts';
 import { contradictionsOf } from './contradictions.ts';
 import { failingBackups, interruptedArchives, waitingRestores } from './job-troubles.ts';
+import { isInTransition } from './normal-steps.ts';
 import { stalenessOf } from './stale-status.ts';
 import type { Trouble } from './trouble.ts';
 
-/** Nothing is wrong while one of these is under way, unless a Pod is stuck or a condition says so. */
-const UNDER_WAY: ReadonlySet<string> = new Set(['Creating', 'Scaling', 'Upgrading', 'Restoring', 'Deleting']);
+/** A new Pod is briefly unschedulable while its volume is provisioned. */
+const PROVISIONING_MS_MAX = 60_000;
 
 /** All troubles; of one member if it is named. */
 export function findTroubles(observation: Observation, member?: string): readonly Trouble[] {
@@ -68,7 +70,7 @@ function lossOfData({ cluster }: Observation): readonly Trouble[] {
   return lost === undefined ? [] : [{ reason: 'DataLost', message: lost.message }];
 }
 
-function stuckPods({ pods = [] }: Observation): readonly Trouble[] {
+function stuckPods({ pods = [], atMs }: Observation): readonly Trouble[] {
   return pods.flatMap((pod): readonly Trouble[] => {
     const { name: member, problem } = pod;
     if (pod.isNodeLost) {
@@ -76,6 +78,9 @@ function stuckPods({ pods = [] }: Observation): readonly Trouble[] {
       return [{ reason: 'NodeLost', member, message }];
     }
     if (problem === undefined || pod.ready) {
+      return [];
+    }
+    if (findCause(problem) === 'VolumeUnbound' && atMs - pod.createdAtMs < PROVISIONING_MS_MAX) {
       return [];
     }
     const { reason, message, container } = problem;
@@ -106,11 +111,11 @@ function waitingClaims({ claims, happenings, cluster }: Observation): readonly T
 /** While it is scaled or made anew, Pods are missing for a moment; then only what Kubernetes says of it counts. */
 function missingPods({ cluster, pods, replicas, happenings }: Observation): readonly Trouble[] {
   const { name } = cluster.metadata;
-  const { phase = 'Creating', size = 0 } = cluster.status ?? {};
+  const { size = 0 } = cluster.status ?? {};
   const wanted = Array.from({ length: replicas ?? size }, (_, ordinal) => podNameOf(name, ordinal));
   const missing = wanted.filter((pod) => pods?.every((each) => each.name !== pod) === true);
   const said = happenings.findLast(({ subject, reason }) => subject === name && reason === 'FailedCreate');
-  if (missing.length === 0 || (said === undefined && UNDER_WAY.has(phase))) {
+  if (missing.length === 0 || (said === undefined && isInTransition(cluster))) {
     return [];
   }
   const names = `${missing.join(', ')} ${missing.length === 1 ? 'has' : 'have'} no Pod`;
@@ -168,7 +173,7 @@ function silentOperator(observation: Observation): readonly Trouble[] {
 
 /** `known`: of members. That voters do not serve follows from that; a lost quorum has to be told all the same. */
 function conditions({ cluster, pods = [] }: Observation, known: readonly Trouble[]): readonly Trouble[] {
-  const { phase = 'Creating', conditions: all = [], quorumLoss } = cluster.status ?? {};
+  const { conditions: all = [], quorumLoss } = cluster.status ?? {};
   const worst = worstCondition(all);
   if (
     worst === undefined ||
@@ -177,7 +182,7 @@ function conditions({ cluster, pods = [] }: Observation, known: readonly Trouble
   ) {
     return [];
   }
-  const isPassing = UNDER_WAY.has(phase) && worst.status !== 'True';
+  const isPassing = isInTransition(cluster) && worst.status !== 'True';
   const isTold = known.length > 0 && worst.type !== 'QuorumLost' && worst.type !== 'UpgradeBlocked';
   // It comes back with the members, unless there are some that do not. While a Pod is ready, nobody knows that yet.
   const isForGood =
@@ -212,10 +217,16 @@ function warnings({ cluster, backups }: Observation): readonly Trouble[] {
   ];
 }
 
-function unready({ cluster, pods }: Observation, member: string): readonly Trouble[] {
+function unready(observation: Observation, member: string): readonly Trouble[] {
+  const { cluster, pods } = observation;
   const row = cluster.status?.members?.find(({ name }) => name === member);
   const pod = pods?.find(({ name }) => name === member);
-  if (pod?.ready === true) {
+  const isStarting =
+    isInTransition(cluster) &&
+    (pod !== undefined || missingPods(observation).length === 0) &&
+    trueCondition(cluster, 'QuorumLost') === undefined &&
+    !hangingMembers(cluster).includes(member);
+  if (pod?.ready === true || isStarting) {
     return [];
   }
   return pod === undefined

@@ -1,50 +1,89 @@
-/** What happened to a cluster, by everybody who noted anything, in one order. */
+/** Merges Events, agent decisions, container terminations and conditions into one timeline. */
+import type { ConditionReason } from '../../api/condition-reasons.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import type { Happening, Observation, SeenPod } from '../inspect/observation.ts';
+import { isInTransition, isSetupInProgress } from './normal-steps.ts';
 
-/** Newest last; of one member if it is named. What is said again without anything between is told once, as of the last time. */
-export function timelineOf(observation: Observation, member?: string): readonly Happening[] {
-  const { cluster, pods = [], happenings, backups, restores } = observation;
-  const name = cluster.metadata.name;
-  const all = [
+/** An entry with the number of times that it occurred. `atMs` is the time of the last occurrence. */
+export type CountedEntry = Happening & { readonly count: number };
+
+/** Returns the timeline of the cluster or of one member, oldest first, with repeated entries collapsed. */
+export function timelineOf(observation: Observation, member?: string): readonly CountedEntry[] {
+  const { pods = [], happenings } = observation;
+  const entries = [
     ...happenings,
-    ...pods.flatMap(ofPod),
-    ...(cluster.status?.conditions ?? []).map((each) => ofCondition(name, each)).filter(isTelling),
-    ...[...backups, ...restores].flatMap((each) =>
-      (each.status.conditions ?? []).map((condition) => ofCondition(each.name, condition)),
-    ),
-  ];
-  const wanted = all
+    ...pods.flatMap(podEntries),
+    ...clusterConditionEntries(observation),
+    ...jobConditionEntries(observation),
+  ]
     .filter(({ atMs, subject }) => !Number.isNaN(atMs) && (member === undefined || subject.endsWith(member)))
-    .filter(({ reason }) => !IN_ORDER.has(reason))
+    .filter(({ reason }) => !ROUTINE_REASONS.has(reason))
     .toSorted((a, b) => a.atMs - b.atMs);
-  return wanted.filter((each, index) => !isRepeated(each, wanted.slice(index + 1)));
+  return collapseRepeats(entries);
 }
 
 /**
- * What Kubernetes says of every Pod that starts. Probes fail while etcd waits, and `ends` tells how containers ended.
+ * Events that Kubernetes records for every Pod that starts. Probes fail while etcd waits at the gate, and container
+ * terminations are taken from the Pod's status.
  */
-const IN_ORDER: ReadonlySet<string> = new Set([
+const ROUTINE_REASONS: ReadonlySet<string> = new Set([
   ...['Scheduled', 'Pulling', 'Pulled', 'Created', 'Started', 'SuccessfulCreate', 'SuccessfulDelete'],
   ...['Provisioning', 'ProvisioningSucceeded', 'ExternalProvisioning', 'WaitForFirstConsumer'],
   ...['Unhealthy', 'BackOff', 'ProbeWarning'],
 ]);
 
-/** Whether the next word about the same thing is the same. */
-function isRepeated({ subject, by, reason, message }: Happening, later: readonly Happening[]): boolean {
-  const next = later.find((each) => each.subject === subject && each.by === by);
-  return next?.reason === reason && next.message === message;
+function collapseRepeats(entries: readonly Happening[]): readonly CountedEntry[] {
+  const latest = new Map<string, CountedEntry>();
+  for (const entry of entries) {
+    const key = JSON.stringify([entry.subject, entry.by, entry.reason, entry.message]);
+    const count = (latest.get(key)?.count ?? 0) + 1;
+    // Deleting the key first moves the entry to the end of the map.
+    latest.delete(key);
+    latest.set(key, { ...entry, count });
+  }
+  return [...latest.values()];
 }
 
-function ofPod({ name, createdAtMs, nodeName, ends }: SeenPod): readonly Happening[] {
-  const where = nodeName === undefined ? '' : ` for ${nodeName}`;
+/**
+ * Merges equal entries of different objects into the latest, whose subject then lists all of the objects. An entry moves
+ * past later entries of its own object only within a series of warnings, so that the order of states stays correct.
+ */
+export function mergeSubjects(timeline: readonly CountedEntry[]): readonly CountedEntry[] {
+  const rows: CountedEntry[] = [];
+  for (const entry of timeline) {
+    const index = rows.findLastIndex(
+      ({ by, reason, message }) => by === entry.by && reason === entry.reason && message === entry.message,
+    );
+    const earlier = rows[index];
+    if (earlier === undefined || !canMovePast(earlier, rows.slice(index + 1))) {
+      rows.push(entry);
+      continue;
+    }
+    rows.splice(index, 1);
+    const subject = [...subjectsOf(earlier), entry.subject].toSorted().join(',');
+    rows.push({ ...entry, subject, count: earlier.count + entry.count });
+  }
+  return rows;
+}
+
+function canMovePast(entry: CountedEntry, later: readonly CountedEntry[]): boolean {
+  return later
+    .filter((each) => subjectsOf(each).some((subject) => subjectsOf(entry).includes(subject)))
+    .every(({ isWarning }) => isWarning && entry.isWarning);
+}
+
+function subjectsOf({ subject }: CountedEntry): readonly string[] {
+  return subject.split(',');
+}
+
+function podEntries({ name, createdAtMs, nodeName, ends }: SeenPod): readonly Happening[] {
   return [
     {
       atMs: createdAtMs,
       by: 'Kubernetes',
       subject: name,
       reason: 'PodCreated',
-      message: `The Pod was created${where}.`,
+      message: nodeName === undefined ? 'The Pod was created.' : `The Pod was created on node ${nodeName}.`,
       isWarning: false,
     },
     ...ends.map(({ atMs, container, reason, exitCode }) => ({
@@ -52,27 +91,51 @@ function ofPod({ name, createdAtMs, nodeName, ends }: SeenPod): readonly Happeni
       by: 'kubelet',
       subject: name,
       reason,
-      message: `The container ${container} ended with exit code ${exitCode}.`,
+      message: `Container ${container} exited with code ${exitCode}.`,
       isWarning: true,
     })),
   ];
 }
 
-/** Types whose `True` is bad news; of all others it is good. */
+/** Condition types for which `True` indicates a problem. For all other types, `False` does. */
 const BAD_WHEN_TRUE: ReadonlySet<string> = new Set([
   'Degraded',
   'QuorumLost',
   'UpgradeBlocked',
   'DataLost',
+  'PredecessorFound',
   'Failed',
 ]);
 
-/** That nothing is lost, or wanted, is no news. */
-function isTelling({ reason, isWarning }: Happening): boolean {
-  return isWarning || /^(Available|Ready)=/.test(reason);
+/** Reasons for which a condition is `False` because the spec does not enable the feature. */
+const DISABLED_REASONS: ReadonlySet<string> = new Set<ConditionReason>(['PlainText', 'AuthDisabled']);
+
+/** Returns the conditions that indicate a problem, and always `Available` and `Ready`. */
+function clusterConditionEntries({ cluster }: Observation): readonly Happening[] {
+  return (cluster.status?.conditions ?? []).flatMap((condition) => {
+    const { type, reason } = condition;
+    const isAvailability = type === 'Available' || type === 'Ready';
+    const isExpected = isAvailability
+      ? isInTransition(cluster)
+      : type === 'Progressing' || DISABLED_REASONS.has(reason) || isSetupInProgress(reason);
+    const entry = conditionEntry(cluster.metadata.name, condition, isExpected);
+    return isAvailability || entry.isWarning ? entry : [];
+  });
 }
 
-function ofCondition(subject: string, condition: Condition): Happening {
+/** A backup or restore is not `Ready` while it runs, which is no reason for a warning. */
+function jobConditionEntries({ backups, restores }: Observation): readonly Happening[] {
+  return [
+    ...backups.flatMap(({ name, status: { conditions = [] } }) =>
+      conditions.map((each) => conditionEntry(name, each, each.reason === 'Running')),
+    ),
+    ...restores.flatMap(({ name, status: { phase, conditions = [] } }) =>
+      conditions.map((each) => conditionEntry(name, each, phase !== 'Pending' && phase !== 'Failed')),
+    ),
+  ];
+}
+
+function conditionEntry(subject: string, condition: Condition, isExpected: boolean): Happening {
   const { type, status, reason, message, lastTransitionTime } = condition;
   return {
     atMs: Date.parse(lastTransitionTime),
@@ -80,7 +143,6 @@ function ofCondition(subject: string, condition: Condition): Happening {
     subject,
     reason: `${type}=${status}`,
     message: `${reason}: ${message}`,
-    isWarning:
-      status !== 'Unknown' && BAD_WHEN_TRUE.has(type) === (status === 'True') && type !== 'Progressing',
+    isWarning: !isExpected && status !== 'Unknown' && BAD_WHEN_TRUE.has(type) === (status === 'True'),
   };
 }

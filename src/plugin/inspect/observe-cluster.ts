@@ -90,7 +90,7 @@ async function decisionsOf(
       }
       // An agent that has not started has no log, and none is missing.
       if (log.kind === 'refused' && log.status === 403) {
-        unseen.push(`what the agent of ${pod} has decided: ${failureText(log)}`);
+        unseen.push(`the agent log of ${pod}: ${failureText(log)}`);
       }
       return [];
     }),

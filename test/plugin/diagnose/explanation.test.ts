@@ -260,11 +260,11 @@ describe('an explanation', () => {
   });
 
   it('says so where all is well, or on its way', () => {
-    assert.equal(firstLine({ probes: { 'demo-0': true } }), 'demo is well: 3 of 3 members serve.');
+    assert.equal(firstLine({ probes: { 'demo-0': true } }), 'demo is healthy: 3 of 3 members are serving.');
     const progress = aCondition('Progressing', 'True', 'Scaling', 'demo-3 joins.');
     assert.equal(
       firstLine({ status: { phase: 'Scaling', conditions: [progress] } }),
-      'demo is Scaling, which takes its time: demo-3 joins.',
+      'demo is being scaled. demo-3 joins.',
     );
   });
 
@@ -278,7 +278,7 @@ describe('an explanation', () => {
 
   it('is about one member where one is named', () => {
     const pods = [aSeenPod(0), aSeenPod(1, { ready: false, problem: crashing })];
-    assert.equal(firstLine({ pods, replicas: 2 }, 'demo-0'), 'demo-0 serves.');
+    assert.equal(firstLine({ pods, replicas: 2 }, 'demo-0'), 'demo-0 is serving.');
     assert.match(
       firstLine({ pods, replicas: 2 }, 'demo-1'),
       /^demo-1 .*container etcd.* logs demo-1 -c etcd --previous$/,
