@@ -1,13 +1,18 @@
 /** Three real members with data, and a real S3 server, all on this machine. */
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
+import { type EtcdVersion, formatEtcdVersion } from '../../src/model/etcd-version.ts';
 import { type Clients, openClients } from '../../test/contract/a-stored-cluster.ts';
 import { startS3Server } from '../../test/contract/s3-server.ts';
 import { type EtcdProcess, startEtcd } from '../../test/support/etcd-process.ts';
+import { installedEtcd } from '../../test/support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../../test/support/loopback-address.ts';
+import { ordinalsBelow } from '../harness/ordinals.ts';
+import type { BenchContext } from '../harness/runner.ts';
+import { bundleSubject } from './run-subject.ts';
 
 const MEMBERS = 3;
 const VALUE_BYTES = 100_000;
@@ -22,65 +27,64 @@ export type DataStage = {
   readonly clientUrls: readonly string[];
   /** An address with all its ports, for members that are started besides. */
   readonly address: (ordinal: number) => string;
-  readonly end: () => Promise<void>;
+  readonly version: EtcdVersion;
+  readonly programs: { readonly etcd: string; readonly etcdctl: string; readonly etcdutl: string };
+  /** The path of the bundled job program. */
+  readonly program: string;
 };
 
-export async function setStage(version: string, megabytes: number, signal: AbortSignal): Promise<DataStage> {
-  const ending: (() => unknown)[] = [];
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-bench-data-'));
-  ending.push(() => rmSync(folder, { recursive: true, force: true }));
-  const store = await startS3Server({ after: (end) => void ending.push(end as () => unknown), signal });
-  const addresses = await claimLoopbackAddresses();
-  ending.push(() => addresses[Symbol.asyncDispose]());
-  const clients = openClients();
-  ending.push(() => clients.close());
-  const ordinals = Array.from({ length: MEMBERS }, (_, ordinal) => ordinal);
+/** For etcd processes. Aborting their signal would kill them while clients still write, so cleanup stops them instead. */
+export const NEVER_ABORTED = new AbortController().signal;
+
+/** Starts the S3 server and the members, and writes `megabytes` of data with fsync disabled. */
+export async function setStage(
+  version: EtcdVersion,
+  megabytes: number,
+  { signal, cleanup }: BenchContext,
+): Promise<DataStage> {
+  const etcd = await installedEtcd(formatEtcdVersion(version), signal);
+  const programs = { etcd, etcdctl: join(dirname(etcd), 'etcdctl'), etcdutl: join(dirname(etcd), 'etcdutl') };
+  const folder = cleanup.use(mkdtempDisposableSync(join(tmpdir(), 'quorate-bench-data-'))).path;
+  const store = await startS3Server({ after: (stop) => cleanup.defer(stop as () => Promise<void>), signal });
+  const addresses = cleanup.use(await claimLoopbackAddresses());
+  const clients = cleanup.adopt(openClients(), (opened) => opened.close());
+  const ordinals = ordinalsBelow(MEMBERS);
   const startAll = (isFast: boolean): Promise<readonly EtcdProcess[]> =>
     Promise.all(
       ordinals.map((ordinal) =>
         startEtcd({
-          version,
+          version: formatEtcdVersion(version),
           address: addresses.of(ordinal),
           name: `m${ordinal}`,
           dataDirectory: join(folder, `m${ordinal}`),
-          signal,
+          signal: NEVER_ABORTED,
           extraConfig: {
             'initial-cluster': ordinals.map((each) => `m${each}=http://${addresses.of(each)}:2380`).join(','),
             'initial-cluster-token': 'bench',
             'quota-backend-bytes': QUOTA_BYTES,
             'unsafe-no-fsync': isFast,
           },
-        }),
+        }).then((member) => cleanup.use(member)),
       ),
     );
-  let members = await startAll(true);
-  ending.push(() => Promise.all(members.map((member) => member.stop('SIGKILL'))));
+  const members = await startAll(true);
   const clientUrls = members.map(({ clientUrl }) => clientUrl);
-  await fill(clients, clientUrls[0] ?? '', megabytes);
+  await fill(clients, clientUrls[0] ?? '', megabytes, signal);
   await Promise.all(members.map((member) => member.stop()));
-  members = await startAll(false);
-  return {
-    folder,
-    store,
-    clients,
-    clientUrls,
-    address: addresses.of,
-    end: async () => {
-      for (const end of ending.toReversed()) {
-        await end();
-      }
-    },
-  };
+  await startAll(false);
+  const program = await bundleSubject(folder);
+  return { folder, store, clients, clientUrls, address: addresses.of, version, programs, program };
 }
 
 /** Half of each value compresses, as keys and objects of Kubernetes do. */
-async function fill(clients: Clients, url: string, megabytes: number): Promise<void> {
+async function fill(clients: Clients, url: string, megabytes: number, signal: AbortSignal): Promise<void> {
   const client = clients.of(url);
   const text = Buffer.alloc(VALUE_BYTES / 2, 'apiVersion: v1 kind: Secret ');
   const count = (megabytes * 1_000_000) / VALUE_BYTES;
   let next = 0;
   const write = async (): Promise<void> => {
     while (next < count) {
+      signal.throwIfAborted();
       next += 1;
       await client.put(`data/${next}`).value(Buffer.concat([randomBytes(VALUE_BYTES / 2), text]));
     }

@@ -1,10 +1,10 @@
-import { mkdirSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdtempDisposableSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { formatEtcdVersion } from '../../src/model/etcd-version.ts';
 import { type EtcdProcess, startEtcd } from '../../test/support/etcd-process.ts';
-import { usageOf } from '../local/process-usage.ts';
-import type { DataStage } from './data-stage.ts';
-import type { Installed } from './measure-restore.ts';
+import { usageOf } from '../harness/process-usage.ts';
+import { type DataStage, NEVER_ABORTED } from './data-stage.ts';
 import { runSubject, startArchive } from './run-subject.ts';
 import { startWrites } from './write-load.ts';
 
@@ -27,20 +27,22 @@ export type ArchiveFigures = {
 /** A member of its own, without and with an archive that follows it; then all of that archive is replayed. */
 export async function measureArchive(
   stage: DataStage,
-  program: string,
-  installed: Installed,
   seconds: number,
+  signal: AbortSignal,
 ): Promise<ArchiveFigures> {
-  const { folder, address, clients } = stage;
+  const { folder, address, clients, version, program, programs } = stage;
   const store = { ...stage.store, path: 'archive' };
-  const signal = new AbortController().signal;
-  const { version } = installed;
   const dataDirectory = join(folder, 'archived');
-  await using etcd = await startEtcd({ version, address: address(ORDINAL), dataDirectory, signal });
+  await using etcd = await startEtcd({
+    version: formatEtcdVersion(version),
+    address: address(ORDINAL),
+    dataDirectory,
+    signal: NEVER_ABORTED,
+  });
   const { clientUrl } = etcd;
-  const pace = (): Promise<Pace> => paceOf(stage, etcd, seconds);
+  const pace = (): Promise<Pace> => paceOf(stage, etcd, seconds, signal);
   const without = [await pace()];
-  const archive = await startArchive(program, { work: 'archive', store, clientUrls: [clientUrl] });
+  using archive = await startArchive(program, { work: 'archive', store, clientUrls: [clientUrl] }, signal);
   const first = await revisionOf(stage, clientUrl);
   const followed = [await pace(), await pace()];
   const last = await revisionOf(stage, clientUrl);
@@ -48,22 +50,10 @@ export async function measureArchive(
   without.push(await pace());
 
   const restoreMs = async (revision: number): Promise<number> => {
-    const place = join(folder, 'replayed');
-    mkdirSync(place);
-    const programs = { etcd: installed.etcd, etcdutl: join(dirname(installed.etcd), 'etcdutl') };
+    using directory = mkdtempDisposableSync(join(folder, 'replayed-'));
     const peerUrl = `http://${address(ORDINAL)}:2380`;
-    const order = {
-      work: 'restore',
-      store,
-      programs,
-      version: installed.parsed,
-      place,
-      peerUrl,
-      revision,
-    } as const;
-    const { ms } = await runSubject(program, order);
-    rmSync(place, { recursive: true });
-    return ms;
+    const order = { store, programs, version, place: directory.path, peerUrl, revision };
+    return (await runSubject(program, { work: 'restore', ...order }, signal)).ms;
   };
   const shortMs = await restoreMs(first + 1);
   const longMs = await restoreMs(last);
@@ -80,17 +70,17 @@ async function paceOf(
   { clients }: DataStage,
   { pid, clientUrl }: EtcdProcess,
   seconds: number,
+  signal: AbortSignal,
 ): Promise<Pace> {
-  const load = startWrites(clients, [clientUrl], WRITES_PER_SECOND);
-  await delay(1_000);
+  await using load = startWrites(clients, [clientUrl], WRITES_PER_SECOND);
+  await delay(1_000, undefined, { signal });
   load.take();
   const before = usageOf(pid).cpuMs;
   const beganAtMs = performance.now();
-  await delay(seconds * 1_000);
+  await delay(seconds * 1_000, undefined, { signal });
   const written = load.take().length;
   const ms = performance.now() - beganAtMs;
   const etcdUsPerWrite = ((usageOf(pid).cpuMs - before) * 1_000) / written;
-  await load.stop();
   return { perSecond: (written * 1_000) / ms, etcdUsPerWrite };
 }
 

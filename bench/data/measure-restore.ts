@@ -1,53 +1,37 @@
-import { mkdirSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import type { EtcdVersion } from '../../src/model/etcd-version.ts';
+import { mkdtempDisposableSync } from 'node:fs';
+import { join } from 'node:path';
+import { formatEtcdVersion } from '../../src/model/etcd-version.ts';
 import { startEtcd } from '../../test/support/etcd-process.ts';
-import type { DataStage } from './data-stage.ts';
+import { type DataStage, NEVER_ABORTED } from './data-stage.ts';
 import { run } from './measure-backup.ts';
 import { type Measured, runSubject } from './run-subject.ts';
 
-/** Beside those of the members. */
+/** Selects a loopback address that the three members do not use. */
 const ORDINAL = 5;
 
-export type Installed = { readonly etcd: string; readonly version: string; readonly parsed: EtcdVersion };
-
-/** From the store to a member that has taken a write. */
-export async function restoreAndServe(
-  stage: DataStage,
-  program: string,
-  installed: Installed,
-): Promise<Measured> {
-  const place = join(stage.folder, 'restored');
-  mkdirSync(place);
+/** Restores the newest backup from the store, and measures the time until the member has accepted a write. */
+export async function restoreAndServe(stage: DataStage, signal: AbortSignal): Promise<Measured> {
+  const { store, program, programs, version } = stage;
+  using directory = mkdtempDisposableSync(join(stage.folder, 'restored-'));
+  const order = { store, programs, version, place: directory.path, peerUrl: peerUrlOf(stage) };
   const beganAtMs = performance.now();
-  const { etcd, parsed } = installed;
-  const { peakMB } = await runSubject(program, {
-    work: 'restore',
-    store: stage.store,
-    programs: { etcd, etcdutl: join(dirname(etcd), 'etcdutl') },
-    version: parsed,
-    place,
-    peerUrl: peerUrlOf(stage),
-    revision: undefined,
-  });
-  await serve(stage, installed, join(place, 'data'));
-  const ms = performance.now() - beganAtMs;
-  rmSync(place, { recursive: true });
-  return { ms, peakMB };
+  const { peakMB } = await runSubject(program, { work: 'restore', ...order, revision: undefined }, signal);
+  await serve(stage, join(directory.path, 'data'));
+  return { ms: performance.now() - beganAtMs, peakMB };
 }
 
-/** The same by hand, of a snapshot that lies on this machine already. */
+/** Measures the baseline: `etcdutl snapshot restore` of a local file, until the member has accepted a write. */
 export async function restoreByHand(
   stage: DataStage,
   file: string,
-  installed: Installed,
   signal: AbortSignal,
-): Promise<number> {
-  const data = join(stage.folder, 'by-hand');
+): Promise<{ readonly ms: number }> {
+  using directory = mkdtempDisposableSync(join(stage.folder, 'etcdutl-'));
+  const data = join(directory.path, 'data');
   const beganAtMs = performance.now();
   const peerUrl = peerUrlOf(stage);
   await run(
-    join(dirname(installed.etcd), 'etcdutl'),
+    stage.programs.etcdutl,
     [
       ...['snapshot', 'restore', file, '--data-dir', data, '--name', 'm0'],
       ...['--initial-cluster', `m0=${peerUrl}`, '--initial-advertise-peer-urls', peerUrl],
@@ -55,26 +39,20 @@ export async function restoreByHand(
     ],
     signal,
   );
-  await serve(stage, installed, data);
-  const ms = performance.now() - beganAtMs;
-  rmSync(data, { recursive: true });
-  return ms;
+  await serve(stage, data);
+  return { ms: performance.now() - beganAtMs };
 }
 
 function peerUrlOf({ address }: DataStage): string {
   return `http://${address(ORDINAL)}:2380`;
 }
 
-async function serve(
-  { clients, address }: DataStage,
-  { version }: Installed,
-  dataDirectory: string,
-): Promise<void> {
+async function serve({ clients, address, version }: DataStage, dataDirectory: string): Promise<void> {
   await using etcd = await startEtcd({
-    version,
+    version: formatEtcdVersion(version),
     address: address(ORDINAL),
     dataDirectory,
-    signal: new AbortController().signal,
+    signal: NEVER_ABORTED,
   });
   await clients.of(etcd.clientUrl).put('after').value('the restore');
 }

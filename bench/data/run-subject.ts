@@ -38,9 +38,9 @@ export async function bundleSubject(folder: string): Promise<string> {
 }
 
 /** How long `order` takes from the start of its process to its end, and how much memory that had at most. */
-export async function runSubject(program: string, order: Order): Promise<Measured> {
+export async function runSubject(program: string, order: Order, signal: AbortSignal): Promise<Measured> {
   const beganAtMs = performance.now();
-  const child = start(program, order);
+  const child = start(program, order, signal);
   const [said, [code]] = await Promise.all([text(child.stdout), once(child, 'close')]);
   if (code !== 0) {
     throw new Error(`${order.work} ended with ${code}`);
@@ -52,15 +52,19 @@ export async function runSubject(program: string, order: Order): Promise<Measure
 export async function startArchive(
   program: string,
   order: Extract<Order, { work: 'archive' }>,
-): Promise<{ readonly stop: () => Promise<number> }> {
-  const child = start(program, order);
+  signal: AbortSignal,
+): Promise<Disposable & { readonly stop: () => Promise<number> }> {
+  const child = start(program, order, signal);
   const ended = once(child, 'close');
+  // An abort rejects this promise before `stop` awaits it.
+  ended.catch(() => undefined);
   const [first] = await once(child.stdout, 'data');
   if (String(first) !== FOLLOWS) {
     throw new Error(`the archive says ${first}`);
   }
   const rest = text(child.stdout);
   return {
+    [Symbol.dispose]: () => void child.kill('SIGKILL'),
     stop: async () => {
       child.kill('SIGTERM');
       await ended;
@@ -69,9 +73,15 @@ export async function startArchive(
   };
 }
 
-function start(program: string, order: Order): ChildProcessByStdio<null, Readable, null> {
+function start(
+  program: string,
+  order: Order,
+  signal: AbortSignal,
+): ChildProcessByStdio<null, Readable, null> {
   return spawn(process.execPath, [...JOB_NODE_FLAGS, program, JSON.stringify(order)], {
     stdio: ['ignore', 'pipe', 'inherit'],
+    signal,
+    killSignal: 'SIGKILL',
   });
 }
 

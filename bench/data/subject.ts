@@ -11,7 +11,7 @@ import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import { buildPicked } from '../../src/jobs/restore/build-picked.ts';
 import { spawnedEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
-import { kibibytesIn } from '../local/process-usage.ts';
+import { kibibytesIn } from '../harness/process-usage.ts';
 
 export const MEASURED_CLUSTER = { namespace: 'bench', name: 'measured' };
 

@@ -5,10 +5,9 @@ const VALUE = 'v'.repeat(512);
 const KEYS = 10_000;
 
 /** Writes at a steady pace, whether or not the last write was answered. */
-export type WriteLoad = {
+export type WriteLoad = AsyncDisposable & {
   /** How long each write has taken since the last call, in ms, from when it was due. */
   readonly take: () => readonly number[];
-  readonly stop: () => Promise<void>;
 };
 
 /** `perSecond` writes to the members in turn, each of them awaited by somebody as clients do. */
@@ -17,6 +16,7 @@ export function startWrites(clients: Clients, urls: readonly string[], perSecond
   const underWay = new Set<Promise<void>>();
   let taken: number[] = [];
   let isOver = false;
+  let failure: { readonly error: unknown } | undefined;
   const write = async (number: number, dueMs: number): Promise<void> => {
     await clients
       .of(urls[number % urls.length] ?? '')
@@ -31,18 +31,23 @@ export function startWrites(clients: Clients, urls: readonly string[], perSecond
       if (restMs > 0) {
         await delay(restMs);
       }
-      const writing = write(number, dueMs);
+      const writing = write(number, dueMs).catch((error: unknown) => {
+        failure ??= { error };
+      });
       underWay.add(writing);
       void writing.finally(() => underWay.delete(writing));
     }
   })();
   return {
     take: () => {
+      if (failure !== undefined) {
+        throw failure.error;
+      }
       const given = taken;
       taken = [];
       return given;
     },
-    stop: async () => {
+    [Symbol.asyncDispose]: async () => {
       isOver = true;
       await running;
       await Promise.all(underWay);

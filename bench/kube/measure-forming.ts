@@ -1,5 +1,6 @@
+import type { Door } from './prober-program.ts';
 import type { Stage } from './stage.ts';
-import type { SubjectKind } from './subject.ts';
+import type { Subject, SubjectKind } from './subject.ts';
 
 export type Formed = {
   /** From the request until three voters have started and a write through the Service was acknowledged. */
@@ -28,8 +29,16 @@ export async function measureForming(
   };
 }
 
-/** Makes several clusters of three at once; how long until the last of them is whole. */
-export async function measureCrowd(stage: Stage, kind: SubjectKind, clusters: number): Promise<number> {
+/**
+ * Creates several three-member clusters at once, and returns the milliseconds until the last one is healthy. For
+ * quorate clusters, `whileIdle` runs after the status of every cluster reports Running.
+ */
+export async function measureCrowd(
+  stage: Stage,
+  kind: SubjectKind,
+  clusters: number,
+  whileIdle: () => Promise<void>,
+): Promise<number> {
   const subjects = Array.from({ length: clusters }, () => stage.subject(kind));
   const startedMs = Date.now();
   const times = await Promise.all(
@@ -39,8 +48,20 @@ export async function measureCrowd(stage: Stage, kind: SubjectKind, clusters: nu
     }),
   );
   if (kind === 'quorate') {
-    await stage.whileCrowded(subjects.map(({ name }) => name));
+    await Promise.all(subjects.map(({ name }) => stage.untilSaid(name, SIZE)));
+    await whileIdle();
   }
   await Promise.all(subjects.map((subject) => subject.remove()));
   return Math.max(...times) - startedMs;
+}
+
+/** Creates a three-member cluster, waits until it is healthy, and returns its endpoint. */
+export async function wholeCluster(stage: Stage, subject: Subject): Promise<Door> {
+  await subject.create(SIZE);
+  const door = await subject.door();
+  await stage.prober.untilWhole({ door, voters: SIZE });
+  if (subject.kind !== 'plain') {
+    await stage.untilSaid(subject.name, SIZE);
+  }
+  return door;
 }

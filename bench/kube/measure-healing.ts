@@ -1,7 +1,7 @@
 import { CLAIM } from '../../src/resources/kinds.ts';
-import type { Door } from './prober.ts';
+import { wholeCluster } from './measure-forming.ts';
 import type { Stage } from './stage.ts';
-import { deletePod, must, type Subject, type SubjectKind } from './subject.ts';
+import { deletePod, must, type SubjectKind } from './subject.ts';
 
 const SIZE = 3;
 
@@ -41,14 +41,4 @@ export async function measureLostVolume(stage: Stage): Promise<number> {
   const healedMs = await stage.prober.untilWhole({ door, voters: SIZE, without });
   await subject.remove();
   return healedMs - goneMs;
-}
-
-async function wholeCluster(stage: Stage, subject: Subject): Promise<Door> {
-  await subject.create(SIZE);
-  const door = await subject.door();
-  await stage.prober.untilWhole({ door, voters: SIZE });
-  if (subject.kind === 'quorate') {
-    await stage.untilSaid(subject.name, SIZE);
-  }
-  return door;
 }

@@ -1,5 +1,6 @@
 import { membershipCallIn } from '../../src/playground/demo/membership-call-count.ts';
 import type { AgentLine } from '../../src/playground/local/agent-line.ts';
+import { wholeCluster } from './measure-forming.ts';
 import type { Stage } from './stage.ts';
 import type { SubjectKind } from './subject.ts';
 
@@ -19,10 +20,7 @@ const NEWCOMERS = [3, 4] as const;
 /** Two members join a cluster of three. */
 export async function measureJoin(stage: Stage, kind: SubjectKind): Promise<Joined> {
   const subject = stage.subject(kind);
-  await subject.create(SIZE);
-  const door = await subject.door();
-  await stage.prober.untilWhole({ door, voters: SIZE });
-  await stage.untilSaid(subject.name, SIZE);
+  const door = await wholeCluster(stage, subject);
   const editedMs = await subject.resize(SIZE + NEWCOMERS.length);
   const listedMs = await stage.prober.untilWhole({ door, voters: SIZE + NEWCOMERS.length });
   await stage.untilSaid(subject.name, SIZE + NEWCOMERS.length);

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { pause } from '../../src/runtime/abort.ts';
 import type { ClusterAccess } from '../../test/e2e/support/cluster-access.ts';
 import type { Kubectl } from '../../test/e2e/support/kubectl.ts';
-import { metricSumIn } from '../local/metric-sum.ts';
+import { metricSumIn } from '../harness/metrics.ts';
 
 export type OperatorCost = {
   readonly residentBytes: number;
@@ -60,9 +60,7 @@ type Metrics = {
 };
 
 function metricsIn(page: string): Metrics {
-  const calls = page.split('\n').filter((line) => line.startsWith(`${API_CALLS}{`));
-  const ofLease = calls.filter((line) => line.includes('resource="leases"')).join('\n');
-  const leaseCalls = metricSumIn(ofLease, API_CALLS);
+  const leaseCalls = metricSumIn(page, API_CALLS, /resource="leases"/);
   return {
     residentBytes: metricSumIn(page, 'process_resident_memory_bytes'),
     apiCalls: metricSumIn(page, API_CALLS) - leaseCalls,

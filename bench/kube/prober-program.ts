@@ -26,7 +26,7 @@ const ANSWER_MS_MAX = 25_000;
 const LANES = 8;
 const LANE_PACE_MS = 40;
 
-type Door = {
+export type Door = {
   readonly base: string;
   /** What to show and to trust; nothing in plain text. */
   readonly tls?: {
@@ -117,7 +117,11 @@ async function put(door: Door, key: string): Promise<boolean> {
   return true;
 }
 
-type Written = { readonly acknowledged: number; readonly failed: number; readonly longestGapMs: number };
+export type Written = {
+  readonly acknowledged: number;
+  readonly failed: number;
+  readonly longestGapMs: number;
+};
 type Writing = { readonly stop: () => Promise<Written> };
 
 function startWriting(door: Door): Writing {

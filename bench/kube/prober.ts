@@ -6,6 +6,7 @@ import { bareContainer, barePod } from '../../test/e2e/support/bare-pod.ts';
 import type { ClusterAccess } from '../../test/e2e/support/cluster-access.ts';
 import type { Kubectl } from '../../test/e2e/support/kubectl.ts';
 import type { NamespaceView } from '../../test/e2e/support/namespace-view.ts';
+import type { Door, Written } from './prober-program.ts';
 
 export type Prober = {
   /** When the cluster behind that door was first whole, on this machine's clock. */
@@ -18,25 +19,12 @@ export type Prober = {
   readonly whileWriting: <T>(door: Door, act: () => Promise<T>) => Promise<readonly [T, Written]>;
 };
 
-/** Where a cluster or a member is asked, and what it takes over TLS. */
-export type Door = {
-  readonly base: string;
-  readonly tls?: {
-    readonly cert: string;
-    readonly key: string;
-    readonly ca: string;
-    readonly servername: string;
-  };
-};
-
 export type WholeWish = {
   readonly door: Door;
   readonly voters: number;
   /** A member that must not be listed any more. */
   readonly without?: string;
 };
-
-export type Written = v.InferOutput<typeof writtenSchema>;
 
 type ProberParts = {
   readonly access: ClusterAccess;

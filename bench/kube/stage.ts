@@ -5,6 +5,8 @@ import { askInPlainText } from '../../test/e2e/support/etcd-ask.ts';
 import { createEtcdGateway } from '../../test/e2e/support/etcd-gateway.ts';
 import type { Kubectl } from '../../test/e2e/support/kubectl.ts';
 import type { Seen } from '../../test/e2e/support/namespace-view.ts';
+import { ordinalsBelow } from '../harness/ordinals.ts';
+import type { OperatorCost } from './operator-cost.ts';
 import type { Prober } from './prober.ts';
 import { type Subject, type SubjectKind, type SubjectParts, subjectOf } from './subject.ts';
 
@@ -28,15 +30,15 @@ export type Stage = SubjectParts & {
   readonly agentBytes: (pod: string) => Promise<number>;
   /** What the agent in that Pod has logged so far. */
   readonly agentLines: (pod: string) => Promise<readonly AgentLine[]>;
-  /** Looks at the operator while these clusters are all it has. */
-  readonly whileCrowded: (clusters: readonly string[]) => Promise<void>;
+  /** Measures the operator's resource usage for one minute. */
+  readonly measureOperator: () => Promise<OperatorCost>;
 };
 
 export type StageParts = SubjectParts & {
   readonly access: ClusterAccess;
   readonly prober: Prober;
   readonly kubectl: Kubectl;
-  readonly whileCrowded: () => Promise<void>;
+  readonly measureOperator: () => Promise<OperatorCost>;
 };
 
 const CLIENT_PORT = 2379;
@@ -55,7 +57,7 @@ export function openStage(parts: StageParts): Stage {
     untilSaid: (cluster, size) => untilSaid(parts, cluster, size),
     untilListed: (cluster, size) => untilListed(parts, cluster, size),
     leaderOf: async (cluster, size) => {
-      const names = Array.from({ length: size }, (_, ordinal) => `${cluster}-${ordinal}`);
+      const names = ordinalsBelow(size).map((ordinal) => `${cluster}-${ordinal}`);
       const statuses = await Promise.all(names.map((pod) => gateway.status(pod)));
       const leader = names.find((_, at) => statuses[at]?.leaderId === statuses[at]?.memberId);
       if (leader === undefined) {
@@ -72,10 +74,6 @@ export function openStage(parts: StageParts): Stage {
         .split('\n')
         .map(parseAgentLine)
         .filter((line) => line !== undefined),
-    whileCrowded: async (clusters) => {
-      await Promise.all(clusters.map((cluster) => untilSaid(parts, cluster, 3)));
-      await parts.whileCrowded();
-    },
   };
 }
 

@@ -10,7 +10,7 @@ import { dataIn } from '../../src/operator/tls/secret-contents.ts';
 import { CLAIM, SECRET, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import type { NamespaceView } from '../../test/e2e/support/namespace-view.ts';
 import { plainEtcd } from './plain-etcd.ts';
-import type { Door } from './prober.ts';
+import type { Door } from './prober-program.ts';
 
 export type SubjectKind = 'quorate' | 'encrypted' | 'plain';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
 import { checkMemberPorts, claimBlock } from '../../src/playground/local/claim-block.ts';
 import { namesOf } from '../../src/playground/local/cluster-layout.ts';
-import { pause } from '../../src/runtime/abort.ts';
+import { poll } from '../harness/poll.ts';
 import { type BareEtcd, type BareGround, type BareStart, startBareEtcd, wipeBareEtcd } from './bare-etcd.ts';
 import type { BenchGround } from './bench-ground.ts';
 import { type EtcdAccess, openEtcdAccess } from './etcd-access.ts';
@@ -65,21 +65,12 @@ export class BareCluster {
   /** Starts etcd and resolves once it answers GET /version on its peer port, as later starts want it to. */
   async startAndHear(start: BareStart, signal: AbortSignal): Promise<void> {
     this.start(start);
-    const peerUrl = peerUrlOf(this.names, start.ordinal);
-    await this.#until(
-      async () => (await this.access.peers.contact(peerUrl, signal)).kind === 'answers',
-      signal,
-    );
+    await this.#untilAnswers(peerUrlOf(this.names, start.ordinal), signal);
   }
 
   /** Resolves once the client port of `ordinal` is open, which it is once a leader has been heard. */
   async untilOpen(ordinal: number, signal: AbortSignal): Promise<void> {
-    const clientUrl = clientUrlOf(this.names, ordinal);
-    // The same question as to a peer port: etcd answers GET /version on both.
-    await this.#until(
-      async () => (await this.access.peers.contact(clientUrl, signal)).kind === 'answers',
-      signal,
-    );
+    await this.#untilAnswers(clientUrlOf(this.names, ordinal), signal);
   }
 
   async end(ordinal: number, how: NodeJS.Signals): Promise<void> {
@@ -101,10 +92,12 @@ export class BareCluster {
     await this.access.close();
   }
 
-  async #until(condition: () => Promise<boolean>, signal: AbortSignal): Promise<void> {
-    while (!(await condition())) {
-      signal.throwIfAborted();
-      await pause(LOOK_MS, signal);
-    }
+  /** Waits for a response to GET /version, which etcd serves on both the peer port and the client port. */
+  async #untilAnswers(url: string, signal: AbortSignal): Promise<void> {
+    await poll(
+      LOOK_MS,
+      signal,
+      async () => (await this.access.peers.contact(url, signal)).kind === 'answers',
+    );
   }
 }

@@ -7,7 +7,7 @@
 import type { ChangeOutcome, MemberList } from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
-import { pause } from '../../src/runtime/abort.ts';
+import { poll } from '../harness/poll.ts';
 import type { BareCluster } from './bare-cluster.ts';
 import { idOf, leaderAmong, seatLeader } from './seat-leader.ts';
 import { memberOf } from './until-listed.ts';
@@ -38,7 +38,7 @@ export async function leaveBare(cluster: BareCluster, size: number, signal: Abor
   }
   const leader = await leaderAmong(cluster, staying, signal);
   for (const ordinal of leaving) {
-    const id = await knownIdOf(cluster, ordinal, leader, signal);
+    const id = await poll(RETRY_MS, signal, () => idOf(cluster, ordinal, leader, signal));
     await changeUntil(
       cluster,
       leader,
@@ -92,7 +92,7 @@ async function joinAtOnce(
     await cluster.startAndHear({ ordinal, state: 'existing', listed }, signal);
   }
   for (const ordinal of ordinals) {
-    const id = await knownIdOf(cluster, ordinal, leader, signal);
+    const id = await poll(RETRY_MS, signal, () => idOf(cluster, ordinal, leader, signal));
     await changeUntil(
       cluster,
       leader,
@@ -112,32 +112,11 @@ async function changeUntil(
   isDone: (list: MemberList) => boolean,
   signal: AbortSignal,
 ): Promise<void> {
-  for (;;) {
-    const outcome = await change();
-    if (outcome.kind === 'done') {
-      return;
+  await poll(RETRY_MS, signal, async () => {
+    if ((await change()).kind === 'done') {
+      return true;
     }
     const seen = await access.members.listMembers(clientUrlOf(names, through), true, signal);
-    if (seen.kind === 'answered' && isDone(seen.value)) {
-      return;
-    }
-    signal.throwIfAborted();
-    await pause(RETRY_MS, signal);
-  }
-}
-
-async function knownIdOf(
-  cluster: BareCluster,
-  ordinal: number,
-  through: number,
-  signal: AbortSignal,
-): Promise<EtcdId> {
-  for (;;) {
-    const id = await idOf(cluster, ordinal, through, signal);
-    if (id !== undefined) {
-      return id;
-    }
-    signal.throwIfAborted();
-    await pause(RETRY_MS, signal);
-  }
+    return seen.kind === 'answered' && isDone(seen.value);
+  });
 }

@@ -1,6 +1,8 @@
 /** Bare etcd, driven by hand, as a cluster under measurement. */
 import { clientUrlOf } from '../../src/model/naming.ts';
 import { pause } from '../../src/runtime/abort.ts';
+import { ordinalsBelow } from '../harness/ordinals.ts';
+import { poll } from '../harness/poll.ts';
 import { type BareCluster, newBareCluster } from './bare-cluster.ts';
 import { formStatic } from './bare-forming.ts';
 import { joinBare, leaveBare, replaceBare } from './bare-membership.ts';
@@ -44,7 +46,7 @@ function facadeOf(cluster: BareCluster, formedSize: number): TestCluster {
     traffic,
     size: () => size,
     scale: async (wanted, signal) => {
-      const added = Array.from({ length: Math.max(0, wanted - size) }, (_, index) => size + index);
+      const added = ordinalsBelow(wanted, size);
       const isShrinking = wanted < size;
       size = wanted;
       return timed(async () => {
@@ -105,8 +107,6 @@ async function roll(cluster: BareCluster, signal: AbortSignal): Promise<void> {
 async function untilCaughtUp(cluster: BareCluster, ordinal: number, signal: AbortSignal): Promise<void> {
   await cluster.untilOpen(ordinal, signal);
   const { members } = cluster.access;
-  while ((await members.listMembers(clientUrlOf(cluster.names, ordinal), true, signal)).kind === 'unknown') {
-    signal.throwIfAborted();
-    await pause(RETRY_MS, signal);
-  }
+  const url = clientUrlOf(cluster.names, ordinal);
+  await poll(RETRY_MS, signal, async () => (await members.listMembers(url, true, signal)).kind !== 'unknown');
 }

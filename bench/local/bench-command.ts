@@ -1,37 +1,37 @@
 import { Command } from 'commander';
-import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
-import { wholeNumber } from '../../src/runtime/cli/option-values.ts';
+import { etcdOption, jsonOption, onlyOption, runsOption } from '../harness/options.ts';
 import { BENCH_GROUPS } from './bench-group.ts';
-import type { BenchArguments } from './run-bench-command.ts';
 
-/** Enough for gaps to show their worst, within a quarter of an hour. */
+/** Enough runs to catch the worst write gaps, and few enough to finish in 15 minutes. */
 const DEFAULT_RUNS = 10;
-const RUNS_MAX = 1_000;
 
-/** `quorate bench`: how far the product is from bare etcd driven by hand. */
+/** Returns `quorate bench`, which compares quorate with bare etcd. The benchmark code is loaded only when it runs. */
 export function benchCommand(): Command {
   return new Command('bench')
-    .description('measure against bare etcd driven by hand (for contributors)')
-    .option('--runs <n>', 'runs of each step', wholeNumber(1, RUNS_MAX), DEFAULT_RUNS)
-    .option('--only <list>', `measure only some of ${BENCH_GROUPS.join(', ')}`)
-    .option('--etcd <version>', 'etcd release, installed when missing', DEFAULT_ETCD_VERSION)
-    .option('--json <file>', 'write the findings to a file, "-" for stdout')
+    .description('benchmark quorate against manually managed etcd (for contributors)')
+    .addOption(runsOption(DEFAULT_RUNS))
+    .addOption(onlyOption(BENCH_GROUPS))
+    .addOption(etcdOption())
+    .addOption(jsonOption())
     .addHelpText('after', HELP)
-    .action(async (options: BenchArguments, command: Command) => {
-      const { runBenchCommand } = await import('./run-bench-command.ts');
-      process.exitCode = await runBenchCommand(options, command);
+    .action(async (_, command: Command) => {
+      const { runLocalBench } = await import('./run-local-bench.ts');
+      process.exitCode = await runLocalBench(command);
     });
 }
 
 const HELP = `
-Measures the product and bare etcd in turn, on this machine, and prints minimum, median and maximum of each
-figure beside its target. Leave the machine alone meanwhile: other load makes every figure an upper bound.
+Measures quorate and bare etcd (etcd without quorate) in turn on this machine, and prints the minimum, median
+and maximum of each measurement next to its target. The etcd version is installed if it is missing.
+Keep the machine idle during the benchmark, because other load makes the results worse.
 
-  form          a new cluster of three
-  scale         1→3, 3→5, 5→3 and 3→1, and what they cost a client that writes
-  roll          a rolling restart, and what it costs that client
-  lost-disk     a follower and the leader of three lose their disks
-  agent-start   from exec to the first decision
-  settled       memory, processor and API calls of settled agents
+Groups:
+  form          time to form a new three-member cluster
+  scale         time to scale 1→3, 3→5, 5→3 and 3→1, and the write gaps that a client sees
+  roll          time of a rolling restart, and the write gaps that a client sees
+  lost-disk     time to replace a follower or the leader of three members after its disk is lost
+  agent-start   time from the start of an agent process to its first decision
+  settled       memory, CPU and Kubernetes API calls of the agents in an idle cluster
 
-Exit status: 0 all was measured, whatever the figures are; 1 something failed to run; 2 wrong usage.`;
+Exit status: 0 if everything was measured, even if targets were missed; 1 if a measurement failed; 2 for invalid
+usage.`;

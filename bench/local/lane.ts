@@ -4,9 +4,10 @@
  */
 import { pause } from '../../src/runtime/abort.ts';
 import { errorText } from '../../src/runtime/error-text.ts';
+import { ordinalsBelow } from '../harness/ordinals.ts';
+import { type Sample, sampleOnce } from '../harness/sample.ts';
 import type { BenchStep } from './bench-step.ts';
 import { allLookedMs, type JoinTimeline } from './join-timeline.ts';
-import { type Sample, sampleOnce } from './sample.ts';
 import { leaderAmong, seatLeader } from './seat-leader.ts';
 import type { StepTime, TestCluster } from './test-cluster.ts';
 import type { WriteGap } from './traffic.ts';
@@ -56,7 +57,7 @@ export class Lane {
       async (limited) => {
         this.#cluster ??= await this.#fresh(step.from, limited);
         if (step.kind === 'scale' && step.leader !== null) {
-          await seatLeader(this.#cluster, ordinalsOf(this.#cluster), step.leader, limited);
+          await seatLeader(this.#cluster, ordinalsBelow(this.#cluster.size()), step.leader, limited);
           this.#touch();
         }
       },
@@ -131,14 +132,10 @@ async function act(cluster: TestCluster, step: BenchStep, signal: AbortSignal): 
     case 'roll':
       return cluster.roll(signal);
     case 'lose-disk': {
-      const ordinals = ordinalsOf(cluster);
+      const ordinals = ordinalsBelow(cluster.size());
       const leader = await leaderAmong(cluster, ordinals, signal);
       const followers = ordinals.filter((ordinal) => ordinal !== leader);
       return cluster.loseDisk(step.who === 'leader' ? leader : Math.max(...followers), signal);
     }
   }
-}
-
-function ordinalsOf(cluster: TestCluster): readonly number[] {
-  return Array.from({ length: cluster.size() }, (_, ordinal) => ordinal);
 }

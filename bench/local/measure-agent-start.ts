@@ -1,10 +1,11 @@
 /** How long an agent takes from its exec to its first decision, on a machine that does nothing else. */
 import { pause, within } from '../../src/runtime/abort.ts';
+import { usageOf } from '../harness/process-usage.ts';
+import type { Sample } from '../harness/sample.ts';
+import { type RunContext, runSeries, side } from '../harness/series.ts';
 import type { BenchGround } from './bench-ground.ts';
 import type { TraceEntry } from './cluster-trace.ts';
-import { usageOf } from './process-usage.ts';
 import { type ProductCluster, startProduct } from './product-cluster.ts';
-import { type Sample, sampleOnce } from './sample.ts';
 
 /** Fewer say little of a median. */
 const RUNS_MIN = 10;
@@ -27,21 +28,26 @@ export type AgentStart = {
 /** Kills the agent of a settled cluster of one, time after time. */
 export async function measureAgentStart(
   ground: BenchGround,
-  runs: number,
-  signal: AbortSignal,
+  context: RunContext,
 ): Promise<readonly Sample<AgentStart>[]> {
-  const samples: Sample<AgentStart>[] = [];
+  const { signal } = context;
+  const runs = Math.max(RUNS_MIN, context.runs);
   const product = await startProduct(ground, 1, signal, { backOff: NO_BACK_OFF });
   try {
     await untilDecided(product, isSettled, within(signal, LIMIT_MS));
-    for (let run = 0; run < Math.max(RUNS_MIN, runs); run++) {
-      await pause(REST_MS, signal);
-      samples.push(await sampleOnce((limited) => restart(product, limited), LIMIT_MS, signal));
-    }
+    const samples = await runSeries(
+      { ...context, runs },
+      {
+        name: 'agent start',
+        prepare: () => pause(REST_MS, signal),
+        sides: { product: side('quorate', LIMIT_MS, (limited) => restart(product, limited)) },
+        format: ({ ms }) => `${Math.round(ms)} ms`,
+      },
+    );
+    return samples.product;
   } finally {
     await product.close();
   }
-  return samples;
 }
 
 async function restart(product: ProductCluster, signal: AbortSignal): Promise<AgentStart> {

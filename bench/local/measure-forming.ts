@@ -1,46 +1,31 @@
 /** How long a new cluster takes until it has all its voters and has acknowledged a write. */
-import type { BareCluster } from './bare-cluster.ts';
-import { newBareCluster } from './bare-cluster.ts';
+
+import { formatSeconds } from '../harness/report.ts';
+import { type RunContext, runSeries, type SamplesBySide, side } from '../harness/series.ts';
+import { type BareCluster, newBareCluster } from './bare-cluster.ts';
 import { formSeeded, formStatic, untilWritten } from './bare-forming.ts';
 import type { BenchGround } from './bench-ground.ts';
 import { startProduct } from './product-cluster.ts';
-import { type Sample, sampleOnce } from './sample.ts';
 import { untilListed } from './until-listed.ts';
 
-/** Seconds, from the start of the first process. */
-export type FormingRuns = {
-  readonly product: readonly Sample<number>[];
-  /** Of bare etcd, both ways that are correct. */
-  readonly bareStatic: readonly Sample<number>[];
-  readonly bareSeeded: readonly Sample<number>[];
-};
+/** Milliseconds from the start of the first process. Bare etcd is formed in both of the safe ways. */
+export type FormingRuns = SamplesBySide<'product' | 'bareStatic' | 'bareSeeded', number>;
 
 const SIZE = 3;
 
 /** Many times what forming takes, 3.5's waits for its own rule included. */
 const LIMIT_MS = 60_000;
 
-export async function measureForming(
-  ground: BenchGround,
-  runs: number,
-  signal: AbortSignal,
-): Promise<FormingRuns> {
-  const collected = {
-    product: [] as Sample<number>[],
-    bareStatic: [] as Sample<number>[],
-    bareSeeded: [] as Sample<number>[],
-  };
-  for (let run = 1; run <= runs; run++) {
-    const product = await sampleOnce((limited) => formProduct(ground, limited), LIMIT_MS, signal);
-    const bareStatic = await sampleOnce((limited) => formBare(ground, formStatic, limited), LIMIT_MS, signal);
-    const bareSeeded = await sampleOnce((limited) => formBare(ground, formSeeded, limited), LIMIT_MS, signal);
-    collected.product.push(product);
-    collected.bareStatic.push(bareStatic);
-    collected.bareSeeded.push(bareSeeded);
-    const texts = [product, bareStatic, bareSeeded].map(textOf);
-    ground.tell(`form 3 ${run}/${runs}: ${texts[0]}, bare etcd static ${texts[1]}, seeded ${texts[2]}`);
-  }
-  return collected;
+export function measureForming(ground: BenchGround, context: RunContext): Promise<FormingRuns> {
+  return runSeries(context, {
+    name: 'form 3',
+    sides: {
+      product: side('quorate', LIMIT_MS, (signal) => formProduct(ground, signal)),
+      bareStatic: side('bare etcd (static)', LIMIT_MS, (signal) => formBare(ground, formStatic, signal)),
+      bareSeeded: side('bare etcd (seeded)', LIMIT_MS, (signal) => formBare(ground, formSeeded, signal)),
+    },
+    format: formatSeconds,
+  });
 }
 
 async function formProduct(ground: BenchGround, signal: AbortSignal): Promise<number> {
@@ -55,7 +40,7 @@ async function formProduct(ground: BenchGround, signal: AbortSignal): Promise<nu
     if (begunMs === undefined) {
       throw new Error('no agent was started');
     }
-    return (endedMs - begunMs) / 1000;
+    return endedMs - begunMs;
   } finally {
     await product.close();
   }
@@ -74,12 +59,8 @@ async function formBare(
     const wanted = { size: SIZE, without: null };
     await untilListed(access, names, wanted, 0, () => () => Promise.resolve(), signal);
     await untilWritten(cluster, signal);
-    return (performance.now() - begunMs) / 1000;
+    return performance.now() - begunMs;
   } finally {
     await cluster.close();
   }
-}
-
-function textOf(sample: Sample<number>): string {
-  return sample.kind === 'measured' ? `${sample.value.toFixed(2)} s` : `FAILED (${sample.why})`;
 }

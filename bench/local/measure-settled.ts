@@ -1,11 +1,13 @@
 /** What the agents of a settled cluster of three cost: memory, processor, calls to the Kubernetes API. */
 import { pause, within } from '../../src/runtime/abort.ts';
 import { createHttpClient, type HttpClient } from '../../src/runtime/http-client.ts';
+import { metricSumIn } from '../harness/metrics.ts';
+import { ordinalsBelow } from '../harness/ordinals.ts';
+import { type ProcessUsage, usageOf } from '../harness/process-usage.ts';
+import type { Sample } from '../harness/sample.ts';
+import { type RunContext, runSeries, side } from '../harness/series.ts';
 import type { BenchGround } from './bench-ground.ts';
-import { metricSumIn } from './metric-sum.ts';
-import { type ProcessUsage, usageOf } from './process-usage.ts';
 import { type ProductCluster, startProduct } from './product-cluster.ts';
-import { type Sample, sampleOnce } from './sample.ts';
 import { leaderAmong } from './seat-leader.ts';
 
 /** What one agent used. */
@@ -33,22 +35,19 @@ const LIMIT_MS = 120_000;
 /** Measures once; nobody writes, and nobody asks the agents anything but at both ends of the window. */
 export async function measureSettled(
   ground: BenchGround,
-  signal: AbortSignal,
-): Promise<Sample<readonly AgentCost[]>> {
-  return sampleOnce(
-    async (limited) => {
-      const product = await startProduct(ground, SIZE, limited);
-      const http = createHttpClient();
-      try {
-        return await costsOf(product, http, ground, limited);
-      } finally {
-        await http.close();
-        await product.close();
-      }
-    },
-    LIMIT_MS,
-    signal,
-  );
+  context: RunContext,
+): Promise<readonly Sample<readonly AgentCost[]>[]> {
+  const product = side('quorate', LIMIT_MS, async (signal) => {
+    const cluster = await startProduct(ground, SIZE, signal);
+    const http = createHttpClient();
+    try {
+      return await costsOf(cluster, http, ground, signal);
+    } finally {
+      await http.close();
+      await cluster.close();
+    }
+  });
+  return (await runSeries({ ...context, runs: 1 }, { name: 'settled', sides: { product } })).product;
 }
 
 async function costsOf(
@@ -67,8 +66,7 @@ async function costsOf(
   await pause(WINDOW_MS, signal);
   const after = await Promise.all((await agentsOf(product)).map((agent) => look(agent, http, signal)));
   await product.untilListed({ size: SIZE, without: null }, 0, signal);
-  const ordinals = Array.from({ length: SIZE }, (_, ordinal) => ordinal);
-  const leader = await leaderAmong({ names, access }, ordinals, signal);
+  const leader = await leaderAmong({ names, access }, ordinalsBelow(SIZE), signal);
   return after.map((end, ordinal) => costBetween(before[ordinal], end, ordinal === leader));
 }
 

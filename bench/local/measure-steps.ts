@@ -1,23 +1,18 @@
-/** Takes steps on the product and on bare etcd in turn, so that both meet the same machine. */
-
+/** Runs the same steps on quorate and on bare etcd in turn, so that both see the same machine load. */
+import { formatSeconds } from '../harness/report.ts';
+import { createSeries, type RunContext, runRounds, type SamplesBySide } from '../harness/series.ts';
 import { openBareTestCluster } from './bare-test-cluster.ts';
 import type { BenchGround } from './bench-ground.ts';
 import type { BenchStep } from './bench-step.ts';
 import { Lane, SETTLE_MS, type StepResult } from './lane.ts';
 import { openProductTestCluster } from './product-test-cluster.ts';
-import type { Sample } from './sample.ts';
 
-/** All runs of one step, on both sides. */
-export type StepRuns = {
-  readonly step: BenchStep;
-  readonly product: readonly Sample<StepResult>[];
-  readonly bare: readonly Sample<StepResult>[];
-};
+/** All runs of one step, on quorate (`product`) and on bare etcd (`floor`). */
+export type StepRuns = SamplesBySide<'product' | 'floor', StepResult> & { readonly step: BenchStep };
 
-/** Both sides; see `Lane`. */
 type BothLanes = { readonly product: Lane; readonly bare: Lane };
 
-/** The real ones; see `SETTLE_MS`. */
+/** Returns step runners that start real clusters. */
 export function lanesOn(ground: BenchGround): BothLanes {
   return {
     product: new Lane((size, signal) => openProductTestCluster(ground, size, signal), SETTLE_MS),
@@ -25,51 +20,28 @@ export function lanesOn(ground: BenchGround): BothLanes {
   };
 }
 
-/**
- * Takes all of `steps`, `runs` times over, and closes the lanes. While one side is measured the other stands
- * settled.
- */
+/** Runs all `steps` in each round, then closes both clusters. While one cluster is measured, the other is idle. */
 export async function measureSteps(
   { product, bare }: BothLanes,
-  tell: (line: string) => void,
   steps: readonly BenchStep[],
-  runs: number,
-  signal: AbortSignal,
+  context: RunContext,
 ): Promise<readonly StepRuns[]> {
-  const collected = steps.map((step) => ({
+  const series = steps.map((step) => ({
     step,
-    product: [] as Sample<StepResult>[],
-    bare: [] as Sample<StepResult>[],
+    ...createSeries({
+      name: step.name,
+      prepare: (signal) => Promise.all([product.prepare(step, signal), bare.prepare(step, signal)]),
+      sides: {
+        product: { label: 'quorate', run: (signal) => product.take(step, signal) },
+        floor: { label: 'bare etcd', run: (signal) => bare.take(step, signal) },
+      },
+      format: ({ ms, gapMs }: StepResult) => `${formatSeconds(ms)} (gap ${Math.round(gapMs)} ms)`,
+    }),
   }));
   try {
-    for (let run = 1; run <= runs; run++) {
-      for (const each of collected) {
-        await Promise.all([product.prepare(each.step, signal), bare.prepare(each.step, signal)]);
-        each.product.push(await product.take(each.step, signal));
-        each.bare.push(await bare.take(each.step, signal));
-        tell(lineOf(each.step, run, runs, each.product.at(-1), each.bare.at(-1)));
-      }
-    }
+    await runRounds(context, series);
   } finally {
     await Promise.all([product.close(), bare.close()]);
   }
-  return collected;
-}
-
-function lineOf(
-  step: BenchStep,
-  run: number,
-  runs: number,
-  product: Sample<StepResult> | undefined,
-  bare: Sample<StepResult> | undefined,
-): string {
-  return `${step.name} ${run}/${runs}: ${textOf(product)}, bare etcd ${textOf(bare)}`;
-}
-
-function textOf(sample: Sample<StepResult> | undefined): string {
-  if (sample?.kind !== 'measured') {
-    return `FAILED (${sample?.why ?? 'not taken'})`;
-  }
-  const { ms, gapMs } = sample.value;
-  return `${(ms / 1000).toFixed(2)} s (gap ${Math.round(gapMs)} ms)`;
+  return series.map(({ step, samples }) => ({ step, ...samples }));
 }

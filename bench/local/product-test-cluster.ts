@@ -7,6 +7,7 @@ import { runStep, type StepDeps } from '../../src/playground/demo/run-step.ts';
 import { missingIn, proveWhole, type WantedMember } from '../../src/playground/demo/wholeness.ts';
 import type { LocalCluster } from '../../src/playground/local/local-cluster.ts';
 import { within } from '../../src/runtime/abort.ts';
+import { ordinalsBelow } from '../harness/ordinals.ts';
 import type { BenchGround } from './bench-ground.ts';
 import { joinTimelinesOf } from './join-timeline.ts';
 import { type ProductCluster, startProduct } from './product-cluster.ts';
@@ -43,8 +44,7 @@ function facadeOf(product: ProductCluster, traffic: Traffic): TestCluster {
     traffic,
     size: local.replicas,
     scale: async (size, signal) => {
-      const before = local.replicas();
-      const added = Array.from({ length: Math.max(0, size - before) }, (_, index) => before + index);
+      const added = ordinalsBelow(size, local.replicas());
       const begunMs = trace.begin();
       local.scale(size);
       await product.untilListed({ size, without: null }, 0, signal);
@@ -114,7 +114,7 @@ async function untilWhole({ local, watch, access }: ProductCluster, signal: Abor
 
 function wantedIn(local: LocalCluster): readonly WantedMember[] {
   const { names } = local.template;
-  return Array.from({ length: local.replicas() }, (_, ordinal) => ({
+  return ordinalsBelow(local.replicas()).map((ordinal) => ({
     ordinal,
     name: memberNameOf(names, ordinal),
     clientUrl: clientUrlOf(names, ordinal),

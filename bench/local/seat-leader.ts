@@ -4,6 +4,7 @@ import type { EtcdId } from '../../src/model/member.ts';
 import { clientUrlOf } from '../../src/model/naming.ts';
 import { findLeader } from '../../src/playground/demo/choose-member.ts';
 import { pause } from '../../src/runtime/abort.ts';
+import { poll } from '../harness/poll.ts';
 import type { TestCluster } from './test-cluster.ts';
 import { memberOf } from './until-listed.ts';
 
@@ -23,14 +24,7 @@ export async function leaderAmong(
   signal: AbortSignal,
 ): Promise<number> {
   const among = ordinals.map((ordinal) => ({ ordinal, clientUrl: clientUrlOf(names, ordinal) }));
-  for (;;) {
-    const leader = await findLeader(among, access.maintenance, signal);
-    if (leader !== undefined) {
-      return leader;
-    }
-    signal.throwIfAborted();
-    await pause(LOOK_MS, signal);
-  }
+  return poll(LOOK_MS, signal, () => findLeader(among, access.maintenance, signal));
 }
 
 /**

@@ -3,6 +3,7 @@ import type { MemberList } from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdId, Member } from '../../src/model/member.ts';
 import { type ClusterNames, clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
 import { within } from '../../src/runtime/abort.ts';
+import { ordinalsBelow } from '../harness/ordinals.ts';
 import type { EtcdAccess } from './etcd-access.ts';
 
 export type Wanted = {
@@ -13,7 +14,7 @@ export type Wanted = {
 
 /** Whether the members 0 to `size` - 1 are listed, all of them voters, and nobody else. Pure. */
 export function isAsWanted(list: MemberList, names: ClusterNames, { size, without }: Wanted): boolean {
-  const wanted = Array.from({ length: size }, (_, ordinal) => peerUrlOf(names, ordinal));
+  const wanted = ordinalsBelow(size).map((ordinal) => peerUrlOf(names, ordinal));
   const urls = list.members.map((member) => member.peerUrls.join());
   return (
     list.members.every((member) => !member.isLearner && member.id !== without) &&

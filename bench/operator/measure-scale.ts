@@ -1,15 +1,17 @@
 /** Many clusters and one operator: what it takes until all are right, what it costs then, and after a restart. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
+import { within } from '../../src/runtime/abort.ts';
 import { claimLoopbackAddresses } from '../../test/support/loopback-address.ts';
 import { playKubernetes } from '../../test/support/played-kubernetes.ts';
 import { type RealApiServer, startRealApiServer } from '../../test/support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient } from '../../test/support/real-api-server-client.ts';
 import { installKinds } from '../../test/support/real-api-server-kinds.ts';
-import { usageOf } from '../local/process-usage.ts';
+import { usageOf } from '../harness/process-usage.ts';
+import { round } from '../harness/statistics.ts';
 import { type ClusterBoard, createClusterBoard } from './cluster-board.ts';
 import {
   countRunningTold,
@@ -23,7 +25,6 @@ import {
   measureQuiet,
   type OperatorLoad,
   type QuietLoad,
-  rounded,
   untilCalm,
   untilLeading,
   untilReconciled,
@@ -84,23 +85,23 @@ const EDITS = 20;
 const PLAYED_AT_ONCE = 8;
 const ALL_MS_MAX = 3_600_000;
 
-export async function measureScale(options: ScaleOptions): Promise<ScaleFigures> {
+export async function measureScale(options: ScaleOptions, interrupted: AbortSignal): Promise<ScaleFigures> {
   await using undo = new AsyncDisposableStack();
   const { clusters, tell } = options;
-  const signal = AbortSignal.timeout(ALL_MS_MAX);
+  const signal = within(interrupted, ALL_MS_MAX);
   const ground = await prepare(undo, options, signal);
   const keys = await createNamespaces(ground.client, clusters);
   const operator = ground.start();
-  await untilLeading(operator);
-  await untilCalm(operator);
+  await untilLeading(operator, signal);
+  await untilCalm(operator, signal);
   const { residentMB: residentMBEmpty } = await loadOf(operator);
   tell(`${residentMBEmpty} MB without clusters`);
   const created = await measureCreation(ground, operator, keys, options, signal);
-  const quiet = await measureQuiet(operator, options.quietSeconds);
+  const quiet = await measureQuiet(operator, options.quietSeconds, signal);
   tell(`quiet: ${JSON.stringify(quiet)}`);
   const editSeconds = spreadOf(await measureEdits(ground.client, ground.board, keys, EDITS, signal));
   tell(`edits: ${JSON.stringify(editSeconds)}`);
-  await untilCalm(operator);
+  await untilCalm(operator, signal);
   await operator.stop();
   const restarted = await measureRestart(ground, keys, signal);
   tell(`restarted: ${JSON.stringify(restarted)}`);
@@ -122,8 +123,7 @@ async function prepare(
   const onTrouble = (key: string, error: unknown): void => void troubles.set(key, error);
   undo.use(await playKubernetes({ server, workers: PLAYED_AT_ONCE, onTrouble }));
   const addresses = undo.use(await claimLoopbackAddresses());
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-bench-operator-'));
-  undo.defer(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = undo.use(mkdtempDisposableSync(join(tmpdir(), 'quorate-bench-operator-'))).path;
   const metricsAddress = `${addresses.of(0)}:8080`;
   return {
     client,
@@ -166,14 +166,14 @@ async function measureCreation(
   const rightSeconds = spreadOf(
     keys.map((key) => ((board.firstRightAtMs(key) ?? 0) - (createdAtMs.get(key) ?? 0)) / 1_000),
   );
-  await untilCalm(operator);
+  await untilCalm(operator, signal);
   const created = await loadOf(operator);
   tell(`all right after ${allRightSeconds} s: ${JSON.stringify(created)}`);
   onRight(operator.pid);
   const elsewhere = Object.fromEntries(
     Object.entries(cpuElsewhere(operator)).map(([name, seconds]) => [
       name,
-      rounded(seconds - (before[name] ?? 0)),
+      round(seconds - (before[name] ?? 0)),
     ]),
   );
   const runningTold = await countRunningTold(client);
@@ -193,11 +193,11 @@ async function measureRestart(
   }
   const startedMs = performance.now();
   const operator = start();
-  const reconciled = untilReconciled(operator, keys.length).then(() => secondsSince(startedMs));
-  await board.whenRight(keys.length, generations, signal);
-  const allRightSeconds = secondsSince(startedMs);
-  const passedSeconds = await reconciled;
-  await untilCalm(operator);
+  const [passedSeconds, allRightSeconds] = await Promise.all([
+    untilReconciled(operator, keys.length, signal).then(() => secondsSince(startedMs)),
+    board.whenRight(keys.length, generations, signal).then(() => secondsSince(startedMs)),
+  ]);
+  await untilCalm(operator, signal);
   const load = await loadOf(operator);
   await operator.stop();
   return { ...load, passedSeconds, allRightSeconds, edited: generations.size };
@@ -215,11 +215,11 @@ function cpuElsewhere(operator: OperatorProcess): Readonly<Record<string, number
 }
 
 function secondsSince(startedMs: number): number {
-  return rounded((performance.now() - startedMs) / 1_000);
+  return round((performance.now() - startedMs) / 1_000);
 }
 
 function spreadOf(values: readonly number[]): Spread {
   const sorted = values.toSorted((a, b) => a - b);
-  const at = (share: number): number => rounded(sorted[Math.floor((sorted.length - 1) * share)] ?? 0);
+  const at = (share: number): number => round(sorted[Math.floor((sorted.length - 1) * share)] ?? 0);
   return { median: at(0.5), p99: at(0.99) };
 }

@@ -1,84 +1,97 @@
 /**
- * Measures one operator with many clusters, against a real kube-apiserver and played Pods and agents. The
- * operator is a process of its own, from the bundle, its Node started as `manifests/install.yaml` does.
- *
- *     node bench/operator/run-operator-bench.ts [--clusters 5,50] [--quiet-seconds 40] [--json FILE]
- *         [--node-flags="--max-semi-space-size=2"] [--program FILE] [--profile FOLDER]
- *
- * `--profile` writes a profile of the processor and a snapshot of the heap into an existing folder; the memory
- * that is measured then is not to be believed.
+ * The entry point of `make bench-operator`. The operator runs from the bundle in a separate process, with the Node
+ * flags of `manifests/install.yaml`.
  */
-import { writeFileSync } from 'node:fs';
-import { availableParallelism, loadavg } from 'node:os';
 import { join, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
+import { Command } from 'commander';
+import { wholeNumber } from '../../src/runtime/cli/option-values.ts';
+import { exitOnUsageErrors } from '../../src/runtime/cli/usage-errors.ts';
+import { jsonOption, parsePositiveNumber } from '../harness/options.ts';
+import { runBenchmark, trackMachineLoad } from '../harness/runner.ts';
 import { deployedNode } from './deployed-node.ts';
 import { measureScale, type ScaleFigures } from './measure-scale.ts';
 import { renderScale } from './scale-table.ts';
 
-const CLUSTERS_DEFAULT = '5,50';
-/** Longer than an agent's long-poll, so that each has confirmed its word once. */
-const QUIET_SECONDS_DEFAULT = '40';
-
+/** Longer than an agent's long poll, so that every agent confirms its report once. */
+const QUIET_SECONDS_DEFAULT = 40;
 const PROGRAM = join(import.meta.dirname, '..', '..', 'dist', 'bin', 'quorate.cjs');
 const SNAPSHOT_SIGNAL = 'SIGUSR2';
 
-const { values } = parseArgs({
-  options: {
-    clusters: { type: 'string', default: CLUSTERS_DEFAULT },
-    'quiet-seconds': { type: 'string', default: QUIET_SECONDS_DEFAULT },
-    'node-flags': { type: 'string' },
-    program: { type: 'string', default: PROGRAM },
-    profile: { type: 'string' },
-    json: { type: 'string' },
-  },
-});
-// Whoever is told to end ends what it has started.
-for (const name of ['SIGTERM', 'SIGINT'] as const) {
-  process.once(name, () => process.exit(1));
-}
+const parseCounts = (text: string): readonly number[] =>
+  text.split(',').map((count) => wholeNumber(1, 1_000_000)(count.trim()));
 
-const deployed = deployedNode();
-const flags = values['node-flags']?.split(' ').filter((flag) => flag !== '') ?? deployed.flags;
-const loadBefore = loadavg()[0];
-const measured: ScaleFigures[] = [];
-for (const clusters of values.clusters.split(',').map(Number)) {
-  measured.push(
-    await measureScale({
+const command = new Command('bench-operator')
+  .description(
+    'Measures one operator with many clusters, using a real kube-apiserver and fake Pods and agents.',
+  )
+  .option('--clusters <list>', 'numbers of clusters to measure (comma-separated)', parseCounts, [5, 50])
+  .option(
+    '--quiet-seconds <n>',
+    'duration of the idle measurement',
+    parsePositiveNumber,
+    QUIET_SECONDS_DEFAULT,
+  )
+  .option(
+    '--node-flags <flags>',
+    "space-separated Node flags that replace those of the operator's Deployment",
+  )
+  .option('--program <file>', 'bundle to run', PROGRAM)
+  .option(
+    '--profile <directory>',
+    'write a CPU profile and a heap snapshot to an existing directory; this distorts the memory results',
+  )
+  .addOption(jsonOption());
+const {
+  clusters: counts,
+  quietSeconds,
+  nodeFlags,
+  program,
+  profile,
+} = exitOnUsageErrors(command)
+  .parse()
+  .opts<{
+    clusters: number[];
+    quietSeconds: number;
+    nodeFlags?: string;
+    program: string;
+    profile?: string;
+  }>();
+
+const status = await runBenchmark(command, async ({ signal, log }) => {
+  const { environment, flags: deployedFlags } = deployedNode();
+  const flags = nodeFlags?.split(' ').filter((flag) => flag !== '') ?? deployedFlags;
+  const readMachine = trackMachineLoad();
+  const measured: ScaleFigures[] = [];
+  for (const clusters of counts) {
+    const options = {
       clusters,
-      program: resolve(values.program),
-      flags: [...flags, ...profiling(values.profile)],
-      environment: deployed.environment,
-      quietSeconds: Number(values['quiet-seconds']),
-      tell: (line) => void process.stderr.write(`${clusters}: ${line}\n`),
-      onRight: (pid) => {
-        if (values.profile !== undefined) {
+      program: resolve(program),
+      flags: [...flags, ...(profile === undefined ? [] : profilingFlags(resolve(profile)))],
+      environment,
+      quietSeconds,
+      tell: (line: string) => log(`${clusters}: ${line}`),
+      onRight: (pid: number) => {
+        if (profile !== undefined) {
           process.kill(pid, SNAPSHOT_SIGNAL);
         }
       },
-    }),
-  );
-}
-process.stdout.write(renderScale(measured));
-if (values.json !== undefined) {
-  const machine = { processors: availableParallelism(), loadBefore, loadAfter: loadavg()[0] };
-  const report = {
-    nodeVersion: process.versions.node,
-    flags,
-    environment: deployed.environment,
-    machine,
-    measured,
+    };
+    measured.push(await measureScale(options, signal));
+  }
+  const machine = readMachine();
+  return {
+    json: { nodeVersion: process.versions.node, flags, environment, machine, measured },
+    render: (paint) => renderScale(measured, machine, paint),
+    problems: [],
   };
-  writeFileSync(values.json, `${JSON.stringify(report, null, 2)}\n`);
-}
+});
+process.exit(status);
 
-function profiling(folder: string | undefined): readonly string[] {
-  return folder === undefined
-    ? []
-    : [
-        '--cpu-prof',
-        `--cpu-prof-dir=${resolve(folder)}`,
-        `--heapsnapshot-signal=${SNAPSHOT_SIGNAL}`,
-        `--diagnostic-dir=${resolve(folder)}`,
-      ];
+function profilingFlags(directory: string): readonly string[] {
+  return [
+    '--cpu-prof',
+    `--cpu-prof-dir=${directory}`,
+    `--heapsnapshot-signal=${SNAPSHOT_SIGNAL}`,
+    `--diagnostic-dir=${directory}`,
+  ];
 }

@@ -1,4 +1,6 @@
-import Table from 'cli-table3';
+import type { Paint } from '../../src/runtime/terminal/paint.ts';
+import { describeMachine, formatVerdict, renderTable } from '../harness/report.ts';
+import type { Machine } from '../harness/runner.ts';
 import type { ScaleFigures } from './measure-scale.ts';
 
 /** A line of the table, and what is aimed at. */
@@ -69,20 +71,19 @@ const ROWS: readonly Row[] = [
   { name: 'restart: resident memory, MB', show: ({ restarted }) => fixed(restarted.residentMB) },
 ];
 
-/** The findings for people, a column for each number of clusters; ends with a newline. */
-export function renderScale(measured: readonly ScaleFigures[]): string {
-  const table = new Table({
-    head: ['clusters of 3', ...measured.map(({ clusters }) => String(clusters)), 'goal'],
-    colAligns: ['left', ...measured.map(() => 'right' as const), 'left'],
-    style: { head: [], border: [], compact: true },
-  });
-  for (const { name, show, goal } of ROWS) {
-    const cells = measured.map(
-      (each) => `${show(each)}${goal === undefined ? '' : goal.isMet(each) ? ' ✓' : ' ✗'}`,
-    );
-    table.push([name, ...cells, goal?.text ?? '']);
-  }
-  return `${table.toString()}\nTwo figures are median and 99th percentile. Other load on the machine makes each an upper bound.\n`;
+/** Returns a table with a column for each number of clusters. The text ends with a newline. */
+export function renderScale(measured: readonly ScaleFigures[], machine: Machine, paint: Paint): string {
+  const head = ['three-member clusters', ...measured.map(({ clusters }) => String(clusters)), 'target'];
+  const rows = ROWS.map(({ name, show, goal }) => [
+    name,
+    ...measured.map((each) =>
+      goal === undefined ? show(each) : `${show(each)} ${formatVerdict(goal.isMet(each), paint)}`,
+    ),
+    goal?.text ?? '',
+  ]);
+  const note =
+    'A pair of values is median / 99th percentile. Other load on the machine makes the results worse.';
+  return `${describeMachine(machine)}.\n${renderTable(head, rows, paint, 1)}\n${note}\n`;
 }
 
 function fixed(value: number): string {

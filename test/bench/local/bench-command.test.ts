@@ -31,10 +31,10 @@ async function run(...args: readonly string[]): Promise<Outcome> {
 
 test('a wrong command line ends with 2 and one line that says what is right', async () => {
   const cases: readonly (readonly [args: readonly string[], expected: RegExp])[] = [
-    [['--only', 'speed'], /^bench: --only "speed" is nothing to measure; give some of form, scale, /],
-    [['--runs', '0'], /^bench: .*Give a whole number from 1 to 1000\.$/m],
-    [['--etcd', '2.3.8'], /^bench: --etcd "2\.3\.8" is not an etcd version this quorate runs/],
-    [['--json', '/nowhere/x.json'], /^bench: --json "\/nowhere\/x\.json" cannot be written: /],
+    [['--only', 'speed'], /^bench: .*--only.*"speed".*form, scale, /],
+    [['--runs', '0'], /^bench: .*--runs.*\b1\b.*\b1000\b/],
+    [['--etcd', '2.3.8'], /^bench: .*--etcd.*2\.3\.8.*3\.6\.x/],
+    [['--json', '/nowhere/x.json'], /^bench: .*--json.*\/nowhere\/x\.json.*ENOENT/],
   ];
   const outcomes = await Promise.all(cases.map(([args]) => run(...args)));
   for (const [index, [args, expected]] of cases.entries()) {
@@ -49,6 +49,6 @@ test('a wrong command line ends with 2 and one line that says what is right', as
 test('its help says what is measured and what the exit codes mean', async () => {
   const { code, stdout } = await run('--help');
   assert.equal(code, 0);
-  assert.match(stdout, /lost-disk +a follower and the leader of three lose their disks/);
-  assert.match(stdout, /Exit status: 0 all was measured/);
+  assert.match(stdout, /^ {2}lost-disk +.*follower.*leader.*disk/m);
+  assert.match(stdout, /Exit status: 0 .*; 1 .*; 2 /);
 });

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { Figure } from '../../../bench/harness/figure.ts';
+import type { Sample } from '../../../bench/harness/sample.ts';
 import {
   type BenchStep,
   LOST_DISK_STEPS,
   ROLL_STEPS,
   SCALING_STEPS,
 } from '../../../bench/local/bench-step.ts';
-import type { Figure } from '../../../bench/local/figure.ts';
 import {
   agentStartFigures,
   formingFigures,
@@ -19,7 +20,6 @@ import {
 import type { StepResult } from '../../../bench/local/lane.ts';
 import type { AgentCost } from '../../../bench/local/measure-settled.ts';
 import type { StepRuns } from '../../../bench/local/measure-steps.ts';
-import type { Sample } from '../../../bench/local/sample.ts';
 
 function result(change: Partial<StepResult> = {}): Sample<StepResult> {
   return {
@@ -29,12 +29,12 @@ function result(change: Partial<StepResult> = {}): Sample<StepResult> {
 }
 
 function runsOf(steps: readonly BenchStep[], product: Sample<StepResult> = result()): readonly StepRuns[] {
-  const bare = [result({ ms: 300, gapMs: 20, afterLookMs: null })];
-  return steps.map((step) => ({ step, product: [product], bare }));
+  const floor = [result({ ms: 300, gapMs: 20, afterLookMs: null })];
+  return steps.map((step) => ({ step, product: [product], floor }));
 }
 
 function seconds(...values: readonly number[]): readonly Sample<number>[] {
-  return values.map((value) => ({ kind: 'measured', value }));
+  return values.map((value) => ({ kind: 'measured', value: value * 1000 }));
 }
 
 function marks(figures: readonly Figure[]): readonly string[] {
@@ -49,8 +49,8 @@ describe('the figures of forming', () => {
       bareSeeded: seconds(0.2),
     });
     assert.deepEqual(marks(figures), [
-      'form 3 (floor: static, staggered): no target ',
-      'form 3 (floor: seed and fast joins): ≤ 1.5× floor or floor + 1 s false',
+      'form 3 (baseline: static member list): no target ',
+      'form 3 (baseline: one seed, then joins): ≤ 1.5× baseline or baseline + 1 s false',
     ]);
   });
 });
@@ -59,9 +59,9 @@ describe('the figures of scaling', () => {
   it('hold growing and shrinking against their targets', () => {
     assert.deepEqual(marks(scalingFigures(runsOf(SCALING_STEPS), true)), [
       '1→3: ≤ 2 s true',
-      '1→3, once all new agents have looked: ≤ 0.5 s true',
+      '1→3, excluding agent startup: ≤ 0.5 s true',
       '3→5: ≤ 2 s true',
-      '3→5, once all new agents have looked: ≤ 0.5 s true',
+      '3→5, excluding agent startup: ≤ 0.5 s true',
       '5→3: ≤ 1.5 s true',
       '3→1: ≤ 1.5 s true',
     ]);
@@ -93,8 +93,8 @@ describe('the figures of write gaps', () => {
         ['write gap, 3→5', 1],
         ['write gap, 5→3', 1],
         ['write gap, 3→1', 1],
-        ['write gap, all of these', 4],
-        ['standstill of the measuring process', 4],
+        ['write gap, all steps', 4],
+        ['longest stall of the benchmark process', 4],
       ],
     );
   });
@@ -103,7 +103,7 @@ describe('the figures of write gaps', () => {
     assert.deepEqual(marks(rollFigures(runsOf(ROLL_STEPS))), [
       'rolling restart of 3: no target ',
       'write gap, rolling restart of 3: median ≤ 100, worst ≤ 500 ms true',
-      'standstill of the measuring process: no target ',
+      'longest stall of the benchmark process: no target ',
     ]);
     assert.deepEqual(marks(lostDiskFigures(runsOf(LOST_DISK_STEPS))), [
       'lost disk of a follower of 3: ≤ 2 s true',
@@ -132,20 +132,19 @@ describe('the figures of agents', () => {
       cpuPercent: 0.5,
       apiCalls: 0,
     };
-    const figures = settledFigures({
-      kind: 'measured',
-      value: [{ ...cost, leads: true, cpuPercent: 1 }, cost, { ...cost, apiCalls: 1 }],
-    });
-    const missed = figures.filter(({ target }) => target?.isMet === false).map(({ name }) => name);
-    assert.deepEqual(missed, [
-      'agent beside the leader, processor',
-      'agent beside a follower, API calls in a minute',
+    const figures = settledFigures([
+      {
+        kind: 'measured',
+        value: [{ ...cost, leads: true, cpuPercent: 1 }, cost, { ...cost, apiCalls: 1 }],
+      },
     ]);
-    assert.equal(figures.find(({ name }) => name.includes('a follower'))?.product.values.length, 2);
+    const missed = figures.filter(({ target }) => target?.isMet === false).map(({ name }) => name);
+    assert.deepEqual(missed, ['leader agent, CPU', 'follower agent, API calls in one minute']);
+    assert.equal(figures.find(({ name }) => name.includes('follower'))?.product.values.length, 2);
   });
 
   it('fail together', () => {
-    const figures = settledFigures({ kind: 'failed', why: 'no leader' });
+    const figures = settledFigures([{ kind: 'failed', why: 'no leader' }]);
     assert.ok(figures.every(({ product }) => product.failed === 1));
   });
 });

@@ -131,14 +131,19 @@ describe('two lanes', () => {
       0,
     );
     const lanes = { product, bare };
-    const [up, down] = await measureSteps(lanes, (line) => told.push(line), [UP, DOWN], 2, t.signal);
+    const [up, down] = await measureSteps(lanes, [UP, DOWN], {
+      runs: 2,
+      signal: t.signal,
+      log: (line) => told.push(line),
+      reportFailure: () => undefined,
+    });
     assert.equal(up?.product.length, 2);
-    assert.equal(down?.bare.length, 2);
+    assert.equal(down?.floor.length, 2);
     assert.deepEqual(
       journal.filter((entry) => entry.startsWith('scale')),
       ['scale 3', 'scale 3', 'scale 1', 'scale 1', 'scale 3', 'scale 3', 'scale 1'],
     );
     assert.equal(journal.filter((entry) => entry === 'close').length, 4);
-    assert.match(told[0] ?? '', /^1→3 1\/2: 3\.00 s \(gap \d+ ms\), bare etcd FAILED \(no leader\)$/);
+    assert.match(told[0] ?? '', /^1→3 1\/2: quorate 3\.00 s \(gap \d+ ms\), bare etcd FAILED \(no leader\)$/);
   });
 });

@@ -17,3 +17,8 @@ export function spreadOf(values: readonly number[]): Spread | null {
     ? null
     : { n: sorted.length, min, median: low === high ? low : (low + high) / 2, max };
 }
+
+/** Rounds `value` to the given number of decimal places. */
+export function round(value: number, decimals = 2): number {
+  return Math.round(value * 10 ** decimals) / 10 ** decimals;
+}

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cpuMsIn, kibibytesIn, usageOf } from '../../../bench/local/process-usage.ts';
+import { cpuMsIn, kibibytesIn, usageOf } from '../../../bench/harness/process-usage.ts';
 
 test('adds user and system time, whatever the command is called', () => {
   const rest = '1 1 1 0 -1 4194304 100 0 0 0 25 7 0 0 20 0 1 0 500 1000 10';

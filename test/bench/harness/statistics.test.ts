@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { spreadOf } from '../../../bench/local/spread.ts';
+import { spreadOf } from '../../../bench/harness/statistics.ts';
 import fc from '../../support/fast-check.ts';
 
 test('nothing measured has no spread', () => {

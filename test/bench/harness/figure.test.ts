@@ -1,15 +1,17 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { figureOf } from '../../../bench/local/figure.ts';
-import type { Sample } from '../../../bench/local/sample.ts';
+import { buildFigure, withSpeedRatio } from '../../../bench/harness/figure.ts';
+import type { Sample } from '../../../bench/harness/sample.ts';
 import {
   allAtMost,
   allBelow,
+  baselinePlus,
   medianAndWorst,
   medianAtMost,
-  nearFloor,
+  nearBaseline,
   type Target,
-} from '../../../bench/local/target.ts';
+  timesBaseline,
+} from '../../../bench/harness/target.ts';
 
 function measured(...values: readonly number[]): readonly Sample<number>[] {
   return values.map((value) => ({ kind: 'measured', value }));
@@ -19,13 +21,18 @@ const FAILED: Sample<number> = { kind: 'failed', why: 'no leader' };
 
 function isMet(target: Target, product: readonly Sample<number>[], floor?: readonly Sample<number>[]) {
   const sides = floor === undefined ? { product } : { product, floor };
-  return figureOf({ name: 'a step', unit: 's', target, ...sides }).target?.isMet;
+  return buildFigure('a step', 's', sides, Number, target).target?.isMet;
 }
 
 describe('a figure', () => {
   it('puts both sides next to each other, with the ratio of their medians', () => {
     assert.deepEqual(
-      figureOf({ name: 'a step', unit: 's', product: measured(1, 3, 2), floor: measured(0.5, 0.8) }),
+      buildFigure(
+        'a step',
+        's',
+        { product: measured(1e3, 3e3, 2e3), floor: measured(500, 800) },
+        (ms) => ms / 1e3,
+      ),
       {
         name: 'a step',
         unit: 's',
@@ -38,12 +45,17 @@ describe('a figure', () => {
   });
 
   it('counts failed runs and leaves them out of the spread', () => {
-    const { product } = figureOf({ name: 'a step', unit: 's', product: [...measured(1), FAILED] });
+    const { product } = buildFigure('a step', 's', { product: [...measured(1), FAILED] }, Number);
     assert.deepEqual(product, { values: [1], failed: 1, spread: { n: 1, min: 1, median: 1, max: 1 } });
   });
 
   it('has no ratio to a floor of which nothing was measured', () => {
-    assert.equal(figureOf({ name: 'x', unit: 's', product: measured(1), floor: [FAILED] }).ratio, null);
+    assert.equal(buildFigure('x', 's', { product: measured(1), floor: [FAILED] }, Number).ratio, null);
+  });
+
+  it('can compare speeds instead of durations', () => {
+    const figure = buildFigure('x', 's', { product: measured(4), floor: measured(1) }, Number);
+    assert.deepEqual(withSpeedRatio(figure), { ...figure, ratio: 0.25 });
   });
 });
 
@@ -77,8 +89,15 @@ describe('a target', () => {
     assert.equal(isMet(target, measured(101, 101, 101)), false);
   });
 
+  it('can be a multiple of the baseline, or the baseline plus a margin', () => {
+    assert.equal(isMet(timesBaseline(2), measured(6), measured(3)), true);
+    assert.equal(isMet(timesBaseline(2), measured(6.1), measured(3)), false);
+    assert.equal(isMet(baselinePlus(2), measured(5), measured(3)), true);
+    assert.equal(isMet(baselinePlus(2), measured(5.1), measured(3)), false);
+  });
+
   it('near the floor is met by either of its two ways', () => {
-    const target = nearFloor(1.5, 1, 's');
+    const target = nearBaseline(1.5, 1);
     assert.equal(isMet(target, measured(1.4), measured(0.4)), true);
     assert.equal(isMet(target, measured(1.41), measured(0.4)), false);
     assert.equal(isMet(target, measured(15), measured(10)), true);

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { failuresIn, mapSamples, measuredIn, type Sample, sampleOnce } from '../../../bench/local/sample.ts';
+import {
+  failuresIn,
+  mapSamples,
+  measuredIn,
+  type Sample,
+  sampleOnce,
+} from '../../../bench/harness/sample.ts';
 
 const PATIENCE_MS = 10_000;
 

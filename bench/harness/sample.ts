@@ -6,6 +6,11 @@ export type Sample<T> =
   | { readonly kind: 'measured'; readonly value: T }
   | { readonly kind: 'failed'; readonly why: string };
 
+/** Returns a successful sample for each value. */
+export function samplesOf<T>(values: readonly T[]): readonly Sample<T>[] {
+  return values.map((value) => ({ kind: 'measured', value }));
+}
+
 /** The same samples, of something else: what failed stays failed. */
 export function mapSamples<T, U>(samples: readonly Sample<T>[], of: (value: T) => U): readonly Sample<U>[] {
   return samples.map((sample) =>

@@ -1,32 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BenchReport } from '../../../bench/local/bench-report.ts';
-import { renderBench } from '../../../bench/local/bench-table.ts';
-import { figureOf } from '../../../bench/local/figure.ts';
+import { buildFigure } from '../../../bench/harness/figure.ts';
+import { samplesOf } from '../../../bench/harness/sample.ts';
+import { medianAtMost } from '../../../bench/harness/target.ts';
+import { type BenchReport, renderBench } from '../../../bench/local/bench-report.ts';
 import type { JoinTimeline } from '../../../bench/local/join-timeline.ts';
-import { medianAtMost } from '../../../bench/local/target.ts';
 import { noPaint } from '../../../src/runtime/terminal/paint.ts';
 
-const MET = figureOf({
-  name: '1→3',
-  unit: 's',
-  product: [
-    { kind: 'measured', value: 0.7 },
-    { kind: 'measured', value: 0.9 },
-    { kind: 'failed', why: 'no leader' },
-  ],
-  floor: [{ kind: 'measured', value: 0.2 }],
-  target: medianAtMost(2, 's'),
-});
-
-const MISSED = figureOf({
-  name: '3→5',
-  unit: 's',
-  product: [{ kind: 'measured', value: 2.5 }],
-  target: medianAtMost(2, 's'),
-});
-
-const UNMEASURED = figureOf({ name: 'memory', unit: 'MB', product: [] });
+const TARGET = medianAtMost(2, 's');
+const WITH_FAILURE = [...samplesOf([0.7, 0.9]), { kind: 'failed', why: 'no leader' } as const];
+const MET = buildFigure('1→3', 's', { product: WITH_FAILURE, floor: samplesOf([0.2]) }, Number, TARGET);
+const MISSED = buildFigure('3→5', 's', { product: samplesOf([2.5]) }, Number, TARGET);
+const UNMEASURED = buildFigure('memory', 'MB', { product: [] }, Number);
 
 function report(change: Partial<BenchReport> = {}): BenchReport {
   return {
@@ -52,7 +37,7 @@ test('shows each figure beside its floor and its target', () => {
 ┌────────┬─────────────────────────────────────┬──────────────┬───────┬────────┬───┐
 │        │                             quorate │    bare etcd │ ratio │ target │   │
 ├────────┼─────────────────────────────────────┼──────────────┼───────┼────────┼───┤
-│ 1→3    │ 0.70 / 0.80 / 0.90 s (n=2) 1 failed │ 0.20 s (n=1) │   4.0 │ ≤ 2 s  │ ✓ │
+│ 1→3    │ 0.70 / 0.80 / 0.90 s (n=2) 1 failed │ 0.20 s (n=1) │  4.00 │ ≤ 2 s  │ ✓ │
 │ 3→5    │                        2.50 s (n=1) │              │       │ ≤ 2 s  │ ✗ │
 │ memory │                                   – │              │       │        │   │
 └────────┴─────────────────────────────────────┴──────────────┴───────┴────────┴───┘
@@ -63,7 +48,7 @@ A note.
   );
   assert.match(
     text,
-    /^etcd 3\.6\.16, Node 24\.21\.0, 2 processors, load 0\.1 at the start and 0\.5 at the end/,
+    /^etcd 3\.6\.16, Node 24\.21\.0, 42 s in total, 2 CPUs, load 0\.1 at the start and 0\.5 at the end/,
   );
   assert.match(text, /\nTargets not met: 3→5\.\n/);
 });

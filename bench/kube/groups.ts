@@ -1,0 +1,175 @@
+/** The groups of the Kubernetes benchmark, with their figures and targets. */
+import { buildFigure } from '../harness/figure.ts';
+import type { FigureGroup } from '../harness/groups.ts';
+import { samplesOf } from '../harness/sample.ts';
+import { type RunContext, runSeries, type SamplesBySide, side } from '../harness/series.ts';
+import { allAtMost, baselinePlus, medianAtMost, timesBaseline } from '../harness/target.ts';
+import { measureCrowd, measureForming } from './measure-forming.ts';
+import { measureLeaderPod, measureLostVolume } from './measure-healing.ts';
+import { measureJoin } from './measure-join.ts';
+import { measureScaling, type Scaled } from './measure-scaling.ts';
+import type { OperatorCost } from './operator-cost.ts';
+import type { Stage } from './stage.ts';
+import type { SubjectKind } from './subject.ts';
+
+/** The groups, in the order in which they are measured. */
+export const KUBE_GROUPS = {
+  forming: measureFormingGroup,
+  scaling: measureScalingGroup,
+  healing: measureHealingGroup,
+  crowd: measureCrowdGroup,
+  encryption: measureEncryptionGroup,
+};
+
+/** A failure after this time is reported as a timeout. The individual waits within a run have their own timeouts. */
+const RUN_MS_MAX = 300_000;
+const CROWD = 5;
+const CROWD_RUNS_MAX = 3;
+
+type Kinds = { readonly product: SubjectKind; readonly floor: SubjectKind };
+
+const AGAINST_PLAIN: Kinds = { product: 'quorate', floor: 'plain' };
+const TLS_AGAINST_PLAINTEXT: Kinds = { product: 'encrypted', floor: 'quorate' };
+
+async function measureFormingGroup(stage: Stage, context: RunContext): Promise<FigureGroup> {
+  const runs = await compare(context, 'forming', AGAINST_PLAIN, (kind) => measureForming(stage, kind));
+  const own = { product: runs.product };
+  return {
+    title: 'Forming a three-member cluster',
+    notes: [
+      'Measured from the Kubernetes API request until three voters have started and a write through the Service is acknowledged. The baseline is a plain StatefulSet of the official image with a static member list.',
+    ],
+    figures: [
+      buildFigure('apply → 3 voters and a write', 's', runs, (run) => run.wholeMs / 1e3, timesBaseline(2)),
+      buildFigure('status lag', 's', own, (run) => (run.statusLagMs ?? 0) / 1e3, allAtMost(2, 's')),
+    ],
+  };
+}
+
+async function measureScalingGroup(stage: Stage, context: RunContext): Promise<FigureGroup> {
+  const runs = await repeat(context, 'scaling', () => measureScaling(stage));
+  const seconds = (step: number) => (run: readonly Scaled[]) => (run[step] as Scaled).listedMs / 1e3;
+  const worst = (select: (step: Scaled) => number) => (run: readonly Scaled[]) =>
+    Math.max(...run.map(select));
+  const statusLag = worst((step) => step.statusLagMs / 1e3);
+  const servingLag = worst((step) => step.servingLagMs / 1e3);
+  const longestGap = worst((step) => step.longestGapMs);
+  return {
+    title: 'Scaling one cluster',
+    notes: [
+      'Measured from the size change until etcd lists exactly that many voters and all of them have started.',
+      'A voter that received a snapshot may open its client port 7 s late: etcd waits that long for the response to its registration, which was already included in the snapshot.',
+    ],
+    figures: [
+      buildFigure('1 → 3, last promotion', 's', runs, seconds(0), medianAtMost(5, 's')),
+      buildFigure('3 → 5, last promotion', 's', runs, seconds(1), medianAtMost(5, 's')),
+      buildFigure('5 → 3, members removed', 's', runs, seconds(2), medianAtMost(2, 's')),
+      buildFigure('status lag, worst step', 's', runs, statusLag, allAtMost(2, 's')),
+      buildFigure('lag until all members are ready, worst step', 's', runs, servingLag),
+      buildFigure('longest write gap, worst step', 'ms', runs, longestGap),
+    ],
+  };
+}
+
+async function measureHealingGroup(stage: Stage, context: RunContext): Promise<FigureGroup> {
+  const pod = await compare(context, 'leader Pod', AGAINST_PLAIN, (kind) => measureLeaderPod(stage, kind));
+  const volume = await repeat(context, 'lost volume', () => measureLostVolume(stage));
+  return {
+    title: 'Recovery of a three-member cluster',
+    notes: ['A plain StatefulSet never recovers a member whose volume is lost.'],
+    figures: [
+      buildFigure('leader Pod deleted → voter again', 's', pod, (run) => run.backMs / 1e3, baselinePlus(1.5)),
+      buildFigure(
+        'longest write gap meanwhile',
+        'ms',
+        pod,
+        (run) => run.longestGapMs,
+        medianAtMost(100, 'ms'),
+      ),
+      buildFigure('volume lost: Pod gone → 3 voters', 's', volume, (ms) => ms / 1e3, allAtMost(10, 's')),
+    ],
+  };
+}
+
+async function measureCrowdGroup(stage: Stage, context: RunContext): Promise<FigureGroup> {
+  let cost: OperatorCost | undefined;
+  const limited = { ...context, runs: Math.min(CROWD_RUNS_MAX, context.runs) };
+  const runs = await compare(limited, 'five clusters', AGAINST_PLAIN, (kind) =>
+    measureCrowd(stage, kind, CROWD, async () => {
+      cost ??= await stage.measureOperator();
+    }),
+  );
+  const idle = { product: samplesOf(cost === undefined ? [] : [cost]) };
+  return {
+    title: 'Five three-member clusters at once',
+    notes: ['The operator is measured for one minute while it manages five idle clusters.'],
+    figures: [
+      buildFigure('until the last cluster is healthy', 's', runs, (ms) => ms / 1e3, medianAtMost(12, 's')),
+      buildFigure(
+        'operator, resident memory',
+        'MB',
+        idle,
+        (op) => op.residentBytes / 1e6,
+        allAtMost(100, 'MB'),
+      ),
+      buildFigure('operator, API calls', 'calls', idle, (op) => op.apiCalls, allAtMost(0, 'calls')),
+      buildFigure('operator, Lease renewals', 'calls', idle, (op) => op.leaseCalls),
+      buildFigure('operator, share of one CPU', '%', idle, (op) => op.processorShare * 100),
+    ],
+  };
+}
+
+async function measureEncryptionGroup(stage: Stage, context: RunContext): Promise<FigureGroup> {
+  const residentBytes: number[] = [];
+  const formed = await compare(context, 'forming', TLS_AGAINST_PLAINTEXT, (kind) =>
+    measureForming(stage, kind, async (name) => {
+      if (kind === 'encrypted') {
+        residentBytes.push(await stage.agentBytes(`${name}-0`));
+      }
+    }),
+  );
+  const joined = await compare(context, 'joining', TLS_AGAINST_PLAINTEXT, (kind) => measureJoin(stage, kind));
+  const memory = { product: samplesOf(residentBytes) };
+  return {
+    title: 'With TLS',
+    notes: [
+      'Pod startup time varies by more than the allowed overhead of TLS. The time from the gate (where etcd waits for its agent) to voter includes only etcd and the agent.',
+    ],
+    floorName: 'quorate without TLS',
+    figures: [
+      buildFigure(
+        'apply → 3 voters and a write',
+        's',
+        formed,
+        (run) => run.wholeMs / 1e3,
+        timesBaseline(1.2),
+      ),
+      buildFigure('3 → 5, last promotion', 's', joined, (run) => run.listedMs / 1e3, baselinePlus(0.3)),
+      buildFigure('3 → 5, gate → voter', 's', joined, (run) => run.joinMs / 1e3, baselinePlus(0.3)),
+      buildFigure('agent, resident memory', 'MB', memory, (bytes) => bytes / 1e6, allAtMost(90, 'MB')),
+    ],
+  };
+}
+
+/** Measures two kinds of cluster in turn. The baseline runs first in odd runs and last in even runs. */
+function compare<T>(
+  context: RunContext,
+  name: string,
+  { product, floor }: Kinds,
+  measure: (kind: SubjectKind) => Promise<T>,
+): Promise<SamplesBySide<keyof Kinds, T>> {
+  const sides = {
+    floor: side(floor, RUN_MS_MAX, () => measure(floor)),
+    product: side(product, RUN_MS_MAX, () => measure(product)),
+  };
+  return runSeries(context, { name, sides, swapsOrder: true });
+}
+
+/** Repeats a measurement that has no baseline. */
+function repeat<T>(
+  context: RunContext,
+  name: string,
+  measure: () => Promise<T>,
+): Promise<SamplesBySide<'product', T>> {
+  return runSeries(context, { name, sides: { product: side('quorate', RUN_MS_MAX, measure) } });
+}
