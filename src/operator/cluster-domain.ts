@@ -1,76 +1,88 @@
 /**
- * The domain of the cluster's DNS, which every member's name ends in. Under a wrong one no member finds another, so the
- * flag is compared with what DNS says before anything is named after it.
+ * Determines the Kubernetes cluster DNS domain, which is the suffix of every member's name. With a wrong domain,
+ * members cannot find each other, so the flag is checked against DNS before it is used.
  */
 import type { Lookup, Resolver } from '../adapters/dns/resolver.ts';
 
-/** What the flag says where nobody has set it. */
+/** The default value of `--cluster-domain`. */
 const AUTO = 'auto';
-const USUAL = 'cluster.local';
+const DEFAULT_DOMAIN = 'cluster.local';
 
 export type ClusterDomain = {
   readonly name: string;
-  /** That the flag says something else, and what to do; undefined if all is well. */
+  /** A message that says the flag is wrong and how to fix it. Undefined if the flag is correct. */
   readonly advice?: string;
 };
 
 type ClusterDomainDeps = {
   readonly resolver: Pick<Resolver, 'addressesOf'>;
-  /** Of this Pod; a kubelet names the domain in it. */
+  /** The contents of this Pod's resolv.conf, in which the kubelet lists the domain. */
   readonly resolvConf: string;
   readonly onFailure: (why: string) => void;
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
 };
 
-/** DNS starts with the nodes, as the operator does; a Pod that is kept from it altogether has to do without. */
+/**
+ * DNS may still be starting, like the operator. Attempts are limited because a Pod may be blocked from DNS entirely.
+ */
 const TRIES_MAX = 20;
 const TRY_AGAIN_MS = 3_000;
 
-/** Resolves with the domain that `flag` says, or with the Pod's own where DNS knows only that one. */
+/** Returns the domain from `flag`, or the Pod's own domain if the API server's Service resolves only there. */
 export async function findClusterDomain(
   flag: string,
   { resolver, resolvConf, onFailure, pause }: ClusterDomainDeps,
   signal: AbortSignal,
 ): Promise<ClusterDomain> {
-  const name = flag === AUTO ? USUAL : flag;
+  const name = flag === AUTO ? DEFAULT_DOMAIN : flag;
   const own = domainIn(resolvConf);
   if (own === undefined || own === name) {
     return { name };
   }
   for (let tries = 0; tries < TRIES_MAX && !signal.aborted; tries++) {
-    const ask = (domain: string) => resolver.addressesOf(apiServerIn(domain), signal, 'fresh');
-    const [asked, known] = await Promise.all([ask(name), ask(own)]);
-    if (isElsewhere(asked, known)) {
-      return flag === AUTO ? { name: own } : { name: own, advice: adviceOn(flag, own) };
+    const resolve = (domain: string) => resolver.addressesOf(apiServerIn(domain), signal, 'fresh');
+    const [configured, inPodDomain] = await Promise.all([resolve(name), resolve(own)]);
+    if (resolvesOnlyInPodDomain(configured, inPodDomain)) {
+      return flag === AUTO ? { name: own } : { name: own, advice: wrongFlagMessage(flag, own) };
     }
-    if (asked.kind !== 'unknown') {
+    if (configured.kind !== 'unknown') {
       return { name };
     }
-    onFailure(`DNS does not say whether the cluster domain is ${name} or ${own} (${asked.why})`);
+    onFailure(
+      `could not determine from DNS whether the cluster domain is ${name} or ${own} (${configured.why})`,
+    );
     await pause(TRY_AGAIN_MS, signal);
   }
   return { name };
 }
 
-/** The Service of the API server, which every cluster has. */
+/** Returns the DNS name of the API server's Service, which exists in every Kubernetes cluster. */
 function apiServerIn(domain: string): string {
   return `kubernetes.default.svc.${domain}`;
 }
 
-/** Whether the API server is `known` under one name and not under the other, though that may be anybody's. */
-function isElsewhere(asked: Lookup, known: Lookup): boolean {
+/**
+ * Returns whether the API server resolves in the Pod's domain but not in the configured domain. The configured name may
+ * still resolve to an unrelated host.
+ */
+function resolvesOnlyInPodDomain(configured: Lookup, inPodDomain: Lookup): boolean {
   return (
-    asked.kind !== 'unknown' &&
-    known.kind === 'found' &&
-    !(asked.kind === 'found' && asked.addresses.some((address) => known.addresses.includes(address)))
+    configured.kind !== 'unknown' &&
+    inPodDomain.kind === 'found' &&
+    !(
+      configured.kind === 'found' &&
+      configured.addresses.some((address) => inPodDomain.addresses.includes(address))
+    )
   );
 }
 
-/** Kubelets let every Pod that asks the cluster's DNS search `svc.DOMAIN`. */
+/**
+ * Extracts the domain from the `svc.DOMAIN` search entry, which the kubelet adds to every Pod that uses cluster DNS.
+ */
 function domainIn(resolvConf: string): string | undefined {
   return /^search[ \t].*?(?<=\s)svc\.([^\s;#]+?)\.?(?=\s|$)/m.exec(resolvConf)?.[1];
 }
 
-function adviceOn(flag: string, own: string): string {
-  return `The operator was started with --cluster-domain=${flag}, and ${apiServerIn(flag)} does not resolve here, so it goes by ${own}. Correct the flag, which is clusterDomain in the values of the chart.`;
+function wrongFlagMessage(flag: string, own: string): string {
+  return `The operator was started with --cluster-domain=${flag}, and ${apiServerIn(flag)} does not resolve to the API server. The operator uses ${own} instead. Correct the flag (clusterDomain in the Helm chart values).`;
 }

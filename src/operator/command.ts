@@ -11,10 +11,10 @@ const WEBHOOK_ADDRESS = ':9443';
 /** A reconcile mostly waits for the API server. */
 const WORKERS_DEFAULT = 8;
 
-/** `quorate operator`: runs in a Deployment, or outside of the cluster with a kubeconfig. */
+/** Defines `quorate operator`, which runs in a Deployment, or outside the cluster with a kubeconfig. */
 export function operatorCommand(): Command {
   const command = new Command('operator').description(
-    'run the operator: turns EtcdCluster objects into Kubernetes objects, and reports on them',
+    'run the operator, which reconciles EtcdCluster resources and reports their status',
   );
   for (const option of [...scopeOptions(), ...agentOptions(), ...webhookOptions(), ...processOptions()]) {
     command.addOption(option);
@@ -29,20 +29,23 @@ function scopeOptions(): readonly Option[] {
   return [
     new Option(
       '--namespaces <list>',
-      'serve only these namespaces, separated by commas; needs no ClusterRole',
+      'comma-separated namespaces to watch instead of all; no ClusterRole is needed in this mode',
     )
       .env('QUORATE_NAMESPACES')
-      .argParser(namespaceList),
+      .argParser(parseNamespaces),
     new Option(
       '--kubeconfig <file>',
-      'credentials; $KUBECONFIG, the Pod’s own, or ~/.kube/config unless given',
+      'path to a kubeconfig file; defaults to $KUBECONFIG, the Pod’s ServiceAccount or ~/.kube/config',
     ),
     new Option(
       '--secrets-role <name>',
-      'ClusterRole that lets it keep Secrets where it is bound; told to those who have to bind it',
+      'ClusterRole that lets the operator manage Secrets in a namespace; shown in the command that grants this access',
     ).env('QUORATE_SECRETS_ROLE'),
-    new Option('--service-account <name>', 'whom it runs as; told to those, too').env('POD_SERVICE_ACCOUNT'),
-    new Option('--workers <n>', 'clusters reconciled at once')
+    new Option(
+      '--service-account <name>',
+      'ServiceAccount that the operator runs as; shown in the command that grants access to Secrets',
+    ).env('POD_SERVICE_ACCOUNT'),
+    new Option('--workers <n>', 'number of clusters to reconcile concurrently')
       .argParser(wholeNumber(1, WORKERS_MAX))
       .default(WORKERS_DEFAULT)
       .env('QUORATE_WORKERS'),
@@ -53,18 +56,24 @@ function agentOptions(): readonly Option[] {
   return [
     new Option(
       '--agent-image <image>',
-      'image of the agents, with its tag; the operator’s own in a Deployment',
+      'agent image, including the tag; in a Deployment, the same as the operator image',
     )
       .env('QUORATE_AGENT_IMAGE')
       .makeOptionMandatory(),
-    new Option('--agent-image-pull-policy <policy>', 'when nodes pull it')
+    new Option('--agent-image-pull-policy <policy>', 'pull policy for the agent image')
       .choices(['Always', 'IfNotPresent', 'Never'])
       .default('IfNotPresent')
       .env('QUORATE_AGENT_IMAGE_PULL_POLICY'),
-    new Option('--cluster-domain <domain>', 'domain of the cluster’s DNS; auto: as DNS knows the API server')
+    new Option(
+      '--cluster-domain <domain>',
+      'Kubernetes cluster DNS domain; "auto" detects it by resolving the API server’s Service name',
+    )
       .default('auto')
       .env('QUORATE_CLUSTER_DOMAIN'),
-    new Option('--sidecar-mode <mode>', 'how agents stand in their Pods; auto: native since Kubernetes 1.32')
+    new Option(
+      '--sidecar-mode <mode>',
+      'type of sidecar container for the agent; "auto" uses native sidecars on Kubernetes 1.32 and later',
+    )
       .choices(['auto', 'native', 'ordinary'] satisfies SidecarMode[])
       .default('auto')
       .env('QUORATE_SIDECAR_MODE'),
@@ -73,38 +82,44 @@ function agentOptions(): readonly Option[] {
 
 function webhookOptions(): readonly Option[] {
   return [
-    new Option('--webhook', 'let the API server ask here before it takes an object (see docs/operations.md)'),
-    new Option('--webhook-bind-address <address>', 'where reviews are taken, over HTTPS')
+    new Option('--webhook', 'enable the validating admission webhook (see docs/operations.md)'),
+    new Option('--webhook-bind-address <address>', 'address on which the webhook serves HTTPS')
       .env('QUORATE_WEBHOOK_BIND_ADDRESS')
-      .argParser(webhookAddress)
-      .default(webhookAddress(WEBHOOK_ADDRESS), WEBHOOK_ADDRESS),
+      .argParser(parseWebhookAddress)
+      .default(parseWebhookAddress(WEBHOOK_ADDRESS), WEBHOOK_ADDRESS),
     new Option(
       '--webhook-service <name or url>',
-      'how the API server gets there: a Service beside the Lease, or https://HOST:PORT; NAME-webhook, by the Lease’s name',
+      'Service in the Lease’s namespace, or https://HOST:PORT, through which the API server reaches the webhook; defaults to the Lease name followed by "-webhook"',
     )
       .env('QUORATE_WEBHOOK_SERVICE')
-      .argParser(webhookTarget),
+      .argParser(parseWebhookTarget),
   ];
 }
 
 function processOptions(): readonly Option[] {
   return [
-    new Option('--no-leader-elect', 'do not wait for the Lease: only where one operator ever runs'),
+    new Option(
+      '--no-leader-elect',
+      'disable leader election; only safe if no other operator ever runs at the same time',
+    ),
     new Option(
       '--lease-namespace <namespace>',
-      'where the Lease is; the Pod’s own namespace, or default',
+      'namespace of the leader election Lease; defaults to the Pod’s namespace, or "default"',
     ).env('POD_NAMESPACE'),
-    new Option('--lease-name <name>', 'name of the Lease; operators of one name take turns')
+    new Option(
+      '--lease-name <name>',
+      'name of the leader election Lease; only one operator per Lease is active at a time',
+    )
       .default('quorate-operator')
       .env('QUORATE_LEASE_NAME')
-      .argParser(leaseName),
-    listenOption('--metrics-bind-address <address>', 'where /metrics is served; 0: nowhere', ':8080'),
+      .argParser(parseLeaseName),
+    listenOption('--metrics-bind-address <address>', 'address that serves /metrics; 0 disables it', ':8080'),
     listenOption(
       '--health-probe-bind-address <address>',
-      'where /healthz and /readyz are served; 0: nowhere',
+      'address that serves /healthz and /readyz; 0 disables them',
       ':8081',
     ),
-    new Option('--log-level <level>', 'least level that is logged')
+    new Option('--log-level <level>', 'minimum level to log')
       .choices([...LOG_LEVELS])
       .default('info')
       .env('QUORATE_LOG_LEVEL'),
@@ -112,22 +127,26 @@ function processOptions(): readonly Option[] {
 }
 
 function listenOption(flags: string, description: string, fallback: string): Option {
-  return new Option(flags, description).argParser(listenAddress).default(listenAddress(fallback), fallback);
+  return new Option(flags, description)
+    .argParser(parseBindAddress)
+    .default(parseBindAddress(fallback), fallback);
 }
 
-/** "0" is how Kubernetes' own programs say "nowhere". */
-function listenAddress(text: string): ListenAddress | undefined {
+/** Parses a bind address. As in Kubernetes components, "0" disables the server. */
+function parseBindAddress(text: string): ListenAddress | undefined {
   const address = parseListenAddress(text);
   if (address === undefined && text !== '0') {
-    throw new InvalidArgumentError('Give a port such as :8080, an address with a port, or 0 for nowhere.');
+    throw new InvalidArgumentError(
+      'Specify a port such as :8080, an address with a port, or 0 to disable the server.',
+    );
   }
   return address;
 }
 
-function webhookAddress(text: string): ListenAddress {
+function parseWebhookAddress(text: string): ListenAddress {
   const address = parseListenAddress(text);
   if (address === undefined) {
-    throw new InvalidArgumentError('Give a port such as :9443, or an address with a port.');
+    throw new InvalidArgumentError('Specify a port such as :9443, or an address with a port.');
   }
   return address;
 }
@@ -135,44 +154,43 @@ function webhookAddress(text: string): ListenAddress {
 /** A Service's name (RFC 1035 label). */
 const SERVICE = /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
-function webhookTarget(text: string): WebhookTarget {
+function parseWebhookTarget(text: string): WebhookTarget {
   if (SERVICE.test(text)) {
     return { kind: 'service', name: text };
   }
   const url = URL.parse(text);
   if (url?.protocol !== 'https:') {
-    throw new InvalidArgumentError(
-      'Give the name of a Service, or an address such as https://10.0.0.1:9443.',
-    );
+    throw new InvalidArgumentError('Specify a Service name, or a URL such as https://10.0.0.1:9443.');
   }
   return { kind: 'url', url };
 }
 
-/** A name as Kubernetes has them (RFC 1123 label). */
+/** A namespace name (RFC 1123 label). */
 const NAMESPACE = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
-function namespaceList(text: string): readonly string[] {
+function parseNamespaces(text: string): readonly string[] {
   const names = text.split(',').map((name) => name.trim());
   const wrong = names.find((name) => !NAMESPACE.test(name));
   if (wrong !== undefined) {
-    throw new InvalidArgumentError(`"${wrong}" is no name of a namespace.`);
+    throw new InvalidArgumentError(`"${wrong}" is not a valid namespace name.`);
   }
   return [...new Set(names)];
 }
 
-/** A DNS subdomain (RFC 1123), as the names of most objects are. */
+/** A DNS subdomain (RFC 1123), the format of most object names. */
 const OBJECT_NAME = /^(?=.{1,253}$)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
-function leaseName(text: string): string {
+function parseLeaseName(text: string): string {
   if (!OBJECT_NAME.test(text)) {
-    throw new InvalidArgumentError('Give a name of lower-case letters, digits, "-" and ".".');
+    throw new InvalidArgumentError('Specify a name that consists of lowercase letters, digits, "-" and ".".');
   }
   return text;
 }
 
 const HELP = `
-It never changes a cluster's membership and never deletes data: it writes Kubernetes objects, sets the size of
-the StatefulSet, replaces Pods one at a time when their template changes, and writes status. The agents do the
-rest, also while no operator runs.
+The operator never changes a cluster's etcd membership and never deletes data. It writes Kubernetes objects,
+scales the StatefulSet, replaces Pods one at a time when their template changes, and updates the status. The
+agents do everything else, even while no operator is running.
 
-Exit status: 0 it was told to stop, 1 it could not start, or went on when it had lost its Lease, 2 wrong usage.`;
+Exit status: 0 stopped by a signal; 1 failed to start, or failed to stop working after losing the Lease;
+2 invalid usage.`;

@@ -1,4 +1,4 @@
-/** Builds one operator from its configuration, and runs it until it is told to stop. */
+/** Builds the operator from its configuration, and runs it until shutdown. */
 import { readFile } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { hostname } from 'node:os';
@@ -15,7 +15,6 @@ import type { ApiTransport } from '../adapters/kube/api-transport.ts';
 import { createHttpObjectApi } from '../adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../adapters/kube/http-transport.ts';
 import { findCredentials } from '../adapters/kube/kube-config-credentials.ts';
-import { pluralInPath } from '../adapters/kube/resource-type.ts';
 import { NATIVE_SIDECARS_SINCE, untilServerMinor } from '../adapters/kube/server-version.ts';
 import { lazyIssuer } from '../adapters/pki/lazy-issuer.ts';
 import { IMAGE_NODE, IMAGE_PROGRAM } from '../resources/paths.ts';
@@ -27,6 +26,7 @@ import { FRUGAL_ENVIRONMENT, frugalNodeFlagsFor } from '../runtime/frugal-proces
 import { createHttpClient } from '../runtime/http-client.ts';
 import type { ListenAddress } from '../runtime/listen-address.ts';
 import { createLogger, type Logger } from '../runtime/logger.ts';
+import { withCallMetrics } from './call-metrics.ts';
 import { type ClusterDomain, findClusterDomain } from './cluster-domain.ts';
 import { operate } from './operate.ts';
 import type { OperatorConfig } from './operator-config.ts';
@@ -37,40 +37,44 @@ import { type OpenWebhookDeps, openWebhook, type Webhook } from './webhook/open-
 const FIELD_MANAGER = 'quorate';
 
 /**
- * Runs until `signal` fires. Returns `stuck` if work did not end after the Lease was lost. @throws {OperatorError}
- * when it cannot start
+ * Runs until `signal` fires. Returns `stuck` if the controllers did not stop after the Lease was lost.
+ * @throws {OperatorError} if the operator cannot start
  */
 export async function runOperator(config: OperatorConfig, signal: AbortSignal): Promise<LeadingEnd> {
   const logger = createLogger(config.logLevel, {});
   const state: State = { queue: undefined };
   const metrics = createOperatorMetrics(() => state.queue?.depth() ?? 0);
-  const transport = counted(await openTransport(config), metrics);
+  const transport = withCallMetrics(await openTransport(config), metrics);
   const api = createHttpObjectApi({ transport, fieldManager: FIELD_MANAGER });
   const servers: Pick<Server, 'close' | 'closeAllConnections'>[] = [];
-  const ending = new AbortController();
-  let reviewing: Promise<void> | undefined;
+  const shutdown = new AbortController();
+  let webhookDone: Promise<void> | undefined;
   try {
-    // If one server cannot be opened, those that are open already are closed, or the operator would look healthy.
-    for (const { address, pages } of pagesOf(config, metrics, state)) {
-      servers.push(await servePages(pages, address));
+    // If one server fails to start, the others are closed. Otherwise the operator would appear healthy.
+    for (const { address, endpoints } of listenersOf(config, metrics, state)) {
+      servers.push(await servePages(endpoints, address));
     }
-    const webhook = await webhookOf(config, { api, metrics, logger });
+    const webhook = await openWebhookIfEnabled(config, { api, metrics, logger });
     if (webhook !== undefined) {
       servers.push(webhook.server);
-      reviewing = webhook.run(AbortSignal.any([signal, ending.signal]));
+      webhookDone = webhook.run(AbortSignal.any([signal, shutdown.signal]));
     }
-    const minor = await serverMinorOf(config, { transport, logger }, signal);
-    const domain = await clusterDomainOf(config, logger, signal);
+    const minor = await fetchServerMinor(config, { transport, logger }, signal);
+    const domain = await detectClusterDomain(config, logger, signal);
     const settings = settingsOf(config, minor, domain.name);
-    return await elect(config, { api, metrics, logger, settings, advice: domain.advice, state }, signal);
+    return await runAsLeader(
+      config,
+      { api, metrics, logger, settings, advice: domain.advice, state },
+      signal,
+    );
   } catch (error) {
     if (signal.aborted) {
       return 'stopped';
     }
     throw error;
   } finally {
-    ending.abort();
-    await reviewing;
+    shutdown.abort();
+    await webhookDone;
     for (const server of servers) {
       server.close();
       server.closeAllConnections();
@@ -79,7 +83,7 @@ export async function runOperator(config: OperatorConfig, signal: AbortSignal): 
   }
 }
 
-/** The queue exists while this process leads. */
+/** The queue exists only while this process is the leader. */
 type State = { queue: WorkQueue | undefined };
 
 type Parts = {
@@ -87,13 +91,13 @@ type Parts = {
   readonly metrics: OperatorMetrics;
   readonly logger: Logger;
   readonly settings: ResourceSettings;
-  /** What its administrator is to correct, in a sentence. */
+  /** A message about a misconfiguration that the administrator must fix. */
   readonly advice: string | undefined;
   readonly state: State;
 };
 
-/** Every replica answers reviews, whether it leads or not. */
-async function webhookOf(
+/** Opens the webhook if it is enabled. Every replica serves it, not only the leader. */
+async function openWebhookIfEnabled(
   { webhook, namespaces }: OperatorConfig,
   { api, metrics, logger }: Pick<Parts, 'api' | 'metrics' | 'logger'>,
 ): Promise<Webhook | undefined> {
@@ -112,13 +116,13 @@ async function openTransport({ kubeconfig }: OperatorConfig): Promise<ApiTranspo
   return createHttpTransport(found.credentials);
 }
 
-async function elect(config: OperatorConfig, parts: Parts, signal: AbortSignal): Promise<LeadingEnd> {
+async function runAsLeader(config: OperatorConfig, parts: Parts, signal: AbortSignal): Promise<LeadingEnd> {
   const { api, metrics, logger, settings, advice, state } = parts;
   const instance = `${hostname()}_${crypto.randomUUID()}`;
   const http = createHttpClient();
-  const work = async (working: AbortSignal): Promise<void> => {
+  const work = async (workSignal: AbortSignal): Promise<void> => {
     metrics.leading.set(1);
-    logger.info({ instance }, 'working');
+    logger.info({ instance }, 'starting the controllers');
     try {
       await operate(
         {
@@ -142,7 +146,7 @@ async function elect(config: OperatorConfig, parts: Parts, signal: AbortSignal):
             state.queue = queue;
           },
         },
-        working,
+        workSignal,
       );
     } finally {
       metrics.leading.set(0);
@@ -165,7 +169,7 @@ async function elect(config: OperatorConfig, parts: Parts, signal: AbortSignal):
         clock: systemClock,
         random: Math.random,
         pause,
-        onNews: (news) => logger.info(news, `lease: ${news.kind}`),
+        onNews: (notification) => logger.info(notification, `leader election: ${notification.kind}`),
       },
       (term) => work(term.signal),
       signal,
@@ -176,25 +180,25 @@ async function elect(config: OperatorConfig, parts: Parts, signal: AbortSignal):
 }
 
 /**
- * In a Pod it asks again, since a kubelet restarts a container that exits later and later. Outside of a cluster the
- * error is shown at once.
+ * Returns the API server's minor version. In a Pod, this retries, because exiting would cause a growing restart
+ * backoff. Outside a cluster, it fails on the first error.
  */
-async function serverMinorOf(
+async function fetchServerMinor(
   { podNamespace }: OperatorConfig,
   { transport, logger }: { readonly transport: ApiTransport; readonly logger: Logger },
   signal: AbortSignal,
 ): Promise<number> {
   const onFailure = (why: string): void => {
-    const seen = `the API server does not report its version (${why}); check --kubeconfig and the network`;
+    const message = `failed to get the API server version (${why}); check --kubeconfig and the network`;
     if (podNamespace === undefined) {
-      throw new OperatorError('API_SERVER_UNREACHABLE', seen);
+      throw new OperatorError('API_SERVER_UNREACHABLE', message);
     }
-    logger.warn({ code: 'API_SERVER_UNREACHABLE' }, `${seen}; asking again`);
+    logger.warn({ code: 'API_SERVER_UNREACHABLE' }, `${message}; retrying`);
   };
   return untilServerMinor(transport, { random: Math.random, pause, onFailure }, signal);
 }
 
-async function clusterDomainOf(
+async function detectClusterDomain(
   { clusterDomain }: OperatorConfig,
   logger: Logger,
   signal: AbortSignal,
@@ -230,7 +234,7 @@ function settingsOf(config: OperatorConfig, minor: number, clusterDomain: string
   };
 }
 
-/** Jobs reach a store by the proxy that the operator was given. */
+/** Returns the operator's proxy variables, which Jobs inherit to reach a backup store. */
 function proxyIn(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
   return Object.fromEntries(
     Object.entries(environment).flatMap(([name, value]) =>
@@ -239,57 +243,38 @@ function proxyIn(environment: NodeJS.ProcessEnv): Readonly<Record<string, string
   );
 }
 
-/** Labels of the operator's Pods, as in `manifests/charts` and in NetworkPolicies. */
+/** The labels of the operator's Pods, as used in `manifests/charts` and in NetworkPolicies. */
 const OPERATOR_LABELS = {
   'app.kubernetes.io/name': 'quorate',
   'app.kubernetes.io/component': 'operator',
 } as const;
 
-/** Outside of a cluster the operator has no Pods that a NetworkPolicy could name. */
+/** Returns undefined outside a cluster, because the operator then has no Pods that a NetworkPolicy could select. */
 function operatorPodsIn(namespace: string | undefined): ResourceSettings['operator'] {
   return namespace === undefined ? undefined : { namespace, labels: OPERATOR_LABELS };
 }
 
-type Site = { readonly address: ListenAddress; readonly pages: Pages };
+type Listener = { readonly address: ListenAddress; readonly endpoints: Pages };
 
-function pagesOf(config: OperatorConfig, metrics: OperatorMetrics, state: State): readonly Site[] {
+function listenersOf(config: OperatorConfig, metrics: OperatorMetrics, state: State): readonly Listener[] {
   const { registry } = metrics;
   const health: Pages = {
     '/healthz': async () => plain(200, 'ok\n'),
-    // A replica that waits for the Lease is ready, too: it can take over.
+    // A replica that is waiting for the Lease is also ready, because it can take over.
     '/readyz': async () => plain(200, state.queue === undefined ? 'waiting for the Lease\n' : 'working\n'),
   };
-  const measured: Pages = {
+  const metricsEndpoints: Pages = {
     '/metrics': async () => ({
       status: 200,
       body: await registry.metrics(),
       contentType: registry.contentType,
     }),
   };
-  const wanted = [
-    { address: config.healthAddress, pages: health },
-    { address: config.metricsAddress, pages: measured },
+  const candidates = [
+    { address: config.healthAddress, endpoints: health },
+    { address: config.metricsAddress, endpoints: metricsEndpoints },
   ];
-  return wanted.flatMap(({ address, pages }) => (address === undefined ? [] : [{ address, pages }]));
-}
-
-function counted(transport: ApiTransport, metrics: OperatorMetrics): ApiTransport {
-  return {
-    ...transport,
-    exchange: async (request, signal) => {
-      const answer = await transport.exchange(request, signal);
-      const outcome = answer.kind === 'answered' ? String(answer.status) : 'unknown';
-      metrics.apiCalls.inc({ resource: resourceOf(request), verb: request.method, outcome });
-      return answer;
-    },
-    stream: async (request, signal) => {
-      const answer = await transport.stream(request, signal);
-      metrics.apiCalls.inc({ resource: resourceOf(request), verb: 'WATCH', outcome: answer.kind });
-      return answer;
-    },
-  };
-}
-
-function resourceOf({ path }: { readonly path: string }): string {
-  return pluralInPath(path) ?? '';
+  return candidates.flatMap(({ address, endpoints }) =>
+    address === undefined ? [] : [{ address, endpoints }],
+  );
 }

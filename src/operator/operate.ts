@@ -1,4 +1,7 @@
-/** What the operator does while it leads: it follows objects and agents, and reconciles each cluster that changes. */
+/**
+ * Runs the controllers while this process is the leader: watches objects and agents, and reconciles each cluster that
+ * changes.
+ */
 
 import type { FollowNews } from '../adapters/controller-runtime/cache/follow-scope.ts';
 import {
@@ -37,14 +40,14 @@ import { OperatorIdentities } from './tls/operator-identities.ts';
 
 type OperateDeps = {
   readonly api: ObjectReader & ObjectWriter & RecordKeeper;
-  /** For the agents. */
+  /** The client for requests to agents. */
   readonly http: HttpClient;
   readonly agentPort: number;
   readonly settings: ResourceSettings;
-  /** What the operator's administrator is to correct, in a sentence; shown in the status of every cluster. */
+  /** A message about a misconfiguration that the administrator must fix. It is shown in the status of every cluster. */
   readonly advice?: string | undefined;
   readonly secretsAccess: SecretsAccess | undefined;
-  /** Undefined: all. */
+  /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly workers: number;
   readonly instance: string;
@@ -52,38 +55,39 @@ type OperateDeps = {
   readonly clock: Clock;
   readonly random: () => number;
   readonly logger: Logger;
-  /** Called once all objects are read and work begins. */
+  /** Called once the caches are synced, just before reconciling starts. */
   readonly onReady: (queue: WorkQueue) => void;
   readonly agentTlsPort: number;
   readonly issuer: Issuer;
-  /** Opens the way to a cluster's etcd. */
+  /** Connects to a cluster's etcd. */
   readonly openAuthDoor: OpenAuthDoor;
 };
 
 const COMPONENT = 'quorate-operator';
 
-/** Works until `signal` fires. The next leader needs nothing that is in memory here. */
+/** Runs the controllers until `signal` fires. The next leader does not need any of their in-memory state. */
 export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<void> {
   const { api, clock, random, namespaces } = deps;
   const queue = createWorkQueue({
-    work: (key, working) => reconcileCluster(reconcile, key, working),
+    work: (key, workSignal) => reconcileCluster(reconcile, key, workSignal),
     workers: deps.workers,
     clock,
     random,
-    onNews: (news) => noteQueue(deps, news),
+    onNews: (notification) => reportQueue(deps, notification),
   });
   const onChange = (cluster: string): void => {
     queue.add(cluster);
     restores.enqueue(cluster);
     backups.enqueue(cluster);
   };
-  const onNews = (type: ResourceType, news: FollowNews): void => noteFollow(deps.logger, type, news);
+  const onNews = (type: ResourceType, notification: FollowNews): void =>
+    logWatchFailure(deps.logger, type, notification);
   const views = createClusterViews({ reader: api, namespaces, clock, random, onChange, onNews });
   const source = { component: COMPONENT, instance: deps.instance };
   const events = createEventRecorder({ events: api, source, clock, random });
   const reconcile = reconcileDepsOf(deps, { views, events, onChange }, signal);
   const common = { reader: api, writer: api, namespaces, clock, random, onNews, settings: deps.settings };
-  // Before that, an object that is not in the views may still exist.
+  // Until the caches are synced, an object that is missing from them may still exist.
   const onceSynced = async (work: () => Promise<void>): Promise<void> => {
     await views.whenSynced(signal);
     if (!signal.aborted) {
@@ -95,7 +99,7 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
   const restores = createRestoreController({
     ...{ ...common, records: api, observe },
     signalAgent: (cluster, podUid, scope) => reconcile.agents.signal(cluster, podUid, scope),
-    onQueueNews: (news) => logQueue(deps.logger, news),
+    onQueueNews: (notification) => logQueue(deps.logger, notification),
   });
   const backups = createBackupController({
     ...{
@@ -106,7 +110,7 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
       schedules: reconcile.schedules,
       logger: deps.logger,
     },
-    onQueueNews: (news) => logQueue(deps.logger, news),
+    onQueueNews: (notification) => logQueue(deps.logger, notification),
   });
   await Promise.all([
     views.run(signal),
@@ -120,7 +124,7 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
   ]);
 }
 
-type Followed = {
+type Watchers = {
   readonly views: ClusterViews;
   readonly events: EventRecorder;
   readonly onChange: (cluster: string) => void;
@@ -128,7 +132,7 @@ type Followed = {
 
 function reconcileDepsOf(
   deps: OperateDeps,
-  { views, events, onChange }: Followed,
+  { views, events, onChange }: Watchers,
   signal: AbortSignal,
 ): ReconcileDeps & { readonly schedules: KnownSchedules } {
   const { api, http, clock, random, logger, settings, issuer, metrics, agentPort, agentTlsPort } = deps;
@@ -161,32 +165,38 @@ function reconcileDepsOf(
   };
 }
 
-function noteQueue({ logger, metrics }: OperateDeps, news: QueueNews): void {
-  metrics.noteQueue(news);
-  logQueue(logger, news);
+function reportQueue({ logger, metrics }: OperateDeps, notification: QueueNews): void {
+  metrics.noteQueue(notification);
+  logQueue(logger, notification);
 }
 
-function logQueue(logger: Logger, news: QueueNews): void {
-  switch (news.kind) {
+function logQueue(logger: Logger, notification: QueueNews): void {
+  switch (notification.kind) {
     case 'finished':
-      if (news.error !== undefined) {
-        const { key: cluster, error, retryInMs } = news;
+      if (notification.error !== undefined) {
+        const { key: cluster, error, retryInMs } = notification;
         logger.warn({ cluster, err: error instanceof Error ? error : undefined, retryInMs }, String(error));
       }
       return;
     case 'overdue':
-      logger.error({ cluster: news.key }, 'a reconcile takes too long; it was told to stop');
+      logger.error({ cluster: notification.key }, 'reconcile timed out and was canceled');
       return;
     case 'dropped':
-      logger.error({ cluster: news.key }, 'no room in the queue for this cluster');
+      logger.error(
+        { cluster: notification.key },
+        'the work queue is full; dropped a reconcile request for this cluster',
+      );
       return;
     case 'started':
       return;
   }
 }
 
-function noteFollow(logger: Logger, { plural }: ResourceType, news: FollowNews): void {
-  if (news.kind === 'failed') {
-    logger.warn({ objects: plural, during: news.during, retryInMs: news.retryInMs }, news.why);
+function logWatchFailure(logger: Logger, { plural }: ResourceType, notification: FollowNews): void {
+  if (notification.kind === 'failed') {
+    logger.warn(
+      { objects: plural, during: notification.during, retryInMs: notification.retryInMs },
+      notification.why,
+    );
   }
 }

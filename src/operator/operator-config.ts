@@ -4,31 +4,33 @@ import type { LogLevel } from '../runtime/log-level.ts';
 import type { SecretsAccess } from './cluster/reconcile/certificate-problem.ts';
 import type { WebhookConfig } from './webhook/webhook-config.ts';
 
-/** Whether agents run as native sidecars; `auto`: where every kubelet has them, as beside an API server since 1.32. */
+/**
+ * Whether agents run as native sidecars. `auto` uses them if every kubelet supports them, which is guaranteed with an
+ * API server of 1.32 or later.
+ */
 export type SidecarMode = 'auto' | 'native' | 'ordinary';
 
 export type OperatorConfig = {
-  /** Undefined: all namespaces, which needs a ClusterRole. */
+  /** Undefined means all namespaces, which requires a ClusterRole. */
   readonly namespaces: readonly string[] | undefined;
   readonly kubeconfig: string | undefined;
-  /** Namespace of the operator's own Pod; undefined outside of a cluster. */
+  /** The namespace of the operator's own Pod. Undefined outside a cluster. */
   readonly podNamespace: string | undefined;
   /**
-   * For the command that lets the operator keep Secrets in a namespace; undefined if the names are unknown, or its
-   * roles allow it already.
+   * The names for the command that grants the operator access to Secrets in a namespace. Undefined if the names are
+   * unknown, or if the operator's roles already grant that access.
    */
   readonly secretsAccess: SecretsAccess | undefined;
   readonly leaderElection: { readonly namespace: string; readonly name: string } | undefined;
-  /** Of every agent. */
   readonly agentImage: string;
   readonly agentImagePullPolicy: 'Always' | 'IfNotPresent' | 'Never';
   readonly clusterDomain: string;
   readonly sidecarMode: SidecarMode;
-  /** Clusters reconciled at once. */
+  /** The number of clusters to reconcile concurrently. */
   readonly workers: number;
   readonly metricsAddress: ListenAddress | undefined;
   readonly healthAddress: ListenAddress | undefined;
-  /** Undefined: there is no webhook. */
+  /** Undefined if the webhook is disabled. */
   readonly webhook: WebhookConfig | undefined;
   readonly logLevel: LogLevel;
 };

@@ -1,12 +1,12 @@
-/** Why the operator cannot start. */
+/** An error that prevents the operator from starting. */
 export class OperatorError extends Error {
   override readonly name = 'OperatorError';
-  /** Stable, so that people can search for it. */
+  /** A stable code that users can search for. */
   readonly code: 'KUBECONFIG_UNUSABLE' | 'API_SERVER_UNREACHABLE';
 
-  /** `seen`: what was seen and what to do, in a clause. */
-  constructor(code: OperatorError['code'], seen: string) {
-    super(`${code}: ${seen}`);
+  /** `detail` is a clause that says what failed and what to do. */
+  constructor(code: OperatorError['code'], detail: string) {
+    super(`${code}: ${detail}`);
     this.code = code;
   }
 }

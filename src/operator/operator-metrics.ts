@@ -9,13 +9,13 @@ export type OperatorMetrics = MetricsOfClusters & {
   readonly apiCalls: Counter<'resource' | 'verb' | 'outcome'>;
   readonly leading: Gauge;
   readonly reviews: Counter<'outcome'>;
-  noteQueue(news: QueueNews): void;
+  noteQueue(notification: QueueNews): void;
 };
 
-/** From a reconcile that changes nothing to one that waits for a slow API server. */
+/** The buckets range from a no-op reconcile to one that waits for a slow API server. */
 const DURATION_BUCKETS_SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60];
 
-/** Metrics in their own registry. `queueDepth`, and `nowMs` of the wall clock, are called at each scrape. */
+/** Creates the metrics in their own registry. `queueDepth` and `nowMs` (wall clock) are called at each scrape. */
 export function createOperatorMetrics(
   queueDepth: () => number,
   nowMs: () => number = Date.now,
@@ -26,7 +26,7 @@ export function createOperatorMetrics(
   describeProcess(registers);
   new Gauge({
     name: 'quorate_operator_queue_depth',
-    help: 'Clusters that wait for a worker.',
+    help: 'Number of clusters waiting for a worker.',
     registers,
     collect() {
       this.set(queueDepth());
@@ -34,13 +34,13 @@ export function createOperatorMetrics(
   });
   const reconciles = new Counter({
     name: 'quorate_operator_reconciles_total',
-    help: 'Reconciles, by how they ended.',
+    help: 'Total number of reconciles, by result.',
     labelNames: ['result'],
     registers,
   });
   const durations = new Histogram({
     name: 'quorate_operator_reconcile_duration_seconds',
-    help: 'How long a reconcile took.',
+    help: 'Duration of reconciles, in seconds.',
     buckets: DURATION_BUCKETS_SECONDS,
     registers,
   });
@@ -49,25 +49,25 @@ export function createOperatorMetrics(
     registry,
     apiCalls: new Counter({
       name: 'quorate_operator_api_calls_total',
-      help: 'Calls to the Kubernetes API, watches included.',
+      help: 'Total number of Kubernetes API requests, including watches.',
       labelNames: ['resource', 'verb', 'outcome'],
       registers,
     }),
     leading: new Gauge({
       name: 'quorate_operator_leading',
-      help: 'Whether this process holds the Lease and works.',
+      help: 'Whether this process is the active leader (1) or not (0).',
       registers,
     }),
     reviews: new Counter({
       name: 'quorate_operator_reviews_total',
-      help: 'Reviews that the webhook was asked for, by what became of them.',
+      help: 'Total number of admission reviews received by the webhook, by outcome.',
       labelNames: ['outcome'],
       registers,
     }),
-    noteQueue: (news) => {
-      if (news.kind === 'finished') {
-        reconciles.inc({ result: news.result });
-        durations.observe(news.durationMs / 1_000);
+    noteQueue: (notification) => {
+      if (notification.kind === 'finished') {
+        reconciles.inc({ result: notification.result });
+        durations.observe(notification.durationMs / 1_000);
       }
     },
   };

@@ -28,7 +28,7 @@ export type OperatorArguments = {
   readonly logLevel: LogLevel;
 };
 
-/** What `quorate operator` does; gives the exit code. */
+/** Runs `quorate operator` and returns the exit code. */
 export async function runOperatorCommand(options: OperatorArguments): Promise<number> {
   const stop = new AbortController();
   for (const name of ['SIGTERM', 'SIGINT'] as const) {

@@ -1,6 +1,6 @@
 /**
- * `quorate operator` as a person runs it. Its help is in a file to be read; after a wanted change:
- * `node --test --test-update-snapshots test/operator/command.test.ts`, and read the difference.
+ * Tests the `quorate operator` command line. The help text is compared with a golden file. After an intended change,
+ * run `node --test --test-update-snapshots test/operator/command.test.ts` and review the diff.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -13,15 +13,15 @@ import { refusingOrigin } from '../support/http-origin.ts';
 import { PRODUCT_SOURCES, runProgram, startProgram } from '../support/run-program.ts';
 import { aPage, type ScriptedApiServer, serveScriptedApi } from '../support/scripted-api-server.ts';
 
-/** From the last word of a process to its end. */
-const ENDS_MS_MAX = 3_000;
-const NOWHERE = ['--metrics-bind-address=0', '--health-probe-bind-address=0'];
+/** How long a process may take to exit after its last output. */
+const EXIT_MS_MAX = 3_000;
+const NO_SERVERS = ['--metrics-bind-address=0', '--health-probe-bind-address=0'];
 
-/** A kubeconfig for a server that wants no credentials. */
+/** Writes a kubeconfig for a server that requires no credentials. */
 function kubeconfigFor(t: TestContext, server: string): string {
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-kubeconfig-'));
-  t.after(() => rmSync(folder, { recursive: true }));
-  const path = join(folder, 'config');
+  const directory = mkdtempSync(join(tmpdir(), 'quorate-kubeconfig-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, 'config');
   const config = {
     'current-context': 'here',
     contexts: [{ name: 'here', context: { cluster: 'c', user: 'u' } }],
@@ -33,7 +33,7 @@ function kubeconfigFor(t: TestContext, server: string): string {
 }
 
 describe('quorate operator', () => {
-  it('says what its options and variables are', async (t) => {
+  it('prints its options and environment variables', async (t) => {
     const { code, stdout, stderr } = await runProgram(PRODUCT_SOURCES, ['operator', '--help']);
     assert.deepEqual([code, stderr], [0, '']);
     const path = join(import.meta.dirname, 'golden', 'operator-help.txt');
@@ -41,48 +41,52 @@ describe('quorate operator', () => {
   });
 
   const image = ['--agent-image', 'x:1'];
-  const wrong: readonly (readonly [args: readonly string[], env: Record<string, string>, said: RegExp])[] = [
+  const wrong: readonly (readonly [
+    args: readonly string[],
+    env: Record<string, string>,
+    expected: RegExp,
+  ])[] = [
     [[], {}, /required option '--agent-image <image>' not specified/],
-    [[...image, '--namespaces', 'a,B'], {}, /--namespaces <list>.*"B" is no name of a namespace/],
-    [image, { QUORATE_NAMESPACES: 'a,' }, /QUORATE_NAMESPACES.*"" is no name of a namespace/],
-    [[...image, '--workers', '0'], {}, /--workers <n>.*Give a whole number from 1 to 64/],
+    [[...image, '--namespaces', 'a,B'], {}, /--namespaces <list>.*"B" .*namespace/],
+    [image, { QUORATE_NAMESPACES: 'a,' }, /QUORATE_NAMESPACES.*"" .*namespace/],
+    [[...image, '--workers', '0'], {}, /--workers <n>.* 1 .* 64/],
     [[...image, '--sidecar-mode', 'none'], {}, /Allowed choices are auto, native, ordinary/],
     [
       [...image, '--agent-image-pull-policy', 'Sometimes'],
       {},
       /Allowed choices are Always, IfNotPresent, Never/,
     ],
-    [[...image, '--metrics-bind-address', 'here'], {}, /Give a port such as :8080, .* or 0 for nowhere/],
-    [[...image, '--health-probe-bind-address', ':99999'], {}, /Give a port such as :8080/],
-    [[...image, '--webhook-bind-address', '0'], {}, /Give a port such as :9443/],
-    [[...image, '--webhook-service', 'http://here'], {}, /Give the name of a Service, or an address such as/],
+    [[...image, '--metrics-bind-address', 'here'], {}, /--metrics-bind-address.*:8080.* 0 /],
+    [[...image, '--health-probe-bind-address', ':99999'], {}, /--health-probe-bind-address.*:8080/],
+    [[...image, '--webhook-bind-address', '0'], {}, /--webhook-bind-address.*:9443/],
+    [[...image, '--webhook-service', 'http://here'], {}, /--webhook-service.*Service.*https:\/\//],
     [[...image, '--log-level', 'loud'], {}, /Allowed choices are trace, debug, info, warn/],
     [[...image, 'demo'], {}, /too many arguments/],
   ];
-  for (const [args, env, said] of wrong) {
-    it(`ends with 2 and one line for ${[...Object.entries(env).flat(), ...args].join(' ')}`, async () => {
+  for (const [args, env, expected] of wrong) {
+    it(`exits with 2 and one line for ${[...Object.entries(env).flat(), ...args].join(' ')}`, async () => {
       const { code, stdout, stderr } = await runProgram(PRODUCT_SOURCES, ['operator', ...args], env);
       assert.deepEqual([code, stdout], [2, '']);
-      assert.match(stderr, said);
+      assert.match(stderr, expected);
       assert.equal(stderr.trimEnd().split('\n').length, 1);
     });
   }
 
-  it('ends with 1 and a remedy where there is no kubeconfig, or no server behind it', async (t) => {
+  it('exits with 1 and a helpful error if the kubeconfig is missing or its server is unreachable', async (t) => {
     const unreachable = kubeconfigFor(t, await refusingOrigin());
-    const cases: readonly (readonly [kubeconfig: string, said: RegExp])[] = [
+    const cases: readonly (readonly [kubeconfig: string, expected: RegExp])[] = [
       ['/nowhere/config', /^quorate operator: .*\/nowhere\/config/],
-      [unreachable, /^quorate operator: .*does not report its version .*check --kubeconfig and the network/],
+      [unreachable, /^quorate operator: API_SERVER_UNREACHABLE: .*--kubeconfig/],
     ];
-    for (const [kubeconfig, said] of cases) {
-      const args = ['operator', ...image, ...NOWHERE, '--kubeconfig', kubeconfig];
+    for (const [kubeconfig, expected] of cases) {
+      const args = ['operator', ...image, ...NO_SERVERS, '--kubeconfig', kubeconfig];
       const { code, stderr } = await runProgram(PRODUCT_SOURCES, args);
       assert.equal(code, 1);
-      assert.match(stderr, said);
+      assert.match(stderr, expected);
     }
   });
 
-  it('ends with 1 where somebody else listens at the address of its metrics', async (t) => {
+  it('exits with 1 if its metrics address is in use', async (t) => {
     const occupant = createServer().listen(0, '127.0.0.1');
     await once(occupant, 'listening');
     t.after(() => occupant.close());
@@ -96,20 +100,20 @@ describe('quorate operator', () => {
     ];
     const args = ['operator', ...image, '--kubeconfig', kubeconfig, ...addresses];
     const { child, outcome } = startProgram(PRODUCT_SOURCES, args);
-    // It has said why, and must not stay: its health would look good from outside.
+    // After printing the error, the process must exit. Otherwise its health endpoint would keep succeeding.
     assert.ok(child.stderr !== null);
-    const [said] = await once(child.stderr, 'data');
-    assert.match(String(said), /EADDRINUSE/);
-    const timer = setTimeout(() => child.kill('SIGKILL'), ENDS_MS_MAX);
+    const [expected] = await once(child.stderr, 'data');
+    assert.match(String(expected), /EADDRINUSE/);
+    const timer = setTimeout(() => child.kill('SIGKILL'), EXIT_MS_MAX);
     assert.equal((await outcome).code, 1);
     clearTimeout(timer);
   });
 
-  it('follows the namespaces it is told, by arguments before variables, until it is told to stop', async (t) => {
+  it('watches the namespaces from the flag, which overrides the variable, until SIGTERM', async (t) => {
     const api = await serveScriptedApi(t);
     const kubeconfig = kubeconfigFor(t, api.origin);
     const args = ['--kubeconfig', kubeconfig, '--no-leader-elect', '--namespaces', 'a, b,a'];
-    const { child, outcome } = startProgram(PRODUCT_SOURCES, ['operator', ...image, ...NOWHERE, ...args], {
+    const { child, outcome } = startProgram(PRODUCT_SOURCES, ['operator', ...image, ...NO_SERVERS, ...args], {
       QUORATE_NAMESPACES: 'not-this-one',
       QUORATE_LOG_LEVEL: 'silent',
     });
@@ -120,10 +124,10 @@ describe('quorate operator', () => {
   });
 });
 
-/** The kinds that are followed, each in each namespace. */
+/** The number of lists that the operator starts in each namespace. */
 const LISTS_OF_ONE_NAMESPACE = 13;
 
-/** The namespaces of the first lists; every one is answered with nothing. */
+/** Responds to the initial lists with empty pages, and returns their namespaces. */
 async function namespacesListed(api: ScriptedApiServer): Promise<readonly string[]> {
   const namespaces = new Set<string>();
   for (let lists = 0; lists < 2 * LISTS_OF_ONE_NAMESPACE; ) {

@@ -1,6 +1,6 @@
 /**
- * Applies objects, and remembers what was applied, so that nothing is sent again while nothing has changed. If this
- * memory is lost, objects are applied once more, which does no harm.
+ * Applies objects and caches what was applied, so that an unchanged object is not sent again. If the cache is lost,
+ * objects are applied once more, which is harmless.
  */
 import { createHash } from 'node:crypto';
 import type { KubeObject } from '../../adapters/kube/kube-object.ts';
@@ -10,18 +10,18 @@ import type { AppliedObject } from '../../resources/applied-object.ts';
 import { appliedKindOf, type ObjectKey } from '../../resources/kinds.ts';
 import { type LiveMark, markOf } from './live-mark.ts';
 
-type Remembered = LiveMark & { readonly hash: string };
+type LastApplied = LiveMark & { readonly hash: string };
 
 export class AppliedObjects {
   readonly #writer: Pick<ObjectWriter, 'apply'>;
-  /** By cluster, then by object. */
-  readonly #remembered = new Map<string, Map<string, Remembered>>();
+  /** Indexed by cluster, then by object. */
+  readonly #lastApplied = new Map<string, Map<string, LastApplied>>();
 
   constructor(writer: Pick<ObjectWriter, 'apply'>) {
     this.#writer = writer;
   }
 
-  /** Applies `object`, unless the same was applied before and `live` shows that nobody has changed it since. */
+  /** Applies `object`, unless the same content was applied before and `live` shows no change since then. */
   async apply(
     cluster: string,
     object: AppliedObject,
@@ -30,10 +30,10 @@ export class AppliedObjects {
   ): Promise<Outcome<'as-wanted' | 'applied'>> {
     const key = keyOf(object);
     const hash = createHash('sha256').update(JSON.stringify(object)).digest('base64');
-    const remembered = this.#remembered.get(cluster) ?? new Map<string, Remembered>();
-    // Set before anything is awaited: several objects are applied at once, and each would start a map of its own.
-    this.#remembered.set(cluster, remembered);
-    const known = remembered.get(key);
+    const lastApplied = this.#lastApplied.get(cluster) ?? new Map<string, LastApplied>();
+    // Set before the first await. Otherwise each concurrent apply would create its own map.
+    this.#lastApplied.set(cluster, lastApplied);
+    const known = lastApplied.get(key);
     if (live !== undefined && known?.hash === hash && known.uid === live.uid && known.mark === live.mark) {
       return { kind: 'done', value: 'as-wanted' };
     }
@@ -41,25 +41,25 @@ export class AppliedObjects {
     if (outcome.kind !== 'done') {
       return outcome;
     }
-    remembered.set(key, { ...markOf(outcome.value), hash });
+    lastApplied.set(key, { ...markOf(outcome.value), hash });
     return { kind: 'done', value: 'applied' };
   }
 
-  /** Whether `live`, as the views show the object, is older than the last apply. */
+  /** Returns whether `live`, the cached version of the object, is older than the last apply. */
   isAheadOf(cluster: string, object: ObjectKey, live: LiveMark | undefined): boolean {
-    const known = this.#remembered.get(cluster)?.get(keyOf(object));
+    const known = this.#lastApplied.get(cluster)?.get(keyOf(object));
     return known !== undefined && known.uid === live?.uid && Number(known.mark) > Number(live.mark);
   }
 
-  /** Whether somebody has changed the object since it was applied here. */
+  /** Returns whether another client has changed the object since the operator applied it. */
   wasEdited(cluster: string, object: ObjectKey, live: LiveMark): boolean {
-    const known = this.#remembered.get(cluster)?.get(keyOf(object));
+    const known = this.#lastApplied.get(cluster)?.get(keyOf(object));
     return known !== undefined && known.uid === live.uid && known.mark !== live.mark;
   }
 
-  /** For a cluster that is gone. */
+  /** Drops the cached state of a deleted cluster. */
   forget(cluster: string): void {
-    this.#remembered.delete(cluster);
+    this.#lastApplied.delete(cluster);
   }
 }
 

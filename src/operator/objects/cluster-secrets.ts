@@ -7,14 +7,14 @@ import { isOfAnother, isOurs, ownerUidOf } from './is-ours.ts';
 
 /** Why Secrets could not be read or written. */
 export type SecretsFailure =
-  /** It exists and was not made for this cluster, and neither was the one that would stand in for it. */
+  /** Secrets of another owner use both the default name and the fallback name. */
   | { readonly kind: 'name-taken'; readonly secret: string }
-  /** The operator has no right to. */
+  /** The operator lacks the RBAC permissions. */
   | { readonly kind: 'forbidden'; readonly message: string }
-  /** It may work later. */
+  /** A failure that may be temporary. */
   | { readonly kind: 'failed'; readonly why: string };
 
-/** Thrown by whatever needs Secrets that could not be read or written. */
+/** Thrown when a required Secret cannot be read or written. */
 export class SecretsError extends Error {
   readonly failure: SecretsFailure;
 
@@ -25,7 +25,7 @@ export class SecretsError extends Error {
   }
 }
 
-/** Any Secret; undefined if it does not exist. @throws SecretsError */
+/** Reads a Secret, regardless of its owner. Returns undefined if it does not exist. @throws SecretsError */
 export async function readSecret(
   secrets: Pick<RecordKeeper, 'read'>,
   name: { readonly namespace: string; readonly name: string },
@@ -41,20 +41,23 @@ export async function readSecret(
 type SecretsOwner = {
   readonly namespace: string;
   readonly name: string;
-  /** UID of the cluster; undefined: Secrets of any cluster of this name are read. */
+  /** The UID of the cluster. If undefined, the Secrets of any cluster with this name are accepted. */
   readonly uid?: string | undefined;
 };
 
 /**
- * The Secrets of one cluster, each read before it is written. Whoever has a Secret of a name that we would take keeps
- * it: ours then has another name, for as long as it exists.
+ * The Secrets of one cluster. Each must be read before it is written. If a Secret of another owner already has the
+ * default name, it is left alone, and the cluster's Secret uses a fallback name for as long as it exists.
  */
 export class ClusterSecrets {
   readonly #secrets: RecordKeeper;
   readonly #cluster: SecretsOwner;
-  /** Names of Secrets of ours that are not called as usual, by their usual names. */
-  readonly #aside = new Map<string, string>();
-  /** Secrets of a deleted cluster of the same name, by their usual names, which the garbage collector is about to remove. */
+  /** The fallback names in use, indexed by default name. */
+  readonly #fallbackNames = new Map<string, string>();
+  /**
+   * The Secrets of a deleted cluster with the same name, indexed by default name. The garbage collector is about to
+   * remove them.
+   */
   readonly #leftOver = new Map<string, LiveObject>();
 
   constructor(secrets: RecordKeeper, cluster: SecretsOwner) {
@@ -62,32 +65,33 @@ export class ClusterSecrets {
     this.#cluster = cluster;
   }
 
-  /** The cluster's Secret that is usually called `name`; undefined if it does not exist. @throws SecretsError */
+  /**
+   * Reads the cluster's Secret with the default name `name`. Returns undefined if it does not exist. @throws
+   * SecretsError
+   */
   async read(name: string, signal: AbortSignal): Promise<LiveObject | undefined> {
     const { namespace, name: cluster } = this.#cluster;
-    const usual = await readSecret(this.#secrets, { namespace, name }, signal);
-    if (usual !== undefined && isOurs(usual, cluster)) {
-      return this.#unlessLeftOver(name, usual);
+    const atDefaultName = await readSecret(this.#secrets, { namespace, name }, signal);
+    if (atDefaultName !== undefined && isOurs(atDefaultName, cluster)) {
+      return this.#unlessLeftOver(name, atDefaultName);
     }
-    const aside = asideNameOf(name);
-    const other = await readSecret(this.#secrets, { namespace, name: aside }, signal);
-    if (other !== undefined && !isOurs(other, cluster)) {
-      throw new SecretsError({ kind: 'name-taken', secret: aside });
+    const fallbackName = asideNameOf(name);
+    const atFallbackName = await readSecret(this.#secrets, { namespace, name: fallbackName }, signal);
+    if (atFallbackName !== undefined && !isOurs(atFallbackName, cluster)) {
+      throw new SecretsError({ kind: 'name-taken', secret: fallbackName });
     }
-    if (usual !== undefined || other !== undefined) {
-      this.#aside.set(name, aside);
+    if (atDefaultName !== undefined || atFallbackName !== undefined) {
+      this.#fallbackNames.set(name, fallbackName);
     }
-    return other === undefined ? undefined : this.#unlessLeftOver(name, other);
+    return atFallbackName === undefined ? undefined : this.#unlessLeftOver(name, atFallbackName);
   }
 
-  /** What the Secret that is usually called `name` is called; known once it was read. */
+  /** Returns the actual name of the Secret with the default name `name`. Valid only after that Secret was read. */
   nameOf(name: string): string {
-    return this.#aside.get(name) ?? name;
+    return this.#fallbackNames.get(name) ?? name;
   }
 
-  /**
-   * Replaces `before`, or creates the Secret where there was none. `object` has the usual name. @throws SecretsError
-   */
+  /** Replaces `before`, or creates the Secret if there was none. `object` has the default name. @throws SecretsError */
   async write(before: LiveObject | undefined, object: KubeObject, signal: AbortSignal): Promise<void> {
     const { name } = object.metadata;
     const named = { ...object, metadata: { ...object.metadata, name: this.nameOf(name) } };
@@ -95,7 +99,7 @@ export class ClusterSecrets {
     const outcome =
       replaced === undefined
         ? await this.#secrets.create(SECRET, named, signal)
-        : await this.#secrets.update(SECRET, overwriting(replaced, named), signal);
+        : await this.#secrets.update(SECRET, replacementFor(replaced, named), signal);
     if (outcome.kind !== 'done') {
       throw new SecretsError(secretsFailureOf(outcome));
     }
@@ -111,11 +115,11 @@ export class ClusterSecrets {
   }
 }
 
-function overwriting(before: LiveObject, object: KubeObject): KubeObject {
+function replacementFor(before: LiveObject, object: KubeObject): KubeObject {
   const { uid, resourceVersion, annotations } = before.metadata;
   return {
     ...object,
-    // The type of a Secret is immutable, and annotations of others stay.
+    // The type of a Secret is immutable. Third-party annotations are preserved.
     type: before['type'],
     metadata: {
       ...object.metadata,
@@ -126,7 +130,7 @@ function overwriting(before: LiveObject, object: KubeObject): KubeObject {
   };
 }
 
-/** What a failed call means for the Secrets. */
+/** Converts a failed API call to a `SecretsFailure`. */
 export function secretsFailureOf(failure: Failure): SecretsFailure {
   const why = failureText(failure);
   return failure.kind === 'refused' && failure.status === 403

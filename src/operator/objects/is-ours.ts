@@ -2,7 +2,7 @@ import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts'
 import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
 import { CLUSTER_LABEL, MANAGED_BY } from '../../resources/labels.ts';
 
-/** Whether an object was made for the cluster of this name by an operator of ours. */
+/** Returns whether a quorate operator created the object for the cluster with this name. */
 export function isOurs(
   { metadata: { labels = {} } }: Pick<LiveObject, 'metadata'>,
   cluster: string,
@@ -10,12 +10,12 @@ export function isOurs(
   return labels[CLUSTER_LABEL] === cluster && labels['app.kubernetes.io/managed-by'] === MANAGED_BY;
 }
 
-/** UID of the EtcdCluster that owns an object; undefined if none does. */
+/** Returns the UID of the EtcdCluster that owns the object, or undefined if there is none. */
 export function ownerUidOf({ metadata }: Pick<KubeObject, 'metadata'>): string | undefined {
   return metadata.ownerReferences?.find(({ kind }) => kind === ETCD_CLUSTER.kind)?.uid;
 }
 
-/** Whether an object's owner is another cluster than that of `uid`, such as a deleted one of the same name. */
+/** Returns whether the owner is a different cluster from `uid`, such as a deleted cluster with the same name. */
 export function isOfAnother(ownerUid: string | undefined, uid: string): boolean {
   return ownerUid !== undefined && ownerUid !== uid;
 }

@@ -1,9 +1,9 @@
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 
-/** Shows whether somebody else has changed an object: its generation, or its resourceVersion if it has none. */
+/** Detects external changes to an object. `mark` is its generation, or its resourceVersion if it has no generation. */
 export type LiveMark = { readonly uid: string; readonly mark: string };
 
-/** The mark of an object as the API server has it. */
+/** Returns the version mark of an object that was read from the API server. */
 export function markOf({ metadata }: Pick<LiveObject, 'metadata'>): LiveMark {
   return { uid: metadata.uid, mark: String(metadata.generation ?? metadata.resourceVersion) };
 }
