@@ -1,4 +1,4 @@
-/** Keeps etcd's authentication, its users and its roles as the specs of the clusters declare them. */
+/** Reconciles etcd's authentication, users and roles with the spec of each cluster. */
 import type { AuthApi } from '../../adapters/etcd/auth-api.ts';
 import type { RecordKeeper } from '../../adapters/kube/object-api.ts';
 import type { AuthChange } from '../../model/etcd-auth.ts';
@@ -9,21 +9,21 @@ import { AuthMemory } from './auth-memory.ts';
 import { type PasswordProblem, type Passwords, type PasswordsOf, readPasswords } from './read-passwords.ts';
 import { type AuthVisit, type VisitEnd, visitAuth } from './visit-auth.ts';
 
-/** A member to ask. */
+/** A member that the operator can send authentication requests to. */
 export type AuthMember = {
   /** The URL whose host is in the member's certificate. */
   readonly clientUrl: string;
-  /** The same URL with the Pod's address. */
+  /** The same URL with the Pod's IP address as its host. */
   readonly dialUrl: string;
 };
 
-/** Connects to the etcd of one cluster. An adapter, since its library is large. */
+/** Connects to the etcd of one cluster. It is injected because the client library is large. */
 export type OpenAuthDoor = (
   members: readonly AuthMember[],
   identity: TlsMaterial,
 ) => Promise<{ readonly api: AuthApi; readonly close: () => void }>;
 
-type AuthKeeperDeps = {
+type AuthReconcilerDeps = {
   readonly secrets: RecordKeeper;
   readonly open: OpenAuthDoor;
   /** Wall clock. */
@@ -37,96 +37,99 @@ export type AuthOf = Omit<PasswordsOf, 'auth'> &
     readonly clusterId: string;
     /** Healthy voters, the leader first. */
     readonly members: readonly AuthMember[];
-    /** The certificate for etcd's user root. @throws SecretsError */
+    /** Returns the client certificate for etcd's root user. @throws SecretsError */
     readonly identity: (signal: AbortSignal) => Promise<TlsMaterial>;
   };
 
-/** How it ended; for `on`, `problems` lists passwords that could not be read. */
+/** The outcome of a reconcile. For `on`, `problems` lists the passwords that could not be read. */
 export type AuthEnd =
   | Exclude<VisitEnd, { kind: 'on' | 'unanswered' }>
   | (Extract<VisitEnd, { kind: 'on' }> & { readonly problems: readonly PasswordProblem[] })
-  /** It failed, but not for long enough to report it. */
+  /** The reconcile failed, but has not been failing for long enough to be reported. */
   | { readonly kind: 'unknown' }
   | { readonly kind: 'delayed'; readonly why: string }
   | Extract<SecretsFailure, { kind: 'forbidden' | 'name-taken' }>;
 
 export type AuthKept = {
   readonly end: AuthEnd;
-  /** Made just now. */
+  /** The changes that this reconcile applied. */
   readonly changes: readonly AuthChange[];
   readonly againAtMs: number;
 };
 
-/** How soon changes that others make in etcd or in a Secret are noticed. */
-const LOOK_MS = 60_000;
-/** While it may not be turned on yet. Each call adds an entry to etcd's log. */
-const HELD_MS = 5_000;
-/** After etcd did not answer. */
+/** How often to check for external changes in etcd or in a password Secret. */
+const POLL_MS = 60_000;
+/** The poll interval while authentication must not be enabled yet. Each call adds an entry to etcd's raft log. */
+const DEFERRED_POLL_MS = 5_000;
+/** The retry delay after etcd did not respond. */
 const RETRY_MS = 5_000;
-/** Elections and restarts take less; longer failures are reported. */
-const PATIENCE_MS = 30_000;
+/** Failures are reported only after this time, because elections and restarts take less. */
+const FAILURE_GRACE_MS = 30_000;
 
 const NO_PASSWORDS: Passwords = { byUser: new Map(), problems: [] };
 
-type Kept = {
-  readonly memory: AuthMemory;
-  /** Valid until then for the same request. */
-  settled: { readonly asked: string; readonly end: AuthEnd; readonly againAtMs: number } | undefined;
+type ClusterState = {
+  readonly cache: AuthMemory;
+  /** The last result, which is reused for the same request until `againAtMs`. */
+  lastResult: { readonly requestKey: string; readonly end: AuthEnd; readonly againAtMs: number } | undefined;
   failingSinceMs: number | undefined;
 };
 
 export class AuthKeeper {
-  readonly #deps: AuthKeeperDeps;
-  readonly #kept = new Map<string, Kept>();
+  readonly #deps: AuthReconcilerDeps;
+  readonly #states = new Map<string, ClusterState>();
 
-  constructor(deps: AuthKeeperDeps) {
+  constructor(deps: AuthReconcilerDeps) {
     this.#deps = deps;
   }
 
   /**
-   * Makes users, roles and authentication of one cluster as declared, as far as a limited number of calls allows.
-   * Never throws. If all is as declared, etcd is asked again after a minute, or when something else is wanted.
+   * Makes the users, roles and authentication of one cluster match the spec, using a limited number of calls. Never
+   * throws. Once everything matches, etcd is checked again after a minute, or when the request changes.
    */
   async keep(cluster: AuthOf, signal: AbortSignal): Promise<AuthKept> {
-    const kept = this.#of(cluster);
-    const { settled } = kept;
-    const asked = JSON.stringify([cluster.auth ?? null, cluster.mayEnable]);
-    if (settled?.asked === asked && this.#deps.nowMs() < settled.againAtMs) {
-      return { end: settled.end, changes: [], againAtMs: settled.againAtMs };
+    const state = this.#stateOf(cluster);
+    const { lastResult } = state;
+    const requestKey = JSON.stringify([cluster.auth ?? null, cluster.mayEnable]);
+    if (lastResult?.requestKey === requestKey && this.#deps.nowMs() < lastResult.againAtMs) {
+      return { end: lastResult.end, changes: [], againAtMs: lastResult.againAtMs };
     }
-    kept.settled = undefined;
+    state.lastResult = undefined;
     const changes: AuthChange[] = [];
-    const end = this.#patient(kept, await this.#tryToKeep(cluster, kept.memory, changes, signal));
-    const againAtMs = this.#deps.nowMs() + AGAIN_MS[end.kind];
+    const end = this.#applyGracePeriod(
+      state,
+      await this.#tryReconcile(cluster, state.cache, changes, signal),
+    );
+    const againAtMs = this.#deps.nowMs() + REQUEUE_MS[end.kind];
     if (end.kind === 'on' || end.kind === 'off') {
-      kept.settled = { asked, end, againAtMs };
+      state.lastResult = { requestKey, end, againAtMs };
     }
     return { end, changes, againAtMs };
   }
 
-  /** The cluster of `key` is gone. */
+  /** Drops the cached state of a deleted cluster. */
   forget(key: string): void {
-    this.#kept.delete(key);
+    this.#states.delete(key);
   }
 
-  #of({ key, clusterId }: AuthOf): Kept {
-    const known = this.#kept.get(key);
-    if (known?.memory.clusterId === clusterId) {
+  #stateOf({ key, clusterId }: AuthOf): ClusterState {
+    const known = this.#states.get(key);
+    if (known?.cache.clusterId === clusterId) {
       return known;
     }
-    const fresh = { memory: new AuthMemory(clusterId), settled: undefined, failingSinceMs: undefined };
-    this.#kept.set(key, fresh);
+    const fresh = { cache: new AuthMemory(clusterId), lastResult: undefined, failingSinceMs: undefined };
+    this.#states.set(key, fresh);
     return fresh;
   }
 
-  async #tryToKeep(
+  async #tryReconcile(
     cluster: AuthOf,
-    memory: AuthMemory,
+    cache: AuthMemory,
     changes: AuthChange[],
     signal: AbortSignal,
   ): Promise<AuthEnd> {
     try {
-      return await this.#keep(cluster, memory, changes, signal);
+      return await this.#reconcileOnce(cluster, cache, changes, signal);
     } catch (error) {
       const failure: SecretsFailure =
         error instanceof SecretsError ? error.failure : { kind: 'failed', why: errorText(error) };
@@ -134,9 +137,9 @@ export class AuthKeeper {
     }
   }
 
-  async #keep(
+  async #reconcileOnce(
     cluster: AuthOf,
-    memory: AuthMemory,
+    cache: AuthMemory,
     changes: AuthChange[],
     signal: AbortSignal,
   ): Promise<AuthEnd> {
@@ -145,41 +148,41 @@ export class AuthKeeper {
       auth === undefined
         ? NO_PASSWORDS
         : await readPasswords(this.#deps.secrets, { ...cluster, auth }, signal);
-    const door = await this.#deps.open(members, await cluster.identity(signal));
+    const client = await this.#deps.open(members, await cluster.identity(signal));
     try {
       const clientUrls = members.map(({ clientUrl }) => clientUrl);
       const onChange = (change: AuthChange): void => void changes.push(change);
-      const visit = { api: door.api, clientUrls, auth, passwords, mayEnable, memory, onChange };
-      return endOf(await visitAuth(visit, signal), passwords);
+      const options = { api: client.api, clientUrls, auth, passwords, mayEnable, cache, onChange };
+      return authOutcomeOf(await visitAuth(options, signal), passwords);
     } finally {
-      door.close();
+      client.close();
     }
   }
 
-  /** Reports a failure only after it has lasted for a while. */
-  #patient(kept: Kept, end: AuthEnd): AuthEnd {
+  /** Hides a failure until it has lasted for `FAILURE_GRACE_MS`. */
+  #applyGracePeriod(state: ClusterState, end: AuthEnd): AuthEnd {
     if (end.kind !== 'delayed') {
-      kept.failingSinceMs = undefined;
+      state.failingSinceMs = undefined;
       return end;
     }
     const nowMs = this.#deps.nowMs();
-    kept.failingSinceMs ??= nowMs;
-    return nowMs - kept.failingSinceMs < PATIENCE_MS ? { kind: 'unknown' } : end;
+    state.failingSinceMs ??= nowMs;
+    return nowMs - state.failingSinceMs < FAILURE_GRACE_MS ? { kind: 'unknown' } : end;
   }
 }
 
-const AGAIN_MS: Readonly<Record<AuthEnd['kind'], number>> = {
-  on: LOOK_MS,
-  off: LOOK_MS,
-  forbidden: LOOK_MS,
-  'name-taken': LOOK_MS,
-  held: HELD_MS,
+const REQUEUE_MS: Readonly<Record<AuthEnd['kind'], number>> = {
+  on: POLL_MS,
+  off: POLL_MS,
+  forbidden: POLL_MS,
+  'name-taken': POLL_MS,
+  held: DEFERRED_POLL_MS,
   unknown: RETRY_MS,
   delayed: RETRY_MS,
   unfinished: 0,
 };
 
-function endOf(end: VisitEnd, { problems }: Passwords): AuthEnd {
+function authOutcomeOf(end: VisitEnd, { problems }: Passwords): AuthEnd {
   switch (end.kind) {
     case 'on':
       return { ...end, problems };

@@ -2,29 +2,29 @@ import type { AuthStatus } from '../../adapters/etcd/auth-api.ts';
 import type { AuthChange } from '../../model/etcd-auth.ts';
 import { KnownCredentials } from './known-credentials.ts';
 
-/** What is known of one cluster's users and roles. If it is lost, etcd is asked again. */
+/** Caches what is known about one cluster's users and roles. If the cache is lost, they are read from etcd again. */
 export class AuthMemory {
-  /** The etcd cluster that this is about. */
+  /** The ID of the etcd cluster that this cache belongs to. */
   readonly clusterId: string;
   readonly known = new KnownCredentials();
-  /** etcd's revision of users and roles up to which every change is known. */
+  /** The auth revision of etcd up to which every change is known. */
   #revision: bigint | undefined;
-  /** The declaration that etcd was last found to match. */
+  /** The desired state, as JSON, that etcd matched at the last check. */
   #settled: string | undefined;
-  /** Sent to etcd, which may have made it or not. */
-  #unanswered: AuthChange | undefined;
+  /** A change that was sent to etcd without a response, so it may or may not have been applied. */
+  #unconfirmed: AuthChange | undefined;
 
   constructor(clusterId: string) {
     this.clusterId = clusterId;
   }
 
   /**
-   * If users or roles were changed in a way that is not known, everything is forgotten. Returns the change that got no
-   * answer, if etcd has made it after all.
+   * Updates the cache from etcd's status, and clears it if users or roles have changed unexpectedly. Returns the
+   * unconfirmed change if the status shows that etcd applied it.
    */
-  takeUp({ revision, enabled }: AuthStatus): AuthChange | undefined {
-    const sent = this.#unanswered;
-    this.#unanswered = undefined;
+  updateFrom({ revision, enabled }: AuthStatus): AuthChange | undefined {
+    const sent = this.#unconfirmed;
+    this.#unconfirmed = undefined;
     const isChanged = revision !== this.#revision;
     if (isChanged) {
       this.known.clear();
@@ -32,36 +32,36 @@ export class AuthMemory {
       this.#revision = revision;
     }
     const isSwitch = sent?.kind === 'enable' || sent?.kind === 'disable';
-    const isMade = isSwitch ? enabled === (sent.kind === 'enable') : isChanged;
-    return isMade ? sent : undefined;
+    const isApplied = isSwitch ? enabled === (sent.kind === 'enable') : isChanged;
+    return isApplied ? sent : undefined;
   }
 
-  /** It is unclear whether this change was made; etcd's next status will show it. */
-  noteUnanswered(change: AuthChange): void {
-    this.#unanswered = change;
+  /** Records a change that got no response. The next status of etcd shows whether it was applied. */
+  recordUnconfirmed(change: AuthChange): void {
+    this.#unconfirmed = change;
   }
 
-  /** We have just made this change. */
-  note(change: AuthChange, password: string | undefined): void {
+  /** Records a change that the operator has just applied. */
+  record(change: AuthChange, password: string | undefined): void {
     this.#settled = undefined;
     if (this.#revision !== undefined && change.kind !== 'enable') {
       this.#revision += 1n;
     }
-    // etcd silently keeps a user without a password as it is, so the password is checked again.
+    // etcd silently ignores a password change for a user without a password, so the password is checked again.
     if (change.kind === 'change-password' || change.kind === 'delete-user') {
       this.known.forget(change.user);
     }
     if (change.kind === 'add-user') {
-      this.known.note(change.user, password);
+      this.known.record(change.user, password);
     }
   }
 
-  /** etcd has users and roles as `wanted`. */
-  settle(wanted: string): void {
-    this.#settled = wanted;
+  /** Records that etcd's users and roles match `desired`. */
+  settle(desired: string): void {
+    this.#settled = desired;
   }
 
-  isSettled(wanted: string): boolean {
-    return this.#settled === wanted;
+  isSettled(desired: string): boolean {
+    return this.#settled === desired;
   }
 }

@@ -1,22 +1,22 @@
 import { createHmac, randomBytes } from 'node:crypto';
 
-/** Stands for users without a password, since no password is empty. */
+/** The placeholder for users without a password. A real password is never empty. */
 const CERTIFICATE = '';
 
 /**
- * The users of one cluster whose credentials were checked. Asking etcd again would cost it a bcrypt each. They are
- * kept as digests, with a key that only this process has.
+ * Caches the verified credentials of one cluster's users, because each check costs etcd a bcrypt computation. Passwords
+ * are stored as digests, with a key that only this process has.
  */
 export class KnownCredentials {
   readonly #key = randomBytes(32);
   readonly #digests = new Map<string, string>();
 
-  /** Whether the user is known to have this password, or to have none. */
+  /** Returns whether the user is known to have this password, or no password if `password` is undefined. */
   has(user: string, password: string | undefined): boolean {
     return this.#digests.get(user) === this.#digestOf(password);
   }
 
-  note(user: string, password: string | undefined): void {
+  record(user: string, password: string | undefined): void {
     this.#digests.set(user, this.#digestOf(password));
   }
 

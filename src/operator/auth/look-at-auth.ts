@@ -5,35 +5,38 @@ import type { CredentialsVerdict, ObservedAuth, ObservedUser } from './plan-auth
 import { newPassword } from './read-passwords.ts';
 import type { WantedAuth, WantedUser } from './wanted-auth.ts';
 
-/** The member to ask, the declaration to compare with, and what is known already. */
-type LookAtAuth = {
+/** The member to query, the desired state to compare with, and the credentials that are already verified. */
+type ObserveAuthOptions = {
   readonly api: AuthApi;
   readonly clientUrl: string;
   readonly enabled: boolean;
-  readonly wanted: WantedAuth;
+  readonly desired: WantedAuth;
   readonly passwords: ReadonlyMap<string, string>;
-  /** Credentials that match are noted here. */
+  /** Credentials that match are added to this cache. */
   readonly known: KnownCredentials;
 };
 
 /**
- * etcd's users and roles, compared with the declared ones. It takes two calls, one for each declared role and user,
- * and one for each user whose credentials are not known yet.
+ * Reads etcd's users and roles and compares them with the desired ones. This takes two calls, plus one for each
+ * declared role and user, plus one for each user whose credentials are not verified yet.
  */
-export async function lookAtAuth(look: LookAtAuth, signal: AbortSignal): Promise<Answer<ObservedAuth>> {
-  const { api, clientUrl, enabled, wanted } = look;
-  const roles = await api.roles(clientUrl, new Set(wanted.roles.map(({ name }) => name)), signal);
+export async function lookAtAuth(
+  options: ObserveAuthOptions,
+  signal: AbortSignal,
+): Promise<Answer<ObservedAuth>> {
+  const { api, clientUrl, enabled, desired } = options;
+  const roles = await api.roles(clientUrl, new Set(desired.roles.map(({ name }) => name)), signal);
   if (roles.kind === 'unknown') {
     return roles;
   }
-  const listed = await api.users(clientUrl, new Set(wanted.users.map(({ name }) => name)), signal);
+  const listed = await api.users(clientUrl, new Set(desired.users.map(({ name }) => name)), signal);
   if (listed.kind === 'unknown') {
     return listed;
   }
   const users = new Map<string, ObservedUser>();
   for (const [name, granted] of listed.value) {
-    const user = wanted.users.find((each) => each.name === name);
-    const credentials = user === undefined ? AS_WANTED : await credentialsOf(look, user, signal);
+    const user = desired.users.find((each) => each.name === name);
+    const credentials = user === undefined ? MATCHES : await checkCredentials(options, user, signal);
     if (credentials.kind === 'unknown') {
       return credentials;
     }
@@ -42,36 +45,36 @@ export async function lookAtAuth(look: LookAtAuth, signal: AbortSignal): Promise
   return { kind: 'answered', value: { enabled, roles: roles.value, users } };
 }
 
-const AS_WANTED: Answer<CredentialsVerdict> = { kind: 'answered', value: 'as-wanted' };
+const MATCHES: Answer<CredentialsVerdict> = { kind: 'answered', value: 'matches' };
 
-async function credentialsOf(
-  { api, clientUrl, enabled, passwords, known }: LookAtAuth,
+async function checkCredentials(
+  { api, clientUrl, enabled, passwords, known }: ObserveAuthOptions,
   { name, credentials }: WantedUser,
   signal: AbortSignal,
 ): Promise<Answer<CredentialsVerdict>> {
   const password = passwords.get(name);
   if (credentials === 'withheld' || known.has(name, password)) {
-    return AS_WANTED;
+    return MATCHES;
   }
   if (!enabled) {
     return { kind: 'answered', value: 'unchecked' };
   }
-  // For a user without a password etcd answers the same to any password, so a random one will do.
+  // For a user without a password, etcd gives the same response to any password, so a random one is enough.
   const answer = await api.checkPassword(clientUrl, name, password ?? newPassword(), signal);
   if (answer.kind === 'unknown') {
     return answer;
   }
   const verdict = VERDICTS[credentials][answer.value];
-  if (verdict === 'as-wanted') {
-    known.note(name, password);
+  if (verdict === 'matches') {
+    known.record(name, password);
   }
   return { kind: 'answered', value: verdict };
 }
 
-/** What etcd's answer means for a user who shall have a password, and for one who shall have none. */
+/** Maps etcd's response to a verdict, for users that should have a password and for users that should not. */
 const VERDICTS: Readonly<
   Record<'password' | 'certificate', Readonly<Record<PasswordVerdict, CredentialsVerdict>>>
 > = {
-  password: { right: 'as-wanted', wrong: 'other-password', 'no-password': 'other-kind' },
-  certificate: { right: 'other-kind', wrong: 'other-kind', 'no-password': 'as-wanted' },
+  password: { right: 'matches', wrong: 'other-password', 'no-password': 'other-kind' },
+  certificate: { right: 'other-kind', wrong: 'other-kind', 'no-password': 'matches' },
 };

@@ -1,15 +1,15 @@
 /**
- * The changes that make etcd's users and roles as declared. If only the first of them are made, a new plan has the
- * rest.
+ * Plans the changes that make etcd's users and roles match the spec. If a plan is interrupted, the next plan contains
+ * the remaining changes.
  */
 import { type AuthChange, type EtcdRole, type Permission, ROOT } from '../../model/etcd-auth.ts';
 import { rangeName, type WantedAuth, type WantedUser } from './wanted-auth.ts';
 
 /**
- * `other-kind`: has a password and shall have none, or the other way round, which etcd cannot change. `unchecked`:
- * cannot be checked before authentication is on.
+ * `other-kind`: the user has a password but should have none, or the reverse. etcd cannot change this in place.
+ * `unchecked`: the password cannot be checked while authentication is disabled.
  */
-export type CredentialsVerdict = 'as-wanted' | 'other-password' | 'other-kind' | 'unchecked';
+export type CredentialsVerdict = 'matches' | 'other-password' | 'other-kind' | 'unchecked';
 
 export type ObservedUser = {
   /** Undefined for a user that is not declared. */
@@ -19,77 +19,86 @@ export type ObservedUser = {
 
 export type ObservedAuth = {
   readonly enabled: boolean;
-  /** Permissions are undefined for a role that is not declared. */
+  /** The permissions of each role. They are undefined for a role that is not declared. */
   readonly roles: ReadonlyMap<string, readonly Permission[] | undefined>;
   readonly users: ReadonlyMap<string, ObservedUser>;
 };
 
 /**
- * The order matters. Users that are not declared are deleted first, so that they gain nothing from changes of roles.
- * Roles are made before they are granted, and deleted last. Authentication is enabled at the end. The role `root` is
- * built into etcd and may do everything. The user root is never deleted, not even to be made again, since nobody else
- * could repair anything.
+ * Returns the changes in the order in which they must be applied. Undeclared users are deleted first, so that they gain
+ * nothing from role changes. Roles are created before they are granted, and deleted last. Authentication is enabled at
+ * the end.
+ *
+ * The `root` role is built into etcd and has all permissions. The root user is never deleted, not even to be
+ * re-created, because no other user could repair anything.
  */
 export function planAuth(
   { roles, users, unmanaged }: WantedAuth,
   observed: ObservedAuth,
 ): readonly AuthChange[] {
-  const others = unmanaged === 'Remove' ? observed : NOBODY;
+  const rest = unmanaged === 'Remove' ? observed : NO_USERS_OR_ROLES;
   return [
-    ...surplusOf(others.users, users).map((user) => ({ kind: 'delete-user', user }) as const),
+    ...undeclaredNames(rest.users, users).map((user) => ({ kind: 'delete-user', user }) as const),
     ...roles.flatMap((role) => changesOfRole(role, observed)),
     ...users.flatMap((user) => changesOfUser(user, observed)),
-    ...surplusOf(others.roles, roles).map((role) => ({ kind: 'delete-role', role }) as const),
+    ...undeclaredNames(rest.roles, roles).map((role) => ({ kind: 'delete-role', role }) as const),
     ...(observed.enabled ? [] : [{ kind: 'enable' } as const]),
   ];
 }
 
-const NOBODY: Pick<ObservedAuth, 'roles' | 'users'> = { roles: new Map(), users: new Map() };
+const NO_USERS_OR_ROLES: Pick<ObservedAuth, 'roles' | 'users'> = { roles: new Map(), users: new Map() };
 
-function surplusOf(
+function undeclaredNames(
   observed: ReadonlyMap<string, unknown>,
-  wanted: readonly { readonly name: string }[],
+  desired: readonly { readonly name: string }[],
 ): readonly string[] {
-  const names = new Set([ROOT, ...wanted.map(({ name }) => name)]);
+  const names = new Set([ROOT, ...desired.map(({ name }) => name)]);
   return [...observed.keys()].filter((name) => !names.has(name));
 }
 
 function changesOfRole({ name: role, permissions }: EtcdRole, observed: ObservedAuth): readonly AuthChange[] {
-  const isThere = observed.roles.has(role);
-  const had = observed.roles.get(role) ?? [];
-  const wanted = new Set(permissions.map(rangeName));
+  const exists = observed.roles.has(role);
+  const current = observed.roles.get(role) ?? [];
+  const desired = new Set(permissions.map(rangeName));
   const surplus = new Map(
-    had.filter((each) => !wanted.has(rangeName(each))).map((each) => [rangeName(each), each]),
+    current.filter((each) => !desired.has(rangeName(each))).map((each) => [rangeName(each), each]),
   );
   return [
-    ...(isThere ? [] : [{ kind: 'add-role', role } as const]),
-    // First, while their keys are still the only ones: see `isReplaced`.
-    ...permissions.filter((each) => isReplaced(each, had)).map((each) => granting(role, each)),
-    ...permissions.filter((each) => !isReplaced(each, had)).flatMap((each) => grantedAnew(role, each, had)),
-    ...[...surplus.values()].map((each) => revoking(role, each)),
+    ...(exists ? [] : [{ kind: 'add-role', role } as const]),
+    // In-place updates come first, while each of their keys still has only one permission. See `isReplaced`.
+    ...permissions.filter((each) => isReplaced(each, current)).map((each) => grantPermission(role, each)),
+    ...permissions
+      .filter((each) => !isReplaced(each, current))
+      .flatMap((each) => regrantChanges(role, each, current)),
+    ...[...surplus.values()].map((each) => revokePermission(role, each)),
   ];
 }
 
 /**
- * Whether granting gives the range another access in place. etcd looks at the first permission of that key alone, and
- * where that is of another range adds a second one of this range, which leaves the first in force (3.5–3.7).
+ * Returns whether a grant updates the access of the range in place. etcd checks only the first permission with the same
+ * key. If that permission has another range, etcd adds a duplicate for this range, and the old access stays in effect
+ * (3.5–3.7).
  */
-function isReplaced(wanted: Permission, had: readonly Permission[]): boolean {
-  const [only, ...others] = had.filter(({ key }) => key === wanted.key);
+function isReplaced(desired: Permission, current: readonly Permission[]): boolean {
+  const [only, ...rest] = current.filter(({ key }) => key === desired.key);
   return (
     only !== undefined &&
-    others.length === 0 &&
-    rangeName(only) === rangeName(wanted) &&
-    only.access !== wanted.access
+    rest.length === 0 &&
+    rangeName(only) === rangeName(desired) &&
+    only.access !== desired.access
   );
 }
 
-function grantedAnew(role: string, wanted: Permission, had: readonly Permission[]): readonly AuthChange[] {
-  const same = had.filter((each) => rangeName(each) === rangeName(wanted));
-  if (same.length === 1 && same[0]?.access === wanted.access) {
+function regrantChanges(
+  role: string,
+  desired: Permission,
+  current: readonly Permission[],
+): readonly AuthChange[] {
+  const same = current.filter((each) => rangeName(each) === rangeName(desired));
+  if (same.length === 1 && same[0]?.access === desired.access) {
     return [];
   }
-  return [...(same.length === 0 ? [] : [revoking(role, wanted)]), granting(role, wanted)];
+  return [...(same.length === 0 ? [] : [revokePermission(role, desired)]), grantPermission(role, desired)];
 }
 
 function changesOfUser(
@@ -100,39 +109,41 @@ function changesOfUser(
   if (known === undefined && credentials === 'withheld' && user !== ROOT) {
     return [];
   }
-  const isMadeAnew = known !== undefined && user !== ROOT && isToBeMadeAnew(known, credentials);
-  const isAdded = known === undefined || isMadeAnew;
-  const had = new Set(isAdded ? [] : known.roles);
+  const isRecreated = known !== undefined && user !== ROOT && needsRecreation(known, credentials);
+  const isAdded = known === undefined || isRecreated;
+  const current = new Set(isAdded ? [] : known.roles);
   return [
-    ...(isMadeAnew ? [{ kind: 'delete-user', user } as const] : []),
+    ...(isRecreated ? [{ kind: 'delete-user', user } as const] : []),
     ...(isAdded ? [{ kind: 'add-user', user } as const] : []),
-    ...(!isAdded && isPasswordChanged(known, credentials)
+    ...(!isAdded && needsPasswordChange(known, credentials)
       ? [{ kind: 'change-password', user } as const]
       : []),
-    ...roles.filter((role) => !had.has(role)).map((role) => ({ kind: 'grant-role', user, role }) as const),
-    ...[...had]
+    ...roles
+      .filter((role) => !current.has(role))
+      .map((role) => ({ kind: 'grant-role', user, role }) as const),
+    ...[...current]
       .filter((role) => !roles.includes(role))
       .map((role) => ({ kind: 'revoke-role', user, role }) as const),
   ];
 }
 
 /**
- * Whether the user has to be deleted and added again. Passwords cannot be checked before authentication is on, and an
- * old one must not be valid from then on.
+ * Returns whether the user must be deleted and added again. Passwords cannot be checked while authentication is
+ * disabled, and an old password must not be valid once it is enabled.
  */
-function isToBeMadeAnew({ credentials }: ObservedUser, wanted: WantedUser['credentials']): boolean {
-  return wanted !== 'withheld' && (credentials === 'other-kind' || credentials === 'unchecked');
+function needsRecreation({ credentials }: ObservedUser, desired: WantedUser['credentials']): boolean {
+  return desired !== 'withheld' && (credentials === 'other-kind' || credentials === 'unchecked');
 }
 
-/** An unchecked root gets its password again, since it is never deleted. */
-function isPasswordChanged({ credentials }: ObservedUser, wanted: WantedUser['credentials']): boolean {
-  return wanted === 'password' && (credentials === 'other-password' || credentials === 'unchecked');
+/** Returns whether the password must be set. This includes an unchecked root user, because root is never re-created. */
+function needsPasswordChange({ credentials }: ObservedUser, desired: WantedUser['credentials']): boolean {
+  return desired === 'password' && (credentials === 'other-password' || credentials === 'unchecked');
 }
 
-function granting(role: string, permission: Permission): AuthChange {
+function grantPermission(role: string, permission: Permission): AuthChange {
   return { kind: 'grant-permission', role, permission };
 }
 
-function revoking(role: string, { key, rangeEnd }: Permission): AuthChange {
+function revokePermission(role: string, { key, rangeEnd }: Permission): AuthChange {
   return { kind: 'revoke-permission', role, range: { key, rangeEnd } };
 }

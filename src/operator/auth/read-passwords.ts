@@ -1,4 +1,4 @@
-/** The passwords of a cluster's users, from Secrets that are read by name. */
+/** Reads the passwords of a cluster's users from Secrets, each of which is fetched by name. */
 import { isUtf8 } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
@@ -11,7 +11,7 @@ import { SECRET } from '../../resources/kinds.ts';
 import type { ObjectNames } from '../../resources/names.ts';
 import { ClusterSecrets, SecretsError, secretsFailureOf } from '../objects/cluster-secrets.ts';
 
-/** Why a user's password cannot be used, in a clause. */
+/** Why a user's password cannot be used. The message is a clause. */
 export type PasswordProblem = Problem<'SecretMissing' | 'PasswordUnusable'> & { readonly user: string };
 
 export type Passwords = {
@@ -23,36 +23,41 @@ export type PasswordsOf = {
   readonly namespace: string;
   readonly names: ObjectNames;
   readonly auth: AuthSpec;
-  /** Metadata of the Secret called `name`. */
+  /** Returns the metadata for the Secret `name`. */
   readonly metadataOf: (name: string) => AppliedMetadata;
 };
 
-/** Keys as in Secrets of type kubernetes.io/basic-auth. */
+/** The same keys as in Secrets of type kubernetes.io/basic-auth. */
 const PASSWORD_KEY = 'password';
 const USER_KEY = 'username';
-/** The limit of bcrypt, which etcd uses (3.5–3.7). */
+/** The limit of bcrypt, which etcd uses to hash passwords (3.5–3.7). */
 const PASSWORD_BYTES_MAX = 72;
-/** Gives 32 characters. */
+/** 24 bytes encode to 32 characters. */
 const RANDOM_BYTES = 24;
-/** A cluster can have 65 users, and the API server has other clients. */
-const READS_AT_ONCE = 8;
+/** Limits the load on the API server, because a cluster can have 65 users. */
+const CONCURRENT_READS_MAX = 8;
 
-/** @throws SecretsError if a Secret cannot be read, or the one for root belongs to somebody else */
+/** Reads all passwords. @throws SecretsError if a Secret cannot be read, or root's Secret belongs to another owner */
 export async function readPasswords(
   secrets: RecordKeeper,
   cluster: PasswordsOf,
   signal: AbortSignal,
 ): Promise<Passwords> {
   const { users = [], rootPasswordSecret } = cluster.auth;
-  const given = [{ name: ROOT, passwordSecret: rootPasswordSecret }, ...users].flatMap(
+  const references = [{ name: ROOT, passwordSecret: rootPasswordSecret }, ...users].flatMap(
     ({ name: user, passwordSecret }) =>
       passwordSecret === undefined ? [] : [{ user, secret: passwordSecret.name }],
   );
-  const held = await readAll(secrets, cluster.namespace, new Set(given.map(({ secret }) => secret)), signal);
+  const secretsByName = await readAll(
+    secrets,
+    cluster.namespace,
+    new Set(references.map(({ secret }) => secret)),
+    signal,
+  );
   const byUser = new Map<string, string>();
   const problems: PasswordProblem[] = [];
-  for (const { user, secret } of given) {
-    const found = passwordIn(held.get(secret), `Secret ${secret} (of user ${user})`);
+  for (const { user, secret } of references) {
+    const found = passwordIn(secretsByName.get(secret), `Secret ${secret} for user ${user}`);
     if (typeof found === 'string') {
       byUser.set(user, found);
     } else {
@@ -60,27 +65,27 @@ export async function readPasswords(
     }
   }
   if (rootPasswordSecret === undefined) {
-    byUser.set(ROOT, await ownRootPassword(secrets, cluster, signal));
+    byUser.set(ROOT, await ensureRootPassword(secrets, cluster, signal));
   }
   return { byUser, problems };
 }
 
-/** A new random password. */
+/** Generates a random password. */
 export function newPassword(): string {
   return randomBytes(RANDOM_BYTES).toString('base64url');
 }
 
-/** The password in the Secret that the operator makes for root; a new one if there is none. */
-async function ownRootPassword(
+/** Returns the password in the operator-managed Secret for root, and generates one if there is none. */
+async function ensureRootPassword(
   secrets: RecordKeeper,
   { namespace, names, metadataOf }: PasswordsOf,
   signal: AbortSignal,
 ): Promise<string> {
   const own = new ClusterSecrets(secrets, { namespace, name: names.cluster });
   const before = await own.read(names.rootSecret, signal);
-  const kept = passwordIn(before, '');
-  if (typeof kept === 'string') {
-    return kept;
+  const stored = passwordIn(before, '');
+  if (typeof stored === 'string') {
+    return stored;
   }
   const password = newPassword();
   const data = { [USER_KEY]: base64Of(ROOT), [PASSWORD_KEY]: base64Of(password) };
@@ -99,7 +104,7 @@ async function readAll(
   const waiting = [...names];
   while (waiting.length > 0) {
     await Promise.all(
-      waiting.splice(0, READS_AT_ONCE).map(async (name) => {
+      waiting.splice(0, CONCURRENT_READS_MAX).map(async (name) => {
         const outcome = await secrets.read(SECRET, { namespace, name }, signal);
         if (outcome.kind === 'done') {
           found.set(name, outcome.value);
@@ -112,7 +117,7 @@ async function readAll(
   return found;
 }
 
-/** Exactly as it is stored, including a line feed at its end. */
+/** Returns the password exactly as it is stored, including any trailing newline. */
 function passwordIn(secret: LiveObject | undefined, what: string): string | Omit<PasswordProblem, 'user'> {
   if (secret === undefined) {
     return { reason: 'SecretMissing', message: `${what} does not exist` };
@@ -121,7 +126,7 @@ function passwordIn(secret: LiveObject | undefined, what: string): string | Omit
   const value: unknown =
     typeof data === 'object' && data !== null ? Reflect.get(data, PASSWORD_KEY) : undefined;
   if (typeof value !== 'string') {
-    return { reason: 'SecretMissing', message: `${what} has no key ${PASSWORD_KEY}` };
+    return { reason: 'SecretMissing', message: `${what} has no key "${PASSWORD_KEY}"` };
   }
   const bytes = Buffer.from(value, 'base64');
   const why = whyUnusable(bytes);
@@ -133,9 +138,9 @@ function whyUnusable(bytes: Buffer): string | undefined {
     return 'has an empty password';
   }
   if (bytes.length > PASSWORD_BYTES_MAX) {
-    return `has a password of ${bytes.length} bytes, and etcd takes ${PASSWORD_BYTES_MAX} at most`;
+    return `has a password of ${bytes.length} bytes, but etcd allows at most ${PASSWORD_BYTES_MAX}`;
   }
-  return isUtf8(bytes) ? undefined : 'has a password that is no text in UTF-8';
+  return isUtf8(bytes) ? undefined : 'has a password that is not valid UTF-8';
 }
 
 function base64Of(text: string): string {

@@ -1,4 +1,4 @@
-/** Looks at the users and roles of one cluster's etcd, and makes them as declared. */
+/** Reads the users and roles of one cluster's etcd, and changes them to match the spec. */
 
 import type { AuthApi, AuthStatus } from '../../adapters/etcd/auth-api.ts';
 import type { Answer } from '../../adapters/etcd/member-api.ts';
@@ -14,110 +14,119 @@ export type AuthVisit = {
   readonly api: AuthApi;
   /** URLs of healthy voters, the leader's first. */
   readonly clientUrls: readonly string[];
-  /** The declaration; undefined if authentication is to be off. */
+  /** Undefined if authentication should be disabled. */
   readonly auth: AuthSpec | undefined;
   readonly passwords: Passwords;
-  /** Whether authentication may be enabled where it is off. */
+  /** Whether authentication may be enabled if it is disabled. */
   readonly mayEnable: boolean;
-  readonly memory: AuthMemory;
+  readonly cache: AuthMemory;
   /** Called after each change. */
-  readonly onChange: (change: AuthChange) => void;
+  readonly onChange: (applyChanges: AuthChange) => void;
 };
 
 export type VisitEnd =
   | { readonly kind: 'off' }
-  /** Users and roles are as declared. */
+  /** Authentication is enabled, and users and roles match the spec. */
   | { readonly kind: 'on'; readonly rootHasNoPassword: boolean }
-  /** It is off, and must not be enabled yet. */
+  /** Authentication is disabled and must not be enabled yet. */
   | { readonly kind: 'held' }
   /** More changes are needed. */
   | { readonly kind: 'unfinished' }
   | { readonly kind: 'unanswered'; readonly why: string };
 
-/** The first round makes the changes, and the second finds nothing left to do. */
+/** The first round applies the changes, and the second confirms that none are left. */
 const ROUNDS_MAX = 2;
-/** In one round. A cluster may have 64 roles of 64 permissions each, and a worker has other clusters to reconcile. */
+/**
+ * The limit for one round. A cluster may have 64 roles with 64 permissions each, and a worker has other clusters to
+ * reconcile.
+ */
 const CHANGES_MAX = 200;
-/** All members give the same answer. If three do not answer, the rest will not help. */
-const MEMBERS_ASKED_MAX = 3;
+/** All members give the same response. If three do not respond, trying the rest does not help. */
+const MEMBERS_TRIED_MAX = 3;
 
-export async function visitAuth(visit: AuthVisit, signal: AbortSignal): Promise<VisitEnd> {
+export async function visitAuth(options: AuthVisit, signal: AbortSignal): Promise<VisitEnd> {
   for (let round = 0; round < ROUNDS_MAX; round++) {
-    const found = await firstAnswer(visit, signal);
-    const end = found.kind === 'unknown' ? unanswered(found.why) : await settle(visit, found.value, signal);
-    if (end.kind !== 'unfinished') {
-      return end;
+    const found = await findRespondingMember(options, signal);
+    const outcome =
+      found.kind === 'unknown' ? unanswered(found.why) : await syncOnce(options, found.value, signal);
+    if (outcome.kind !== 'unfinished') {
+      return outcome;
     }
   }
   return { kind: 'unfinished' };
 }
 
-type Asked = { readonly clientUrl: string; readonly status: AuthStatus };
+type MemberStatus = { readonly clientUrl: string; readonly status: AuthStatus };
 
-async function firstAnswer(
-  { api, clientUrls, memory }: AuthVisit,
+async function findRespondingMember(
+  { api, clientUrls, cache }: AuthVisit,
   signal: AbortSignal,
-): Promise<Answer<Asked>> {
-  let why = 'no member serves';
-  for (const clientUrl of clientUrls.slice(0, MEMBERS_ASKED_MAX)) {
+): Promise<Answer<MemberStatus>> {
+  let why = 'no member is serving clients';
+  for (const clientUrl of clientUrls.slice(0, MEMBERS_TRIED_MAX)) {
     const answer = await api.status(clientUrl, signal);
-    if (answer.kind === 'answered' && answer.value.clusterId === memory.clusterId) {
+    if (answer.kind === 'answered' && answer.value.clusterId === cache.clusterId) {
       return { kind: 'answered', value: { clientUrl, status: answer.value } };
     }
-    why = answer.kind === 'unknown' ? answer.why : `cluster ${answer.value.clusterId} answers in its place`;
+    why =
+      answer.kind === 'unknown'
+        ? answer.why
+        : `the response came from another etcd cluster, with ID ${answer.value.clusterId}`;
   }
   return { kind: 'unknown', why };
 }
 
-/** Returns `unfinished` after any change. */
-async function settle(visit: AuthVisit, asked: Asked, signal: AbortSignal): Promise<VisitEnd> {
-  const { auth, memory, mayEnable, passwords } = visit;
-  const { clientUrl, status } = asked;
-  const madeAfterAll = memory.takeUp(status);
-  if (madeAfterAll !== undefined) {
-    visit.onChange(madeAfterAll);
+/** Runs one round. Returns `unfinished` after any change. */
+async function syncOnce(options: AuthVisit, member: MemberStatus, signal: AbortSignal): Promise<VisitEnd> {
+  const { auth, cache, mayEnable, passwords } = options;
+  const { clientUrl, status } = member;
+  const confirmed = cache.updateFrom(status);
+  if (confirmed !== undefined) {
+    options.onChange(confirmed);
   }
   if (auth === undefined) {
-    return status.enabled ? change(visit, clientUrl, [{ kind: 'disable' }], signal) : { kind: 'off' };
+    return status.enabled ? applyChanges(options, clientUrl, [{ kind: 'disable' }], signal) : { kind: 'off' };
   }
   if (!status.enabled && !mayEnable) {
     return { kind: 'held' };
   }
-  const wanted = wantedAuth(auth, new Set(passwords.problems.map(({ user }) => user)));
-  return status.enabled && memory.isSettled(JSON.stringify(wanted)) && isKnown(wanted, visit)
+  const desired = wantedAuth(auth, new Set(passwords.problems.map(({ user }) => user)));
+  return status.enabled &&
+    cache.isSettled(JSON.stringify(desired)) &&
+    areCredentialsVerified(desired, options)
     ? { kind: 'on', rootHasNoPassword: false }
-    : makeSo(visit, asked, wanted, signal);
+    : planAndApply(options, member, desired, signal);
 }
 
-async function makeSo(
-  visit: AuthVisit,
-  { clientUrl, status: { enabled } }: Asked,
-  wanted: WantedAuth,
+async function planAndApply(
+  options: AuthVisit,
+  { clientUrl, status: { enabled } }: MemberStatus,
+  desired: WantedAuth,
   signal: AbortSignal,
 ): Promise<VisitEnd> {
-  const { api, memory, passwords } = visit;
-  const look = { api, clientUrl, enabled, wanted, passwords: passwords.byUser, known: memory.known };
-  const observed = await lookAtAuth(look, signal);
+  const { api, cache, passwords } = options;
+  const query = { api, clientUrl, enabled, desired, passwords: passwords.byUser, known: cache.known };
+  const observed = await lookAtAuth(query, signal);
   if (observed.kind === 'unknown') {
     return unanswered(observed.why);
   }
-  const changes = planAuth(wanted, observed.value);
+  const changes = planAuth(desired, observed.value);
   if (changes.length > 0) {
-    return change(visit, clientUrl, changes, signal);
+    return applyChanges(options, clientUrl, changes, signal);
   }
-  memory.settle(JSON.stringify(wanted));
+  cache.settle(JSON.stringify(desired));
   return { kind: 'on', rootHasNoPassword: observed.value.users.get(ROOT)?.credentials === 'other-kind' };
 }
 
-function isKnown({ users }: WantedAuth, { memory, passwords }: AuthVisit): boolean {
+function areCredentialsVerified({ users }: WantedAuth, { cache, passwords }: AuthVisit): boolean {
   return users.every(
     ({ name, credentials }) =>
-      credentials === 'withheld' || memory.known.has(name, passwords.byUser.get(name)),
+      credentials === 'withheld' || cache.known.has(name, passwords.byUser.get(name)),
   );
 }
 
-async function change(
-  { api, memory, passwords, onChange }: AuthVisit,
+async function applyChanges(
+  { api, cache, passwords, onChange }: AuthVisit,
   clientUrl: string,
   changes: readonly AuthChange[],
   signal: AbortSignal,
@@ -126,16 +135,19 @@ async function change(
     const password = passwordFor(each, passwords);
     const answer = await api.change(clientUrl, each, password, signal);
     if (answer.kind === 'unknown') {
-      memory.noteUnanswered(each);
+      cache.recordUnconfirmed(each);
       return unanswered(answer.why);
     }
-    memory.note(each, password);
+    cache.record(each, password);
     onChange(each);
   }
   return { kind: 'unfinished' };
 }
 
-/** If root's password cannot be read, root gets a random one: etcd could not give it a password later. */
+/**
+ * Returns the password to send with a change. If root's password cannot be read, root gets a random one, because etcd
+ * cannot add a password later to a user that was created without one.
+ */
 function passwordFor(each: AuthChange, { byUser }: Passwords): string | undefined {
   if (each.kind !== 'add-user' && each.kind !== 'change-password') {
     return undefined;

@@ -1,26 +1,26 @@
-/** The declared users and roles, in etcd's own terms. */
+/** Converts the users and roles in the spec to etcd's representation. */
 import type { AuthPermission, AuthSpec } from '../../api/types/security-spec.ts';
 import { type EtcdRole, type KeyRange, type Permission, ROOT } from '../../model/etcd-auth.ts';
 
 export type WantedUser = {
   readonly name: string;
   readonly roles: readonly string[];
-  /** How the user logs in; `withheld`: by a password that cannot be read now. */
+  /** How the user authenticates. `withheld` means with a password that cannot be read at the moment. */
   readonly credentials: 'password' | 'certificate' | 'withheld';
 };
 
-/** The users and roles that shall exist, including root. */
+/** The users and roles that should exist, including root. */
 export type WantedAuth = {
   readonly roles: readonly EtcdRole[];
   readonly users: readonly WantedUser[];
-  /** What becomes of all others. */
+  /** What to do with users and roles that are not declared. */
   readonly unmanaged: 'Remove' | 'Keep';
 };
 
-/** How etcd's own client writes all keys (`WithPrefix` of an empty key, 3.5–3.7). */
+/** The range that etcd's own client uses for all keys (`WithPrefix` with an empty key, 3.5–3.7). */
 const ALL_KEYS: KeyRange = { key: '00', rangeEnd: '00' };
 
-/** What `auth` declares; `withheld` are users whose passwords cannot be read. */
+/** Returns the users and roles that the spec declares. `withheld` lists the users whose passwords cannot be read. */
 export function wantedAuth(
   { users = [], roles = [], unmanaged = 'Remove' }: AuthSpec,
   withheld: ReadonlySet<string>,
@@ -29,7 +29,7 @@ export function wantedAuth(
     withheld.has(name) ? 'withheld' : 'password';
   return {
     unmanaged,
-    roles: roles.map(({ name, permissions = [] }) => ({ name, permissions: merged(permissions) })),
+    roles: roles.map(({ name, permissions = [] }) => ({ name, permissions: mergePermissions(permissions) })),
     users: [
       { name: ROOT, roles: [ROOT], credentials: byPassword(ROOT) },
       ...users.map((user) => ({
@@ -41,8 +41,8 @@ export function wantedAuth(
   };
 }
 
-/** One permission for each range: Read and Write together are ReadWrite. */
-function merged(permissions: readonly AuthPermission[]): readonly Permission[] {
+/** Returns one permission for each range. Read and Write on the same range become ReadWrite. */
+function mergePermissions(permissions: readonly AuthPermission[]): readonly Permission[] {
   const byRange = new Map<string, Permission>();
   for (const each of permissions) {
     const range = rangeOf(each);
@@ -53,7 +53,7 @@ function merged(permissions: readonly AuthPermission[]): readonly Permission[] {
   return [...byRange.values()];
 }
 
-/** Equal for equal ranges only. */
+/** Returns a string that uniquely identifies the range. */
 export function rangeName({ key, rangeEnd }: KeyRange): string {
   return `${key} ${rangeEnd}`;
 }
@@ -64,7 +64,7 @@ function rangeOf({ key, prefix = false }: AuthPermission): KeyRange {
     return { key: bytes.toString('hex'), rangeEnd: '' };
   }
   const last = bytes.at(-1);
-  // UTF-8 has no byte 255, so the last byte can always be one more.
+  // UTF-8 never contains the byte 255, so the last byte can always be incremented.
   return last === undefined
     ? ALL_KEYS
     : { key: bytes.toString('hex'), rangeEnd: Buffer.of(...bytes.subarray(0, -1), last + 1).toString('hex') };

@@ -14,7 +14,7 @@ const aPermission: fc.Arbitrary<Permission> = fc.record({
   access: fc.constantFrom(...ACCESSES),
 });
 
-/** Whatever etcd can have of users and roles; authentication is on only where etcd would let it be. */
+/** Any state of etcd's users and roles. Authentication is enabled only if etcd would allow that. */
 export const aStore: fc.Arbitrary<FakeAuthStore> = fc
   .record({
     roles: fc.dictionary(fc.constantFrom(...ROLES, ROOT), fc.array(aPermission, { maxLength: 6 })),
@@ -36,14 +36,14 @@ export const aStore: fc.Arbitrary<FakeAuthStore> = fc
       );
     }
     for (const [name, user] of Object.entries(users)) {
-      const there = user.roles.filter((role) => role === ROOT || store.roles.has(role));
-      store.users.set(name, { ...user, roles: there.toSorted() });
+      const existing = user.roles.filter((role) => role === ROOT || store.roles.has(role));
+      store.users.set(name, { ...user, roles: existing.toSorted() });
     }
     store.enabled = enabled && store.users.get(ROOT)?.roles.includes(ROOT) === true;
     return store;
   });
 
-/** Any spec that keeps the rules: users have roles that are declared. */
+/** Any valid spec, in which users have only declared roles. */
 export const anAuthSpec: fc.Arbitrary<AuthSpec> = fc
   .uniqueArray(fc.constantFrom(...ROLES), { maxLength: 2 })
   .chain((names) =>
