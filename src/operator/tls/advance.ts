@@ -1,4 +1,7 @@
-/** The next step of a cluster's CAs: one of each kind at most, since all members have to show it before the next. */
+/**
+ * Advances a cluster's CA rotation and its switch to or from user-provided certificates. Each advances by at most one
+ * step, because all members must confirm a step before the next.
+ */
 import { type ClusterCa, withKeyOf } from './cluster-ca.ts';
 import { advanceTrust, type TrustWish } from './given-trust.ts';
 import type { Issuer } from './issuer.ts';
@@ -15,60 +18,63 @@ type AdvanceDeps = {
 };
 
 type AdvanceView = {
-  readonly stock: Stock;
-  readonly provided: Provided;
+  readonly storedSecrets: Stock;
+  readonly sourceResult: Provided;
   readonly members: MembersReport;
-  /** Whether the spec names a CA to sign with, even if that cannot be used now. */
-  readonly isCaGiven: boolean;
-  /** See `CertificatesOf`. */
+  /** Whether the spec names a signing CA, even if that CA cannot be used at the moment. */
+  readonly isCaProvided: boolean;
+  /** See `ClusterCertificateOptions`. */
   readonly request: string;
   readonly isRotated: boolean;
-  readonly isHeld: boolean;
+  readonly isRenewOnly: boolean;
   /** See `OwnCaView`. */
   readonly missingSinceMs: number | undefined;
 };
 
 export type Advanced = {
   readonly ca: ClusterCa;
-  /** `ca` as its Secret is to have it: a given key has its own. */
-  readonly kept: ClusterCa;
-  /** Whether the Secret has to be written. */
+  /** `ca` as it is written to its Secret: without a user-provided key, which stays in the user's Secret. */
+  readonly caToStore: ClusterCa;
+  /** Whether the CA Secret must be written. */
   readonly isToBeStored: boolean;
   readonly step: RotationStep;
   readonly trustStep: RotationStep;
-  readonly wish: TrustWish;
+  readonly trustOptions: TrustWish;
 };
 
 export async function advance(deps: AdvanceDeps, view: AdvanceView): Promise<Advanced> {
-  const { stock, provided, isCaGiven, isHeld, members, missingSinceMs } = view;
-  const pair = provided.kind === 'ca' ? provided.pair : undefined;
-  const known = stock.ca !== undefined && pair !== undefined ? withKeyOf(stock.ca, pair) : stock.ca;
+  const { storedSecrets, sourceResult, isCaProvided, isRenewOnly, members, missingSinceMs } = view;
+  const pair = sourceResult.kind === 'ca' ? sourceResult.pair : undefined;
+  const known =
+    storedSecrets.ca !== undefined && pair !== undefined
+      ? withKeyOf(storedSecrets.ca, pair)
+      : storedSecrets.ca;
   const own =
-    known !== undefined && isHeld
+    known !== undefined && isRenewOnly
       ? ({ ca: known, step: { kind: 'rest' } } as const)
       : await advanceOwn(deps, {
           ...view,
           stored: known,
-          given: pair ?? (isCaGiven ? 'unknown' : undefined),
+          provided: pair ?? (isCaProvided ? 'unknown' : undefined),
         });
-  const wish: TrustWish = {
+  const trustOptions: TrustWish = {
     nowMs: deps.nowMs(),
     ca: own.ca,
-    wanted: wantedOf(provided),
-    stored: storedSides(stock),
+    desired: desiredCertificatesOf(sourceResult),
+    stored: storedSides(storedSecrets),
     members,
-    isHeld,
+    isRenewOnly,
   };
-  const { ca, step: trustStep } = advanceTrust(wish);
-  // While a lost Secret may come back, nothing takes its place.
-  const isAwaited = missingSinceMs !== undefined && (isHeld || isSecretAwaited(own.step));
+  const { ca, step: trustStep } = advanceTrust(trustOptions);
+  // A missing Secret is not replaced while it may still be restored.
+  const isAwaited = missingSinceMs !== undefined && (isRenewOnly || isSecretAwaited(own.step));
   return {
     ca,
-    kept: withoutKeyOf(ca, pair?.certificate),
-    isToBeStored: ca !== known || (stock.caFrom !== 'secret' && !isAwaited),
+    caToStore: withoutKeyOf(ca, pair?.certificate),
+    isToBeStored: ca !== known || (storedSecrets.caFrom !== 'secret' && !isAwaited),
     step: own.step,
     trustStep,
-    wish: { ...wish, ca },
+    trustOptions: { ...trustOptions, ca },
   };
 }
 
@@ -76,10 +82,10 @@ function isSecretAwaited(step: RotationStep): boolean {
   return step.kind === 'rest' && step.waitingFor === 'Secret';
 }
 
-function wantedOf(provided: Provided): TrustWish['wanted'] {
-  switch (provided.kind) {
+function desiredCertificatesOf(sourceResult: Provided): TrustWish['desired'] {
+  switch (sourceResult.kind) {
     case 'given':
-      return provided;
+      return sourceResult;
     case 'unusable':
       return 'unknown';
     default:

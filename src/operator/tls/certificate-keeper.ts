@@ -1,5 +1,6 @@
 /**
- * Keeps the Secrets with the certificates of each cluster: issues, renews and rotates them, or takes over given ones.
+ * Reconciles the certificate Secrets of each cluster: issues, renews and rotates certificates, or copies user-provided
+ * ones.
  */
 
 import { keyOf } from '../../adapters/controller-runtime/cache/object-store.ts';
@@ -13,69 +14,69 @@ import type { Unusable } from './unusable.ts';
 
 export type Keeping = Kept | SecretsFailure | Unusable;
 
-type Settled = { readonly asked: string; readonly keeping: Kept };
+type CachedResult = { readonly inputKey: string; readonly outcome: Kept };
 
-const NOTHING_KNOWN: Memory = { ca: undefined, expiries: [], missingSinceMs: undefined };
+const EMPTY_CACHE: Memory = { ca: undefined, expiries: [], missingSinceMs: undefined };
 
 export class CertificateKeeper {
   readonly #deps: KeepSecretsDeps;
-  readonly #settled = new Map<string, Settled>();
-  readonly #memories = new Map<string, Memory>();
+  readonly #cachedResults = new Map<string, CachedResult>();
+  readonly #caches = new Map<string, Memory>();
 
   constructor(deps: KeepSecretsDeps) {
     this.#deps = deps;
   }
 
   /**
-   * Brings the Secrets of one cluster up to date, by one step of a rotation at most. Never throws. If nothing is left
-   * to do, it looks again after a while, or when a report or the spec changes.
+   * Updates the Secrets of one cluster, advancing a rotation by at most one step. Never throws. If nothing is left to
+   * do, the result is cached until `againAtMs`, or until an agent's report or the spec changes.
    */
   async keep(cluster: CertificatesOf, signal: AbortSignal): Promise<Keeping> {
     const key = keyOf(cluster.namespace, cluster.names.cluster);
-    const asked = questionOf(cluster);
-    const settled = this.#settled.get(key);
-    if (settled?.asked === asked && this.#deps.nowMs() < settled.keeping.againAtMs) {
-      return settled.keeping;
+    const inputKey = inputKeyOf(cluster);
+    const cached = this.#cachedResults.get(key);
+    if (cached?.inputKey === inputKey && this.#deps.nowMs() < cached.outcome.againAtMs) {
+      return cached.outcome;
     }
-    this.#settled.delete(key);
-    const keeping = await this.#tryToKeep(key, cluster, signal);
+    this.#cachedResults.delete(key);
+    const outcome = await this.#tryReconcile(key, cluster, signal);
     if (
-      keeping.kind === 'kept' &&
-      !isUnderWay(keeping.step, keeping.trustStep) &&
-      keeping.problem === undefined
+      outcome.kind === 'kept' &&
+      !isUnderWay(outcome.step, outcome.trustStep) &&
+      outcome.problem === undefined
     ) {
-      this.#settled.set(key, { asked, keeping });
+      this.#cachedResults.set(key, { inputKey, outcome });
     }
-    return keeping;
+    return outcome;
   }
 
-  /** Until when the certificates of a cluster are valid, by the last look that succeeded. */
+  /** Returns the expiry times of a cluster's certificates, as of the last successful reconcile. */
   expiriesOf(key: string): readonly Expiry[] {
-    return this.#memories.get(key)?.expiries ?? [];
+    return this.#caches.get(key)?.expiries ?? [];
   }
 
-  /** The cluster of `key` is gone. */
+  /** Drops the cached state of a deleted cluster. */
   forget(key: string): void {
-    this.#settled.delete(key);
-    this.#memories.delete(key);
+    this.#cachedResults.delete(key);
+    this.#caches.delete(key);
   }
 
-  async #tryToKeep(key: string, cluster: CertificatesOf, signal: AbortSignal): Promise<Keeping> {
+  async #tryReconcile(key: string, cluster: CertificatesOf, signal: AbortSignal): Promise<Keeping> {
     try {
-      const before = this.#memories.get(key) ?? NOTHING_KNOWN;
-      const { keeping, memory } = await keepSecrets(this.#deps, cluster, before, signal);
-      this.#memories.set(key, memory);
-      return keeping;
+      const before = this.#caches.get(key) ?? EMPTY_CACHE;
+      const { outcome, cache } = await keepSecrets(this.#deps, cluster, before, signal);
+      this.#caches.set(key, cache);
+      return outcome;
     } catch (error) {
       return error instanceof SecretsError ? error.failure : { kind: 'failed', why: errorText(error) };
     }
   }
 }
 
-/** Everything that the result depends on, except for the Secrets and the time. */
-function questionOf({ statuses, tls, users, hosts, request, isHeld, isInUse }: CertificatesOf): string {
-  const said = statuses.map((status) =>
+/** Returns a cache key of all inputs to the result, except for the Secrets and the time. */
+function inputKeyOf({ statuses, tls, users, hosts, request, isHeld, isInUse }: CertificatesOf): string {
+  const reported = statuses.map((status) =>
     status === undefined ? null : [status.peerUrl, status.certificates],
   );
-  return JSON.stringify([tls, users, hosts, request, isHeld, isInUse, said]);
+  return JSON.stringify([tls, users, hosts, request, isHeld, isInUse, reported]);
 }

@@ -14,36 +14,38 @@ export type CertificatesOf = {
   readonly namespace: string;
   readonly clusterDomain: string;
   readonly tls: TlsSpec;
-  /** Users of etcd who log in by certificate. */
+  /** The etcd users that authenticate with a certificate. */
   readonly users: readonly string[];
-  /** The value of the annotation by which a human asks for another CA. */
+  /** The value of the annotation that requests a CA rotation. */
   readonly request: string;
-  /** The DNS names of the members that shall exist. */
+  /** The DNS names of the desired members. */
   readonly hosts: readonly string[];
-  /** One for each Pod; undefined if there is no recent report of its agent. */
+  /** One entry for each Pod. An entry is undefined if that Pod's agent has not reported recently. */
   readonly statuses: readonly (AgentStatus | undefined)[];
-  /** Whether members run with certificates: none of them would know a CA that is made in place of a lost one. */
+  /** Whether members are running with certificates. If so, they would not trust a CA that replaces a lost one. */
   readonly isInUse: boolean;
-  /** Whether nothing is to be changed, as in a cluster that is paused. What there is gets renewed, and no more. */
+  /** Whether existing certificates are only renewed and nothing else is changed, as in a paused cluster. */
   readonly isHeld: boolean;
-  /** Metadata of the object called `name`. */
+  /** Returns the metadata for the object `name`. */
   readonly metadataOf: (name: string) => AppliedMetadata;
 };
 
 export type Kept = {
   readonly kind: 'kept';
   readonly ca: ClusterCa;
-  /** What agents show; undefined if there is none. */
+  /** The certificate that agents present, if there is one. */
   readonly agent: KeyPair | undefined;
-  /** SHA-256 of the CAs that each side has to trust, as hex. */
+  /** The SHA-256, in hex, of the CA bundle that each side must trust. */
   readonly trust: Readonly<Record<Side, string>>;
-  /** The rotation of the cluster's own CA, and the change to or from given certificates. */
+  /**
+   * `step` is the rotation of the cluster's own CA. `trustStep` is the switch to or from user-provided certificates.
+   */
   readonly step: RotationStep;
   readonly trustStep: RotationStep;
-  /** Why given certificates cannot be used; members keep the ones they have. */
+  /** Why user-provided certificates cannot be used. Members keep their current certificates. */
   readonly problem: Unusable['problem'] | undefined;
   readonly expiries: readonly Expiry[];
-  /** Usual names of Secrets that belong to somebody else, so that ours have others. */
+  /** The default Secret names that another owner has taken, so that the cluster's Secrets use fallback names. */
   readonly aside: readonly string[];
   readonly againAtMs: number;
 };

@@ -1,17 +1,17 @@
 import type { IssuerReference, TlsSpec } from '../../api/types/security-spec.ts';
 
-/** Who issues the certificates of members. Those of agents and users are always issued by the operator. */
+/** The issuer of member certificates. The operator always issues the certificates of agents and users. */
 export type CertificateSource =
   /** The operator, with its own CA. */
   | { readonly kind: 'own' }
-  /** The operator, with a CA from a Secret. */
+  /** The operator, with a user-provided CA from a Secret. */
   | { readonly kind: 'ca'; readonly caSecret: string }
-  /** Somebody else, who stores them in a Secret. */
+  /** An external issuer, whose certificates the user provides in a Secret. */
   | { readonly kind: 'secret'; readonly certificateSecret: string; readonly caSecret: string }
-  /** cert-manager. `caSecret` has its CAs if the issuer does not provide them. */
+  /** cert-manager. If the issuer does not provide its CAs, `caSecret` contains them. */
   | { readonly kind: 'issuer'; readonly issuer: IssuerReference; readonly caSecret: string | undefined };
 
-/** The source that a spec names. Combinations that the rules forbid are read in the safest way. */
+/** Returns the source that the spec selects. Invalid combinations of fields are interpreted in the safest way. */
 export function sourceOf({ certificateSecret, caSecret, issuerRef }: TlsSpec): CertificateSource {
   if (certificateSecret !== undefined && caSecret !== undefined) {
     return { kind: 'secret', certificateSecret, caSecret };

@@ -1,4 +1,4 @@
-/** The CAs of one cluster: its own, by which the operator signs, and given ones. */
+/** The CAs of one cluster: its own CA, which the operator signs with, and user-provided CAs. */
 
 import type { CertificateFacts, KeyPair } from '../../adapters/pki/certificate.ts';
 import { certificatesIn, isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
@@ -9,26 +9,27 @@ import type { CaFacts, StoredCa } from './plan-own-ca.ts';
 export type ClusterCa = {
   readonly current: KeyPair;
   readonly next: KeyPair | undefined;
-  /** Its certificate, with those above it. Its key is not kept. */
+  /** The certificate chain of the previous CA. Its key is not stored. */
   readonly previous: string | undefined;
   readonly sinceMs: number;
   readonly answered: string;
   /**
-   * What members trust if their certificates are given; undefined if all of them are signed by the cluster's own CA.
+   * What members trust if their certificates are user-provided. Undefined if the cluster's own CA signs all
+   * certificates.
    */
-  readonly given: GivenTrust | undefined;
+  readonly given: ProvidedTrust | undefined;
 };
 
-type GivenTrust = {
-  /** The given CAs, in PEM. */
+export type ProvidedTrust = {
+  /** The user-provided CAs, in PEM format. */
   readonly bundle: string;
-  /** Whether members also trust the cluster's own CA among each other, while they change from one to the other. */
+  /** Whether peers also trust the cluster's own CA, which they do while switching between the two. */
   readonly isWithOwn: boolean;
-  /** When this was last changed. */
+  /** The time of the last change. */
   readonly sinceMs: number;
 };
 
-/** The facts that a plan needs of the cluster's own CA. */
+/** Returns the facts about the cluster's own CAs that are needed to plan a rotation. */
 export function factsOf({ current, next, previous, sinceMs, answered }: ClusterCa): StoredCa {
   return {
     current: caFacts(current),
@@ -39,46 +40,46 @@ export function factsOf({ current, next, previous, sinceMs, answered }: ClusterC
   };
 }
 
-/** The CA that signs new certificates: the next one if the key of the current one is lost. */
+/** Returns the CA that signs new certificates. This is the next CA if the key of the current CA is lost. */
 export function signerOf({ current, next }: ClusterCa): KeyPair {
   return next !== undefined && !caFacts(current).canSign ? next : current;
 }
 
-/** Adds the key of a given CA, which stays in its own Secret only. */
-export function withKeyOf(ca: ClusterCa, given: KeyPair): ClusterCa {
+/** Adds the key of a user-provided CA, which is stored only in the user's Secret. */
+export function withKeyOf(ca: ClusterCa, provided: KeyPair): ClusterCa {
   const { current, next } = ca;
-  const fingerprint = readCertificate(given.certificate)?.fingerprint;
+  const fingerprint = readCertificate(provided.certificate)?.fingerprint;
   const filled = (pair: KeyPair): KeyPair =>
-    readCertificate(pair.certificate)?.fingerprint === fingerprint ? { ...pair, key: given.key } : pair;
+    readCertificate(pair.certificate)?.fingerprint === fingerprint ? { ...pair, key: provided.key } : pair;
   return { ...ca, current: filled(current), next: next === undefined ? undefined : filled(next) };
 }
 
 /**
- * The cluster's own CAs. Their order does not depend on which of them signs, so that the bundle does not change with
- * it.
+ * Returns the bundle of the cluster's own CAs. It is sorted, so that it does not change when another of them starts to
+ * sign.
  */
 export function ownBundleOf({ current, next, previous }: ClusterCa): string {
-  // Each with the CAs above it.
+  // Each CA includes its chain.
   return bundleOf(
     [current.certificate, next?.certificate, previous].flatMap((each) => certificatesIn(each ?? '')),
   );
 }
 
 /**
- * The CAs that the holder of a certificate has to trust. Certificates of clients are always signed by the cluster's
- * own CA, so that etcd accepts its agent even if members' certificates are given.
+ * Returns the CAs that one side of a member must trust. Client certificates are always signed by the cluster's own CA,
+ * so that etcd accepts its agent even if member certificates are user-provided.
  */
 export function trustBundleOf(ca: ClusterCa, side: Side): string {
-  const { given } = ca;
+  const { given: provided } = ca;
   const own = certificatesIn(ownBundleOf(ca));
-  const others = certificatesIn(given?.bundle ?? '');
+  const external = certificatesIn(provided?.bundle ?? '');
   switch (side) {
     case 'agent':
       return bundleOf(own);
     case 'client':
-      return bundleOf([...own, ...others]);
+      return bundleOf([...own, ...external]);
     case 'peer':
-      return bundleOf(given?.isWithOwn === false ? others : [...own, ...others]);
+      return bundleOf(provided?.isWithOwn === false ? external : [...own, ...external]);
   }
 }
 
@@ -86,7 +87,7 @@ function bundleOf(certificates: readonly string[]): string {
   return [...new Set(certificates)].toSorted().join('');
 }
 
-/** The facts that a plan needs of one CA. */
+/** Returns the facts about one CA that are needed to plan a rotation. */
 export function caFacts(pair: KeyPair): CaFacts {
   const facts: CertificateFacts | undefined = readCertificate(pair.certificate);
   return {

@@ -4,9 +4,9 @@ import { pairOf } from './secret-contents.ts';
 import type { Stock } from './stock.ts';
 
 /**
- * The domains of Kubernetes' DNS under which members are dialled. When `--cluster-domain` is corrected, or set wrong, those
- * that run go by their old names until they are replaced, and must not be silenced meanwhile. Who does not say what he
- * goes by goes by what his certificate is for.
+ * Returns the cluster DNS domains that member certificates must cover. If `--cluster-domain` changes, running members
+ * use their old names until they are replaced, and must stay reachable until then. A member that has not reported is
+ * assumed to use the names in the stored certificate.
  */
 export function domainsInUse(
   { names, namespace, clusterDomain, statuses, isInUse }: CertificatesOf,
@@ -15,16 +15,18 @@ export function domainsInUse(
   if (!isInUse) {
     return [clusterDomain];
   }
-  const behind = `.${names.peerService}.${namespace}.svc.`;
+  const infix = `.${names.peerService}.${namespace}.svc.`;
   const domainIn = (host: string): readonly string[] => {
-    const at = host.indexOf(behind);
-    return at < 0 ? [] : [host.slice(at + behind.length)];
+    const at = host.indexOf(infix);
+    return at < 0 ? [] : [host.slice(at + infix.length)];
   };
-  const said = statuses.flatMap((status) => (status === undefined ? [] : domainIn(hostIn(status.peerUrl))));
-  const shown = statuses.includes(undefined)
+  const reported = statuses.flatMap((status) =>
+    status === undefined ? [] : domainIn(hostIn(status.peerUrl)),
+  );
+  const inCertificate = statuses.includes(undefined)
     ? (readCertificate(pairOf(leaves.get('agent'))?.certificate ?? '')?.dnsNames ?? [])
     : [];
-  return [...new Set([clusterDomain, ...said, ...shown.flatMap(domainIn)])];
+  return [...new Set([clusterDomain, ...reported, ...inCertificate.flatMap(domainIn)])];
 }
 
 function hostIn(url: string): string {

@@ -1,6 +1,6 @@
 import type { LeafName } from '../../model/certificates.ts';
 
-/** Until when a certificate is valid. */
+/** The expiry time of a certificate. */
 export type Expiry = {
   readonly certificate: 'authority' | LeafName;
   readonly secret: string;

@@ -3,21 +3,21 @@ import { isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts
 import { isValidAt, validityText } from '../../adapters/pki/validity.ts';
 
 /**
- * Why the operator cannot sign with a given CA, and what to do, as the end of a sentence that begins with its Secret;
- * undefined if it can. Who trusts it needs none of the CAs above it.
+ * Returns why the operator cannot sign with a user-provided CA and what to do, or undefined if it can sign. The text
+ * continues a sentence that starts with the name of the Secret. An intermediate CA can be trusted without its chain.
  */
 export function caProblem(pair: KeyPair, nowMs: number): string | undefined {
   const facts = readCertificate(pair.certificate);
   if (facts === undefined) {
-    return 'has no certificate in ca.crt. Put the CA there, in PEM, and its key in tls.key.';
+    return 'has no certificate in ca.crt. Store the CA certificate in ca.crt, in PEM format, and its key in tls.key.';
   }
   if (!isKeyOf(pair.certificate, pair.key)) {
-    return 'has no key in tls.key that belongs to its CA, so no certificate can be signed. Add the key, or set certificateSecret beside caSecret.';
+    return 'has no key in tls.key that matches the CA, so the operator cannot sign certificates. Add the key, or set certificateSecret in addition to caSecret.';
   }
   if (!facts.isCa) {
-    return 'has a certificate that may not sign others (basic constraints). Store the certificate of a CA there.';
+    return 'contains a certificate that is not a CA (basic constraints). Store a CA certificate in this Secret.';
   }
   return isValidAt(facts, nowMs)
     ? undefined
-    : `has a CA that is valid only ${validityText(facts)}. Store a current one there.`;
+    : `contains a CA that is valid only ${validityText(facts)}. Replace it with a CA that is currently valid.`;
 }

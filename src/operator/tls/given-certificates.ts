@@ -1,4 +1,4 @@
-/** Certificates of members that somebody else issues, and whether members could use them. */
+/** Validates member certificates that the user or cert-manager provides. */
 import type { KeyPair, Usage } from '../../adapters/pki/certificate.ts';
 import {
   certificatesIn,
@@ -9,7 +9,7 @@ import {
 } from '../../adapters/pki/read-certificate.ts';
 import { isValidAt, validityText } from '../../adapters/pki/validity.ts';
 
-/** The sides of a member whose certificates can be given. */
+/** The sides of a member for which certificates can be provided. */
 export const GIVEN_SIDES = ['server', 'peer'] as const;
 
 export type GivenSide = (typeof GIVEN_SIDES)[number];
@@ -18,95 +18,95 @@ export type GivenSide = (typeof GIVEN_SIDES)[number];
 export type GivenCertificates = {
   readonly server: KeyPair;
   readonly peer: KeyPair;
-  /** PEM. */
+  /** In PEM format. */
   readonly ca: string;
 };
 
-/** What was found for one side. */
+/** The Secret contents that were read for one side. */
 export type GivenTexts = {
   readonly certificate: string;
   readonly key: string;
   readonly ca: string;
-  /** The Secrets that it comes from, for messages, such as `Secret own-tls`. */
+  /** The source Secrets as they appear in messages, such as `Secret own-tls`. */
   readonly certificateFrom: string;
   readonly caFrom: string;
-  /** Who writes them: what people do about a fault there differs. */
+  /** The advice for a problem, which depends on whether the user or cert-manager writes the Secrets. */
   readonly remedies: Remedies;
 };
 
-/** What to do, each as a sentence. */
+/** Sentences that say how to fix a problem. */
 type Remedies = {
-  /** About the certificate or its key. */
+  /** For a problem with the certificate or its key. */
   readonly certificate: string;
-  /** About the CAs that are trusted. */
+  /** For a problem with the trusted CAs. */
   readonly ca: string;
 };
 
-/** Where people keep both in Secrets of their own. */
+/** The advice for Secrets that the user manages. */
 export const OWN_SECRETS: Remedies = {
-  certificate: 'Store a certificate there, in PEM, with the key that was issued with it.',
-  ca: 'Put the CA there that signed the members’ certificates, in PEM.',
+  certificate: 'Store a valid certificate in tls.crt, in PEM format, and its key in tls.key.',
+  ca: 'Store the CA that signed the member certificates in ca.crt, in PEM format.',
 };
 
-type GivenNeed = {
+type Requirements = {
   /** The DNS names of the members. */
   readonly hosts: readonly string[];
   readonly usages: readonly Usage[];
   readonly nowMs: number;
 };
 
-type GivenFinding =
+type ValidationResult =
   | { readonly kind: 'usable'; readonly pair: KeyPair; readonly ca: string }
   | { readonly kind: 'unusable'; readonly why: string };
 
-/** Further names are only counted. */
-const NAMES_TOLD_MAX = 2;
+/** A message lists this many names and counts the rest. */
+const NAMES_LISTED_MAX = 2;
 
 /**
- * Checks whether members could use the certificate, before any of them gets it. etcd reads its files at every
- * handshake (3.5–3.7), so a certificate that does not work would cut off running members.
+ * Checks that members can use the certificate before any of them receives it. etcd reads its certificate files at every
+ * handshake (3.5–3.7), so a bad certificate would disconnect running members.
  */
-export function inspectGiven(given: GivenTexts, need: GivenNeed): GivenFinding {
-  const chain = certificatesIn(given.certificate).join('');
-  const ca = certificatesIn(given.ca).join('');
-  const why = problemOf({ ...given, certificate: chain, ca }, need);
+export function inspectGiven(provided: GivenTexts, requirements: Requirements): ValidationResult {
+  const chain = certificatesIn(provided.certificate).join('');
+  const ca = certificatesIn(provided.ca).join('');
+  const why = problemOf({ ...provided, certificate: chain, ca }, requirements);
   return why === undefined
-    ? { kind: 'usable', pair: { certificate: chain, key: given.key }, ca }
+    ? { kind: 'usable', pair: { certificate: chain, key: provided.key }, ca }
     : { kind: 'unusable', why };
 }
 
-function problemOf(given: GivenTexts, { hosts, usages, nowMs }: GivenNeed): string | undefined {
-  const { certificate, key, ca, certificateFrom, caFrom, remedies } = given;
+function problemOf(provided: GivenTexts, { hosts, usages, nowMs }: Requirements): string | undefined {
+  const { certificate, key, ca, certificateFrom, caFrom, remedies } = provided;
   const facts = readCertificate(certificate);
   if (facts === undefined) {
     return `${certificateFrom} has no certificate in tls.crt. ${remedies.certificate}`;
   }
   if (!isKeyOf(certificate, key)) {
-    return `tls.key of ${certificateFrom} is not the key of its tls.crt. ${remedies.certificate}`;
+    return `tls.key in ${certificateFrom} does not match its tls.crt. ${remedies.certificate}`;
   }
   if (!isValidAt(facts, nowMs)) {
-    return `The certificate of ${certificateFrom} is valid only ${validityText(facts)}. ${remedies.certificate}`;
+    return `The certificate in ${certificateFrom} is valid only ${validityText(facts)}. ${remedies.certificate}`;
   }
   if (ca === '') {
     return `${caFrom} has no certificate in ca.crt. ${remedies.ca}`;
   }
   if (!leadsTo(certificate, ca)) {
-    return `The certificate of ${certificateFrom} does not lead to a CA in ca.crt of ${caFrom}. ${remedies.ca}`;
+    return `The certificate in ${certificateFrom} does not chain to any CA in ca.crt of ${caFrom}. ${remedies.ca}`;
   }
   if (!leadsTo(validCertificatesIn(certificate, nowMs), validCertificatesIn(ca, nowMs))) {
-    return `The certificate of ${certificateFrom} was signed by a CA that has expired. ${remedies.ca}`;
+    return `The certificate in ${certificateFrom} was signed by a CA that has expired. ${remedies.ca}`;
   }
-  const unused = usages.filter((usage) => facts.usages.length > 0 && !facts.usages.includes(usage));
-  if (unused.length > 0) {
-    return `The certificate of ${certificateFrom} is not for ${unused.join(' and ')} authentication, which members need. Have it issued for both.`;
+  const missingUsages = usages.filter((usage) => facts.usages.length > 0 && !facts.usages.includes(usage));
+  if (missingUsages.length > 0) {
+    return `The certificate in ${certificateFrom} does not allow ${missingUsages.join(' and ')} authentication, which members need. Reissue it for both server and client authentication.`;
   }
   const missing = hosts.filter((host) => !facts.dnsNames.some((name) => covers(name, host)));
   return missing.length === 0
     ? undefined
-    : `The certificate of ${certificateFrom} is not for ${namesText(missing)}, so connections to these members would fail. Have it issued for these names, or for *.${afterFirstLabel(missing[0] ?? '')}.`;
+    : `The certificate in ${certificateFrom} is not valid for ${namesText(missing)}, so connections to these members would fail. Reissue it for these names, or for *.${afterFirstLabel(missing[0] ?? '')}.`;
 }
 
-/** RFC 6125, §6.4.3: a star stands for one label. */
+/** Returns whether `name` matches `host`. A wildcard matches exactly one label (RFC 6125, §6.4.3). */
 function covers(name: string, host: string): boolean {
   return (
     name.toLowerCase() === host.toLowerCase() ||
@@ -119,7 +119,7 @@ function afterFirstLabel(host: string): string {
 }
 
 function namesText(names: readonly string[]): string {
-  const rest = names.length - NAMES_TOLD_MAX;
-  const told = names.slice(0, NAMES_TOLD_MAX).join(', ');
-  return rest > 0 ? `${told} and ${rest} more` : told;
+  const rest = names.length - NAMES_LISTED_MAX;
+  const listed = names.slice(0, NAMES_LISTED_MAX).join(', ');
+  return rest > 0 ? `${listed} and ${rest} more` : listed;
 }

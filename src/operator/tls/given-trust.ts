@@ -1,126 +1,137 @@
 /**
- * Which CAs members trust, and which certificates they show each other, when certificates are given or no longer
- * given.
+ * Decides which CAs members trust and which certificates they present while switching to or from user-provided
+ * certificates.
  */
 import type { KeyPair } from '../../adapters/pki/certificate.ts';
 import { certificatesIn, isSignedBy, leadsTo, readCertificate } from '../../adapters/pki/read-certificate.ts';
-import { type ClusterCa, ownBundleOf } from './cluster-ca.ts';
+import { type ClusterCa, ownBundleOf, type ProvidedTrust } from './cluster-ca.ts';
 import { GIVEN_SIDES, type GivenCertificates, type GivenSide } from './given-certificates.ts';
 import { planTrust } from './plan-trust.ts';
 import type { MembersReport, RotationStep } from './rotation.ts';
 
-/** The certificates in the Secrets of members; undefined if there is none that works. */
+/** The certificates in the members' Secrets. An entry is undefined if there is no usable certificate. */
 export type StoredSides = Readonly<Record<GivenSide, KeyPair | undefined>>;
 
 /**
- * What members shall use in the end: given certificates, or their own. `unknown` if what is given cannot be used:
- * then they keep what they have.
+ * The certificates that members should end up with: user-provided or operator-issued. `unknown` means that the
+ * user-provided certificates cannot be used, so members keep their current ones.
  */
-type Wanted = { readonly kind: 'given'; readonly certificates: GivenCertificates } | 'own' | 'unknown';
+type DesiredCertificates =
+  | { readonly kind: 'given'; readonly certificates: GivenCertificates }
+  | 'own'
+  | 'unknown';
 
 export type TrustWish = {
   readonly nowMs: number;
   readonly ca: ClusterCa;
-  readonly wanted: Wanted;
+  readonly desired: DesiredCertificates;
   readonly stored: StoredSides;
   readonly members: MembersReport;
-  /** See `CertificatesOf`. */
-  readonly isHeld: boolean;
+  /** See `ClusterCertificateOptions`. */
+  readonly isRenewOnly: boolean;
 };
 
-/** Stands for the cluster's own CAs, which are rotated separately. */
+/** The placeholder for the cluster's own CAs, which are rotated separately. */
 const OWN = 'own';
 
-/** The CAs after the next step of the change, and that step. */
-export function advanceTrust(wish: TrustWish): {
+/** Returns the next step of the switch, and the CAs after that step. */
+export function advanceTrust(options: TrustWish): {
   readonly ca: ClusterCa;
   readonly step: RotationStep;
 } {
-  const { nowMs, ca, wanted, stored } = wish;
-  const { given } = ca;
-  if (wanted === 'unknown' || (wanted === 'own' && given === undefined)) {
+  const { nowMs, ca, desired, stored } = options;
+  const { given: provided } = ca;
+  if (desired === 'unknown' || (desired === 'own' && provided === undefined)) {
     return { ca, step: { kind: 'rest' } };
   }
   const hasNone = GIVEN_SIDES.every((side) => stored[side] === undefined);
   const step = planTrust({
     nowMs,
-    trusted: given === undefined && hasNone ? null : trustedNow(ca),
-    sinceMs: given?.sinceMs ?? 0,
-    wanted: wanted === 'own' ? [OWN] : fingerprintsOf(wanted.certificates.ca),
-    shown: {
-      isWanted: GIVEN_SIDES.every((side) => isWanted(wish, side)),
-      isOfSameCa: GIVEN_SIDES.every((side) => isOfSameCa(wish, side)),
+    trusted: provided === undefined && hasNone ? null : trustedNow(ca),
+    sinceMs: provided?.sinceMs ?? 0,
+    desired: desired === 'own' ? [OWN] : fingerprintsOf(desired.certificates.ca),
+    presented: {
+      isDesired: GIVEN_SIDES.every((side) => isDesired(options, side)),
+      isOfSameCa: GIVEN_SIDES.every((side) => sharesCa(options, side)),
     },
-    members: wish.members,
-    isHeld: wish.isHeld,
+    members: options.members,
+    isRenewOnly: options.isRenewOnly,
   });
-  const next = trustAfter(step, wish);
-  return { ca: next === given ? ca : { ...ca, given: next }, step };
+  const next = trustAfter(step, options);
+  return { ca: next === provided ? ca : { ...ca, given: next }, step };
 }
 
-/** The certificate for `side` after `step`: a given one, one that the operator issues, or the one that is stored. */
+/**
+ * Chooses the certificate for `side` after `step`: user-provided, operator-issued, or the one that is already stored.
+ */
 export function chooseLeaf(
-  { ca, wanted, stored }: TrustWish,
+  { ca, desired, stored }: TrustWish,
   step: RotationStep,
   side: GivenSide,
 ): KeyPair | 'own' | 'nothing' {
   const pair = stored[side];
   const isOwn = pair !== undefined && isSignedBy(pair.certificate, ownBundleOf(ca));
-  if (typeof wanted === 'object') {
+  if (typeof desired === 'object') {
     const isDue = step.kind === 'begin' || step.kind === 'show-new' || pair === undefined;
-    return isDue ? wanted.certificates[side] : isOwn ? 'own' : pair;
+    return isDue ? desired.certificates[side] : isOwn ? 'own' : pair;
   }
-  if (isOwn || (wanted === 'own' && (pair === undefined || step.kind === 'show-new'))) {
+  if (isOwn || (desired === 'own' && (pair === undefined || step.kind === 'show-new'))) {
     return 'own';
   }
   return pair ?? 'nothing';
 }
 
-function trustAfter(step: RotationStep, { nowMs, ca, wanted }: TrustWish): ClusterCa['given'] {
-  const { given } = ca;
-  const others = typeof wanted === 'object' ? wanted.certificates.ca : '';
+function trustAfter(step: RotationStep, { nowMs, ca, desired }: TrustWish): ProvidedTrust | undefined {
+  const { given: provided } = ca;
+  const external = typeof desired === 'object' ? desired.certificates.ca : '';
   switch (step.kind) {
     case 'begin':
-      return { bundle: others, isWithOwn: false, sinceMs: nowMs };
+      return { bundle: external, isWithOwn: false, sinceMs: nowMs };
     case 'trust-both':
       return {
-        bundle: union(given?.bundle ?? '', others),
-        isWithOwn: given === undefined || given.isWithOwn || wanted === 'own',
+        bundle: union(provided?.bundle ?? '', external),
+        isWithOwn: provided === undefined || provided.isWithOwn || desired === 'own',
         sinceMs: nowMs,
       };
     case 'show-new':
-      return given === undefined ? undefined : { ...given, sinceMs: nowMs };
+      return provided === undefined ? undefined : { ...provided, sinceMs: nowMs };
     case 'trust-new':
-      return wanted === 'own' ? undefined : { bundle: others, isWithOwn: false, sinceMs: nowMs };
+      return desired === 'own' ? undefined : { bundle: external, isWithOwn: false, sinceMs: nowMs };
     case 'rest':
-      return given;
+      return provided;
   }
 }
 
-function trustedNow({ given }: ClusterCa): readonly string[] {
-  return given === undefined ? [OWN] : [...fingerprintsOf(given.bundle), ...(given.isWithOwn ? [OWN] : [])];
+function trustedNow({ given: provided }: ClusterCa): readonly string[] {
+  return provided === undefined
+    ? [OWN]
+    : [...fingerprintsOf(provided.bundle), ...(provided.isWithOwn ? [OWN] : [])];
 }
 
-function isWanted({ ca, wanted, stored }: TrustWish, side: GivenSide): boolean {
+function isDesired({ ca, desired, stored }: TrustWish, side: GivenSide): boolean {
   const pair = stored[side];
   if (pair === undefined) {
     return false;
   }
-  return typeof wanted === 'object'
-    ? pair.certificate === wanted.certificates[side].certificate && pair.key === wanted.certificates[side].key
+  return typeof desired === 'object'
+    ? pair.certificate === desired.certificates[side].certificate &&
+        pair.key === desired.certificates[side].key
     : isSignedBy(pair.certificate, ownBundleOf(ca));
 }
 
-/** If nothing is stored, no member can be cut off. */
-function isOfSameCa({ ca, wanted, stored }: TrustWish, side: GivenSide): boolean {
+/**
+ * Returns whether the stored and the desired certificate share a CA. Also true if nothing is stored, because no member
+ * can be disconnected then.
+ */
+function sharesCa({ ca, desired, stored }: TrustWish, side: GivenSide): boolean {
   const pair = stored[side];
   if (pair === undefined) {
     return true;
   }
   return (
-    typeof wanted === 'object' &&
+    typeof desired === 'object' &&
     certificatesIn(ca.given?.bundle ?? '').some(
-      (ca) => leadsTo(pair.certificate, ca) && leadsTo(wanted.certificates[side].certificate, ca),
+      (ca) => leadsTo(pair.certificate, ca) && leadsTo(desired.certificates[side].certificate, ca),
     )
   );
 }

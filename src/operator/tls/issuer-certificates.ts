@@ -1,4 +1,4 @@
-/** The requests to cert-manager (cert-manager.io/v1, since 1.0), and the Secrets that it answers with. */
+/** Builds cert-manager Certificates (cert-manager.io/v1, since 1.0) and the Secrets that cert-manager fills. */
 
 import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { IssuerReference } from '../../api/types/security-spec.ts';
@@ -29,14 +29,14 @@ type CertificateObject = AppliedObject & {
 };
 
 /**
- * Name of the Certificate and the Secret that cert-manager keeps for one side. Pods get another Secret, after the
- * certificate was checked.
+ * Returns the name of the cert-manager Certificate and Secret for one side. Pods mount a different Secret, which
+ * receives the certificate after validation.
  */
 export function issuedNameOf({ cluster }: ObjectNames, side: GivenSide): string {
   return `${cluster}-${side}-issued`;
 }
 
-/** The Certificate for `wish`, with the same names and lifetime as one that the operator would issue. */
+/** Builds a Certificate with the same names and lifetime as a certificate that the operator would issue. */
 export function certificateObject(
   metadata: AppliedMetadata,
   { request }: LeafWish,
@@ -65,18 +65,19 @@ export function certificateObject(
   };
 }
 
-/** By which cert-manager marks the Secrets that it has written. */
+/** cert-manager sets this annotation on the Secrets that it has written. */
 const CERTIFICATE_NAME_ANNOTATION = 'cert-manager.io/certificate-name';
 
-/** Whether a Secret was made for a Certificate of this cluster: by us, or by cert-manager at its request. */
+/** Returns whether the operator or cert-manager created the Secret for a Certificate of this cluster. */
 export function isIssuedInto(secret: LiveObject, { cluster }: ObjectNames): boolean {
   const { name, annotations = {} } = secret.metadata;
   return isOurs(secret, cluster) || annotations[CERTIFICATE_NAME_ANNOTATION] === name;
 }
 
 /**
- * An empty Secret that cert-manager fills. It is made here, since only who makes an object may name its owner
- * without the right to delete it (admission plugin OwnerReferencesPermissionEnforcement, as in OpenShift).
+ * Builds an empty Secret for cert-manager to fill. The operator creates the Secret itself, because adding an owner
+ * later requires permission to delete the object (admission plugin OwnerReferencesPermissionEnforcement, as in
+ * OpenShift).
  */
 export function secretToIssueInto(metadata: AppliedMetadata, certificate: LiveObject): KubeObject {
   return {
@@ -88,7 +89,7 @@ export function secretToIssueInto(metadata: AppliedMetadata, certificate: LiveOb
   };
 }
 
-/** `secret` with the Certificate as an owner; undefined if it is one. */
+/** Returns `secret` with the Certificate as an owner, or undefined if the Certificate already owns it. */
 export function ownedBy(secret: LiveObject, certificate: LiveObject): KubeObject | undefined {
   const { ownerReferences = [] } = secret.metadata;
   return ownerReferences.some(({ uid }) => uid === certificate.metadata.uid)
@@ -109,13 +110,16 @@ function ownerReferenceTo({ metadata: { name, uid } }: LiveObject) {
   return { apiVersion: CERTIFICATE.apiVersion, kind: CERTIFICATE.kind, name, uid };
 }
 
-/** What cert-manager says while it has not issued what is asked for now; undefined if it has, or says nothing. */
+/**
+ * Returns cert-manager's message while the current generation is not issued. Returns undefined if it is issued, or if
+ * there is no message.
+ */
 export function unreadyMessageOf({ metadata, status }: LiveObject): string | undefined {
   const conditions: unknown =
     typeof status === 'object' && status !== null && 'conditions' in status ? status.conditions : undefined;
   for (const condition of Array.isArray(conditions) ? conditions : []) {
-    const isOfNow = (condition?.observedGeneration ?? metadata.generation) === metadata.generation;
-    if (condition?.type === 'Ready' && typeof condition.message === 'string' && isOfNow) {
+    const isCurrent = (condition?.observedGeneration ?? metadata.generation) === metadata.generation;
+    if (condition?.type === 'Ready' && typeof condition.message === 'string' && isCurrent) {
       return condition.status === 'True' ? undefined : condition.message;
     }
   }

@@ -1,4 +1,4 @@
-/** Asks cert-manager for the certificates of members, and reads what it has issued. */
+/** Requests member certificates from cert-manager, and reads the issued certificates. */
 
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
@@ -24,21 +24,22 @@ type IssuerSource = Extract<CertificateSource, { kind: 'issuer' }>;
 
 type Issued = {
   readonly texts: Readonly<Record<GivenSide, GivenTexts>> | Unusable;
-  /** Why cert-manager will not issue the next ones, though there are some. */
+  /** Why cert-manager will not issue new certificates, although earlier ones exist. */
   readonly problem: Unusable['problem'] | undefined;
 };
 
 /**
- * What cert-manager has issued, also while it cannot be asked for more: it renews by itself. @throws SecretsError
+ * Reads the issued certificates, even if no new request can be made, because cert-manager renews them automatically.
+ * @throws SecretsError
  */
 export async function readIssued(
   deps: SourceReaderDeps,
   source: IssuerSource,
-  asker: SourceAsker,
+  request: SourceAsker,
   signal: AbortSignal,
 ): Promise<Issued> {
-  const server = await readSide(deps, source, 'server', asker, signal);
-  const peer = await readSide(deps, source, 'peer', asker, signal);
+  const server = await readSide(deps, source, 'server', request, signal);
+  const peer = await readSide(deps, source, 'peer', request, signal);
   const problem = server.problem ?? peer.problem;
   if ('kind' in server.texts) {
     return { texts: server.texts, problem };
@@ -57,16 +58,18 @@ async function readSide(
   deps: SourceReaderDeps,
   source: IssuerSource,
   side: GivenSide,
-  asker: SourceAsker,
+  request: SourceAsker,
   signal: AbortSignal,
 ): Promise<IssuedSide> {
   const { issuer, caSecret } = source;
-  const { name, secret } = await findSecret(deps, side, asker, signal);
-  const refused = asker.isHeld ? undefined : await ask(deps, source, { side, name, secret }, asker, signal);
+  const { name, secret } = await findSecret(deps, side, request, signal);
+  const rejection = request.isHeld
+    ? undefined
+    : await requestCertificate(deps, source, { side, name, secret }, request, signal);
   const issued = secret === undefined ? new Map<string, string>() : dataIn(secret);
-  const { namespace } = asker;
+  const { namespace } = request;
   if ((issued.get('tls.crt') ?? '') === '') {
-    return { texts: refused ?? pending(name, issuer.name, undefined), problem: undefined };
+    return { texts: rejection ?? pending(name, issuer.name, undefined), problem: undefined };
   }
   const trusted =
     caSecret === undefined ? secret : await readSecret(deps.secrets, { namespace, name: caSecret }, signal);
@@ -81,17 +84,20 @@ async function readSide(
     certificateFrom: `Secret ${name}`,
     caFrom: `Secret ${caSecret ?? name}`,
     remedies: {
-      certificate: `cert-manager writes this Secret: see what it says with kubectl --namespace ${namespace} describe certificate ${name}.`,
+      certificate: `This Secret is managed by cert-manager. To check the Certificate, run: kubectl --namespace ${namespace} describe certificate ${name}.`,
       ca:
         caSecret === undefined
-          ? `cert-manager writes this Secret, so put the CA of issuer ${issuer.name} into ca.crt of one of your own, and name that in spec.security.tls.caSecret beside issuerRef.`
-          : `Put the CA of issuer ${issuer.name} there, in PEM.`,
+          ? `This Secret is managed by cert-manager, so store the CA of issuer ${issuer.name} in ca.crt of your own Secret. Then set spec.security.tls.caSecret to that Secret, in addition to issuerRef.`
+          : `Store the CA of issuer ${issuer.name} in ca.crt, in PEM format.`,
     },
   };
-  return { texts, problem: refused?.problem };
+  return { texts, problem: rejection?.problem };
 }
 
-/** The Secret that cert-manager writes for one side. Whoever has another one of that name keeps it. */
+/**
+ * Finds the Secret that cert-manager writes for one side. If another owner has taken its name, the fallback name is
+ * used.
+ */
 async function findSecret(
   { secrets }: SourceReaderDeps,
   side: GivenSide,
@@ -107,32 +113,36 @@ async function findSecret(
   return { name, secret: await readSecret(secrets, { namespace, name }, signal) };
 }
 
-type Place = { readonly side: GivenSide; readonly name: string; readonly secret: LiveObject | undefined };
+type TargetSecret = {
+  readonly side: GivenSide;
+  readonly name: string;
+  readonly secret: LiveObject | undefined;
+};
 
-/** Why cert-manager does not issue; undefined if it does, or has. */
-async function ask(
+/** Applies the Certificate. Returns why it is not issued, or undefined if there is no problem. */
+async function requestCertificate(
   deps: SourceReaderDeps,
   { issuer }: IssuerSource,
-  { side, name, secret }: Place,
-  { wishes, metadataOf }: SourceAsker,
+  { side, name, secret }: TargetSecret,
+  { desiredLeaves, metadataOf }: SourceAsker,
   signal: AbortSignal,
 ): Promise<Unusable | undefined> {
-  const wish = wishes.find((each) => each.name === side);
-  if (wish === undefined) {
+  const leaf = desiredLeaves.find((each) => each.name === side);
+  if (leaf === undefined) {
     return undefined;
   }
   const metadata = metadataOf(name);
-  const outcome = await deps.writer.apply(CERTIFICATE, certificateObject(metadata, wish, issuer), signal);
+  const outcome = await deps.writer.apply(CERTIFICATE, certificateObject(metadata, leaf, issuer), signal);
   if (outcome.kind === 'not-found') {
     return because('IssuerUnavailable', NO_CERT_MANAGER);
   }
   if (outcome.kind !== 'done') {
     return because(
       'IssuerUnavailable',
-      `Certificate ${name} could not be requested from cert-manager: ${failureText(outcome)}`,
+      `Failed to request Certificate ${name} from cert-manager: ${failureText(outcome)}`,
     );
   }
-  // cert-manager leaves its Secrets behind, unless the Certificate owns them. Where that cannot be said, they stay.
+  // cert-manager leaves a Secret behind unless the Certificate owns it. If the owner cannot be set, the Secret remains.
   if (secret === undefined) {
     await deps.secrets.create(SECRET, secretToIssueInto(metadata, outcome.value), signal);
   } else {
@@ -144,12 +154,12 @@ async function ask(
 }
 
 const NO_CERT_MANAGER =
-  'spec.security.tls.issuerRef needs cert-manager, whose API (cert-manager.io/v1) this Kubernetes does not have. Install it, or use autoTLS or certificateSecret instead.';
+  'spec.security.tls.issuerRef requires cert-manager, but this Kubernetes cluster does not serve the cert-manager.io/v1 API. Install cert-manager, or use autoTLS or certificateSecret instead.';
 
 function pending(name: string, issuer: string, message: string | undefined): Unusable {
-  const said = message === undefined ? 'it gives no reason yet' : `it says: ${message}`;
+  const detail = message === undefined ? 'no reason is reported yet' : `cert-manager reports: ${message}`;
   return because(
     'IssuerPending',
-    `cert-manager has not issued Certificate ${name} by issuer ${issuer}; ${said}.`,
+    `Waiting for cert-manager to issue Certificate ${name} with issuer ${issuer}; ${detail}.`,
   );
 }

@@ -1,4 +1,7 @@
-/** One look at the Secrets with the certificates of a cluster: what is missing, old or not as wanted is written. */
+/**
+ * Reconciles the certificate Secrets of one cluster: writes each Secret that is missing, due for renewal, or not as
+ * desired.
+ */
 
 import type { ObjectWriter, RecordKeeper } from '../../adapters/kube/object-api.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
@@ -21,120 +24,130 @@ import { type LeafWish, wantedLeaves } from './wanted-leaves.ts';
 
 export type KeepSecretsDeps = {
   readonly secrets: RecordKeeper;
-  /** For requests to cert-manager. */
+  /** Applies cert-manager Certificates. */
   readonly writer: Pick<ObjectWriter, 'apply'>;
   readonly issuer: Issuer;
-  /** Wall clock, by which certificates are valid. */
+  /** The wall clock, which determines whether certificates are valid. */
   readonly nowMs: () => number;
   readonly random: () => number;
 };
 
-/** What is known of a cluster from the last look. Its Secrets say the same, as long as nobody deletes them. */
+/** The state from the last reconcile of a cluster. It matches the Secrets unless they were deleted. */
 export type Memory = {
-  /** As it is stored. */
+  /** The CAs as they were last stored. */
   readonly ca: ClusterCa | undefined;
   readonly expiries: readonly Expiry[];
   /** See `OwnCaView`. */
   readonly missingSinceMs: number | undefined;
 };
 
-/** What was found. */
-type Found = {
+/** The state that a reconcile reads before it writes anything. */
+type Observed = {
   readonly secrets: ClusterSecrets;
   readonly source: CertificateSource;
-  readonly provided: Provided;
-  readonly wishes: readonly LeafWish[];
-  readonly stock: Stock;
+  readonly sourceResult: Provided;
+  readonly desiredLeaves: readonly LeafWish[];
+  readonly storedSecrets: Stock;
 };
 
-/** Our own Secrets rarely change, and running members do not need them to be repaired at once. */
-const OWN_LOOK_MS = 600_000;
-/** Somebody who renews a given certificate waits for it to be used. */
-const GIVEN_LOOK_MS = 60_000;
-/** Time is one of the things that a rotation waits for, and it brings no event. */
-const UNDER_WAY_LOOK_MS = 10_000;
+/** Operator-issued Secrets rarely change, and running members do not need an immediate repair. */
+const OWN_POLL_MS = 600_000;
+/** Shorter, because a user who renews a certificate waits for it to take effect. */
+const PROVIDED_POLL_MS = 60_000;
+/** A rotation also waits for time to pass, which triggers no event. */
+const ROTATION_POLL_MS = 10_000;
 
-/** Returns what is to be remembered for the next look, too. @throws SecretsError */
+/** Returns the result, and the state to cache for the next reconcile. @throws SecretsError */
 export async function keepSecrets(
   deps: KeepSecretsDeps,
   cluster: CertificatesOf,
-  memory: Memory,
+  cache: Memory,
   signal: AbortSignal,
-): Promise<{ readonly keeping: Kept | Unusable; readonly memory: Memory }> {
-  const found = await look(deps, cluster, memory.ca, signal);
-  const { secrets, source, provided, stock, wishes } = found;
+): Promise<{ readonly outcome: Kept | Unusable; readonly cache: Memory }> {
+  const observed = await observeSecrets(deps, cluster, cache.ca, signal);
+  const { secrets, source, sourceResult, storedSecrets, desiredLeaves } = observed;
   const { tls, metadataOf, names } = cluster;
-  const unbegun = whyUnbegun(cluster, found);
-  if (unbegun !== undefined) {
-    return { keeping: unbegun, memory };
+  const blocker = whyCaCannotBeCreated(cluster, observed);
+  if (blocker !== undefined) {
+    return { outcome: blocker, cache };
   }
-  // Members without certificates wait for those that are given. Everything else is renewed all the same.
-  const isWaiting = provided.kind === 'unusable' && !hasAllSides(stock);
-  const isHeld = cluster.isHeld || isWaiting;
-  const isMissing = stock.ca !== undefined && stock.caFrom === 'leaves';
-  const missingSinceMs = isMissing ? (memory.missingSinceMs ?? deps.nowMs()) : undefined;
+  // Members without certificates wait for the user-provided ones. All other certificates are still renewed.
+  const isWaiting = sourceResult.kind === 'unusable' && !hasAllSides(storedSecrets);
+  const isRenewOnly = cluster.isHeld || isWaiting;
+  const isMissing = storedSecrets.ca !== undefined && storedSecrets.caFrom === 'leaves';
+  const missingSinceMs = isMissing ? (cache.missingSinceMs ?? deps.nowMs()) : undefined;
   const advanced = await advance(deps, {
-    stock,
-    provided,
-    members: reportOf(cluster.statuses, stock),
-    isCaGiven: source.kind === 'ca' && provided.kind !== 'own',
+    storedSecrets,
+    sourceResult,
+    members: reportOf(cluster.statuses, storedSecrets),
+    isCaProvided: source.kind === 'ca' && sourceResult.kind !== 'own',
     request: cluster.request,
     isRotated: tls.autoRotate !== false,
-    isHeld,
+    isRenewOnly,
     missingSinceMs,
   });
   if (advanced.isToBeStored) {
-    await secrets.write(stock.secret, caSecretOf(metadataOf(names.caSecret), advanced.kept), signal);
+    await secrets.write(
+      storedSecrets.secret,
+      caSecretOf(metadataOf(names.caSecret), advanced.caToStore),
+      signal,
+    );
   }
-  const leafDeps = { ...deps, secrets, tls, metadataOf, isHeld };
-  const leaves = await keepLeaves(leafDeps, { wishes, stock, ...advanced }, signal);
-  const kept = keptOf(deps, cluster, found, advanced, leaves);
-  const ca = isMissing && !advanced.isToBeStored ? undefined : advanced.kept;
+  const leafDeps = { ...deps, secrets, tls, metadataOf, isRenewOnly };
+  const leaves = await keepLeaves(leafDeps, { desiredLeaves, storedSecrets, ...advanced }, signal);
+  const result = resultOf(deps, cluster, observed, advanced, leaves);
+  const ca = isMissing && !advanced.isToBeStored ? undefined : advanced.caToStore;
   return {
-    keeping: isWaiting ? provided : kept,
-    memory: { ca, expiries: kept.expiries, missingSinceMs },
+    outcome: isWaiting ? sourceResult : result,
+    cache: { ca, expiries: result.expiries, missingSinceMs },
   };
 }
 
-async function look(
+async function observeSecrets(
   deps: KeepSecretsDeps,
   cluster: CertificatesOf,
-  remembered: ClusterCa | undefined,
+  cachedCa: ClusterCa | undefined,
   signal: AbortSignal,
-): Promise<Found> {
+): Promise<Observed> {
   const { names, namespace, clusterDomain, tls, users } = cluster;
-  const wishesIn = (domains: readonly string[]) => wantedLeaves(names, namespace, domains, tls, users);
+  const desiredLeavesIn = (domains: readonly string[]) => wantedLeaves(names, namespace, domains, tls, users);
   const uid = ownerUidOf({ metadata: cluster.metadataOf(names.caSecret) });
   const secrets = new ClusterSecrets(deps.secrets, { namespace, name: names.cluster, uid });
-  const stock = await takeStock(secrets, names, wishesIn([clusterDomain]), remembered, signal);
-  const wishes = wishesIn(domainsInUse(cluster, stock));
+  const storedSecrets = await takeStock(secrets, names, desiredLeavesIn([clusterDomain]), cachedCa, signal);
+  const desiredLeaves = desiredLeavesIn(domainsInUse(cluster, storedSecrets));
   const source = sourceOf(tls);
-  const provided = await readSource(deps, source, { ...cluster, wishes }, signal);
-  return { secrets, source, provided, wishes, stock };
+  const sourceResult = await readSource(deps, source, { ...cluster, desiredLeaves }, signal);
+  return { secrets, source, sourceResult, desiredLeaves, storedSecrets };
 }
 
-/** Why a cluster without a CA gets none now. */
-function whyUnbegun({ isInUse, isHeld, names, namespace }: CertificatesOf, { stock, provided }: Found) {
-  if (stock.ca !== undefined) {
+/** Returns why a cluster without a CA cannot get one now. */
+function whyCaCannotBeCreated(
+  { isInUse, isHeld, names, namespace }: CertificatesOf,
+  { storedSecrets, sourceResult }: Observed,
+) {
+  if (storedSecrets.ca !== undefined) {
     return undefined;
   }
   if (isInUse) {
-    // Every member would show certificates that no other one trusts, until all have started anew.
+    // With a new CA, members would present certificates that the others do not trust until all have restarted.
     return because(
       'SecretMissing',
-      `The Secrets with the CA and the certificates of this cluster are gone (${names.caSecret}, ${names.agentSecret} and others), and its members run on with what they have. Bring the Secrets back from a backup. Or have new ones made: they are once no member runs (never where storage.medium is Ephemeral, since the data goes with the Pods): kubectl --namespace ${namespace} delete pod --selector ${CLUSTER_LABEL}=${names.cluster}`,
+      `The CA and certificate Secrets of this cluster are missing (${names.caSecret}, ${names.agentSecret} and others). Members keep running with their current certificates. Restore the Secrets from a backup. Otherwise, delete all Pods; the operator creates new Secrets once no member is running (never do this if storage.medium is Ephemeral, because the data is deleted with the Pods): kubectl --namespace ${namespace} delete pod --selector ${CLUSTER_LABEL}=${names.cluster}`,
     );
   }
   if (isHeld) {
-    return because('SecretMissing', 'There are no certificates, and none are made while nothing is changed.');
+    return because(
+      'SecretMissing',
+      'The cluster has no certificates, and the operator does not create any while changes to the cluster are on hold.',
+    );
   }
-  return provided.kind === 'unusable' ? provided : undefined;
+  return sourceResult.kind === 'unusable' ? sourceResult : undefined;
 }
 
-function keptOf(
+function resultOf(
   { nowMs }: KeepSecretsDeps,
   { names }: CertificatesOf,
-  { secrets, source, provided, wishes }: Found,
+  { secrets, source, sourceResult, desiredLeaves }: Observed,
   { ca, step, trustStep }: Advanced,
   leaves: LeavesKept,
 ): Kept {
@@ -143,11 +156,11 @@ function keptOf(
     secret: secrets.nameOf(names.caSecret),
     notAfterMs: caFacts(ca.current).notAfterMs,
   };
-  const lookMs = isUnderWay(step, trustStep)
-    ? UNDER_WAY_LOOK_MS
+  const pollMs = isUnderWay(step, trustStep)
+    ? ROTATION_POLL_MS
     : source.kind === 'own'
-      ? OWN_LOOK_MS
-      : GIVEN_LOOK_MS;
+      ? OWN_POLL_MS
+      : PROVIDED_POLL_MS;
   return {
     kind: 'kept',
     ca,
@@ -155,9 +168,9 @@ function keptOf(
     trust: trustDigestsOf(ca),
     step,
     trustStep,
-    problem: 'problem' in provided ? provided.problem : undefined,
+    problem: 'problem' in sourceResult ? sourceResult.problem : undefined,
     expiries: [authority, ...leaves.expiries],
-    aside: wishes.map(({ secret }) => secret).filter((name) => secrets.nameOf(name) !== name),
-    againAtMs: Math.min(nowMs() + lookMs, leaves.againAtMs),
+    aside: desiredLeaves.map(({ secret }) => secret).filter((name) => secrets.nameOf(name) !== name),
+    againAtMs: Math.min(nowMs() + pollMs, leaves.againAtMs),
   };
 }

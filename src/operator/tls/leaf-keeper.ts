@@ -1,4 +1,4 @@
-/** Keeps the certificates of one cluster: those that the operator issues, and given ones. */
+/** Reconciles the leaf certificates of one cluster, both operator-issued and user-provided. */
 
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { CertificateFacts, KeyPair, LeafRequest } from '../../adapters/pki/certificate.ts';
@@ -17,22 +17,22 @@ import { dataIn, leafSecret, pairOf, readLeaf } from './secret-contents.ts';
 import type { Stock } from './stock.ts';
 import { type LeafWish, rotationPeriodOf } from './wanted-leaves.ts';
 
-type LeafKeeperDeps = {
+type ReconcileLeavesDeps = {
   readonly issuer: Pick<Issuer, 'leaf'>;
   readonly secrets: ClusterSecrets;
   readonly nowMs: () => number;
   readonly tls: TlsSpec;
   readonly metadataOf: (name: string) => AppliedMetadata;
-  /** See `CertificatesOf`. */
-  readonly isHeld: boolean;
+  /** See `ClusterCertificateOptions`. */
+  readonly isRenewOnly: boolean;
 };
 
-type LeavesWish = {
-  readonly wishes: readonly LeafWish[];
-  readonly stock: Stock;
-  /** As they are stored now. */
+type LeavesOptions = {
+  readonly desiredLeaves: readonly LeafWish[];
+  readonly storedSecrets: Stock;
+  /** The CAs as they are now stored. */
   readonly ca: ClusterCa;
-  readonly wish: TrustWish;
+  readonly trustOptions: TrustWish;
   readonly trustStep: RotationStep;
 };
 
@@ -42,26 +42,26 @@ export type LeavesKept = {
   readonly againAtMs: number;
 };
 
-type LeafKept = { readonly pair: KeyPair | undefined; readonly againAtMs: number };
+type ReconciledLeaf = { readonly pair: KeyPair | undefined; readonly againAtMs: number };
 
 const NEVER_MS = Number.POSITIVE_INFINITY;
 
-/** Brings every certificate up to date. @throws SecretsError */
+/** Brings every leaf certificate up to date. @throws SecretsError */
 export async function keepLeaves(
-  deps: LeafKeeperDeps,
-  leaves: LeavesWish,
+  deps: ReconcileLeavesDeps,
+  leaves: LeavesOptions,
   signal: AbortSignal,
 ): Promise<LeavesKept> {
   const pairs = new Map<LeafName, KeyPair>();
   const expiries: Expiry[] = [];
   let againAtMs = NEVER_MS;
-  for (const wish of leaves.wishes.filter((each) => isKept(deps, leaves, each))) {
-    const { name, secret } = wish;
-    const kept = await keepLeaf(deps, leaves, wish, signal);
-    const facts = readCertificate(kept.pair?.certificate ?? '');
-    againAtMs = Math.min(againAtMs, kept.againAtMs);
-    if (kept.pair !== undefined && facts !== undefined) {
-      pairs.set(name, kept.pair);
+  for (const desiredLeaf of leaves.desiredLeaves.filter((each) => shouldReconcile(deps, leaves, each))) {
+    const { name, secret } = desiredLeaf;
+    const result = await reconcileLeaf(deps, leaves, desiredLeaf, signal);
+    const facts = readCertificate(result.pair?.certificate ?? '');
+    againAtMs = Math.min(againAtMs, result.againAtMs);
+    if (result.pair !== undefined && facts !== undefined) {
+      pairs.set(name, result.pair);
       expiries.push({
         certificate: name,
         secret: deps.secrets.nameOf(secret),
@@ -72,62 +72,66 @@ export async function keepLeaves(
   return { pairs, expiries, againAtMs };
 }
 
-/** While nothing is to be changed, a lost certificate of the cluster is replaced, and nobody new gets one. */
-function isKept({ isHeld }: LeafKeeperDeps, { stock }: LeavesWish, { name }: LeafWish): boolean {
-  return !isHeld || stock.leaves.has(name) || !name.startsWith('user/');
+/** In renew-only mode, a lost certificate of the cluster is replaced, but a new user does not get a certificate. */
+function shouldReconcile(
+  { isRenewOnly }: ReconcileLeavesDeps,
+  { storedSecrets }: LeavesOptions,
+  { name }: LeafWish,
+): boolean {
+  return !isRenewOnly || storedSecrets.leaves.has(name) || !name.startsWith('user/');
 }
 
-function keepLeaf(
-  deps: LeafKeeperDeps,
-  leaves: LeavesWish,
+function reconcileLeaf(
+  deps: ReconcileLeavesDeps,
+  leaves: LeavesOptions,
   leaf: LeafWish,
   signal: AbortSignal,
-): Promise<LeafKept> {
+): Promise<ReconciledLeaf> {
   const choice =
     leaf.name === 'server' || leaf.name === 'peer'
-      ? chooseLeaf(leaves.wish, leaves.trustStep, leaf.name)
+      ? chooseLeaf(leaves.trustOptions, leaves.trustStep, leaf.name)
       : 'own';
   switch (choice) {
     case 'own':
-      return keepOwn(deps, leaves, leaf, signal);
+      return reconcileOwnLeaf(deps, leaves, leaf, signal);
     case 'nothing':
       return Promise.resolve({ pair: undefined, againAtMs: NEVER_MS });
     default:
-      return store(deps, leaves, leaf, choice, signal);
+      return storeLeaf(deps, leaves, leaf, choice, signal);
   }
 }
 
-async function keepOwn(
-  deps: LeafKeeperDeps,
-  leaves: LeavesWish,
+async function reconcileOwnLeaf(
+  deps: ReconcileLeavesDeps,
+  leaves: LeavesOptions,
   leaf: LeafWish,
   signal: AbortSignal,
-): Promise<LeafKept> {
+): Promise<ReconciledLeaf> {
   const nowMs = deps.nowMs();
   const signer = signerOf(leaves.ca);
-  const { pair, step, request } = planOwn(deps, leaves, leaf);
+  const { pair, step, request } = planOwnLeaf(deps, leaves, leaf);
   switch (step.kind) {
     case 'rest':
       return { pair, againAtMs: step.againAtMs };
     case 'store-trust':
-      return pair === undefined ? { pair, againAtMs: NEVER_MS } : store(deps, leaves, leaf, pair, signal);
+      return pair === undefined ? { pair, againAtMs: NEVER_MS } : storeLeaf(deps, leaves, leaf, pair, signal);
     case 'issue':
-      // Without its key, the CA is replaced first.
+      // If the CA's key is lost, the CA must be replaced first.
       return caFacts(signer).canSign
-        ? store(deps, leaves, leaf, await deps.issuer.leaf(signer, request, nowMs), signal)
+        ? storeLeaf(deps, leaves, leaf, await deps.issuer.leaf(signer, request, nowMs), signal)
         : { pair, againAtMs: NEVER_MS };
   }
 }
 
-function planOwn(
-  { nowMs, tls, isHeld }: LeafKeeperDeps,
-  { stock, ca }: LeavesWish,
-  { name, request: wanted }: LeafWish,
+function planOwnLeaf(
+  { nowMs, tls, isRenewOnly }: ReconcileLeavesDeps,
+  { storedSecrets, ca }: LeavesOptions,
+  { name, request: desired }: LeafWish,
 ): { readonly pair: KeyPair | undefined; readonly step: LeafStep; readonly request: LeafRequest } {
-  const secret = stock.leaves.get(name);
+  const secret = storedSecrets.leaves.get(name);
   const stored = secret === undefined ? undefined : readLeaf(secret, ca, sideOf(name));
-  // While nothing is to be changed, it keeps the names that it has.
-  const request = isHeld ? { ...wanted, ...namesIn(stored?.stored.facts) } : wanted;
+  // In renew-only mode, the certificate keeps its current names.
+  const request = isRenewOnly ? { ...desired, ...namesIn(stored?.stored.facts) } : desired;
   const step = planLeaf({
     nowMs: nowMs(),
     stored: secret === undefined ? null : (stored?.stored ?? 'unreadable'),
@@ -147,14 +151,14 @@ function namesIn(facts: CertificateFacts | undefined): Partial<LeafRequest> {
 }
 
 /** Writes the Secret only if the certificate or its trusted CAs have changed. */
-async function store(
-  { secrets, metadataOf }: LeafKeeperDeps,
-  { stock, ca }: LeavesWish,
+async function storeLeaf(
+  { secrets, metadataOf }: ReconcileLeavesDeps,
+  { storedSecrets, ca }: LeavesOptions,
   { name, secret }: LeafWish,
   pair: KeyPair,
   signal: AbortSignal,
-): Promise<LeafKept> {
-  const before = stock.leaves.get(name);
+): Promise<ReconciledLeaf> {
+  const before = storedSecrets.leaves.get(name);
   const trust = trustBundleOf(ca, sideOf(name));
   if (!isStored(before, pair, trust)) {
     await secrets.write(before, leafSecret(metadataOf(secret), pair, trust), signal);

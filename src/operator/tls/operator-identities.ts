@@ -1,6 +1,6 @@
 /**
- * The certificates that the operator shows to the agents and to the etcd of each cluster, signed by that cluster's
- * own CA.
+ * The client certificates that the operator presents to each cluster's agents and etcd. That cluster's own CA signs
+ * them.
  */
 import type { RecordKeeper } from '../../adapters/kube/object-api.ts';
 import type { KeyPair } from '../../adapters/pki/certificate.ts';
@@ -21,46 +21,46 @@ type OperatorIdentitiesDeps = {
   readonly nowMs: () => number;
 };
 
-/** Agents accept a certificate of this name (see `src/agent/http/pages.ts`). */
+/** Agents accept a client certificate with this common name (see `src/agent/http`). */
 const OPERATOR_NAME = 'quorate-operator';
-/** The key is in memory only, so the lifetime can be short. */
+/** The key exists only in memory, so the lifetime can be short. */
 const LIFE_MS = 7 * 86_400_000;
 
 type Issued = { readonly material: TlsMaterial; readonly trust: string; readonly renewAtMs: number };
 
-/** What certificates are made of. */
+/** The material from which the operator's certificates are issued. */
 type Authority = {
   readonly ca: ClusterCa;
-  /** What agents show to etcd and to each other; undefined if there is none. */
+  /** The certificate that agents present to etcd and to each other, if there is one. */
   readonly agent: KeyPair | undefined;
 };
 
-type Known = {
+type ClusterIdentities = {
   readonly http: HttpClient;
   authority: Authority;
   operator: Issued;
-  /** Made when it is first needed. */
+  /** Issued on first use. */
   root: Issued | undefined;
 };
 
 export class OperatorIdentities {
   readonly #deps: OperatorIdentitiesDeps;
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, ClusterIdentities>();
 
   constructor(deps: OperatorIdentitiesDeps) {
     this.#deps = deps;
   }
 
-  /** For requests to the agents of the cluster of `key`; undefined until its CA is known. */
+  /** Returns the HTTP client for the agents of cluster `key`, or undefined until the cluster's CA is known. */
   httpOf(key: string): HttpClient | undefined {
     return this.#known.get(key)?.http;
   }
 
-  /** Notes the CA of the cluster. Without a key to sign with, the operator goes on with what it has. */
+  /** Sets the CA of the cluster. If the CA has no signing key, the operator keeps using the certificate that it has. */
   async take(key: string, authority: Authority): Promise<void> {
     const known = this.#known.get(key);
     const trust = trustBundleOf(authority.ca, 'agent');
-    const operator = await this.#issued(known?.operator, OPERATOR_NAME, authority, trust);
+    const operator = await this.#ensureIssued(known?.operator, OPERATOR_NAME, authority, trust);
     if (operator === undefined) {
       return;
     }
@@ -68,7 +68,7 @@ export class OperatorIdentities {
       Object.assign(known, { authority, operator });
       return;
     }
-    const added: Known = {
+    const added: ClusterIdentities = {
       authority,
       operator,
       root: undefined,
@@ -78,24 +78,27 @@ export class OperatorIdentities {
   }
 
   /**
-   * The certificate for etcd's user root. etcd takes the common name of a certificate for the name of the user
-   * (3.5–3.7, `AuthInfoFromTLS`). @throws SecretsError
+   * Returns the certificate for etcd's root user. etcd uses the common name of a certificate as the user name (3.5–3.7,
+   * `AuthInfoFromTLS`). @throws SecretsError
    */
   async asRoot(key: string): Promise<TlsMaterial> {
     const known = this.#known.get(key);
     const { authority } = known ?? {};
     const trust = authority === undefined ? '' : trustBundleOf(authority.ca, 'client');
-    const root = authority && (await this.#issued(known?.root, ROOT, authority, trust));
+    const root = authority && (await this.#ensureIssued(known?.root, ROOT, authority, trust));
     if (known === undefined || root === undefined) {
-      throw new SecretsError({ kind: 'failed', why: 'the operator has no certificate for it yet' });
+      throw new SecretsError({
+        kind: 'failed',
+        why: 'the operator has no client certificate for this cluster yet',
+      });
     }
     known.root = root;
     return root.material;
   }
 
   /**
-   * Renews what the operator shows, whatever else is done for the cluster. Reads the Secrets if the CA is not known yet:
-   * the operator has just started, or the cluster is paused.
+   * Renews the operator's certificate, independently of any other work on the cluster. Reads the Secrets if the CA is
+   * not known yet, which happens when the operator has just started or the cluster is paused.
    */
   async ensure(key: string, namespace: string, cluster: string, signal: AbortSignal): Promise<void> {
     const authority =
@@ -119,8 +122,10 @@ export class OperatorIdentities {
     return ca === undefined ? undefined : { ca, agent: pairOf(await secrets.read(agentSecret, signal)) };
   }
 
-  /** Returns `before` for as long as it is new; undefined if there is nothing to show. */
-  async #issued(
+  /**
+   * Returns `before` until it is due for renewal, and then a new certificate. Returns undefined if none is available.
+   */
+  async #ensureIssued(
     before: Issued | undefined,
     commonName: string,
     { ca, agent }: Authority,
@@ -132,7 +137,8 @@ export class OperatorIdentities {
     }
     const signer = signerOf(ca);
     if (!isKeyOf(signer.certificate, signer.key)) {
-      // The key of a given CA is in a Secret that may be away. Agents open their pages to each other, too.
+      // The Secret with the key of a user-provided CA may be unavailable. Agents also accept each other's certificate,
+      // so use that.
       const isKnown = before?.material.certificate === agent?.certificate && before?.trust === trust;
       return agent === undefined || isKnown
         ? before

@@ -11,12 +11,12 @@ type OwnCaDeps = {
   readonly random: () => number;
 };
 
-type OwnCaWish = {
+type OwnCaOptions = {
   readonly stored: ClusterCa | undefined;
   readonly members: MembersReport;
-  /** The given CA; `unknown` if it cannot be used now, undefined if the operator makes its own. */
-  readonly given: KeyPair | 'unknown' | undefined;
-  /** The value of the annotation by which a human asks for another CA. */
+  /** The user-provided CA. `unknown` if it cannot be used at the moment; undefined if the operator creates the CA. */
+  readonly provided: KeyPair | 'unknown' | undefined;
+  /** The value of the annotation that requests a CA rotation. */
   readonly request: string;
   readonly isRotated: boolean;
   /** See `OwnCaView`. */
@@ -28,35 +28,35 @@ type Advanced = { readonly ca: ClusterCa; readonly step: RotationStep };
 const DAY_MS = 86_400_000;
 const CA_LIFE_MS = 3_650 * DAY_MS;
 
-/** The CAs after the next step. All members have to show it before there is another. */
-export async function advanceOwn(deps: OwnCaDeps, wish: OwnCaWish): Promise<Advanced> {
-  const { stored, given, request } = wish;
+/** Returns the next step, and the CAs after that step. All members must confirm a step before the next. */
+export async function advanceOwn(deps: OwnCaDeps, options: OwnCaOptions): Promise<Advanced> {
+  const { stored, provided, request } = options;
   const nowMs = deps.nowMs();
   const step = planOwnCa({
-    ...wish,
+    ...options,
     nowMs,
     stored: stored === undefined ? null : factsOf(stored),
-    given: typeof given === 'object' ? caFacts(given) : given,
+    provided: typeof provided === 'object' ? caFacts(provided) : provided,
   });
   if (stored === undefined) {
-    const current = await nextCa(deps, given, nowMs);
-    const nothing = { next: undefined, previous: undefined, given: undefined };
-    return { ca: { ...nothing, current, sinceMs: nowMs, answered: request }, step };
+    const current = await nextCa(deps, provided, nowMs);
+    const unset = { next: undefined, previous: undefined, given: undefined };
+    return { ca: { ...unset, current, sinceMs: nowMs, answered: request }, step };
   }
-  return { ca: await after(step, deps, wish, stored), step };
+  return { ca: await applyStep(step, deps, options, stored), step };
 }
 
-async function after(
+async function applyStep(
   step: RotationStep,
   deps: OwnCaDeps,
-  { given, request }: OwnCaWish,
+  { provided, request }: OwnCaOptions,
   stored: ClusterCa,
 ): Promise<ClusterCa> {
   const nowMs = deps.nowMs();
   switch (step.kind) {
     case 'trust-both': {
-      const next = await nextCa(deps, given, nowMs);
-      // Who takes the request away asks for nothing, and has been answered still.
+      const next = await nextCa(deps, provided, nowMs);
+      // Removing the annotation is not a new request, and the previous request stays answered.
       return { ...stored, next, sinceMs: nowMs, answered: request === '' ? stored.answered : request };
     }
     case 'show-new':
@@ -77,17 +77,17 @@ async function after(
 }
 
 /**
- * The given CA, or a new one. Each has its own name, since people and clients cannot tell two of the same name apart in
- * a bundle.
+ * Returns the user-provided CA, or issues a new CA. Each new CA gets a unique name, so that users and clients can
+ * distinguish the CAs in a bundle.
  */
 async function nextCa(
   { issuer, random }: OwnCaDeps,
-  given: OwnCaWish['given'],
+  provided: OwnCaOptions['provided'],
   nowMs: number,
 ): Promise<KeyPair> {
-  if (typeof given === 'object') {
-    return given;
+  if (typeof provided === 'object') {
+    return provided;
   }
-  const mark = Math.floor(random() * 2 ** 32).toString(16);
-  return issuer.ca(`etcd-ca-${mark.padStart(8, '0')}`, nowMs, CA_LIFE_MS);
+  const suffix = Math.floor(random() * 2 ** 32).toString(16);
+  return issuer.ca(`etcd-ca-${suffix.padStart(8, '0')}`, nowMs, CA_LIFE_MS);
 }

@@ -1,68 +1,73 @@
-/** When the cluster's own CA is created, and when it is replaced. */
+/** Decides when the cluster's own CA is created and when it is rotated. */
 import { renewalMs } from '../../adapters/pki/validity.ts';
 import { type MembersReport, nextStep, type RotationStep } from './rotation.ts';
 
-/** The facts that a plan needs of one CA. */
+/** The facts about one CA that are needed to plan a rotation. */
 export type CaFacts = {
   /** SHA-256 of its certificate. */
   readonly fingerprint: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
-  /** Whether its key is there. */
+  /** Whether its private key is available. */
   readonly canSign: boolean;
 };
 
 /** The stored CAs of one cluster. All of them are trusted; `current` signs. */
 export type StoredCa = {
   readonly current: CaFacts;
-  /** Trusted already; it will sign next. */
+  /** Already trusted, and will sign next. */
   readonly next: CaFacts | undefined;
-  /** Still trusted; it signs no more. */
+  /** Still trusted, but no longer signs. */
   readonly previous: CaFacts | undefined;
-  /** When the last step of a rotation was taken. */
+  /** The time of the last rotation step. */
   readonly sinceMs: number;
-  /** The last request of a human that was followed. */
+  /** The last value of the rotation annotation that the operator acted on. */
   readonly answered: string;
 };
 
 export type OwnCaView = {
   readonly nowMs: number;
-  /** Null: there is none yet. */
+  /** Null if there is no CA yet. */
   readonly stored: StoredCa | null;
   readonly members: MembersReport;
-  /** The CA that the spec names; `unknown` if it cannot be used now, undefined if the operator makes its own. */
-  readonly given?: CaFacts | 'unknown' | undefined;
-  /** What a human asks for with an annotation; another value asks for another rotation, none for nothing. */
+  /**
+   * The CA that the spec names. `unknown` if it cannot be used at the moment; undefined if the operator creates the CA.
+   */
+  readonly provided?: CaFacts | 'unknown' | undefined;
+  /** The value of the rotation annotation. Each new value requests a rotation; an empty value requests nothing. */
   readonly request: string;
   /** Whether a CA is renewed before it expires. */
   readonly isRotated: boolean;
-  /** Since when the Secret with the CA is missing, though certificates are left that it has signed; undefined if it is there. */
+  /**
+   * When the CA Secret was first found missing while certificates signed by that CA remain. Undefined if the Secret
+   * exists.
+   */
   readonly missingSinceMs?: number | undefined;
 };
 
 /**
- * Another CA restarts every member. Whoever replaces a Secret or brings it back needs seconds if he is a program, and
- * minutes otherwise.
+ * How long to wait for a missing CA Secret, because a new CA restarts every member. A program needs seconds to replace
+ * or restore a Secret, and a person needs minutes.
  */
 export const SECRET_BACK_MS = 300_000;
 
 export function planOwnCa(view: OwnCaView): RotationStep {
-  const { nowMs, stored, members, given } = view;
+  const { nowMs, stored, members, provided } = view;
   if (stored === null) {
     return { kind: 'begin' };
   }
-  if (given === 'unknown') {
-    // It may be back at the next look. Nobody has asked for another CA in its place.
+  if (provided === 'unknown') {
+    // The CA may be usable again at the next reconcile, and the user has not asked for a replacement.
     return { kind: 'rest' };
   }
   const { next, previous, sinceMs } = stored;
-  if (next !== undefined && isToSign(next, given)) {
+  if (next !== undefined && shouldBecomeSigner(next, provided)) {
     return nextStep('show-new', { nowMs, sinceMs, members });
   }
   if (previous !== undefined) {
     return nextStep('trust-new', { nowMs, sinceMs, members });
   }
-  const why = whyRotate({ ...view, given }, stored);
+  const why = whyRotate({ ...view, provided }, stored);
   if (why === undefined) {
     return { kind: 'rest' };
   }
@@ -70,23 +75,26 @@ export function planOwnCa(view: OwnCaView): RotationStep {
   if (why === 'KeyLost' && missingSinceMs !== undefined && nowMs - missingSinceMs < SECRET_BACK_MS) {
     return { kind: 'rest', waitingFor: 'Secret' };
   }
-  // Before every member has finished the last rotation, another one would need three CAs at a time.
+  // Starting a rotation before every member has finished the last one would require three CAs at once.
   return members.isTrustLoaded === true || why === 'KeyLost'
     ? { kind: 'trust-both' }
     : { kind: 'rest', waitingFor: 'TrustLoaded' };
 }
 
-/** A given CA may be exchanged for another before it has signed anything. */
-function isToSign(next: CaFacts, given: CaFacts | undefined): boolean {
-  return given === undefined ? next.canSign : given.fingerprint === next.fingerprint;
+/**
+ * Returns whether `next` should still become the signer. A user-provided CA may be replaced before it has signed
+ * anything.
+ */
+function shouldBecomeSigner(next: CaFacts, provided: CaFacts | undefined): boolean {
+  return provided === undefined ? next.canSign : provided.fingerprint === next.fingerprint;
 }
 
 function whyRotate(
-  { nowMs, request, isRotated, given }: OwnCaView & { readonly given: CaFacts | undefined },
+  { nowMs, request, isRotated, provided }: OwnCaView & { readonly provided: CaFacts | undefined },
   { current, answered }: StoredCa,
 ): 'Requested' | 'Expiring' | 'KeyLost' | 'Given' | undefined {
-  if (given !== undefined) {
-    return given.fingerprint === current.fingerprint ? undefined : 'Given';
+  if (provided !== undefined) {
+    return provided.fingerprint === current.fingerprint ? undefined : 'Given';
   }
   if (!current.canSign) {
     return 'KeyLost';

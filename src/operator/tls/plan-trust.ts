@@ -1,38 +1,39 @@
 /**
- * How members change to the CA of given certificates, and back: in the same steps as from one of the cluster's own
- * CAs to the next.
+ * Plans the switch to and from the CA of user-provided certificates. It uses the same steps as a rotation of the
+ * cluster's own CA.
  */
 import { nextStep, type RotationStep, type RotationView } from './rotation.ts';
 
 export type TrustView = RotationView & {
-  /** Fingerprints of the CAs that members trust among each other; null before there are members. */
+  /** Fingerprints of the CAs that peers trust. Null before there are members. */
   readonly trusted: readonly string[] | null;
-  /** Fingerprints of the CAs that they shall trust in the end. */
-  readonly wanted: readonly string[];
-  readonly shown: {
-    /** Whether the stored certificates are the ones that members shall show in the end. */
-    readonly isWanted: boolean;
-    /** Whether one CA has signed both the stored certificates and those that members shall show in the end. */
+  /** Fingerprints of the CAs that peers should trust after the switch. */
+  readonly desired: readonly string[];
+  readonly presented: {
+    /** Whether the stored certificates are the desired ones. */
+    readonly isDesired: boolean;
+    /** Whether the same CA signed both the stored and the desired certificates. */
     readonly isOfSameCa: boolean;
   };
-  /** Whether nothing is to be changed: then a certificate is only renewed. */
-  readonly isHeld: boolean;
+  /** Whether certificates are only renewed and nothing else is changed. */
+  readonly isRenewOnly: boolean;
 };
 
 export function planTrust(view: TrustView): RotationStep {
-  const { trusted, wanted, shown, isHeld } = view;
-  if (isHeld) {
-    return !shown.isWanted && shown.isOfSameCa ? { kind: 'show-new' } : { kind: 'rest' };
+  const { trusted, desired, presented, isRenewOnly } = view;
+  if (isRenewOnly) {
+    return !presented.isDesired && presented.isOfSameCa ? { kind: 'show-new' } : { kind: 'rest' };
   }
   if (trusted === null) {
     return { kind: 'begin' };
   }
-  if (!wanted.every((each) => trusted.includes(each))) {
+  if (!desired.every((each) => trusted.includes(each))) {
     return { kind: 'trust-both' };
   }
-  if (!shown.isWanted) {
-    // A renewal by the same CA can be shown at once, since members that trust the old certificate trust the new one.
-    return shown.isOfSameCa ? { kind: 'show-new' } : nextStep('show-new', view);
+  if (!presented.isDesired) {
+    // A renewal by the same CA can be used immediately, because members that trust the old certificate also trust the
+    // new one.
+    return presented.isOfSameCa ? { kind: 'show-new' } : nextStep('show-new', view);
   }
-  return trusted.length === wanted.length ? { kind: 'rest' } : nextStep('trust-new', view);
+  return trusted.length === desired.length ? { kind: 'rest' } : nextStep('trust-new', view);
 }

@@ -1,77 +1,78 @@
 /**
- * How members come from one CA to another. etcd reads the CAs that it trusts once, at its start, and its own certificate
- * at every handshake (3.5–3.7), so that a change takes three steps, each of which every member has to show before the
- * next (F80):
+ * The steps of a CA rotation. etcd reads its trusted CAs only at startup, but reads its own certificate at every
+ * handshake (3.5–3.7). A rotation therefore takes three steps, and every member must confirm a step before the next
+ * (F80):
  *
- *     trust both  →  show certificates of the new one  →  trust the new one alone
+ *     trust both CAs → present certificates from the new CA → trust only the new CA
  */
 
-/** What the members of a cluster report of their certificates; `unknown` if one of them did not report. */
+/** What the members of a cluster report about their certificates. A value is `unknown` if any member did not report. */
 export type MembersReport = {
-  /** Whether every etcd has started with exactly the stored CAs. */
+  /** Whether every etcd process was started with exactly the stored CAs. */
   readonly isTrustLoaded: boolean | 'unknown';
-  /** Whether every member shows the stored certificates. */
-  readonly areLeavesTaken: boolean | 'unknown';
+  /** Whether every member presents the stored certificates. */
+  readonly areLeavesLoaded: boolean | 'unknown';
 };
 
 export type RotationStep =
-  /** There are no members yet that could be cut off, so the new CA is used at once. */
+  /** There are no members yet that could be disconnected, so the new CA is used immediately. */
   | { readonly kind: 'begin' }
   | { readonly kind: 'trust-both' }
   | { readonly kind: 'show-new' }
   | { readonly kind: 'trust-new' }
-  /** `waitingFor` says what a rotation under way waits for. */
+  /** No step is due. If a rotation is in progress, `waitingFor` says what it is waiting for. */
   | { readonly kind: 'rest'; readonly waitingFor?: 'Secret' | 'TrustLoaded' | 'LeavesTaken' | 'Clients' };
 
 export type RotationView = {
   readonly nowMs: number;
-  /** When the last step was taken. */
+  /** The time of the last step. */
   readonly sinceMs: number;
   readonly members: MembersReport;
 };
 
-/** Clients take up what they trust on their own: a kubelet refreshes their files within two minutes. */
+/** The time that clients get to reload their trusted CAs. The kubelet refreshes mounted files within two minutes. */
 export const CLIENTS_MS = 180_000;
 
-/** `kind`, if every member shows the step before it and clients had time to follow. */
+/** Returns the step `kind` if every member has confirmed the previous step and clients have had time to reload. */
 export function nextStep(
   kind: 'show-new' | 'trust-new',
   { nowMs, sinceMs, members }: RotationView,
 ): RotationStep {
-  const [isShown, waitingFor] =
+  const [isConfirmed, waitingFor] =
     kind === 'show-new'
       ? ([members.isTrustLoaded, 'TrustLoaded'] as const)
-      : ([members.areLeavesTaken, 'LeavesTaken'] as const);
-  if (isShown !== true) {
+      : ([members.areLeavesLoaded, 'LeavesTaken'] as const);
+  if (isConfirmed !== true) {
     return { kind: 'rest', waitingFor };
   }
   return nowMs - sinceMs < CLIENTS_MS ? { kind: 'rest', waitingFor: 'Clients' } : { kind };
 }
 
-/** Whether any of these is on its way or waits for something. */
+/** Returns whether any of the steps belongs to a rotation that is in progress or waiting. */
 export function isUnderWay(...steps: readonly RotationStep[]): boolean {
   return steps.some((step) => step.kind !== 'rest' || step.waitingFor !== undefined);
 }
 
-/** What happens now, in a clause; undefined if no rotation is under way. */
+/** Returns a clause that describes the current step, or undefined if no rotation is in progress. */
 export function rotationText(step: RotationStep): string | undefined {
   switch (step.kind) {
     case 'begin':
       return undefined;
     case 'trust-both':
-      return 'members begin to trust the next one';
+      return 'adding the new CA to the trust bundle';
     case 'show-new':
-      return 'members get certificates of the next one';
+      return 'switching members to certificates from the new CA';
     case 'trust-new':
-      return 'members stop trusting the previous one';
+      return 'removing the old CA from the trust bundle';
     case 'rest':
-      return step.waitingFor === undefined ? undefined : WAITS[step.waitingFor];
+      return step.waitingFor === undefined ? undefined : WAITING_TEXTS[step.waitingFor];
   }
 }
 
-const WAITS = {
-  Secret: 'its Secret is missing, and has five minutes to come back before another CA is made',
-  TrustLoaded: 'waiting until every member has restarted with the trusted CAs',
-  LeavesTaken: 'waiting until every member shows its new certificate',
-  Clients: 'giving clients time to load the trusted CAs',
+const WAITING_TEXTS = {
+  Secret:
+    'the CA Secret is missing, and a new CA will be created unless the Secret is restored within five minutes',
+  TrustLoaded: 'waiting for every member to restart with the updated trust bundle',
+  LeavesTaken: 'waiting for every member to present its new certificate',
+  Clients: 'waiting for clients to reload the trust bundle',
 } as const;

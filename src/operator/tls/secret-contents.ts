@@ -1,4 +1,4 @@
-/** Reads and writes the content of a cluster's Secrets. */
+/** Parses and builds the contents of a cluster's certificate Secrets. */
 import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { KeyPair } from '../../adapters/pki/certificate.ts';
 import type { StoredLeaf } from '../../adapters/pki/plan-leaf.ts';
@@ -9,10 +9,10 @@ import { type ClusterCa, ownBundleOf, signerOf, trustBundleOf } from './cluster-
 
 const SINCE_ANNOTATION = 'etcd.etcd.io/authority-since';
 const ANSWERED_ANNOTATION = 'etcd.etcd.io/authority-answered';
-const GIVEN_SINCE_ANNOTATION = 'etcd.etcd.io/given-since';
-const GIVEN_WITH_OWN_ANNOTATION = 'etcd.etcd.io/given-with-own';
+const PROVIDED_SINCE_ANNOTATION = 'etcd.etcd.io/given-since';
+const PROVIDED_WITH_OWN_ANNOTATION = 'etcd.etcd.io/given-with-own';
 
-/** The CAs in the Secret; undefined if it has no certificate of a CA. */
+/** Returns the CAs in the Secret, or undefined if it contains no CA certificate. */
 export function readCa(secret: LiveObject): ClusterCa | undefined {
   const data = dataIn(secret);
   const current = pairIn(data, 'tls');
@@ -32,29 +32,29 @@ export function readCa(secret: LiveObject): ClusterCa | undefined {
         ? undefined
         : {
             bundle: ca,
-            isWithOwn: annotations[GIVEN_WITH_OWN_ANNOTATION] === 'true',
-            sinceMs: timeIn(annotations[GIVEN_SINCE_ANNOTATION]),
+            isWithOwn: annotations[PROVIDED_WITH_OWN_ANNOTATION] === 'true',
+            sinceMs: timeIn(annotations[PROVIDED_SINCE_ANNOTATION]),
           },
   };
 }
 
 /**
- * The CAs, from the certificates that are left. Somebody has deleted the Secret with the CA keys, and members still
- * trust the old CAs. Undefined if no certificates are left either.
+ * Reconstructs the CAs, without keys, from the remaining leaf Secrets. This is needed if the CA Secret was deleted
+ * while members still trust the old CAs. Returns undefined if no leaf Secrets remain either.
  */
 export function withoutKey(leaves: ReadonlyMap<LeafName, LiveObject>): ClusterCa | undefined {
-  // Those of agents and users are always signed by the cluster's own CA. That of agents is the first of them, and they
-  // trust no other one.
+  // Agent and user certificates are always signed by the cluster's own CA. The agent Secret comes first, and trusts no
+  // other CA.
   const own = [...leaves].flatMap(([name, leaf]) => (name === 'server' || name === 'peer' ? [] : [leaf]));
   const trusted = trustedIn(own.slice(0, 1));
-  const shown = own.flatMap((leaf) => pairIn(dataIn(leaf), 'tls')?.certificate ?? []);
-  const signer = trusted.find((each) => shown.some((leaf) => isSignedBy(leaf, each))) ?? trusted[0];
+  const certificates = own.flatMap((leaf) => pairIn(dataIn(leaf), 'tls')?.certificate ?? []);
+  const signer = trusted.find((each) => certificates.some((leaf) => isSignedBy(leaf, each))) ?? trusted[0];
   if (signer === undefined) {
     return undefined;
   }
   const peer = leaves.get('peer');
   const byPeers = peer === undefined ? [] : trustedIn([peer]);
-  const others = byPeers.filter((each) => !trusted.includes(each));
+  const external = byPeers.filter((each) => !trusted.includes(each));
   return {
     current: { certificate: signer, key: '' },
     next: undefined,
@@ -62,9 +62,9 @@ export function withoutKey(leaves: ReadonlyMap<LeafName, LiveObject>): ClusterCa
     sinceMs: 0,
     answered: '',
     given:
-      others.length === 0
+      external.length === 0
         ? undefined
-        : { bundle: others.join(''), isWithOwn: byPeers.length > others.length, sinceMs: 0 },
+        : { bundle: external.join(''), isWithOwn: byPeers.length > external.length, sinceMs: 0 },
   };
 }
 
@@ -72,16 +72,16 @@ function trustedIn(leaves: readonly LiveObject[]): readonly string[] {
   return [...new Set(leaves.flatMap((leaf) => certificatesIn(dataIn(leaf).get('ca.crt') ?? '')))];
 }
 
-/** `ca` without the key that belongs to `givenCertificate`, since that has its own Secret. */
-export function withoutKeyOf(ca: ClusterCa, givenCertificate: string | undefined): ClusterCa {
+/** Returns `ca` without the key of `providedCertificate`, because that key is stored in the user's Secret. */
+export function withoutKeyOf(ca: ClusterCa, providedCertificate: string | undefined): ClusterCa {
   const bare = (pair: KeyPair): KeyPair =>
-    pair.certificate === givenCertificate ? { ...pair, key: '' } : pair;
+    pair.certificate === providedCertificate ? { ...pair, key: '' } : pair;
   return { ...ca, current: bare(ca.current), next: ca.next === undefined ? undefined : bare(ca.next) };
 }
 
-/** The Secret with the CAs. */
+/** Builds the Secret that stores the CAs. */
 export function caSecretOf(metadata: AppliedMetadata, ca: ClusterCa): KubeObject {
-  const { current, next, previous, sinceMs, answered, given } = ca;
+  const { current, next, previous, sinceMs, answered, given: provided } = ca;
   return secretOf(
     {
       ...metadata,
@@ -89,11 +89,11 @@ export function caSecretOf(metadata: AppliedMetadata, ca: ClusterCa): KubeObject
         ...metadata.annotations,
         [SINCE_ANNOTATION]: new Date(sinceMs).toISOString(),
         [ANSWERED_ANNOTATION]: answered,
-        ...(given === undefined
+        ...(provided === undefined
           ? {}
           : {
-              [GIVEN_SINCE_ANNOTATION]: new Date(given.sinceMs).toISOString(),
-              [GIVEN_WITH_OWN_ANNOTATION]: String(given.isWithOwn),
+              [PROVIDED_SINCE_ANNOTATION]: new Date(provided.sinceMs).toISOString(),
+              [PROVIDED_WITH_OWN_ANNOTATION]: String(provided.isWithOwn),
             }),
       },
     },
@@ -103,13 +103,13 @@ export function caSecretOf(metadata: AppliedMetadata, ca: ClusterCa): KubeObject
       'tls.key': current.key,
       ...(next === undefined ? {} : { 'next.crt': next.certificate, 'next.key': next.key }),
       ...(previous === undefined ? {} : { 'previous.crt': previous }),
-      ...(given === undefined ? {} : { 'given.crt': given.bundle }),
+      ...(provided === undefined ? {} : { 'given.crt': provided.bundle }),
       'ca.crt': ownBundleOf(ca),
     },
   );
 }
 
-/** A certificate with its key and its trusted CAs, as a Secret of type kubernetes.io/tls. */
+/** Builds a Secret of type kubernetes.io/tls with a certificate, its key and its trusted CAs. */
 export function leafSecret(metadata: AppliedMetadata, leaf: KeyPair, trust: string): KubeObject {
   return secretOf(metadata, 'kubernetes.io/tls', {
     'tls.crt': leaf.certificate,
@@ -118,7 +118,7 @@ export function leafSecret(metadata: AppliedMetadata, leaf: KeyPair, trust: stri
   });
 }
 
-/** A stored certificate, with the facts that a plan needs. */
+/** Reads a stored certificate, and the facts that are needed to plan its renewal. */
 export function readLeaf(
   secret: LiveObject,
   ca: ClusterCa,
@@ -146,13 +146,13 @@ function timeIn(text: string | undefined): number {
   return Number.isNaN(ms) ? 0 : ms;
 }
 
-/** The certificate with its key; undefined if either is missing or they do not belong together. */
+/** Returns the certificate and its key, or undefined if either is missing or they do not match. */
 export function pairOf(secret: LiveObject | undefined): KeyPair | undefined {
   const pair = secret === undefined ? undefined : pairIn(dataIn(secret), 'tls');
   return pair !== undefined && isKeyOf(pair.certificate, pair.key) ? pair : undefined;
 }
 
-/** The texts in a Secret's data, by key. */
+/** Returns the decoded data of a Secret, by key. */
 export function dataIn(secret: LiveObject): ReadonlyMap<string, string> {
   const { data } = secret;
   const entries = typeof data === 'object' && data !== null ? Object.entries(data) : [];

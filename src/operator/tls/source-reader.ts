@@ -1,4 +1,4 @@
-/** Reads given certificates and CAs, and checks that members could use them. */
+/** Reads user-provided certificates and CAs, and checks that members can use them. */
 
 import type { KeyPair } from '../../adapters/pki/certificate.ts';
 import { certificatesIn } from '../../adapters/pki/read-certificate.ts';
@@ -19,35 +19,35 @@ import type { SourceAsker, SourceReaderDeps } from './source-request.ts';
 import { certificateUnusable, secretMissing, type Unusable } from './unusable.ts';
 
 export type Provided =
-  /** Nothing is given: the operator issues everything. */
+  /** Nothing is provided, so the operator issues everything. */
   | { readonly kind: 'own' }
   | { readonly kind: 'ca'; readonly pair: KeyPair }
   | {
       readonly kind: 'given';
       readonly certificates: GivenCertificates;
-      /** Why the next ones may not come. */
+      /** Why these certificates may not be renewed. */
       readonly problem?: Unusable['problem'] | undefined;
     }
   | Unusable;
 
-/** What `source` gives now. @throws SecretsError if it cannot be read */
+/** Reads the current contents of `source`. @throws SecretsError if they cannot be read */
 export async function readSource(
   deps: SourceReaderDeps,
   source: CertificateSource,
-  asker: SourceAsker,
+  request: SourceAsker,
   signal: AbortSignal,
 ): Promise<Provided> {
   switch (source.kind) {
     case 'own':
       return { kind: 'own' };
     case 'ca':
-      return readCa(deps, source.caSecret, asker, signal);
+      return readCa(deps, source.caSecret, request, signal);
     case 'secret':
-      return together(deps, await readSecrets(deps, source, asker, signal), asker);
+      return validateBothSides(deps, await readSecrets(deps, source, request, signal), request);
     case 'issuer': {
-      const issued = await readIssued(deps, source, asker, signal);
-      const provided = together(deps, issued.texts, asker);
-      return provided.kind === 'given' ? { ...provided, problem: issued.problem } : provided;
+      const issued = await readIssued(deps, source, request, signal);
+      const sourceResult = validateBothSides(deps, issued.texts, request);
+      return sourceResult.kind === 'given' ? { ...sourceResult, problem: issued.problem } : sourceResult;
     }
   }
 }
@@ -63,7 +63,7 @@ async function readCa(
     return secretMissing(caSecret, namespace, 'security.tls.caSecret', 'ca.crt and tls.key');
   }
   if (isOurs(secret, names.cluster)) {
-    // The CA that the operator has made and renews: it has no other copy of the key.
+    // This is the CA that the operator created and renews. The Secret holds the only copy of its key.
     return { kind: 'own' };
   }
   const data = dataIn(secret);
@@ -73,33 +73,33 @@ async function readCa(
   return why === undefined ? { kind: 'ca', pair } : certificateUnusable(`Secret ${caSecret} ${why}`);
 }
 
-type Texts = Readonly<Record<GivenSide, GivenTexts>>;
+type PemsBySide = Readonly<Record<GivenSide, GivenTexts>>;
 
 async function readSecrets(
   { secrets }: SourceReaderDeps,
   { certificateSecret, caSecret }: Extract<CertificateSource, { kind: 'secret' }>,
   { namespace, names }: SourceAsker,
   signal: AbortSignal,
-): Promise<Texts | Unusable> {
-  const shown = await readSecret(secrets, { namespace, name: certificateSecret }, signal);
-  if (shown === undefined) {
+): Promise<PemsBySide | Unusable> {
+  const leafSecret = await readSecret(secrets, { namespace, name: certificateSecret }, signal);
+  if (leafSecret === undefined) {
     const keys = 'tls.crt and tls.key';
     return secretMissing(certificateSecret, namespace, 'security.tls.certificateSecret', keys);
   }
-  if (isOurs(shown, names.cluster)) {
+  if (isOurs(leafSecret, names.cluster)) {
     return certificateUnusable(
-      `Secret ${certificateSecret} is the operator’s own, which nobody else renews. Name a Secret of yours in spec.security.tls.certificateSecret, or remove certificateSecret and caSecret, and the operator issues all certificates.`,
+      `spec.security.tls.certificateSecret refers to the operator’s own Secret ${certificateSecret}, so its certificate would never be renewed. Set the field to a Secret that you manage, or remove certificateSecret and caSecret to let the operator issue all certificates.`,
     );
   }
   const trusted = await readSecret(secrets, { namespace, name: caSecret }, signal);
   if (trusted === undefined) {
     return secretMissing(caSecret, namespace, 'security.tls.caSecret', 'ca.crt');
   }
-  const [own, others] = [dataIn(shown), dataIn(trusted)];
+  const [leafData, caData] = [dataIn(leafSecret), dataIn(trusted)];
   const texts = {
-    certificate: own.get('tls.crt') ?? '',
-    key: own.get('tls.key') ?? '',
-    ca: others.get('ca.crt') ?? '',
+    certificate: leafData.get('tls.crt') ?? '',
+    key: leafData.get('tls.key') ?? '',
+    ca: caData.get('ca.crt') ?? '',
     certificateFrom: `Secret ${certificateSecret}`,
     caFrom: `Secret ${caSecret}`,
     remedies: OWN_SECRETS,
@@ -107,20 +107,20 @@ async function readSecrets(
   return { server: texts, peer: texts };
 }
 
-function together(
+function validateBothSides(
   { nowMs }: SourceReaderDeps,
-  texts: Texts | Unusable,
+  texts: PemsBySide | Unusable,
   { hosts }: SourceAsker,
 ): Exclude<Provided, { kind: 'own' | 'ca' }> {
   if ('kind' in texts) {
     return texts;
   }
-  const need = { hosts, usages: ['server', 'client'] as const, nowMs: nowMs() };
-  const server = inspectGiven(texts.server, need);
+  const requirements = { hosts, usages: ['server', 'client'] as const, nowMs: nowMs() };
+  const server = inspectGiven(texts.server, requirements);
   if (server.kind === 'unusable') {
     return certificateUnusable(server.why);
   }
-  const peer = inspectGiven(texts.peer, need);
+  const peer = inspectGiven(texts.peer, requirements);
   if (peer.kind === 'unusable') {
     return certificateUnusable(peer.why);
   }

@@ -3,21 +3,21 @@ import type { AppliedMetadata } from '../../resources/applied-object.ts';
 import type { ObjectNames } from '../../resources/names.ts';
 import type { LeafWish } from './wanted-leaves.ts';
 
-/** The cluster that asks. */
+/** The cluster for which certificates are read. */
 export type SourceAsker = {
   readonly names: ObjectNames;
   readonly namespace: string;
-  readonly wishes: readonly LeafWish[];
+  readonly desiredLeaves: readonly LeafWish[];
   /** The DNS names of the members. */
   readonly hosts: readonly string[];
   readonly metadataOf: (name: string) => AppliedMetadata;
-  /** Whether nothing may be asked of others: what they have renewed by themselves is taken. */
+  /** Whether new requests to cert-manager are suspended. Certificates that it renews automatically are still used. */
   readonly isHeld: boolean;
 };
 
 export type SourceReaderDeps = {
   readonly secrets: RecordKeeper;
-  /** For requests to cert-manager. */
+  /** Applies cert-manager Certificates. */
   readonly writer: Pick<ObjectWriter, 'apply'>;
   readonly nowMs: () => number;
 };

@@ -1,4 +1,4 @@
-/** Everything in the Secrets of a cluster, read at one time. */
+/** A snapshot of all certificate Secrets of a cluster. */
 import { createHash } from 'node:crypto';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
@@ -13,77 +13,80 @@ import { pairOf, readCa, withoutKey } from './secret-contents.ts';
 import type { LeafWish } from './wanted-leaves.ts';
 
 export type Stock = {
-  /** The Secret with the CAs. */
+  /** The CA Secret. */
   readonly secret: LiveObject | undefined;
   /** Undefined if no CA is known. */
   readonly ca: ClusterCa | undefined;
   /**
-   * Who knows the CA: its Secret, this process, since the Secret was lost or damaged, or only the certificates that it
-   * has signed.
+   * Where `ca` came from: its Secret, this process's cache (if the Secret was lost or damaged), or the leaf Secrets.
    */
   readonly caFrom: 'secret' | 'memory' | 'leaves';
   readonly leaves: ReadonlyMap<LeafName, LiveObject>;
 };
 
-/** The side of a member that shows each certificate. Users' certificates are not shown by members. */
+/** The side of a member that presents each certificate. Members do not present user certificates. */
 const SIDE_OF: ReadonlyMap<LeafName, Side> = new Map([
   ['server', 'client'],
   ['peer', 'peer'],
   ['agent', 'agent'],
 ]);
 
-/** Reads all Secrets of the cluster. `remembered` is the CA as it was stored last. @throws SecretsError */
+/** Reads all certificate Secrets of the cluster. `cachedCa` is the CA as it was last stored. @throws SecretsError */
 export async function takeStock(
   secrets: ClusterSecrets,
   names: ObjectNames,
-  wishes: readonly LeafWish[],
-  remembered: ClusterCa | undefined,
+  desiredLeaves: readonly LeafWish[],
+  cachedCa: ClusterCa | undefined,
   signal: AbortSignal,
 ): Promise<Stock> {
   const secret = await secrets.read(names.caSecret, signal);
   const found = await Promise.all(
-    wishes.map(async ({ name, secret: its }) => [name, await secrets.read(its, signal)] as const),
+    desiredLeaves.map(
+      async ({ name, secret: leafSecret }) => [name, await secrets.read(leafSecret, signal)] as const,
+    ),
   );
-  const leaves = new Map(found.flatMap(([name, its]) => (its === undefined ? [] : [[name, its]])));
+  const leaves = new Map(
+    found.flatMap(([name, leafSecret]) => (leafSecret === undefined ? [] : [[name, leafSecret]])),
+  );
   const stored = secret === undefined ? undefined : readCa(secret);
-  if (stored !== undefined && !hasLostItsKey(stored, remembered)) {
+  if (stored !== undefined && !hasLostItsKey(stored, cachedCa)) {
     return { secret, leaves, ca: stored, caFrom: 'secret' };
   }
-  return remembered === undefined
+  return cachedCa === undefined
     ? { secret, leaves, ca: withoutKey(leaves), caFrom: 'leaves' }
-    : { secret, leaves, ca: remembered, caFrom: 'memory' };
+    : { secret, leaves, ca: cachedCa, caFrom: 'memory' };
 }
 
-/** Whether somebody has taken the key away from the CA that this process knows with its key. */
-function hasLostItsKey({ current }: ClusterCa, remembered: ClusterCa | undefined): boolean {
+/** Returns whether the key was removed from the Secret of a CA whose key this process has cached. */
+function hasLostItsKey({ current }: ClusterCa, cachedCa: ClusterCa | undefined): boolean {
   return (
-    remembered?.current.certificate === current.certificate &&
-    caFacts(remembered.current).canSign &&
+    cachedCa?.current.certificate === current.certificate &&
+    caFacts(cachedCa.current).canSign &&
     !caFacts(current).canSign
   );
 }
 
-/** The stored certificates that work. */
+/** Returns the usable server and peer certificates. */
 export function storedSides({ leaves }: Stock): StoredSides {
   return { server: pairOf(leaves.get('server')), peer: pairOf(leaves.get('peer')) };
 }
 
-/** Whether members can go on with what is stored. */
-export function hasAllSides(stock: Stock): boolean {
-  const sides = storedSides(stock);
-  return stock.ca !== undefined && GIVEN_SIDES.every((side) => sides[side] !== undefined);
+/** Returns whether the stored Secrets are enough for members to keep running. */
+export function hasAllSides(storedSecrets: Stock): boolean {
+  const sides = storedSides(storedSecrets);
+  return storedSecrets.ca !== undefined && GIVEN_SIDES.every((side) => sides[side] !== undefined);
 }
 
 /**
- * Whether members use what is stored. `statuses` has one entry for each Pod, undefined if its agent has not reported.
- * If there are no Pods, nobody can be cut off.
+ * Returns whether members use the stored CAs and certificates. `statuses` has one entry for each Pod, which is
+ * undefined if its agent has not reported. Without Pods, both are true, because no member can be disconnected.
  */
 export function reportOf(
   statuses: readonly (AgentStatus | undefined)[],
   { ca, leaves }: Stock,
 ): MembersReport {
   if (ca === undefined || statuses.includes(undefined)) {
-    return { isTrustLoaded: 'unknown', areLeavesTaken: 'unknown' };
+    return { isTrustLoaded: 'unknown', areLeavesLoaded: 'unknown' };
   }
   const trust = trustDigestsOf(ca);
   const stored = new Map(
@@ -92,16 +95,16 @@ export function reportOf(
       return side === undefined || pair === undefined ? [] : [[side, digestOf(pair.certificate)]];
     }),
   );
-  const shown = statuses
+  const reported = statuses
     .flatMap((status) => status?.certificates ?? [])
     .filter(({ side }) => stored.has(side));
   return {
-    isTrustLoaded: shown.every(({ side, loadedAuthorities }) => loadedAuthorities === trust[side]),
-    areLeavesTaken: shown.every(({ side, certificate }) => certificate === stored.get(side)),
+    isTrustLoaded: reported.every(({ side, loadedAuthorities }) => loadedAuthorities === trust[side]),
+    areLeavesLoaded: reported.every(({ side, certificate }) => certificate === stored.get(side)),
   };
 }
 
-/** SHA-256 of the CAs that each side has to trust, as hex. */
+/** Returns the SHA-256, in hex, of the CA bundle that each side must trust. */
 export function trustDigestsOf(ca: ClusterCa): Readonly<Record<Side, string>> {
   return {
     client: digestOf(trustBundleOf(ca, 'client')),
@@ -110,7 +113,7 @@ export function trustDigestsOf(ca: ClusterCa): Readonly<Record<Side, string>> {
   };
 }
 
-/** As agents compute it of the files in a Pod: SHA-256, as hex. */
+/** Returns the SHA-256 in hex, which is how agents compute the digests of the files in a Pod. */
 function digestOf(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }

@@ -1,6 +1,6 @@
 import type { Problem } from '../../model/problem.ts';
 
-/** Why what is given cannot be used, and what to do. Members keep what they have. */
+/** Why the user-provided certificates cannot be used, and what to do. Members keep their current certificates. */
 export type Unusable = {
   readonly kind: 'unusable';
   readonly problem: Problem<'SecretMissing' | 'CertificateUnusable' | 'IssuerUnavailable' | 'IssuerPending'>;
@@ -10,14 +10,16 @@ export function because(reason: Unusable['problem']['reason'], message: string):
   return { kind: 'unusable', problem: { reason, message } };
 }
 
-/** A Secret that the spec names in `field` is not there; `keys` are those that it needs. */
+/**
+ * Reports that the Secret named in the spec field `field` does not exist. `keys` lists the keys that it must contain.
+ */
 export function secretMissing(secret: string, namespace: string, field: string, keys: string): Unusable {
   return because(
     'SecretMissing',
-    `Secret ${secret}, which spec.${field} names, is not there. Create it in namespace ${namespace} with ${keys}; members keep the certificates that they have.`,
+    `Secret ${secret}, referenced by spec.${field}, does not exist. Create it in namespace ${namespace} with ${keys}. Members keep their current certificates.`,
   );
 }
 
 export function certificateUnusable(why: string): Unusable {
-  return because('CertificateUnusable', `${why} Members keep the certificates that they have.`);
+  return because('CertificateUnusable', `${why} Members keep their current certificates.`);
 }

@@ -1,4 +1,4 @@
-/** The certificates that a cluster needs, and their names. */
+/** Defines the leaf certificates that a cluster needs, and the names in them. */
 import { isIP } from 'node:net';
 import type { LeafRequest } from '../../adapters/pki/certificate.ts';
 import { timeSpanMs } from '../../api/time-span.ts';
@@ -11,20 +11,20 @@ import { PEER_NAME } from '../../resources/tls.ts';
 export type LeafWish = { readonly name: LeafName; readonly secret: string; readonly request: LeafRequest };
 
 /**
- * With etcd's authentication, the common name of a certificate is the name of a user (3.5–3.7, `AuthInfoFromTLS`).
- * Agents need `root`, since other users cannot even list members.
+ * With etcd authentication, the common name of a certificate is the user name (3.5–3.7, `AuthInfoFromTLS`). Agents need
+ * `root`, because other users cannot even list members.
  */
 const AGENT_COMMON_NAME = 'root';
 
 const DAY_MS = 86_400_000;
-/** Long enough for an operator that is down for a month. */
+/** Long enough to survive an operator outage of one month. */
 const LEAF_LIFE_MS = 90 * DAY_MS;
-/** The lifetime is half as long again as the time of use. */
+/** The lifetime of a certificate is 1.5 times its rotation period. */
 export const LIFE_PER_PERIOD = 1.5;
 
 /**
- * The certificates of a cluster and of those `users` who log in by certificate. They have the names of all members
- * that can ever exist, so that scaling needs no new certificate.
+ * Returns the certificates of a cluster and of the `users` that authenticate with a certificate. They include the names
+ * of all members that can ever exist, so that scaling needs no new certificate.
  */
 export function wantedLeaves(
   names: ObjectNames,
@@ -37,7 +37,7 @@ export function wantedLeaves(
     everyPodNameOf(names.cluster).map((pod) => memberHostOf(names, pod, namespace, domain)),
   );
   const services = clusterDomains.flatMap((domain) =>
-    [names.clientService, names.peerService].flatMap((service) => formsOf(service, namespace, domain)),
+    [names.clientService, names.peerService].flatMap((service) => serviceNamesOf(service, namespace, domain)),
   );
   const both = ['server', 'client'] as const;
   const extra = Object.groupBy(tls.extraSANs ?? [], (each) => (isIP(each) === 0 ? 'names' : 'addresses'));
@@ -49,7 +49,7 @@ export function wantedLeaves(
     request: { ...request, lifeMs },
   });
   return [
-    // etcd's own gateway shows it to etcd, so it is a client's certificate, too.
+    // etcd's gRPC gateway presents this certificate to etcd, so it is also a client certificate.
     leaf('server', names.serverSecret, {
       commonName: 'etcd-server',
       dnsNames: [...new Set([...members, ...services, 'localhost', ...(extra.names ?? [])])],
@@ -70,35 +70,35 @@ export function wantedLeaves(
     }),
     leaf('client', names.clientSecret, {
       commonName: 'etcd-client',
-      ...NOWHERE,
+      ...NO_SANS,
       usages: ['client'],
     }),
     ...users.map((user) =>
       leaf(`user/${user}`, userTlsSecretOf(names.cluster, user), {
         commonName: user,
-        ...NOWHERE,
+        ...NO_SANS,
         usages: ['client'],
       }),
     ),
   ];
 }
 
-/** Clients are not dialled, so they need no names. */
-const NOWHERE = { dnsNames: [], ipAddresses: [] } as const;
+/** Clients do not accept connections, so their certificates need no SANs. */
+const NO_SANS = { dnsNames: [], ipAddresses: [] } as const;
 
-/** Users who log in by certificate. */
+/** Returns the users that authenticate with a certificate. */
 export function certifiedUsers({ auth }: SecuritySpec): readonly string[] {
   return auth?.enabled === true
     ? (auth.users ?? []).flatMap(({ name, passwordSecret }) => (passwordSecret === undefined ? [name] : []))
     : [];
 }
 
-/** How long a certificate is used; undefined for two thirds of its lifetime. */
+/** Returns how long a certificate is used, in milliseconds. Undefined means two thirds of its lifetime. */
 export function rotationPeriodOf({ rotationPeriod }: Pick<TlsSpec, 'rotationPeriod'>): number | undefined {
   return rotationPeriod === undefined ? undefined : timeSpanMs(rotationPeriod);
 }
 
-function formsOf(service: string, namespace: string, clusterDomain: string): readonly string[] {
+function serviceNamesOf(service: string, namespace: string, clusterDomain: string): readonly string[] {
   return [
     service,
     `${service}.${namespace}`,

@@ -1,4 +1,4 @@
-/** A cluster as far as its certificates go, with Secrets in memory. */
+/** A fixture that simulates the certificates of a cluster, with in-memory Secrets. */
 
 import { createHash } from 'node:crypto';
 import type { TestContext } from 'node:test';
@@ -21,7 +21,7 @@ export const START_MS = Date.parse('2026-05-01T12:00:00Z');
 export const DAY_MS = 86_400_000;
 const NAMES = objectNamesOf('demo');
 const LABELS = { 'etcd.etcd.io/cluster': 'demo', 'app.kubernetes.io/managed-by': 'quorate' };
-/** Names of the members that there are, as others dial them. */
+/** The DNS names of the existing members. */
 export const HOSTS = [0, 1, 2].map((ordinal) => `demo-${ordinal}.demo-peer.shop.svc.cluster.local`);
 const SECRET_OF: Readonly<Record<Side, string>> = {
   client: 'demo-server-tls',
@@ -29,7 +29,7 @@ const SECRET_OF: Readonly<Record<Side, string>> = {
   agent: 'demo-agent-tls',
 };
 
-/** What its Pod has, and what its etcd has read at its start. */
+/** The CAs that a member's etcd loaded at startup, and the files that are mounted in its Pod. */
 export type CertifiedMember = {
   readonly loaded: Map<EtcdSide, string>;
   readonly files: Map<Side, { readonly certificate: string; readonly ca: string }>;
@@ -47,28 +47,28 @@ export function aCertifiedCluster(
   const records = fakeRecords();
   let nowMs = START_MS;
   let request = '';
-  let wanted = tls;
+  let desired = tls;
   let users: readonly string[] = [];
   const members: CertifiedMember[] = [];
   let isHeld = false;
   let uid: string | undefined;
   let clusterDomain = 'cluster.local';
   const issuer = { ca: issueCa, leaf: issueLeaf };
-  const anOperator = () =>
+  const newReconciler = () =>
     new CertificateKeeper({ secrets: records, writer, issuer, nowMs: () => nowMs, random: seededRandom });
-  let keeper = anOperator();
+  let reconciler = newReconciler();
   const textOf = (name: string, key: string): string => {
     const secret = records.get(name);
     return secret === undefined ? '' : (dataIn(secret).get(key) ?? '');
   };
-  const takeUp = (member: CertifiedMember): void => {
+  const reloadFiles = (member: CertifiedMember): void => {
     for (const side of ['client', 'peer', 'agent'] as const) {
       const name = SECRET_OF[side];
       member.files.set(side, { certificate: textOf(name, 'tls.crt'), ca: textOf(name, 'ca.crt') });
     }
   };
   const restart = (member: CertifiedMember): void => {
-    takeUp(member);
+    reloadFiles(member);
     for (const side of ['client', 'peer'] as const) {
       member.loaded.set(side, member.files.get(side)?.ca ?? '');
     }
@@ -77,58 +77,58 @@ export function aCertifiedCluster(
     records,
     textOf,
     members,
-    takeUp,
+    reloadFiles,
     restart,
     join: () => {
       const member: CertifiedMember = { loaded: new Map(), files: new Map() };
       restart(member);
       members.push(member);
     },
-    ask: (word: string) => {
+    requestRotation: (word: string) => {
       request = word;
     },
-    want: (other: TlsSpec) => {
-      wanted = other;
+    setTls: (other: TlsSpec) => {
+      desired = other;
     },
-    /** Users of etcd who have no password. */
-    know: (others: readonly string[]) => {
+    /** Sets the etcd users that have no password. */
+    setUsers: (others: readonly string[]) => {
       users = others;
     },
-    /** Another operator takes over, which knows nothing but what the Secrets say. */
+    /** Simulates an operator restart, which loses the cache. */
     restartOperator: () => {
-      keeper = anOperator();
+      reconciler = newReconciler();
     },
-    /** As with `spec.pause`. */
-    hold: (isPaused: boolean) => {
+    /** Simulates `spec.pause`. */
+    setRenewOnly: (isPaused: boolean) => {
       isHeld = isPaused;
     },
-    /** As `--cluster-domain` of the operator. */
+    /** Simulates the operator's `--cluster-domain`. */
     setDomain: (domain: string) => {
       clusterDomain = domain;
     },
-    /** The UID of the cluster; unless given, its objects have no owner. */
+    /** Sets the UID of the cluster. By default, its objects have no owner. */
     own: (clusterUid: string) => {
       uid = clusterUid;
     },
-    expiries: () => keeper.expiriesOf('shop/demo'),
-    later: (ms: number) => {
+    expiries: () => reconciler.expiriesOf('shop/demo'),
+    advance: (ms: number) => {
       nowMs += ms;
     },
-    /** As people write a Secret. */
-    give: (name: string, texts: Readonly<Record<string, string>>) => {
+    /** Writes a Secret as a user would. */
+    putSecret: (name: string, texts: Readonly<Record<string, string>>) => {
       records.put(name, aSecret(name, texts));
     },
-    keep: (heard: readonly (AgentStatus | undefined)[] = members.map(statusOf)): Promise<Keeping> =>
-      keeper.keep(
+    reconcile: (statuses: readonly (AgentStatus | undefined)[] = members.map(statusOf)): Promise<Keeping> =>
+      reconciler.keep(
         {
           names: NAMES,
           namespace: 'shop',
           clusterDomain,
-          tls: wanted,
+          tls: desired,
           users,
           hosts: HOSTS,
           request,
-          statuses: heard,
+          statuses: statuses,
           isInUse: members.length > 0,
           isHeld,
           metadataOf: (name) => ({
@@ -138,8 +138,8 @@ export function aCertifiedCluster(
         },
         t.signal,
       ),
-    /** Whether every member takes what every other one shows now, and what every agent shows. */
-    isAtPeace: () =>
+    /** Returns whether every member trusts the certificates that all members and agents currently present. */
+    isMutuallyTrusted: () =>
       members.every((one) =>
         members.every(
           (other) =>

@@ -1,4 +1,4 @@
-/** Certificates that cert-manager issues; it is played by what an API server with its CRDs would keep. */
+/** Tests certificates from cert-manager, against a fake that stores Certificates like an API server with its CRDs. */
 import assert from 'node:assert/strict';
 import { before, describe, it, type TestContext } from 'node:test';
 import type { KubeObject } from '../../../src/adapters/kube/kube-object.ts';
@@ -20,7 +20,7 @@ const REQUEST: LeafRequest = {
   lifeMs: 30 * DAY_MS,
 };
 
-type AskedSpec = {
+type RequestedSpec = {
   readonly issuerRef: unknown;
   readonly dnsNames: readonly string[];
   readonly ipAddresses: readonly string[];
@@ -35,32 +35,32 @@ before(async () => {
 });
 
 function aClusterWith(t: TestContext, tls: TlsSpec = TLS) {
-  const asked = new Map<string, KubeObject>();
+  const requested = new Map<string, KubeObject>();
   let refusal: Failure | undefined;
-  let complaint: string | undefined = 'Issuer house is not there';
+  let notReadyMessage: string | undefined = 'Issuer house is not there';
   const writer: Pick<ObjectWriter, 'apply'> = {
     apply: async (_, object) => {
       if (refusal !== undefined) {
         return refusal;
       }
-      asked.set(object.metadata.name, object);
+      requested.set(object.metadata.name, object);
       const metadata = { ...object.metadata, uid: `of-${object.metadata.name}`, resourceVersion: '1' };
-      const status = complaint === undefined ? 'True' : 'False';
-      const conditions = [{ type: 'Ready', status, message: complaint ?? 'Certificate is up to date' }];
+      const status = notReadyMessage === undefined ? 'True' : 'False';
+      const conditions = [{ type: 'Ready', status, message: notReadyMessage ?? 'Certificate is up to date' }];
       return { kind: 'done', value: { ...object, metadata, status: { conditions } } };
     },
   };
   const cluster = aCertifiedCluster(t, tls, writer);
   return {
     ...cluster,
-    asked,
-    refuse: (failure: Failure | undefined) => {
+    requested,
+    failWith: (failure: Failure | undefined) => {
       refusal = failure;
     },
-    complain: (about: string | undefined) => {
-      complaint = about;
+    setNotReady: (about: string | undefined) => {
+      notReadyMessage = about;
     },
-    /** cert-manager writes into what is there, and leaves the rest of it as it is. */
+    /** Writes a certificate as cert-manager does, preserving the metadata of an existing Secret. */
     issue: (name: string, { certificate, key }: KeyPair, caText = ca.certificate) => {
       const texts = {
         'tls.crt': certificate,
@@ -68,7 +68,7 @@ function aClusterWith(t: TestContext, tls: TlsSpec = TLS) {
         ...(caText === '' ? {} : { 'ca.crt': caText }),
       };
       const before = cluster.records.get(name);
-      cluster.give(name, texts);
+      cluster.putSecret(name, texts);
       const written = cluster.records.get(name);
       assert.ok(written !== undefined);
       const annotations = { 'cert-manager.io/certificate-name': name };
@@ -78,21 +78,21 @@ function aClusterWith(t: TestContext, tls: TlsSpec = TLS) {
   };
 }
 
-function problemOf(keeping: Keeping) {
-  return 'problem' in keeping ? keeping.problem : undefined;
+function problemOf(outcome: Keeping) {
+  return 'problem' in outcome ? outcome.problem : undefined;
 }
 
 describe('cert-manager', () => {
-  it('that is not there is named', async (t) => {
-    assert.equal(problemOf(await aCertifiedCluster(t, TLS).keep())?.reason, 'IssuerUnavailable');
+  it('is reported as unavailable if it is not installed', async (t) => {
+    assert.equal(problemOf(await aCertifiedCluster(t, TLS).reconcile())?.reason, 'IssuerUnavailable');
   });
 
-  it('is asked for the names that the operator would issue for, and quoted while it has not issued', async (t) => {
-    const { keep, asked } = aClusterWith(t);
-    const problem = problemOf(await keep());
+  it('gets a request for the same names that the operator would use, and its message is reported until it issues', async (t) => {
+    const { reconcile, requested } = aClusterWith(t);
+    const problem = problemOf(await reconcile());
     assert.equal(problem?.reason, 'IssuerPending');
     assert.match(problem.message, /Issuer house is not there/);
-    const spec = asked.get('demo-server-issued')?.['spec'] as AskedSpec;
+    const spec = requested.get('demo-server-issued')?.['spec'] as RequestedSpec;
     assert.deepEqual(spec.issuerRef, {
       name: 'house',
       kind: 'ClusterIssuer',
@@ -101,86 +101,89 @@ describe('cert-manager', () => {
     assert.ok(spec.dnsNames.includes(HOSTS[2] ?? ''));
   });
 
-  it('is asked for further names, and of an issuer of another group', async (t) => {
+  it('gets a request with the extra SANs and with an issuer of another API group', async (t) => {
     const issuerRef = { name: 'house', kind: 'StepIssuer', group: 'certmanager.step.sm' };
-    const { keep, asked } = aClusterWith(t, { issuerRef, extraSANs: ['etcd.example.com', '192.0.2.7'] });
-    await keep();
-    const [server, peer] = SIDES.map((name) => asked.get(name)?.['spec'] as AskedSpec);
+    const { reconcile, requested } = aClusterWith(t, {
+      issuerRef,
+      extraSANs: ['etcd.example.com', '192.0.2.7'],
+    });
+    await reconcile();
+    const [server, peer] = SIDES.map((name) => requested.get(name)?.['spec'] as RequestedSpec);
     assert.deepEqual(server?.issuerRef, issuerRef);
     assert.ok(server.dnsNames.includes('etcd.example.com'));
     assert.ok(server.ipAddresses.includes('192.0.2.7'));
     assert.deepEqual(peer?.ipAddresses, []);
   });
 
-  it('has what it issued taken over once members can use it', async (t) => {
-    const { keep, asked, issue, complain, textOf } = aClusterWith(t);
-    await keep();
-    complain(undefined);
+  it('has its certificates copied once both are usable', async (t) => {
+    const { reconcile, requested, issue, setNotReady, textOf } = aClusterWith(t);
+    await reconcile();
+    setNotReady(undefined);
     issue('demo-server-issued', leaf);
-    assert.equal(problemOf(await keep())?.reason, 'IssuerPending');
+    assert.equal(problemOf(await reconcile())?.reason, 'IssuerPending');
     issue('demo-peer-issued', leaf);
-    assert.equal(problemOf(await keep()), undefined);
+    assert.equal(problemOf(await reconcile()), undefined);
     assert.equal(textOf('demo-peer-tls', 'tls.crt'), leaf.certificate);
-    assert.deepEqual([...asked.keys()], SIDES);
+    assert.deepEqual([...requested.keys()], SIDES);
   });
 
-  it('has its renewals taken over while it refuses requests, is away, or nothing may be changed', async (t) => {
+  it('has its renewals copied while it rejects requests, while it is uninstalled, and in renew-only mode', async (t) => {
     const cluster = aClusterWith(t);
-    cluster.complain(undefined);
+    cluster.setNotReady(undefined);
     for (const name of SIDES) {
       cluster.issue(name, leaf);
     }
-    await cluster.keep();
+    await cluster.reconcile();
     cluster.join();
-    const trouble = [
-      () => cluster.refuse({ kind: 'unknown', why: 'the webhook of cert-manager does not answer' }),
+    const disruptions = [
+      () => cluster.failWith({ kind: 'unknown', why: 'the webhook of cert-manager does not answer' }),
       () =>
-        cluster.refuse({ kind: 'not-found', message: 'the server could not find the requested resource' }),
-      () => cluster.hold(true),
+        cluster.failWith({ kind: 'not-found', message: 'the server could not find the requested resource' }),
+      () => cluster.setRenewOnly(true),
     ];
-    for (const [index, begin] of trouble.entries()) {
+    for (const [index, begin] of disruptions.entries()) {
       begin();
-      cluster.later(DAY_MS);
+      cluster.advance(DAY_MS);
       const renewed = await issueLeaf(ca, REQUEST, START_MS + (index + 1) * DAY_MS);
       for (const name of SIDES) {
         cluster.issue(name, renewed);
       }
-      const kept = await cluster.keep();
+      const result = await cluster.reconcile();
       assert.equal(cluster.textOf('demo-peer-tls', 'tls.crt'), renewed.certificate);
-      assert.equal(problemOf(kept)?.reason, index < 2 ? 'IssuerUnavailable' : undefined);
+      assert.equal(problemOf(result)?.reason, index < 2 ? 'IssuerUnavailable' : undefined);
     }
   });
 
-  it('that does not issue what is asked for now is quoted, though members have certificates', async (t) => {
-    const { keep, issue, complain } = aClusterWith(t);
+  it('has its failure to issue reported even if members already have certificates', async (t) => {
+    const { reconcile, issue, setNotReady } = aClusterWith(t);
     for (const name of SIDES) {
       issue(name, leaf);
     }
-    complain('the issuer allows no such name');
-    const kept = await keep();
-    assert.equal(kept.kind, 'kept');
-    assert.match(problemOf(kept)?.message ?? '', /allows no such name/);
+    setNotReady('the issuer allows no such name');
+    const result = await reconcile();
+    assert.equal(result.kind, 'kept');
+    assert.match(problemOf(result)?.message ?? '', /allows no such name/);
   });
 
-  it('whose issuer tells no CA leads to caSecret, not to a Secret that it writes itself', async (t) => {
-    const { keep, issue, complain, want, give } = aClusterWith(t);
-    complain(undefined);
+  it('with an issuer that provides no CA results in advice to set caSecret', async (t) => {
+    const { reconcile, issue, setNotReady, setTls, putSecret } = aClusterWith(t);
+    setNotReady(undefined);
     for (const name of SIDES) {
       issue(name, leaf, '');
     }
-    const { reason, message = '' } = problemOf(await keep()) ?? {};
+    const { reason, message = '' } = problemOf(await reconcile()) ?? {};
     assert.equal(reason, 'CertificateUnusable');
-    assert.match(message, /one of your own, and name that in spec\.security\.tls\.caSecret beside issuerRef/);
-    want({ ...TLS, caSecret: 'own-ca' });
-    assert.equal(problemOf(await keep())?.reason, 'SecretMissing');
-    give('own-ca', { 'ca.crt': ca.certificate });
-    assert.equal(problemOf(await keep()), undefined);
+    assert.match(message, /spec\.security\.tls\.caSecret/);
+    setTls({ ...TLS, caSecret: 'own-ca' });
+    assert.equal(problemOf(await reconcile())?.reason, 'SecretMissing');
+    putSecret('own-ca', { 'ca.crt': ca.certificate });
+    assert.equal(problemOf(await reconcile()), undefined);
   });
 
-  it('writes into Secrets that go with their Certificates, also those that it made before', async (t) => {
-    const { keep, issue, records } = aClusterWith(t);
+  it('writes to Secrets that their Certificates own, including Secrets that already existed', async (t) => {
+    const { reconcile, issue, records } = aClusterWith(t);
     issue('demo-peer-issued', leaf);
-    await keep();
+    await reconcile();
     for (const name of SIDES) {
       const [owner] = records.get(name)?.metadata.ownerReferences ?? [];
       assert.deepEqual([owner?.kind, owner?.uid], ['Certificate', `of-${name}`]);
@@ -188,11 +191,11 @@ describe('cert-manager', () => {
     assert.deepEqual(records.get('demo-server-issued')?.['data'], { 'tls.crt': '', 'tls.key': '' });
   });
 
-  it('is given no Secret that is somebody else’s', async (t) => {
-    const { keep, give, asked, textOf } = aClusterWith(t);
-    give('demo-server-issued', { 'tls.crt': 'theirs' });
-    await keep();
-    assert.deepEqual([...asked.keys()], ['demo-server-issued-quorate', 'demo-peer-issued']);
+  it('is never pointed at a Secret of another owner', async (t) => {
+    const { reconcile, putSecret, requested, textOf } = aClusterWith(t);
+    putSecret('demo-server-issued', { 'tls.crt': 'theirs' });
+    await reconcile();
+    assert.deepEqual([...requested.keys()], ['demo-server-issued-quorate', 'demo-peer-issued']);
     assert.equal(textOf('demo-server-issued', 'tls.crt'), 'theirs');
   });
 });

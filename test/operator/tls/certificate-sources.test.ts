@@ -4,13 +4,11 @@ import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate
 import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { TlsSpec } from '../../../src/api/types/security-spec.ts';
-import type { Keeping } from '../../../src/operator/tls/certificate-keeper.ts';
-import type { Kept } from '../../../src/operator/tls/certificate-request.ts';
-import { CLIENTS_MS } from '../../../src/operator/tls/rotation.ts';
 import { aForeignCa } from '../../adapters/pki/a-foreign-ca.ts';
 import { aCertifiedCluster, DAY_MS, HOSTS, START_MS } from './a-certified-cluster.ts';
+import { type Cluster, provideLeaf, reasonOf, settle } from './rotation-fixture.ts';
 
-const GIVEN: TlsSpec = { certificateSecret: 'own-tls', caSecret: 'own-ca' };
+const PROVIDED: TlsSpec = { certificateSecret: 'own-tls', caSecret: 'own-ca' };
 const REQUEST: LeafRequest = {
   commonName: 'members',
   dnsNames: HOSTS,
@@ -29,87 +27,48 @@ before(async () => {
   leaf = await issueLeaf(ca, REQUEST, START_MS);
 });
 
-type Cluster = ReturnType<typeof aCertifiedCluster>;
-
-function giveLeaf(cluster: Cluster, pair: KeyPair, by: KeyPair): void {
-  cluster.give('own-tls', { 'tls.crt': pair.certificate, 'tls.key': pair.key });
-  cluster.give('own-ca', { 'ca.crt': by.certificate });
-}
-
-function reasonOf(keeping: Keeping): string | undefined {
-  return 'problem' in keeping ? keeping.problem?.reason : keeping.kind;
-}
-
-/** Three members that run with what is there. */
+/** Creates a cluster with three members that run with the stored certificates. */
 async function aRunningCluster(t: TestContext, tls: TlsSpec): Promise<Cluster> {
   const cluster = aCertifiedCluster(t, tls);
-  giveLeaf(cluster, leaf, ca);
-  const kept = await cluster.keep();
-  assert.equal(kept.kind, 'kept', JSON.stringify(kept));
+  provideLeaf(cluster, leaf, ca);
+  const result = await cluster.reconcile();
+  assert.equal(result.kind, 'kept', JSON.stringify(result));
   for (const _ of HOSTS) {
     cluster.join();
   }
   return cluster;
 }
 
-/** Reconciles and members' restarts, one by one and in turn, until nothing is under way; nobody is ever cut off. */
-async function settle(cluster: Cluster): Promise<void> {
-  let quietPasses = 0;
-  for (let round = 0; quietPasses < QUIET_PASSES; round++) {
-    assert.ok(round < ROUNDS_MAX, 'it is never over');
-    const kept = await cluster.keep();
-    assert.ok(kept.kind === 'kept', JSON.stringify(kept));
-    cluster.later(CLIENTS_MS);
-    const member = cluster.members[round % 3];
-    assert.ok(member !== undefined);
-    if (round % 2 === 0) {
-      cluster.takeUp(member);
-    } else {
-      cluster.restart(member);
-    }
-    assert.ok(cluster.isAtPeace(), `round ${round}`);
-    quietPasses = isAtRest(kept) ? quietPasses + 1 : 0;
-  }
-}
-
-/** Every member takes up files and restarts within so many. */
-const QUIET_PASSES = 6;
-const ROUNDS_MAX = 60;
-
-function isAtRest({ step, trustStep }: Kept): boolean {
-  return [step, trustStep].every((each) => each.kind === 'rest' && each.waitingFor === undefined);
-}
-
-describe('certificates that are given in a Secret', () => {
-  it('are what members show, while agents and users have the operator’s', async (t) => {
-    const cluster = await aRunningCluster(t, GIVEN);
+describe('user-provided certificates', () => {
+  it('are used by members, while agents and users get operator-issued certificates', async (t) => {
+    const cluster = await aRunningCluster(t, PROVIDED);
     for (const name of ['demo-server-tls', 'demo-peer-tls']) {
       assert.equal(cluster.textOf(name, 'tls.crt'), leaf.certificate);
     }
-    assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), ca.certificate, 'peers trust those alone');
+    assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), ca.certificate, 'peers trust only this CA');
     const own = cluster.textOf('demo-ca', 'tls.crt');
     for (const name of ['demo-agent-tls', 'demo-client-tls']) {
       assert.ok(isSignedBy(cluster.textOf(name, 'tls.crt'), own), name);
     }
-    assert.ok(cluster.isAtPeace());
+    assert.ok(cluster.isMutuallyTrusted());
   });
 
-  it('are waited for by a cluster that has none, by the name of the Secret', async (t) => {
-    const cluster = aCertifiedCluster(t, GIVEN);
-    const keeping = await cluster.keep();
+  it('are awaited by a new cluster, which reports the missing Secret', async (t) => {
+    const cluster = aCertifiedCluster(t, PROVIDED);
+    const outcome = await cluster.reconcile();
     assert.ok(
-      keeping.kind === 'unusable' && keeping.problem.message.includes('own-tls'),
-      JSON.stringify(keeping),
+      outcome.kind === 'unusable' && outcome.problem.message.includes('own-tls'),
+      JSON.stringify(outcome),
     );
-    assert.equal(reasonOf(keeping), 'SecretMissing');
-    assert.equal(cluster.records.get('demo-ca'), undefined, 'nothing is made in their place');
-    cluster.give('own-tls', { 'tls.crt': leaf.certificate, 'tls.key': leaf.key });
-    const next = await cluster.keep();
+    assert.equal(reasonOf(outcome), 'SecretMissing');
+    assert.equal(cluster.records.get('demo-ca'), undefined, 'no CA is created instead');
+    cluster.putSecret('own-tls', { 'tls.crt': leaf.certificate, 'tls.key': leaf.key });
+    const next = await cluster.reconcile();
     assert.ok(next.kind === 'unusable' && next.problem.message.includes('own-ca'));
   });
 
-  const spoilt: Readonly<Record<string, () => Promise<readonly [KeyPair, KeyPair]>>> = {
-    'of another CA': async () => [leaf, another],
+  const invalid: Readonly<Record<string, () => Promise<readonly [KeyPair, KeyPair]>>> = {
+    'from another CA': async () => [leaf, another],
     'for other names': async () => [
       await issueLeaf(ca, { ...REQUEST, dnsNames: [HOSTS[0] ?? '', 'demo-1'] }, START_MS),
       ca,
@@ -118,216 +77,222 @@ describe('certificates that are given in a Secret', () => {
       await issueLeaf(ca, { ...REQUEST, lifeMs: DAY_MS }, START_MS - 3 * DAY_MS),
       ca,
     ],
-    'with the key of another': async () => [{ ...leaf, key: another.key }, ca],
-    'for servers alone': async () => [await issueLeaf(ca, { ...REQUEST, usages: ['server'] }, START_MS), ca],
-    'that are none': async () => [{ certificate: 'nonsense', key: leaf.key }, ca],
+    'with a mismatched key': async () => [{ ...leaf, key: another.key }, ca],
+    'for server authentication only': async () => [
+      await issueLeaf(ca, { ...REQUEST, usages: ['server'] }, START_MS),
+      ca,
+    ],
+    'that cannot be parsed': async () => [{ certificate: 'nonsense', key: leaf.key }, ca],
   };
-  for (const [what, make] of Object.entries(spoilt)) {
-    it(`${what} are named, and harm no member that runs`, async (t) => {
-      const cluster = await aRunningCluster(t, GIVEN);
-      giveLeaf(cluster, ...(await make()));
-      cluster.later(60_000);
-      assert.equal(reasonOf(await cluster.keep()), 'CertificateUnusable');
+  for (const [what, make] of Object.entries(invalid)) {
+    it(`${what} are reported, and do not reach running members`, async (t) => {
+      const cluster = await aRunningCluster(t, PROVIDED);
+      provideLeaf(cluster, ...(await make()));
+      cluster.advance(60_000);
+      assert.equal(reasonOf(await cluster.reconcile()), 'CertificateUnusable');
       assert.equal(cluster.textOf('demo-peer-tls', 'tls.crt'), leaf.certificate);
       assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), ca.certificate);
       const renewed = await issueLeaf(ca, REQUEST, START_MS);
-      giveLeaf(cluster, renewed, ca);
-      assert.equal(reasonOf(await cluster.keep()), undefined, 'the next look may be at once');
+      provideLeaf(cluster, renewed, ca);
+      assert.equal(reasonOf(await cluster.reconcile()), undefined, 'a fix is detected without delay');
       assert.equal(cluster.textOf('demo-peer-tls', 'tls.crt'), renewed.certificate);
     });
   }
 
-  it('are not taken from the Secret that the operator writes itself: nobody would renew them', async (t) => {
+  it('are rejected if they come from the operator’s own Secret, which would never be renewed', async (t) => {
     const cluster = await aRunningCluster(t, {});
-    cluster.want({ certificateSecret: 'demo-server-tls', caSecret: 'demo-ca' });
-    cluster.later(60_000);
-    const kept = await cluster.keep();
-    assert.ok(kept.kind === 'kept' && kept.problem?.message.includes('operator’s own'), JSON.stringify(kept));
+    cluster.setTls({ certificateSecret: 'demo-server-tls', caSecret: 'demo-ca' });
+    cluster.advance(60_000);
+    const result = await cluster.reconcile();
+    assert.ok(
+      result.kind === 'kept' && result.problem?.message.includes('spec.security.tls.certificateSecret'),
+      JSON.stringify(result),
+    );
   });
 
-  it('may be of an intermediate CA whose root nobody has, as etcd takes them', async (t) => {
-    const between = await aForeignCa(
+  it('may come from an intermediate CA without its root, as etcd allows', async (t) => {
+    const intermediate = await aForeignCa(
       'between',
       'P-256',
       START_MS,
       await aForeignCa('root', 'P-256', START_MS),
     );
-    const cluster = aCertifiedCluster(t, GIVEN);
-    giveLeaf(cluster, await issueLeaf(between, REQUEST, START_MS), between);
-    assert.equal(reasonOf(await cluster.keep()), undefined);
-    assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), between.certificate);
+    const cluster = aCertifiedCluster(t, PROVIDED);
+    provideLeaf(cluster, await issueLeaf(intermediate, REQUEST, START_MS), intermediate);
+    assert.equal(reasonOf(await cluster.reconcile()), undefined);
+    assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), intermediate.certificate);
   });
 
-  it('over a CA that has expired are refused before members get them, as etcd refuses them', async (t) => {
+  it('with an expired CA in their chain are rejected before members get them, as etcd would reject them', async (t) => {
     const old = await aForeignCa('old', 'P-256', START_MS - 1_001 * DAY_MS);
-    const between = await aForeignCa('between', 'P-256', START_MS, old);
-    const { certificate, key } = await issueLeaf(between, REQUEST, START_MS);
-    const cluster = aCertifiedCluster(t, GIVEN);
-    giveLeaf(cluster, { certificate: certificate + between.certificate, key }, old);
-    const keeping = await cluster.keep();
-    assert.ok(keeping.kind === 'unusable' && keeping.problem.message.includes('has expired'));
+    const intermediate = await aForeignCa('between', 'P-256', START_MS, old);
+    const { certificate, key } = await issueLeaf(intermediate, REQUEST, START_MS);
+    const cluster = aCertifiedCluster(t, PROVIDED);
+    provideLeaf(cluster, { certificate: certificate + intermediate.certificate, key }, old);
+    const outcome = await cluster.reconcile();
+    assert.ok(outcome.kind === 'unusable' && outcome.problem.message.includes('has expired'));
   });
 
-  it('are still taken over when their names have a star for the first label', async (t) => {
-    const cluster = aCertifiedCluster(t, GIVEN);
+  it('are accepted with a wildcard name', async (t) => {
+    const cluster = aCertifiedCluster(t, PROVIDED);
     const dnsNames = ['*.demo-peer.shop.svc.cluster.local'];
-    giveLeaf(cluster, await issueLeaf(ca, { ...REQUEST, dnsNames }, START_MS), ca);
-    assert.equal((await cluster.keep()).kind, 'kept');
+    provideLeaf(cluster, await issueLeaf(ca, { ...REQUEST, dnsNames }, START_MS), ca);
+    assert.equal((await cluster.reconcile()).kind, 'kept');
   });
 
-  it('that are renewed by the same CA are shown at once, though a member is not heard (F79)', async (t) => {
-    const cluster = await aRunningCluster(t, GIVEN);
+  it('are used immediately after a renewal by the same CA, even if a member has not reported (F79)', async (t) => {
+    const cluster = await aRunningCluster(t, PROVIDED);
     const renewed = await issueLeaf(ca, REQUEST, START_MS + DAY_MS);
-    giveLeaf(cluster, renewed, ca);
-    cluster.later(DAY_MS);
-    await cluster.keep([undefined]);
+    provideLeaf(cluster, renewed, ca);
+    cluster.advance(DAY_MS);
+    await cluster.reconcile([undefined]);
     assert.equal(cluster.textOf('demo-peer-tls', 'tls.crt'), renewed.certificate);
   });
 
-  it('of a new CA take three phases, and nobody is cut off (F80)', async (t) => {
-    const cluster = await aRunningCluster(t, GIVEN);
-    giveLeaf(cluster, await issueLeaf(another, REQUEST, START_MS), another);
-    cluster.later(60_000);
+  it('from a new CA are rolled out in three phases, without disconnecting any member (F80)', async (t) => {
+    const cluster = await aRunningCluster(t, PROVIDED);
+    provideLeaf(cluster, await issueLeaf(another, REQUEST, START_MS), another);
+    cluster.advance(60_000);
     await settle(cluster);
     assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), another.certificate);
     assert.ok(isSignedBy(cluster.textOf('demo-server-tls', 'tls.crt'), another.certificate));
   });
 
-  it('of a new CA are not shown while a member has not shown that it trusts it', async (t) => {
-    const cluster = await aRunningCluster(t, GIVEN);
-    giveLeaf(cluster, await issueLeaf(another, REQUEST, START_MS), another);
-    cluster.later(60_000);
-    await cluster.keep();
-    cluster.later(DAY_MS);
-    await cluster.keep();
+  it('from a new CA are not used until every member has confirmed that it trusts that CA', async (t) => {
+    const cluster = await aRunningCluster(t, PROVIDED);
+    provideLeaf(cluster, await issueLeaf(another, REQUEST, START_MS), another);
+    cluster.advance(60_000);
+    await cluster.reconcile();
+    cluster.advance(DAY_MS);
+    await cluster.reconcile();
     assert.equal(cluster.textOf('demo-peer-tls', 'tls.crt'), leaf.certificate);
     assert.equal(certificatesIn(cluster.textOf('demo-peer-tls', 'ca.crt')).length, 2);
   });
 });
 
-describe('a cluster that runs', () => {
-  it('goes over to certificates that are given and back, and nobody is cut off', async (t) => {
+describe('a running cluster', () => {
+  it('switches to user-provided certificates and back, without disconnecting any member', async (t) => {
     const cluster = await aRunningCluster(t, {});
     const own = cluster.textOf('demo-ca', 'tls.crt');
     assert.ok(isSignedBy(cluster.textOf('demo-peer-tls', 'tls.crt'), own));
-    cluster.want(GIVEN);
+    cluster.setTls(PROVIDED);
     await settle(cluster);
     assert.equal(cluster.textOf('demo-peer-tls', 'tls.crt'), leaf.certificate);
     assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), ca.certificate);
-    cluster.want({});
+    cluster.setTls({});
     await settle(cluster);
     assert.ok(isSignedBy(cluster.textOf('demo-peer-tls', 'tls.crt'), own));
     assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), own);
     assert.equal(cluster.textOf('demo-ca', 'given.crt'), '');
   });
 
-  it('replaces its own CA while its members’ certificates are given', async (t) => {
-    const cluster = await aRunningCluster(t, GIVEN);
+  it('rotates its own CA while member certificates are user-provided', async (t) => {
+    const cluster = await aRunningCluster(t, PROVIDED);
     const before = cluster.textOf('demo-ca', 'tls.crt');
-    cluster.ask('may');
+    cluster.requestRotation('may');
     await settle(cluster);
     assert.notEqual(cluster.textOf('demo-ca', 'tls.crt'), before);
     assert.equal(cluster.textOf('demo-peer-tls', 'tls.crt'), leaf.certificate);
   });
 
-  it('keeps what members trust though the Secret of its CA was removed while certificates are given', async (t) => {
-    const cluster = await aRunningCluster(t, GIVEN);
+  it('keeps the peer trust bundle if its CA Secret is deleted while certificates are user-provided', async (t) => {
+    const cluster = await aRunningCluster(t, PROVIDED);
     cluster.records.put('demo-ca', undefined);
-    cluster.later(60_000);
+    cluster.advance(60_000);
     await settle(cluster);
     assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), ca.certificate);
   });
 });
 
-describe('a CA that is given', () => {
+describe('a user-provided CA', () => {
   const tls: TlsSpec = { caSecret: 'own-ca' };
-  const give = (cluster: Cluster, pair: KeyPair): void => {
-    cluster.give('own-ca', { 'ca.crt': pair.certificate, 'tls.key': pair.key });
+  const provideCa = (cluster: Cluster, pair: KeyPair): void => {
+    cluster.putSecret('own-ca', { 'ca.crt': pair.certificate, 'tls.key': pair.key });
   };
 
-  it('signs everything, and its key is kept in no other Secret', async (t) => {
+  it('signs all certificates, and its key is not copied to another Secret', async (t) => {
     const cluster = aCertifiedCluster(t, tls);
-    give(cluster, ca);
-    assert.equal((await cluster.keep()).kind, 'kept');
+    provideCa(cluster, ca);
+    assert.equal((await cluster.reconcile()).kind, 'kept');
     for (const name of ['server', 'peer', 'agent', 'client']) {
       assert.ok(isSignedBy(cluster.textOf(`demo-${name}-tls`, 'tls.crt'), ca.certificate), name);
     }
     assert.equal(cluster.textOf('demo-ca', 'tls.key'), '');
-    assert.equal(reasonOf(await cluster.keep()), undefined);
+    assert.equal(reasonOf(await cluster.reconcile()), undefined);
   });
 
-  it('is exchanged for another, and for the operator’s own, in three phases each', async (t) => {
+  it('is replaced by another CA, and then by the operator’s CA, in three phases each', async (t) => {
     const cluster = aCertifiedCluster(t, tls);
-    give(cluster, ca);
-    await cluster.keep();
+    provideCa(cluster, ca);
+    await cluster.reconcile();
     for (const _ of HOSTS) {
       cluster.join();
     }
-    give(cluster, another);
-    cluster.later(60_000);
+    provideCa(cluster, another);
+    cluster.advance(60_000);
     await settle(cluster);
     assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), another.certificate);
-    cluster.want({});
+    cluster.setTls({});
     await settle(cluster);
     const own = cluster.textOf('demo-peer-tls', 'ca.crt');
     assert.ok(!own.includes(another.certificate) && certificatesIn(own).length === 1);
     assert.notEqual(cluster.textOf('demo-ca', 'tls.key'), '');
   });
 
-  it('that is away or spoilt for a while is replaced by none, whoever the operator is, and signs again once it is back', async (t) => {
+  it('is not replaced while it is missing or invalid, even after an operator restart, and signs again once restored', async (t) => {
     const cluster = aCertifiedCluster(t, tls);
-    give(cluster, ca);
-    await cluster.keep();
+    provideCa(cluster, ca);
+    await cluster.reconcile();
     for (const _ of HOSTS) {
       cluster.join();
     }
     const [secret, trusted] = [cluster.records.get('own-ca'), cluster.textOf('demo-peer-tls', 'ca.crt')];
-    const spoil = [
+    const disruptions = [
       () => cluster.records.put('own-ca', undefined),
       () => cluster.restartOperator(),
-      () => cluster.give('own-ca', { 'ca.crt': ca.certificate }),
-      () => cluster.give('own-ca', { 'ca.crt': ca.certificate, 'tls.key': another.key }),
-      () => cluster.ask('may'),
+      () => cluster.putSecret('own-ca', { 'ca.crt': ca.certificate }),
+      () => cluster.putSecret('own-ca', { 'ca.crt': ca.certificate, 'tls.key': another.key }),
+      () => cluster.requestRotation('may'),
     ];
-    for (const harm of spoil) {
-      harm();
-      cluster.later(60_000);
-      const kept = await cluster.keep();
-      assert.ok(kept.kind === 'kept' && kept.problem !== undefined, JSON.stringify(kept));
+    for (const disrupt of disruptions) {
+      disrupt();
+      cluster.advance(60_000);
+      const result = await cluster.reconcile();
+      assert.ok(result.kind === 'kept' && result.problem !== undefined, JSON.stringify(result));
       assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), trusted, 'no member has to restart');
     }
     cluster.records.put('own-ca', secret);
-    cluster.later(60 * DAY_MS);
+    cluster.advance(60 * DAY_MS);
     const before = cluster.textOf('demo-agent-tls', 'tls.crt');
-    assert.equal(reasonOf(await cluster.keep()), undefined);
-    assert.notEqual(cluster.textOf('demo-agent-tls', 'tls.crt'), before, 'it renews again');
+    assert.equal(reasonOf(await cluster.reconcile()), undefined);
+    assert.notEqual(cluster.textOf('demo-agent-tls', 'tls.crt'), before, 'renewals resume');
     assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), trusted);
   });
 
-  it('is the operator’s own where the spec names that: its key has no other Secret', async (t) => {
+  it('is treated as the operator’s CA if the spec names the operator’s Secret, which has the only copy of the key', async (t) => {
     const cluster = await aRunningCluster(t, {});
     const before = cluster.textOf('demo-ca', 'tls.key');
-    cluster.want({ caSecret: 'demo-ca' });
-    cluster.ask('may');
+    cluster.setTls({ caSecret: 'demo-ca' });
+    cluster.requestRotation('may');
     await settle(cluster);
     assert.notEqual(cluster.textOf('demo-ca', 'tls.key'), '');
-    assert.notEqual(cluster.textOf('demo-ca', 'tls.key'), before, 'it is rotated, too');
+    assert.notEqual(cluster.textOf('demo-ca', 'tls.key'), before, 'it is still rotated');
   });
 
-  const spoilt: Readonly<Record<string, () => Promise<Readonly<Record<string, string>>>>> = {
+  const invalid: Readonly<Record<string, () => Promise<Readonly<Record<string, string>>>>> = {
     'without its key': async () => ({ 'ca.crt': ca.certificate }),
-    'with the key of another': async () => ({ 'ca.crt': ca.certificate, 'tls.key': another.key }),
-    'that may sign nothing': async () => ({ 'ca.crt': leaf.certificate, 'tls.key': leaf.key }),
+    'with a mismatched key': async () => ({ 'ca.crt': ca.certificate, 'tls.key': another.key }),
+    'that is not a CA': async () => ({ 'ca.crt': leaf.certificate, 'tls.key': leaf.key }),
     'that has expired': async () => {
       const old = await issueCa('old', START_MS - 9 * DAY_MS, DAY_MS);
       return { 'ca.crt': old.certificate, 'tls.key': old.key };
     },
   };
-  for (const [what, make] of Object.entries(spoilt)) {
-    it(`${what} is named, and nothing is made in its place`, async (t) => {
+  for (const [what, make] of Object.entries(invalid)) {
+    it(`${what} is reported, and no certificates are created instead`, async (t) => {
       const cluster = aCertifiedCluster(t, tls);
-      cluster.give('own-ca', await make());
-      assert.equal(reasonOf(await cluster.keep()), 'CertificateUnusable');
+      cluster.putSecret('own-ca', await make());
+      assert.equal(reasonOf(await cluster.reconcile()), 'CertificateUnusable');
       assert.equal(cluster.records.get('demo-server-tls'), undefined);
     });
   }

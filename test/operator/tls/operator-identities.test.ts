@@ -21,7 +21,14 @@ const AGENT = {
 
 async function someCa(): Promise<ClusterCa> {
   const current = await issueCa('etcd-ca-test', START_MS, 365 * DAY_MS);
-  return { current, next: undefined, previous: undefined, sinceMs: START_MS, answered: '', given: undefined };
+  return {
+    current,
+    next: undefined,
+    previous: undefined,
+    sinceMs: START_MS,
+    answered: '',
+    given: undefined,
+  };
 }
 
 function anOperator(t: TestContext) {
@@ -48,8 +55,8 @@ function anOperator(t: TestContext) {
   };
 }
 
-describe('who the operator is to etcd', () => {
-  it('is root, by the cluster’s own CA; for clusters that nobody asks, no such certificate is made', async (t) => {
+describe('the operator’s client certificate for etcd', () => {
+  it('is for root, is signed by the cluster’s own CA, and is issued only on first use', async (t) => {
     const { identities, issued } = anOperator(t);
     const ca = await someCa();
     await identities.take(KEY, { ca, agent: undefined });
@@ -61,7 +68,7 @@ describe('who the operator is to etcd', () => {
     assert.equal(trusted, ca.current.certificate);
   });
 
-  it('keeps its certificate until it is old or the CA is another one', async (t) => {
+  it('is reused until it is due for renewal or the CA changes', async (t) => {
     const { identities, issued, later } = anOperator(t);
     await identities.take(KEY, { ca: await someCa(), agent: undefined });
     await identities.asRoot(KEY);
@@ -77,17 +84,17 @@ describe('who the operator is to etcd', () => {
     assert.deepEqual(issued, ['root', 'quorate-operator', 'root']);
   });
 
-  it('trusts the CAs of etcd’s own certificates, too, where they are given', async (t) => {
+  it('also trusts the CAs of user-provided certificates', async (t) => {
     const { identities } = anOperator(t);
     const { certificate } = await issueCa('given', START_MS, DAY_MS);
-    const given = { bundle: certificate, isWithOwn: false, sinceMs: START_MS };
-    await identities.take(KEY, { ca: { ...(await someCa()), given }, agent: undefined });
+    const provided = { bundle: certificate, isWithOwn: false, sinceMs: START_MS };
+    await identities.take(KEY, { ca: { ...(await someCa()), given: provided }, agent: undefined });
     const { ca } = await identities.asRoot(KEY);
     assert.equal(certificatesIn(ca).length, 2);
     assert.ok(ca.includes(certificate));
   });
 
-  it('is renewed whether or not anything else is done for the cluster', async (t) => {
+  it('is renewed independently of other work on the cluster', async (t) => {
     const { identities, issued, later } = anOperator(t);
     await identities.take(KEY, { ca: await someCa(), agent: undefined });
     for (const _ of [1, 2, 3]) {
@@ -97,7 +104,7 @@ describe('who the operator is to etcd', () => {
     assert.equal(issued.length, 4);
   });
 
-  it('is who the agents are while the key of a given CA is away', async (t) => {
+  it('falls back to the agent certificate while the key of a user-provided CA is unavailable', async (t) => {
     const { identities, issued } = anOperator(t);
     const ca = await someCa();
     const agent = await issueLeaf(ca.current, AGENT, START_MS);
@@ -108,10 +115,10 @@ describe('who the operator is to etcd', () => {
     assert.deepEqual(issued, []);
     assert.ok(identities.httpOf(KEY) !== undefined);
     await identities.take(KEY, { ca, agent });
-    assert.deepEqual(issued, ['quorate-operator'], 'until it is back');
+    assert.deepEqual(issued, ['quorate-operator'], 'a certificate is issued once the key is back');
   });
 
-  it('is nobody while the CAs are not known', async (t) => {
+  it('is unavailable while the CAs are not known', async (t) => {
     const { identities } = anOperator(t);
     await assert.rejects(identities.asRoot(KEY), SecretsError);
   });

@@ -29,35 +29,35 @@ function stored(fields: Partial<StoredCa> = {}): StoredCa {
 }
 
 function plan(fields: Partial<OwnCaView> = {}) {
-  const members = { isTrustLoaded: true, areLeavesTaken: true };
+  const members = { isTrustLoaded: true, areLeavesLoaded: true };
   return planOwnCa({ nowMs: NOW_MS, stored: stored(), members, request: '', isRotated: true, ...fields });
 }
 
-describe('the plan of a cluster’s own CA', () => {
-  it('makes the first one', () => {
+describe('planOwnCa', () => {
+  it('creates the first CA', () => {
     assert.deepEqual(plan({ stored: null }), { kind: 'begin' });
   });
 
-  it('rests while it is young and nobody asks', () => {
+  it('does nothing while the CA is recent and no rotation is requested', () => {
     assert.deepEqual(plan(), { kind: 'rest' });
   });
 
-  it('makes the next one after two thirds of its life, unless rotation is off', () => {
+  it('starts a rotation after two thirds of the lifetime, unless rotation is disabled', () => {
     const nowMs = NOW_MS + 7 * YEAR_MS;
     assert.deepEqual(plan({ nowMs }), { kind: 'trust-both' });
     assert.deepEqual(plan({ nowMs, isRotated: false }), { kind: 'rest' });
   });
 
-  it('answers a request once', () => {
+  it('acts on a request only once', () => {
     assert.deepEqual(plan({ request: 'may' }), { kind: 'trust-both' });
     assert.deepEqual(plan({ request: 'may', stored: stored({ answered: 'may' }) }), { kind: 'rest' });
   });
 
-  it('takes a request that is taken away for none', () => {
+  it('does not treat a removed annotation as a request', () => {
     assert.deepEqual(plan({ request: '', stored: stored({ answered: 'may' }) }), { kind: 'rest' });
   });
 
-  it('is not touched while the CA that is given in its place cannot be used', () => {
+  it('does nothing while the user-provided CA cannot be used', () => {
     const nowMs = NOW_MS + 7 * YEAR_MS;
     const lost = { canSign: false };
     for (const each of [
@@ -65,11 +65,11 @@ describe('the plan of a cluster’s own CA', () => {
       stored({ current: aCa('a', lost), next: aCa('b', lost) }),
       stored({ current: aCa('b', lost), previous: aCa('a', lost) }),
     ]) {
-      assert.deepEqual(plan({ stored: each, given: 'unknown', request: 'may', nowMs }), { kind: 'rest' });
+      assert.deepEqual(plan({ stored: each, provided: 'unknown', request: 'may', nowMs }), { kind: 'rest' });
     }
   });
 
-  it('gives its Secret time to come back before another one restarts every member', () => {
+  it('waits for a missing Secret before it creates a CA, which would restart every member', () => {
     const lost = stored({ current: aCa('a', { canSign: false }) });
     assert.deepEqual(plan({ stored: lost, missingSinceMs: NOW_MS - SECRET_BACK_MS + 1 }), {
       kind: 'rest',
@@ -78,33 +78,33 @@ describe('the plan of a cluster’s own CA', () => {
     assert.deepEqual(plan({ stored: lost, missingSinceMs: NOW_MS - SECRET_BACK_MS }), { kind: 'trust-both' });
   });
 
-  it('replaces one whose key is lost, also where rotation is off and members do not say', () => {
-    const members = { isTrustLoaded: 'unknown', areLeavesTaken: 'unknown' } as const;
+  it('replaces a CA whose key is lost, even if rotation is disabled and members have not reported', () => {
+    const members = { isTrustLoaded: 'unknown', areLeavesLoaded: 'unknown' } as const;
     const lost = stored({ current: aCa('a', { canSign: false }) });
     assert.deepEqual(plan({ stored: lost, members, isRotated: false }), { kind: 'trust-both' });
   });
 
-  it('does not begin a rotation before every member has loaded what the last one left', () => {
-    const members = { isTrustLoaded: 'unknown', areLeavesTaken: true } as const;
+  it('does not start a rotation before every member has loaded the result of the last one', () => {
+    const members = { isTrustLoaded: 'unknown', areLeavesLoaded: true } as const;
     assert.deepEqual(plan({ request: 'may', members }), { kind: 'rest', waitingFor: 'TrustLoaded' });
   });
 
-  it('signs with the next one only when every member trusts it, and clients had time to', () => {
+  it('signs with the next CA only after every member trusts it and clients have had time to reload', () => {
     const both = stored({ next: aCa('b'), sinceMs: NOW_MS - CLIENTS_MS });
-    const members = { isTrustLoaded: 'unknown', areLeavesTaken: true } as const;
+    const members = { isTrustLoaded: 'unknown', areLeavesLoaded: true } as const;
     assert.deepEqual(plan({ stored: both, members }), { kind: 'rest', waitingFor: 'TrustLoaded' });
     assert.deepEqual(plan({ stored: { ...both, sinceMs: NOW_MS } }), { kind: 'rest', waitingFor: 'Clients' });
     assert.deepEqual(plan({ stored: both }), { kind: 'show-new' });
   });
 
-  it('drops the previous one only when every member shows a certificate of the new one', () => {
+  it('drops the previous CA only after every member presents a certificate from the new CA', () => {
     const after = stored({ previous: aCa('z'), sinceMs: NOW_MS - CLIENTS_MS });
-    const members = { isTrustLoaded: true, areLeavesTaken: false };
+    const members = { isTrustLoaded: true, areLeavesLoaded: false };
     assert.deepEqual(plan({ stored: after, members }), { kind: 'rest', waitingFor: 'LeavesTaken' });
     assert.deepEqual(plan({ stored: after }), { kind: 'trust-new' });
   });
 
-  it('never leaves two members that do not trust each other, whoever restarts or takes up files when', () => {
+  it('never leaves two members that distrust each other, in any order of restarts and file updates', () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 8 }), { minLength: 20, maxLength: 200 }), (events) => {
         aCluster(events).run();
@@ -114,23 +114,23 @@ describe('the plan of a cluster’s own CA', () => {
   });
 });
 
-type Held = {
+type MemberState = {
   trust: readonly string[];
   leafBy: string;
   onDisk: { trust: readonly string[]; leafBy: string };
 };
 
-/** Three members that take up files and restart when `events` say so, and an operator that carries its plan out. */
+/** Simulates three members that reload files and restart as `events` dictate, and an operator that applies its plan. */
 function aCluster(events: readonly number[]) {
   let nowMs = NOW_MS;
   let serial = 1;
   let state = stored({ sinceMs: nowMs });
-  const fresh = (): Held['onDisk'] => ({ trust: trustOf(state), leafBy: state.current.fingerprint });
-  const members: Held[] = [0, 1, 2].map(() => {
+  const fresh = (): MemberState['onDisk'] => ({ trust: trustOf(state), leafBy: state.current.fingerprint });
+  const members: MemberState[] = [0, 1, 2].map(() => {
     const onDisk = fresh();
     return { ...onDisk, onDisk };
   });
-  const carryOut = (request: string): void => {
+  const applyPlan = (request: string): void => {
     const trust = trustOf(state).join();
     const step = planOwnCa({
       nowMs,
@@ -139,7 +139,7 @@ function aCluster(events: readonly number[]) {
       isRotated: true,
       members: {
         isTrustLoaded: members.every((member) => member.trust.join() === trust),
-        areLeavesTaken: members.every(({ onDisk }) => onDisk.leafBy === state.current.fingerprint),
+        areLeavesLoaded: members.every(({ onDisk }) => onDisk.leafBy === state.current.fingerprint),
       },
     });
     switch (step.kind) {
@@ -169,13 +169,13 @@ function aCluster(events: readonly number[]) {
         } else if (event < 6) {
           member.trust = member.onDisk.trust;
         } else {
-          carryOut(event === 8 ? `request ${index}` : state.answered);
+          applyPlan(event === 8 ? `request ${index}` : state.answered);
         }
         for (const one of members) {
           for (const other of members) {
             assert.ok(
               one.trust.includes(other.onDisk.leafBy),
-              `${one.trust.join()} does not take ${other.onDisk.leafBy}`,
+              `${one.trust.join()} does not trust ${other.onDisk.leafBy}`,
             );
           }
         }

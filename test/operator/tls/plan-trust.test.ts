@@ -10,59 +10,59 @@ function plan(fields: Partial<TrustView> = {}) {
     nowMs: NOW_MS,
     trusted: ['a'],
     sinceMs: NOW_MS - CLIENTS_MS,
-    wanted: ['a'],
-    shown: { isWanted: true, isOfSameCa: false },
-    members: { isTrustLoaded: true, areLeavesTaken: true },
-    isHeld: false,
+    desired: ['a'],
+    presented: { isDesired: true, isOfSameCa: false },
+    members: { isTrustLoaded: true, areLeavesLoaded: true },
+    isRenewOnly: false,
     ...fields,
   });
 }
 
-const SHOWN_IS_OLD = { isWanted: false, isOfSameCa: false };
-const NOBODY_SAYS = { isTrustLoaded: 'unknown', areLeavesTaken: 'unknown' } as const;
+const STORED_IS_OLD = { isDesired: false, isOfSameCa: false };
+const UNREPORTED = { isTrustLoaded: 'unknown', areLeavesLoaded: 'unknown' } as const;
 
-describe('the plan of whom members trust', () => {
-  it('begins with what is wanted where there is nobody yet', () => {
-    assert.deepEqual(plan({ trusted: null, members: NOBODY_SAYS }), { kind: 'begin' });
+describe('planTrust', () => {
+  it('starts with the desired CAs if there are no members yet', () => {
+    assert.deepEqual(plan({ trusted: null, members: UNREPORTED }), { kind: 'begin' });
   });
 
-  it('rests where everything is as it is wanted', () => {
+  it('does nothing if everything is as desired', () => {
     assert.deepEqual(plan(), { kind: 'rest' });
   });
 
-  it('trusts both before anything else', () => {
-    assert.deepEqual(plan({ wanted: ['b'], shown: SHOWN_IS_OLD }), { kind: 'trust-both' });
+  it('trusts both CAs first', () => {
+    assert.deepEqual(plan({ desired: ['b'], presented: STORED_IS_OLD }), { kind: 'trust-both' });
   });
 
-  it('shows the other certificates once every member trusts their CA, and clients had time to', () => {
-    const both = { trusted: ['a', 'b'], wanted: ['b'], shown: SHOWN_IS_OLD };
-    assert.deepEqual(plan({ ...both, members: NOBODY_SAYS }), { kind: 'rest', waitingFor: 'TrustLoaded' });
+  it('switches certificates after every member trusts their CA and clients have had time to reload', () => {
+    const both = { trusted: ['a', 'b'], desired: ['b'], presented: STORED_IS_OLD };
+    assert.deepEqual(plan({ ...both, members: UNREPORTED }), { kind: 'rest', waitingFor: 'TrustLoaded' });
     assert.deepEqual(plan({ ...both, sinceMs: NOW_MS }), { kind: 'rest', waitingFor: 'Clients' });
     assert.deepEqual(plan(both), { kind: 'show-new' });
   });
 
-  it('shows a renewal by the same CA whatever members say', () => {
-    const shown = { isWanted: false, isOfSameCa: true };
-    assert.deepEqual(plan({ shown, members: NOBODY_SAYS, sinceMs: NOW_MS }), { kind: 'show-new' });
+  it('uses a renewal by the same CA regardless of member reports', () => {
+    const presented = { isDesired: false, isOfSameCa: true };
+    assert.deepEqual(plan({ presented, members: UNREPORTED, sinceMs: NOW_MS }), { kind: 'show-new' });
   });
 
-  it('shows a renewal by the same CA, and does nothing else, while nothing is to be changed', () => {
-    const isHeld = true;
-    const renewal = { isWanted: false, isOfSameCa: true };
-    assert.deepEqual(plan({ isHeld, shown: renewal }), { kind: 'show-new' });
+  it('uses a renewal by the same CA, and does nothing else, in renew-only mode', () => {
+    const isRenewOnly = true;
+    const renewal = { isDesired: false, isOfSameCa: true };
+    assert.deepEqual(plan({ isRenewOnly, presented: renewal }), { kind: 'show-new' });
     for (const change of [
       { trusted: null },
-      { wanted: ['b'], shown: SHOWN_IS_OLD },
-      { trusted: ['a', 'b'], wanted: ['b'], shown: SHOWN_IS_OLD },
-      { trusted: ['a', 'b'], wanted: ['b'] },
+      { desired: ['b'], presented: STORED_IS_OLD },
+      { trusted: ['a', 'b'], desired: ['b'], presented: STORED_IS_OLD },
+      { trusted: ['a', 'b'], desired: ['b'] },
     ]) {
-      assert.deepEqual(plan({ isHeld, ...change }), { kind: 'rest' });
+      assert.deepEqual(plan({ isRenewOnly, ...change }), { kind: 'rest' });
     }
   });
 
-  it('trusts the other CA alone once every member shows its certificate', () => {
-    const last = { trusted: ['a', 'b'], wanted: ['b'] };
-    const members = { isTrustLoaded: true, areLeavesTaken: false };
+  it('trusts only the new CA after every member presents a certificate from it', () => {
+    const last = { trusted: ['a', 'b'], desired: ['b'] };
+    const members = { isTrustLoaded: true, areLeavesLoaded: false };
     assert.deepEqual(plan({ ...last, members }), { kind: 'rest', waitingFor: 'LeavesTaken' });
     assert.deepEqual(plan({ ...last, sinceMs: NOW_MS }), { kind: 'rest', waitingFor: 'Clients' });
     assert.deepEqual(plan(last), { kind: 'trust-new' });

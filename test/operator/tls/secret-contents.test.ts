@@ -33,47 +33,47 @@ function asLive(object: KubeObject): LiveObject {
   return { ...object, metadata: { ...object.metadata, uid: 'u', resourceVersion: '1' } };
 }
 
-describe('the Secret of the CAs', () => {
-  it('says all of every phase of a rotation, and is read back', () => {
+describe('the CA Secret', () => {
+  it('round-trips every phase of a rotation', () => {
     const rest = { sinceMs: NOW_MS, given: undefined };
-    const given = { bundle: other.certificate, isWithOwn: true, sinceMs: NOW_MS };
+    const provided = { bundle: other.certificate, isWithOwn: true, sinceMs: NOW_MS };
     const phases: readonly ClusterCa[] = [
       { ...rest, current: one, next: undefined, previous: undefined, answered: '' },
       { ...rest, current: one, next: other, previous: undefined, answered: 'may' },
       { ...rest, current: other, next: undefined, previous: one.certificate, answered: 'may' },
-      { ...rest, current: one, next: undefined, previous: undefined, answered: '', given },
+      { ...rest, current: one, next: undefined, previous: undefined, answered: '', given: provided },
     ];
     for (const phase of phases) {
       assert.deepEqual(readCa(asLive(caSecretOf(METADATA, phase))), phase);
     }
   });
 
-  it('trusts the same bundle before and after the next one begins to sign: members need not start anew', () => {
+  it('has the same bundle before and after the next CA starts to sign, so that members need not restart', () => {
     const base = { sinceMs: NOW_MS, answered: '', given: undefined };
     const before: ClusterCa = { ...base, current: one, next: other, previous: undefined };
     const after: ClusterCa = { ...base, current: other, next: undefined, previous: one.certificate };
     assert.equal(trustBundleOf(before, 'peer'), trustBundleOf(after, 'peer'));
   });
 
-  it('lets agents and users in by its own, and where certificates are given, peers by those alone', () => {
-    const given = { bundle: other.certificate, isWithOwn: false, sinceMs: 0 };
+  it('trusts the own CA for agents and users, and only the user-provided CA for peers', () => {
+    const provided = { bundle: other.certificate, isWithOwn: false, sinceMs: 0 };
     const ca: ClusterCa = {
       current: one,
       next: undefined,
       previous: undefined,
       sinceMs: 0,
       answered: '',
-      given,
+      given: provided,
     };
     assert.equal(trustBundleOf(ca, 'peer'), other.certificate);
     assert.equal(trustBundleOf(ca, 'agent'), one.certificate);
     const both = [one.certificate, other.certificate].toSorted().join('');
     assert.equal(trustBundleOf(ca, 'client'), both);
-    const onTheWay = { ...ca, given: { ...given, isWithOwn: true } };
-    assert.equal(trustBundleOf(onTheWay, 'peer'), both);
+    const switching = { ...ca, given: { ...provided, isWithOwn: true } };
+    assert.equal(trustBundleOf(switching, 'peer'), both);
   });
 
-  it('has no second copy of a key that somebody else keeps', () => {
+  it('contains no copy of a user-provided key', () => {
     const ca: ClusterCa = {
       current: one,
       next: other,
@@ -87,7 +87,7 @@ describe('the Secret of the CAs', () => {
     assert.equal(readCa(secret)?.next?.key, other.key);
   });
 
-  it('cannot sign with a key that is gone or another’s', () => {
+  it('cannot sign with a missing or mismatched key', () => {
     const ca = { next: undefined, previous: undefined, sinceMs: 0, answered: '', given: undefined };
     for (const key of ['', other.key, 'nonsense']) {
       assert.equal(factsOf({ ...ca, current: { ...one, key } }).current.canSign, false);
@@ -95,14 +95,14 @@ describe('the Secret of the CAs', () => {
     assert.equal(factsOf({ ...ca, current: one }).current.canSign, true);
   });
 
-  it('is none where somebody has emptied it', () => {
+  it('yields no CA if it was emptied', () => {
     assert.equal(readCa(asLive({ metadata: METADATA, data: { 'tls.crt': '' } })), undefined);
     assert.equal(readCa(asLive({ metadata: METADATA })), undefined);
   });
 });
 
-describe('the Secret of a certificate', () => {
-  it('says whether it is of the CA that signs, and with whom it is stored', async () => {
+describe('a leaf Secret', () => {
+  it('shows whether its certificate is from the current CA, and whether its trust bundle is current', async () => {
     const ca: ClusterCa = {
       current: one,
       next: undefined,
@@ -111,9 +111,9 @@ describe('the Secret of a certificate', () => {
       answered: '',
       given: undefined,
     };
-    const [wish] = LEAVES;
-    assert.ok(wish !== undefined);
-    const leaf = await issueLeaf(one, wish.request, NOW_MS);
+    const [desired] = LEAVES;
+    assert.ok(desired !== undefined);
+    const leaf = await issueLeaf(one, desired.request, NOW_MS);
     const secret = asLive(leafSecret(METADATA, leaf, trustBundleOf(ca, 'peer')));
     const { stored } = readLeaf(secret, ca, 'peer') ?? {};
     assert.deepEqual([stored?.hasItsKey, stored?.isCurrent, stored?.hasTrust], [true, true, true]);
@@ -124,7 +124,7 @@ describe('the Secret of a certificate', () => {
 });
 
 describe('the certificates of a cluster', () => {
-  it('name every member there can ever be, exactly: etcd compares them with who dials (F81)', async () => {
+  it('name every possible member without wildcards, because etcd checks them against the connecting peer (F81)', async () => {
     const peer = LEAVES.find(({ name }) => name === 'peer');
     assert.equal(peer?.request.dnsNames.length, 9);
     assert.ok(peer?.request.dnsNames.every((name) => !name.includes('*')));
@@ -132,14 +132,14 @@ describe('the certificates of a cluster', () => {
     assert.deepEqual(peer?.request.usages, ['server', 'client']);
   });
 
-  it('name the Services in every form that people write', () => {
+  it('name the Services in every common form', () => {
     const server = LEAVES.find(({ name }) => name === 'server');
     for (const name of ['demo-client', 'demo-client.shop', 'demo-client.shop.svc', 'localhost']) {
       assert.ok(server?.request.dnsNames.includes(name), name);
     }
   });
 
-  it('name to clients what else the spec says, in whatever form, and to nobody else', async () => {
+  it('add extra SANs, in any notation, only to the server certificate', async () => {
     const extraSANs = ['etcd.example.com', '*.Example.org', 'localhost', '192.0.2.7', '2001:DB8::7', '::1'];
     const leaves = wantedLeaves(objectNamesOf('demo'), 'shop', ['cluster.local'], { extraSANs });
     const request = leaves.find(({ name }) => name === 'server')?.request;
@@ -154,10 +154,10 @@ describe('the certificates of a cluster', () => {
     assert.ok(facts !== undefined);
     const stored = { facts, hasItsKey: true, isCurrent: true, hasTrust: true };
     const view = { nowMs: NOW_MS, stored, request, isRotated: true, periodMs: undefined };
-    assert.equal(planLeaf(view).kind, 'rest', 'it is issued once');
+    assert.equal(planLeaf(view).kind, 'rest', 'it is not reissued');
   });
 
-  it('fit into a certificate with the longest names there can be', async () => {
+  it('can be issued with the longest possible names', async () => {
     const cluster = 'a'.repeat(52);
     const leaves = wantedLeaves(objectNamesOf(cluster), 'b'.repeat(63), ['cluster.local'], {});
     for (const { request } of leaves) {
@@ -168,7 +168,7 @@ describe('the certificates of a cluster', () => {
     }
   });
 
-  it('live half as long again as they are used', () => {
+  it('have a lifetime of 1.5 times the rotation period', () => {
     const [year] = wantedLeaves(objectNamesOf('demo'), 'shop', ['cluster.local'], { rotationPeriod: '365d' });
     assert.equal(year?.request.lifeMs, 365 * 1.5 * DAY_MS);
     assert.equal(LEAVES[0]?.request.lifeMs, 90 * DAY_MS);

@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
+import type { Keeping } from '../../../src/operator/tls/certificate-keeper.ts';
+import type { Kept } from '../../../src/operator/tls/certificate-request.ts';
+import { CLIENTS_MS } from '../../../src/operator/tls/rotation.ts';
+import type { aCertifiedCluster } from './a-certified-cluster.ts';
+
+export type Cluster = ReturnType<typeof aCertifiedCluster>;
+
+export function provideLeaf(cluster: Cluster, pair: KeyPair, by: KeyPair): void {
+  cluster.putSecret('own-tls', { 'tls.crt': pair.certificate, 'tls.key': pair.key });
+  cluster.putSecret('own-ca', { 'ca.crt': by.certificate });
+}
+
+export function reasonOf(outcome: Keeping): string | undefined {
+  return 'problem' in outcome ? outcome.problem?.reason : outcome.kind;
+}
+
+/**
+ * Alternates reconciles with member restarts until no rotation is in progress, and asserts that no member is ever
+ * disconnected.
+ */
+export async function settle(cluster: Cluster): Promise<void> {
+  let quietPasses = 0;
+  for (let round = 0; quietPasses < QUIET_PASSES; round++) {
+    assert.ok(round < ROUNDS_MAX, 'the rotation does not finish');
+    const result = await cluster.reconcile();
+    assert.ok(result.kind === 'kept', JSON.stringify(result));
+    cluster.advance(CLIENTS_MS);
+    const member = cluster.members[round % 3];
+    assert.ok(member !== undefined);
+    if (round % 2 === 0) {
+      cluster.reloadFiles(member);
+    } else {
+      cluster.restart(member);
+    }
+    assert.ok(cluster.isMutuallyTrusted(), `round ${round}`);
+    quietPasses = isAtRest(result) ? quietPasses + 1 : 0;
+  }
+}
+
+/** Within this many rounds, every member reloads its files and restarts. */
+const QUIET_PASSES = 6;
+const ROUNDS_MAX = 60;
+
+function isAtRest({ step, trustStep }: Kept): boolean {
+  return [step, trustStep].every((each) => each.kind === 'rest' && each.waitingFor === undefined);
+}
