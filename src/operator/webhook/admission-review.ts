@@ -1,6 +1,4 @@
-/**
- * Reads the API server's question to a webhook (admission.k8s.io/v1 AdmissionReview), and writes the answer. Pure.
- */
+/** Parses an admission.k8s.io/v1 AdmissionReview and builds the response. Pure. */
 import * as v from 'valibot';
 import { KIND_RULES, type KindName } from '../../api/validation/kind-rules.ts';
 import {
@@ -17,19 +15,19 @@ export type Review = {
   readonly uid: string;
   /** Undefined for other kinds, which are always allowed. */
   readonly kind: KindName | undefined;
-  /** Whether the request only sets the size, by the subresource `scale`. */
+  /** Whether the request only sets the size, through the `scale` subresource. */
   readonly isScale: boolean;
   readonly next: Judged<unknown> | undefined;
   readonly before: Judged<unknown> | undefined;
-  /** Whether the object is being deleted. Then all changes are allowed, so that finalizers can be removed. */
-  readonly isLeaving: boolean;
+  /** Whether the object is being deleted. If so, all changes are allowed, so that finalizers can be removed. */
+  readonly isDeleting: boolean;
 };
 
-type ReviewReading =
+type ParsedReview =
   | { readonly kind: 'read'; readonly review: Review }
   | { readonly kind: 'unreadable'; readonly why: string };
 
-/** The `status.code` of a refusal, the same as for an object that breaks its schema. */
+/** The `status.code` of a denial, the same as for an object that violates its schema. */
 const UNPROCESSABLE = 422;
 
 const KINDS: ReadonlyMap<string, KindName> = new Map([
@@ -65,18 +63,18 @@ const reviewSchema = v.object({
   }),
 });
 
-/** Reads the body of a request. Never throws. */
-export function readReview(text: string): ReviewReading {
+/** Parses the body of a request. Never throws. */
+export function readReview(text: string): ParsedReview {
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), reviewSchema), text);
   if (!parsed.success) {
     const [issue] = parsed.issues;
     const path = v.getDotPath(issue);
-    return { kind: 'unreadable', why: `no AdmissionReview of v1: ${path ?? 'body'}: ${issue.message}` };
+    return { kind: 'unreadable', why: `not a valid v1 AdmissionReview: ${path ?? 'body'}: ${issue.message}` };
   }
   const { uid, resource, subResource, namespace, object, oldObject } = parsed.output.request;
   const isScale = subResource === 'scale';
-  const judged = (each: ReviewedObject | null | undefined): Judged<unknown> | undefined =>
-    each === null || each === undefined ? undefined : judgedOf(each, namespace, isScale);
+  const toInput = (each: ReviewedObject | null | undefined): Judged<unknown> | undefined =>
+    each === null || each === undefined ? undefined : ruleInputOf(each, namespace, isScale);
   const isKnown = resource.group === 'etcd.etcd.io' && (subResource === '' || isScale);
   return {
     kind: 'read',
@@ -84,31 +82,33 @@ export function readReview(text: string): ReviewReading {
       uid,
       kind: isKnown ? KINDS.get(resource.resource) : undefined,
       isScale,
-      next: judged(object),
-      before: judged(oldObject),
-      isLeaving: oldObject?.metadata.deletionTimestamp !== undefined,
+      next: toInput(object),
+      before: toInput(oldObject),
+      isDeleting: oldObject?.metadata.deletionTimestamp !== undefined,
     },
   };
 }
 
-/** Whether the answer depends on limits. */
-export function takesLimits({ kind, next, isLeaving }: Review): boolean {
-  return kind !== undefined && next !== undefined && !isLeaving && rulesOf(kind).requests.some(isAboutLimits);
+/** Returns whether the response depends on the administrator's limits. */
+export function takesLimits({ kind, next, isDeleting }: Review): boolean {
+  return (
+    kind !== undefined && next !== undefined && !isDeleting && rulesOf(kind).requests.some(isAboutLimits)
+  );
 }
 
 type ReviewAnswer =
   | { readonly kind: 'answered'; readonly body: object; readonly refusal: Refusal | undefined }
   | { readonly kind: 'unreadable'; readonly why: string };
 
-/** The answer to a review. Never throws: a spec that does not match its schema is unreadable. */
+/** Builds the response to a review. Never throws: a spec that does not match its schema is reported as unreadable. */
 export function answerTo(review: Review, limits: Asked<unknown>['limits']): ReviewAnswer {
   try {
-    const refusal = review.isLeaving ? undefined : refusalIn(review, limits);
+    const refusal = review.isDeleting ? undefined : refusalIn(review, limits);
     return { kind: 'answered', body: bodyOf(review.uid, refusal), refusal };
   } catch (error) {
     return {
       kind: 'unreadable',
-      why: `the object does not keep the schema of its kind: ${errorText(error)}`,
+      why: `the object does not match the schema of its kind: ${errorText(error)}`,
     };
   }
 }
@@ -120,11 +120,13 @@ function refusalIn(
   if (kind === undefined) {
     return undefined;
   }
-  const asked = { next, before, limits };
-  return isScale ? refusalOfScale(rulesOf(kind), asked) : refusalOf(rulesOf(kind), asked);
+  const request = { next, before, limits };
+  return isScale ? refusalOfScale(rulesOf(kind), request) : refusalOf(rulesOf(kind), request);
 }
 
-/** The API server checks the schema first, so the spec has the type that its rules need. */
+/**
+ * The cast is safe because the API server validates the schema first, so the spec has the type that the rules expect.
+ */
 function rulesOf(kind: KindName): KindRules<unknown> {
   return KIND_RULES[kind] as KindRules<unknown>;
 }
@@ -133,8 +135,8 @@ function isAboutLimits(rule: { readonly isAboutLimits: boolean }): boolean {
   return rule.isAboutLimits;
 }
 
-/** In a Scale, a size of 0 is left out. */
-function judgedOf(
+/** Converts a reviewed object to the input of the rules. A Scale object omits a size of 0. */
+function ruleInputOf(
   { metadata, spec, status }: ReviewedObject,
   namespace: string | undefined,
   isScale: boolean,

@@ -8,12 +8,12 @@ import type { Logger } from '../../runtime/logger.ts';
 import { answerTo, readReview, takesLimits } from './admission-review.ts';
 import type { AnswerReview } from './webhook-server.ts';
 
-/** What became of a review. */
+/** The outcome of a review, as a metric label. */
 export type ReviewOutcome = 'allowed' | 'refused' | 'unanswered';
 
-type AnswerReviewsDeps = {
+type ReviewHandlerDeps = {
   readonly reader: Pick<ObjectReader, 'read'>;
-  /** The ConfigMap with an administrator's limits; it may be missing. */
+  /** The ConfigMap with the administrator's limits. It may not exist. */
   readonly limits: ObjectName;
   readonly logger: Logger;
   readonly onOutcome: (outcome: ReviewOutcome) => void;
@@ -24,40 +24,40 @@ type Limits = Asked<unknown>['limits'];
 const limitsSchema = v.object({ data: v.optional(v.record(v.string(), v.string()), {}) });
 
 /**
- * Answers reviews by the rules. If a review or the limits cannot be read, the answer is an error, which the API
- * server ignores, so that the request is allowed.
+ * Returns a handler that validates reviews against the rules. If the review or the limits cannot be read, it responds
+ * with an error. The API server ignores that error and allows the request.
  */
-export function answerReviews({ reader, limits, logger, onOutcome }: AnswerReviewsDeps): AnswerReview {
-  const failing = (status: number, why: string): Page => {
+export function answerReviews({ reader, limits, logger, onOutcome }: ReviewHandlerDeps): AnswerReview {
+  const fail = (status: number, why: string): Page => {
     onOutcome('unanswered');
-    logger.warn({ status }, `a review is not answered: ${why}`);
+    logger.warn({ status }, `failed to process an admission review: ${why}`);
     return plain(status, `${why}\n`);
   };
   return async (body, signal) => {
     const reading = readReview(body);
     if (reading.kind === 'unreadable') {
-      return failing(400, reading.why);
+      return fail(400, reading.why);
     }
     const { review } = reading;
-    const known = takesLimits(review) ? await readLimits(reader, limits, signal) : {};
-    if (typeof known === 'string') {
-      return failing(503, known);
+    const currentLimits = takesLimits(review) ? await readLimits(reader, limits, signal) : {};
+    if (typeof currentLimits === 'string') {
+      return fail(503, currentLimits);
     }
-    const answer = answerTo(review, known);
+    const answer = answerTo(review, currentLimits);
     if (answer.kind === 'unreadable') {
-      return failing(400, answer.why);
+      return fail(400, answer.why);
     }
     onOutcome(answer.refusal === undefined ? 'allowed' : 'refused');
     if (answer.refusal !== undefined) {
       const { name, field } = answer.refusal;
       const { namespace, name: object } = (review.next ?? review.before)?.metadata ?? {};
-      logger.info({ rule: name, field, namespace, object }, 'refused');
+      logger.info({ rule: name, field, namespace, object }, 'denied an admission request');
     }
     return { status: 200, body: JSON.stringify(answer.body), contentType: 'application/json' };
   };
 }
 
-/** A text says why they cannot be read. */
+/** Returns the limits, or a message that says why they cannot be read. */
 async function readLimits(
   reader: Pick<ObjectReader, 'read'>,
   place: ObjectName,
@@ -68,8 +68,8 @@ async function readLimits(
     return {};
   }
   if (found.kind !== 'done') {
-    return `the ConfigMap ${place.name} cannot be read: ${failureText(found)}`;
+    return `failed to read ConfigMap ${place.name}: ${failureText(found)}`;
   }
   const parsed = v.safeParse(limitsSchema, found.value);
-  return parsed.success ? parsed.output.data : `the ConfigMap ${place.name} has entries that are no text`;
+  return parsed.success ? parsed.output.data : `ConfigMap ${place.name} contains values that are not strings`;
 }

@@ -15,16 +15,14 @@ export type KeptCa =
   | { readonly kind: 'kept'; readonly ca: WebhookCa }
   | { readonly kind: 'failed'; readonly why: string };
 
-/**
- * Replicas that start together all write at once. The slower ones find what the first one wrote when they read again.
- */
+/** Replicas that start together all write at once. After a conflict, the others read what the first replica wrote. */
 const ATTEMPTS_MAX = 3;
 
-/** The CA in the Secret called `place`. It is created or renewed if necessary. */
-export async function keepCa(deps: KeepCaDeps, place: ObjectName, signal: AbortSignal): Promise<KeptCa> {
+/** Returns the CA in the Secret `secretName`, after creating or renewing it if necessary. */
+export async function keepCa(deps: KeepCaDeps, secretName: ObjectName, signal: AbortSignal): Promise<KeptCa> {
   let failure = '';
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    const outcome = await keepOnce(deps, place, signal);
+    const outcome = await reconcileOnce(deps, secretName, signal);
     if (outcome.kind === 'done') {
       return { kind: 'kept', ca: outcome.value };
     }
@@ -33,15 +31,15 @@ export async function keepCa(deps: KeepCaDeps, place: ObjectName, signal: AbortS
       break;
     }
   }
-  return { kind: 'failed', why: `Secret ${place.name}: ${failure}` };
+  return { kind: 'failed', why: `Secret ${secretName.name}: ${failure}` };
 }
 
-async function keepOnce(
+async function reconcileOnce(
   deps: KeepCaDeps,
-  place: ObjectName,
+  secretName: ObjectName,
   signal: AbortSignal,
 ): Promise<Outcome<WebhookCa>> {
-  const found = await deps.records.read(SECRET, place, signal);
+  const found = await deps.records.read(SECRET, secretName, signal);
   if (found.kind !== 'done' && found.kind !== 'not-found') {
     return found;
   }
@@ -51,14 +49,17 @@ async function keepOnce(
   if (stored !== undefined && !isDue(stored, nowMs)) {
     return { kind: 'done', value: stored };
   }
-  const pair = await deps.issueCa(`${place.name}-ca`, nowMs, CA_LIFE_MS);
+  const pair = await deps.issueCa(`${secretName.name}-ca`, nowMs, CA_LIFE_MS);
   const ca = succeeding(stored, pair, nowMs);
-  const written = await write(deps, place, live, ca, signal);
+  const written = await writeCa(deps, secretName, live, ca, signal);
   return written.kind === 'done' ? { kind: 'done', value: ca } : written;
 }
 
-/** Writes with the version that was read: of two replicas one succeeds, and the other uses what that one wrote. */
-function write(
+/**
+ * Writes with the resourceVersion that was read, so that only one of two replicas succeeds. The other uses the CA that
+ * was written.
+ */
+function writeCa(
   { records }: KeepCaDeps,
   { name, namespace }: ObjectName,
   live: LiveObject | undefined,

@@ -9,20 +9,20 @@ import { openWebhookServer } from './webhook-server.ts';
 
 export type OpenWebhookDeps = {
   readonly api: ObjectReader & ObjectWriter & RecordKeeper;
-  /** Undefined: all. */
+  /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly logger: Logger;
   readonly onOutcome: (outcome: ReviewOutcome) => void;
 };
 
 export type Webhook = {
-  /** It listens already; the caller closes it. */
+  /** Already listening. The caller must close it. */
   readonly server: Server;
-  /** Registers it at the API server, and keeps that up to date until `signal` fires. */
+  /** Registers the webhook with the API server, and keeps the registration up to date until `signal` fires. */
   run(signal: AbortSignal): Promise<void>;
 };
 
-/** Rejects if the address is in use. */
+/** Starts the webhook server. Rejects if the address is in use. */
 export async function openWebhook(
   config: WebhookConfig,
   { api, namespaces, logger, onOutcome }: OpenWebhookDeps,
@@ -35,9 +35,9 @@ export async function openWebhook(
   return {
     server,
     run: async (signal) => {
-      // Loaded only where certificates are issued.
+      // Loaded lazily, because only operators that issue certificates need it.
       const { issueCa, issueLeaf } = await import('../../adapters/pki/x509-issuer.ts');
-      // Certificates are valid by the wall clock.
+      // Certificate validity is based on the wall clock.
       const issuer = { issueCa, issueLeaf, nowMs: () => Date.now() };
       await runWebhook(
         { server, config, namespaces, records: api, writer: api, pause, logger, ...issuer },

@@ -1,6 +1,6 @@
 /**
- * Keeps the webhook's certificate and its registration at the API server up to date. Every replica does this, whether
- * it leads or not.
+ * Keeps the webhook's certificate and its registration with the API server up to date. Every replica does this, not
+ * only the leader.
  */
 import type { Server } from 'node:https';
 import type { ObjectWriter, RecordKeeper } from '../../adapters/kube/object-api.ts';
@@ -19,7 +19,7 @@ import { WEBHOOK_CONFIGURATION, webhookConfiguration } from './webhook-configura
 type RunWebhookDeps = {
   readonly server: Server;
   readonly config: WebhookConfig;
-  /** Undefined: all. */
+  /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly records: RecordKeeper;
   readonly writer: Pick<ObjectWriter, 'apply'>;
@@ -30,51 +30,54 @@ type RunWebhookDeps = {
   readonly logger: Logger;
 };
 
-/** Every process issues its own, and keeps the key in memory. */
+/** Every process issues its own certificate, and holds the key in memory. */
 const LEAF_LIFE_MS = 30 * 86_400_000;
-/** Certificates last for weeks; changes by others are repaired within this time, too. */
-const LOOK_MS = 3_600_000;
+/** Hourly is enough because certificates last for weeks. External changes are also reverted within this time. */
+const POLL_MS = 3_600_000;
 const RETRY_MS = 10_000;
 
-/** Works until `signal` fires. */
+/** Runs until `signal` fires. */
 export async function runWebhook(deps: RunWebhookDeps, signal: AbortSignal): Promise<void> {
   let leaf: KeyPair | undefined;
   while (!signal.aborted) {
-    const fresh = await freshen(deps, leaf, signal).catch((error: unknown) => errorText(error));
-    if (typeof fresh === 'string') {
+    const result = await reconcileWebhook(deps, leaf, signal).catch((error: unknown) => errorText(error));
+    if (typeof result === 'string') {
       if (!signal.aborted) {
-        deps.logger.warn({ retryInMs: RETRY_MS }, `the webhook cannot be set up: ${fresh}`);
+        deps.logger.warn({ retryInMs: RETRY_MS }, `failed to set up the webhook: ${result}`);
       }
       await deps.pause(RETRY_MS, signal);
     } else {
-      leaf = fresh;
-      await deps.pause(LOOK_MS, signal);
+      leaf = result;
+      await deps.pause(POLL_MS, signal);
     }
   }
 }
 
-/** A text says why it failed. The API server learns of a new CA before any certificate of it is shown. */
-async function freshen(
+/**
+ * Returns the serving certificate, or a message that says what failed. A new CA is registered with the API server
+ * before the webhook serves a certificate from it.
+ */
+async function reconcileWebhook(
   deps: RunWebhookDeps,
   leaf: KeyPair | undefined,
   signal: AbortSignal,
 ): Promise<KeyPair | string> {
   const { config, namespaces, writer } = deps;
   const { secret } = webhookObjectNames(config);
-  const kept = await keepCa(deps, { name: secret, namespace: config.namespace }, signal);
-  if (kept.kind === 'failed') {
-    return kept.why;
+  const caResult = await keepCa(deps, { name: secret, namespace: config.namespace }, signal);
+  if (caResult.kind === 'failed') {
+    return caResult.why;
   }
-  const { ca } = kept;
-  const wanted = webhookConfiguration(config, ca.bundle, namespaces);
-  const applied = await writer.apply(WEBHOOK_CONFIGURATION, wanted, signal);
+  const { ca } = caResult;
+  const desired = webhookConfiguration(config, ca.bundle, namespaces);
+  const applied = await writer.apply(WEBHOOK_CONFIGURATION, desired, signal);
   if (applied.kind !== 'done') {
-    return `${WEBHOOK_CONFIGURATION.kind} ${wanted.metadata.name}: ${failureText(applied)}`;
+    return `${WEBHOOK_CONFIGURATION.kind} ${desired.metadata.name}: ${failureText(applied)}`;
   }
-  return showLeaf(deps, ca, leaf);
+  return ensureServingCertificate(deps, ca, leaf);
 }
 
-async function showLeaf(
+async function ensureServingCertificate(
   { server, config, issueLeaf, nowMs, logger }: RunWebhookDeps,
   { pair, bundle }: WebhookCa,
   leaf: KeyPair | undefined,
@@ -89,11 +92,14 @@ async function showLeaf(
   }
   const issued = await issueLeaf(pair, request, nowMs());
   showTo(server, { ...issued, ca: bundle });
-  logger.info({ why: step.kind === 'issue' ? step.why : undefined }, 'the webhook shows a new certificate');
+  logger.info(
+    { why: step.kind === 'issue' ? step.why : undefined },
+    'issued a new serving certificate for the webhook',
+  );
   return issued;
 }
 
-/** The certificate for the name by which the API server reaches the webhook. */
+/** Returns the certificate request for the name that the API server uses to reach the webhook. */
 function leafRequestOf({ target, namespace, name }: WebhookConfig): LeafRequest {
   const host = target.kind === 'service' ? `${target.name}.${namespace}.svc` : target.url.hostname;
   const address = /^\[(.*)\]$/.exec(host)?.[1] ?? host;
@@ -107,5 +113,5 @@ function leafRequestOf({ target, namespace, name }: WebhookConfig): LeafRequest 
   };
 }
 
-/** The limit of X.520. */
+/** The limit in X.520. */
 const COMMON_NAME_CHARS_MAX = 64;

@@ -1,7 +1,7 @@
 /**
- * The CA of the webhook's certificates. It is in a Secret that all replicas share: each issues its own certificate
- * from it, and the API server may ask any of them. A new CA is made long before the old one expires, and both are
- * trusted until then.
+ * The CA for the webhook's certificates. All replicas share it through a Secret and each issues its own certificate,
+ * because the API server may call any replica. A new CA is created long before the old CA expires, and both are trusted
+ * until then.
  */
 import * as v from 'valibot';
 import type { KubeObject } from '../../adapters/kube/kube-object.ts';
@@ -12,14 +12,14 @@ import { renewalMs } from '../../adapters/pki/validity.ts';
 export type WebhookCa = {
   /** The current CA, which signs. */
   readonly pair: KeyPair;
-  /** All trusted CAs, the current one first. PEM. */
+  /** All trusted CAs in PEM format, the current one first. */
   readonly bundle: string;
 };
 
 const DAY_MS = 86_400_000;
-/** Only the API server uses it, and learns of a new one within the hour. */
+/** Only the API server trusts this CA, and it receives a new CA within an hour. */
 export const CA_LIFE_MS = 365 * DAY_MS;
-/** The current CA, and the last one, whose certificates may still be in use. */
+/** The current CA, and the previous CA, whose certificates may still be in use. */
 const TRUSTED_MAX = 2;
 
 const FIELDS = { bundle: 'ca.crt', key: 'ca.key' } as const;
@@ -27,7 +27,7 @@ const secretSchema = v.looseObject({
   data: v.object({ [FIELDS.bundle]: v.string(), [FIELDS.key]: v.string() }),
 });
 
-/** The CA in a Secret; undefined if there is none that can sign. */
+/** Returns the CA in a Secret, or undefined if the Secret has no CA that can sign. */
 export function caIn(secret: KubeObject): WebhookCa | undefined {
   const parsed = v.safeParse(secretSchema, secret);
   if (!parsed.success) {
@@ -40,13 +40,13 @@ export function caIn(secret: KubeObject): WebhookCa | undefined {
     : undefined;
 }
 
-/** Whether it is time for a new one. */
+/** Returns whether the CA is due for renewal. */
 export function isDue({ pair }: WebhookCa, nowMs: number): boolean {
   const facts = readCertificate(pair.certificate);
   return facts === undefined || nowMs >= renewalMs(facts);
 }
 
-/** The new CA `pair`, and the last one for as long as it is valid. */
+/** Returns the new CA `pair`, with a bundle that includes the previous CA until it expires. */
 export function succeeding(before: WebhookCa | undefined, pair: KeyPair, nowMs: number): WebhookCa {
   const old = certificatesIn(before?.bundle ?? '').filter(
     (each) => (readCertificate(each)?.notAfterMs ?? 0) > nowMs,
@@ -54,7 +54,7 @@ export function succeeding(before: WebhookCa | undefined, pair: KeyPair, nowMs: 
   return { pair, bundle: [pair.certificate, ...old].slice(0, TRUSTED_MAX).join('') };
 }
 
-/** The fields of its Secret. */
+/** Returns the Secret fields that store the CA. */
 export function secretFields({ pair, bundle }: WebhookCa): { readonly data: Record<string, string> } {
   return { data: { [FIELDS.bundle]: encoded(bundle), [FIELDS.key]: encoded(pair.key) } };
 }

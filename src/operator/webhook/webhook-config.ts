@@ -11,11 +11,13 @@ export type WebhookConfig = {
   readonly target: WebhookTarget;
   /** The namespace of the operator's own objects. */
   readonly namespace: string;
-  /** What these objects are named after. It is the name of the Lease, so that all replicas use the same ones. */
+  /**
+   * The prefix for the names of these objects. It is the name of the Lease, so that all replicas use the same objects.
+   */
   readonly name: string;
 };
 
-/** Names of the objects for the webhook and for limits. */
+/** Returns the names of the webhook's objects and of the limits ConfigMap. */
 export function webhookObjectNames({ name, namespace }: Pick<WebhookConfig, 'name' | 'namespace'>): {
   readonly secret: string;
   readonly limits: string;
@@ -24,12 +26,12 @@ export function webhookObjectNames({ name, namespace }: Pick<WebhookConfig, 'nam
   return {
     secret: `${name}-webhook`,
     limits: `${name}-limits`,
-    // Cluster-wide, so it needs the namespace, too: operators in several may have the same name.
+    // This object is cluster-scoped, and operators in different namespaces may have the same name.
     configuration: `${name}.${namespace}`,
   };
 }
 
-/** Name of the Service unless another is given. */
+/** Returns the default name of the webhook's Service. */
 export function webhookServiceOf(name: string): string {
   return `${name}-webhook`;
 }

@@ -8,19 +8,18 @@ export const WEBHOOK_CONFIGURATION: ResourceType = {
   plural: 'validatingwebhookconfigurations',
 };
 
-/** The path for reviews. */
 export const REVIEW_PATH = '/validate';
 
 /**
- * A review takes a millisecond and one read of the limits. Requests should not wait longer for an operator that
- * hangs.
+ * A review takes a millisecond plus one read of the limits. A hanging operator should not delay requests for longer
+ * than this.
  */
 const TIMEOUT_SECONDS = 5;
 const HTTPS_PORT = 443;
 
 /**
- * Registers the webhook at the API server. `bundle`: the trusted CAs, PEM. `namespaces`: undefined for all.
- * docs/adr/0011-admission.md explains why failures are ignored.
+ * Builds the object that registers the webhook with the API server. `bundle` contains the trusted CAs in PEM format. If
+ * `namespaces` is undefined, all are selected. docs/adr/0011-admission.md explains why failures are ignored.
  */
 export function webhookConfiguration(
   config: WebhookConfig,
@@ -59,7 +58,7 @@ function clientOf({ target, namespace }: WebhookConfig): object {
     : { url: new URL(REVIEW_PATH, target.url).href };
 }
 
-/** Kubernetes sets this label itself (since 1.21). */
+/** Selects namespaces by a label that Kubernetes sets automatically (since 1.21). */
 function selectorOf(namespaces: readonly string[]): object {
   return { matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: namespaces }] };
 }

@@ -7,26 +7,31 @@ import { readUpTo } from '../../runtime/http-answer.ts';
 import { type ListenAddress, listenAt } from '../../runtime/listen-address.ts';
 import { REVIEW_PATH } from './webhook-configuration.ts';
 
-/** Answers the body of a review. */
+/** Handles the body of an admission review. */
 export type AnswerReview = (body: string, signal: AbortSignal) => Promise<Page>;
 
 /** The API server keeps one or two connections, and opens more under load. */
-const ROOM = { connections: 64 } as const;
-/** A review contains an object twice, before and after the change; ours have a few KiB. */
+const CONNECTION_LIMITS = { connections: 64 } as const;
+/** A review contains the object twice, before and after the change. quorate's objects are a few KiB each. */
 const REVIEW_BYTES_MAX = 1024 * 1024;
-/** Less than the API server waits, so that it logs the reason. */
-const ANSWER_TIMEOUT_MS = 4_000;
+/** Shorter than the API server's timeout, so that the API server logs the actual cause. */
+const HANDLER_TIMEOUT_MS = 4_000;
 
 /**
- * Answers reviews at `address` until the server is closed; rejects if the address is in use. It accepts connections
- * only once `showTo` has given it a certificate. Any client may ask, since answers only reveal the rules.
+ * Serves reviews at `address` until the server is closed. Rejects if the address is in use. The server accepts
+ * connections only after it has been given a certificate. Clients are not authenticated, because responses reveal only
+ * the rules.
  */
-export async function openWebhookServer(address: ListenAddress, answer: AnswerReview): Promise<Server> {
-  const server = createOpenSecureServer(ROOM, (request, response) => {
-    void pageFor(request, answer).then(({ status, body, contentType }) => {
-      // Otherwise the unread rest would be taken for the next request.
-      const ending = request.complete ? {} : { connection: 'close' };
-      response.writeHead(status, { 'content-type': contentType, 'cache-control': 'no-store', ...ending });
+export async function openWebhookServer(address: ListenAddress, handler: AnswerReview): Promise<Server> {
+  const server = createOpenSecureServer(CONNECTION_LIMITS, (request, response) => {
+    void handleRequest(request, handler).then(({ status, body, contentType }) => {
+      // Otherwise the unread part of the body would be parsed as the next request.
+      const closeHeader = request.complete ? {} : { connection: 'close' };
+      response.writeHead(status, {
+        'content-type': contentType,
+        'cache-control': 'no-store',
+        ...closeHeader,
+      });
       response.end(body);
     });
   });
@@ -34,20 +39,20 @@ export async function openWebhookServer(address: ListenAddress, answer: AnswerRe
   return server;
 }
 
-/** Never rejects. */
-async function pageFor(request: IncomingMessage, answer: AnswerReview): Promise<Page> {
+/** Handles one request. Never rejects. */
+async function handleRequest(request: IncomingMessage, handler: AnswerReview): Promise<Page> {
   const path = URL.parse(request.url ?? '/', 'https://operator')?.pathname;
   if (path !== REVIEW_PATH) {
-    return plain(404, `no such page; there is ${REVIEW_PATH}\n`);
+    return plain(404, `not found; the only endpoint is ${REVIEW_PATH}\n`);
   }
   if (request.method !== 'POST') {
-    return plain(405, 'POST only\n');
+    return plain(405, 'method not allowed; use POST\n');
   }
   try {
     const body = await readUpTo(REVIEW_BYTES_MAX, request);
     return body === undefined
-      ? plain(413, `a review has at most ${REVIEW_BYTES_MAX} bytes\n`)
-      : await answer(body, AbortSignal.timeout(ANSWER_TIMEOUT_MS));
+      ? plain(413, `the request body exceeds the limit of ${REVIEW_BYTES_MAX} bytes\n`)
+      : await handler(body, AbortSignal.timeout(HANDLER_TIMEOUT_MS));
   } catch (error) {
     return plain(500, `${errorText(error)}\n`);
   }

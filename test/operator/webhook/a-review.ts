@@ -1,4 +1,4 @@
-/** Reviews as an API server sends them. */
+/** Builds admission reviews as the API server sends them. */
 import type { KindName } from '../../../src/api/validation/kind-rules.ts';
 import type { Judged } from '../../../src/api/validation/rule.ts';
 
@@ -8,22 +8,22 @@ export const PLURALS: Readonly<Record<KindName, string>> = {
   EtcdRestore: 'etcdrestores',
 };
 
-type Asking = {
+type ReviewedChange = {
   readonly next: Judged<unknown> | undefined;
   readonly before: Judged<unknown> | undefined;
   readonly isScale?: boolean | undefined;
 };
 
-/** The body of a review; what is asked is a creation, a change or a deletion, by what there is. */
-export function aReview(kind: KindName, { next, before, isScale = false }: Asking): object {
-  const objectOf = (judged: Judged<unknown> | undefined): object | null => {
-    if (judged === undefined) {
+/** Returns the body of a review. Whether it is a create, an update or a delete depends on which objects are set. */
+export function aReview(kind: KindName, { next, before, isScale = false }: ReviewedChange): object {
+  const objectOf = (input: Judged<unknown> | undefined): object | null => {
+    if (input === undefined) {
       return null;
     }
-    const { isFormed, ...object } = judged;
+    const { isFormed, ...object } = input;
     const status = isFormed === true ? { clusterID: 'c1' } : {};
     return isScale
-      ? { metadata: judged.metadata, spec: { replicas: Reflect.get(Object(judged.spec), 'size') } }
+      ? { metadata: input.metadata, spec: { replicas: Reflect.get(Object(input.spec), 'size') } }
       : { apiVersion: 'etcd.etcd.io/v1alpha1', kind, ...object, status };
   };
   return {

@@ -1,4 +1,4 @@
-/** The cases of every rule, as reviews; and whatever else may come in their place. */
+/** Runs the cases of every validation rule as admission reviews, and tests invalid input. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { KIND_RULES, type KindName } from '../../../src/api/validation/kind-rules.ts';
@@ -23,37 +23,37 @@ function reviewOf(body: object): Review {
   return (reading as { review: Review }).review;
 }
 
-function saidTo(body: object, limits = {}): unknown {
+function responseTo(body: object, limits = {}): unknown {
   const answer = answerTo(reviewOf(body), limits);
   assert.equal(answer.kind, 'answered');
   return valueAt(answer, 'body');
 }
 
-function assertVerdict(said: unknown, kind: KindName, breaks: string | undefined): void {
+function assertVerdict(response: unknown, kind: KindName, breaks: string | undefined): void {
   const { rules, transitions, requests } = KIND_RULES[kind];
   const broken = [...rules, ...transitions, ...requests].find(({ name }) => name === breaks);
-  assert.equal(valueAt(said, 'response.allowed'), breaks === undefined);
-  assert.equal(valueAt(said, 'response.status.message'), broken?.message);
+  assert.equal(valueAt(response, 'response.allowed'), breaks === undefined);
+  assert.equal(valueAt(response, 'response.status.message'), broken?.message);
 }
 
-judges('EtcdCluster', CLUSTER_CASES, CLUSTER_CHANGES);
-judges('EtcdBackup', BACKUP_CASES, BACKUP_CHANGES);
-judges('EtcdRestore', RESTORE_CASES, RESTORE_CHANGES);
+describeReviews('EtcdCluster', CLUSTER_CASES, CLUSTER_CHANGES);
+describeReviews('EtcdBackup', BACKUP_CASES, BACKUP_CHANGES);
+describeReviews('EtcdRestore', RESTORE_CASES, RESTORE_CHANGES);
 
-function judges<Spec>(
+function describeReviews<Spec>(
   kind: KindName,
   cases: readonly RuleCase<Spec>[],
   changes: readonly TransitionCase<Spec>[],
 ): void {
   describe(`a review of an ${kind}`, () => {
     for (const { title, breaks, object } of cases) {
-      it(`is answered by ${breaks ?? 'yes'}: ${title}`, () => {
-        assertVerdict(saidTo(aReview(kind, { next: object, before: undefined })), kind, breaks);
+      it(`is ${breaks === undefined ? 'allowed' : `denied by ${breaks}`}: ${title}`, () => {
+        assertVerdict(responseTo(aReview(kind, { next: object, before: undefined })), kind, breaks);
       });
     }
     for (const { title, breaks, before, next } of changes) {
-      it(`is answered by ${breaks ?? 'yes'}: ${title}`, () => {
-        assertVerdict(saidTo(aReview(kind, { next, before })), kind, breaks);
+      it(`is ${breaks === undefined ? 'allowed' : `denied by ${breaks}`}: ${title}`, () => {
+        assertVerdict(responseTo(aReview(kind, { next, before })), kind, breaks);
       });
     }
   });
@@ -61,20 +61,20 @@ function judges<Spec>(
 
 describe('a review', () => {
   for (const { title, kind, breaks, isScale, asked } of REQUEST_CASES) {
-    it(`is answered by ${breaks ?? 'yes'}: ${title}`, () => {
-      assertVerdict(saidTo(aReview(kind, { ...asked, isScale }), asked.limits), kind, breaks);
+    it(`is ${breaks === undefined ? 'allowed' : `denied by ${breaks}`}: ${title}`, () => {
+      assertVerdict(responseTo(aReview(kind, { ...asked, isScale }), asked.limits), kind, breaks);
     });
   }
 
   const metadata = { name: 'demo', namespace: 'rules' };
 
-  it('lets storage be corrected before there was any data', () => {
+  it('allows storage to be corrected before the cluster has formed', () => {
     const withClass = (storageClassName: string) => ({ metadata, spec: { storage: { storageClassName } } });
     const [before, next] = [withClass('standrad'), withClass('standard')];
-    assertVerdict(saidTo(aReview('EtcdCluster', { next, before })), 'EtcdCluster', undefined);
+    assertVerdict(responseTo(aReview('EtcdCluster', { next, before })), 'EtcdCluster', undefined);
     const formed = { ...before, isFormed: true };
     assertVerdict(
-      saidTo(aReview('EtcdCluster', { next, before: formed })),
+      responseTo(aReview('EtcdCluster', { next, before: formed })),
       'EtcdCluster',
       'storage-class-stays',
     );
@@ -82,64 +82,71 @@ describe('a review', () => {
 
   const even = { metadata, spec: { size: 4 } };
 
-  it('is answered with its uid, the field and a code, as a schema refuses', () => {
-    assert.deepEqual(valueAt(saidTo(aReview('EtcdCluster', { next: even, before: undefined })), 'response'), {
-      uid: '705ab4f5-6393-11e8-b7cc-42010a800002',
-      allowed: false,
-      status: {
-        status: 'Failure',
-        message: KIND_RULES.EtcdCluster.rules.find(({ name }) => name === 'odd-size')?.message,
-        reason: 'Invalid',
-        code: 422,
-        details: {
-          causes: [
-            {
-              reason: 'FieldValueInvalid',
-              field: 'spec.size',
-              message: KIND_RULES.EtcdCluster.rules.find(({ name }) => name === 'odd-size')?.message,
-            },
-          ],
+  it('is denied with its uid, the field and a code, like a schema violation', () => {
+    assert.deepEqual(
+      valueAt(responseTo(aReview('EtcdCluster', { next: even, before: undefined })), 'response'),
+      {
+        uid: '705ab4f5-6393-11e8-b7cc-42010a800002',
+        allowed: false,
+        status: {
+          status: 'Failure',
+          message: KIND_RULES.EtcdCluster.rules.find(({ name }) => name === 'odd-size')?.message,
+          reason: 'Invalid',
+          code: 422,
+          details: {
+            causes: [
+              {
+                reason: 'FieldValueInvalid',
+                field: 'spec.size',
+                message: KIND_RULES.EtcdCluster.rules.find(({ name }) => name === 'odd-size')?.message,
+              },
+            ],
+          },
         },
       },
-    });
+    );
   });
 
-  it('of kubectl scale is judged by its size', () => {
+  it('of kubectl scale is validated by its size', () => {
     const before = { metadata, spec: { size: 3 } };
     const scaled = aReview('EtcdCluster', { next: even, before, isScale: true });
-    assertVerdict(saidTo(scaled), 'EtcdCluster', 'odd-size');
+    assertVerdict(responseTo(scaled), 'EtcdCluster', 'odd-size');
   });
 
-  it('of an object that is on its way out may pass, so that finalizers go', () => {
-    const leaving = {
+  it('of an object that is being deleted is allowed, so that finalizers can be removed', () => {
+    const deleting = {
       metadata: { ...metadata, deletionTimestamp: '2026-01-02T03:04:05Z' },
       spec: { size: 4 },
     };
     const protectedOne = {
-      ...leaving,
-      metadata: { ...leaving.metadata, annotations: { 'etcd.etcd.io/delete-protection': 'true' } },
+      ...deleting,
+      metadata: { ...deleting.metadata, annotations: { 'etcd.etcd.io/delete-protection': 'true' } },
     };
-    const odd = { metadata: leaving.metadata, spec: { size: 3 } };
-    assertVerdict(saidTo(aReview('EtcdCluster', { next: leaving, before: odd })), 'EtcdCluster', undefined);
+    const odd = { metadata: deleting.metadata, spec: { size: 3 } };
     assertVerdict(
-      saidTo(aReview('EtcdCluster', { next: undefined, before: protectedOne })),
+      responseTo(aReview('EtcdCluster', { next: deleting, before: odd })),
+      'EtcdCluster',
+      undefined,
+    );
+    assertVerdict(
+      responseTo(aReview('EtcdCluster', { next: undefined, before: protectedOne })),
       'EtcdCluster',
       undefined,
     );
   });
 
-  it('of anything but our kinds may pass', () => {
+  it('of any other kind is allowed', () => {
     const body = aReview('EtcdCluster', { next: even, before: undefined });
     for (const resource of [
       { group: 'apps', version: 'v1', resource: 'etcdclusters' },
       { group: 'etcd.etcd.io', version: 'v1', resource: 'etcdmirrors' },
     ]) {
       const request = { ...Object(valueAt(body, 'request')), resource };
-      assert.equal(valueAt(saidTo({ ...body, request }), 'response.allowed'), true);
+      assert.equal(valueAt(responseTo({ ...body, request }), 'response.allowed'), true);
     }
   });
 
-  it('takes limits only where a cluster is made or changed', () => {
+  it('needs the limits only if a cluster is created or updated', () => {
     const asks = (kind: KindName, next: typeof even | undefined) =>
       takesLimits(reviewOf(aReview(kind, { next, before: even })));
     assert.deepEqual(
@@ -149,16 +156,14 @@ describe('a review', () => {
   });
 });
 
-describe('something else than a review', () => {
-  it('is unreadable, and the answer says where', () => {
-    assert.deepEqual(readReview('{"apiVersion":"admission.k8s.io/v1beta1"}'), {
-      kind: 'unreadable',
-      why: 'no AdmissionReview of v1: apiVersion: Invalid type: Expected "admission.k8s.io/v1" but received "admission.k8s.io/v1beta1"',
-    });
-    assert.match(String(valueAt(readReview('{'), 'why')), /^no AdmissionReview of v1: body: /);
+describe('invalid input', () => {
+  it('is unreadable, and the error names the field', () => {
+    const parsed = readReview('{"apiVersion":"admission.k8s.io/v1beta1"}');
+    assert.match(parsed.kind === 'unreadable' ? parsed.why : '', /AdmissionReview: apiVersion: .*v1beta1/);
+    assert.match(String(valueAt(readReview('{'), 'why')), /AdmissionReview: body: /);
   });
 
-  it('never throws, whatever it is', () => {
+  it('never causes an exception', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
         assert.equal(readReview(text).kind, 'unreadable');
@@ -166,7 +171,7 @@ describe('something else than a review', () => {
     );
   });
 
-  it('never throws where a spec is none', () => {
+  it('never causes an exception if the spec is malformed', () => {
     const kinds = fc.constantFrom<KindName>('EtcdCluster', 'EtcdBackup', 'EtcdRestore');
     const names = Object.keys(Object.assign({}, ...CLUSTER_CASES.map(({ object }) => object.spec)));
     const spec = fc.dictionary(fc.constantFrom(...names, 'source', 's3'), fc.jsonValue());

@@ -1,43 +1,43 @@
-/** Secrets in memory, with versions, as the API server keeps them. */
+/** An in-memory Secret with a resourceVersion, as in the API server. */
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import type { RecordKeeper } from '../../../src/adapters/kube/object-api.ts';
 
 export type FakeSecrets = RecordKeeper & {
-  /** What is stored; undefined: nothing. */
+  /** The stored Secret, if there is one. */
   stored: LiveObject | undefined;
 };
 
 export function fakeSecrets(stored?: LiveObject): FakeSecrets {
   let version = 1;
-  const keeper: FakeSecrets = {
+  const fake: FakeSecrets = {
     stored,
     read: async () =>
-      keeper.stored === undefined
+      fake.stored === undefined
         ? { kind: 'not-found', message: 'not found' }
-        : { kind: 'done', value: keeper.stored },
+        : { kind: 'done', value: fake.stored },
     create: async (_, object) => {
-      if (keeper.stored !== undefined) {
+      if (fake.stored !== undefined) {
         return { kind: 'conflict', reason: 'AlreadyExists', message: 'it exists' };
       }
-      keeper.stored = { ...object, metadata: { ...object.metadata, uid: 'u', resourceVersion: '1' } };
-      return { kind: 'done', value: keeper.stored };
+      fake.stored = { ...object, metadata: { ...object.metadata, uid: 'u', resourceVersion: '1' } };
+      return { kind: 'done', value: fake.stored };
     },
     update: async (_, object) => {
-      if (object.metadata.resourceVersion !== keeper.stored?.metadata.resourceVersion) {
+      if (object.metadata.resourceVersion !== fake.stored?.metadata.resourceVersion) {
         return { kind: 'conflict', reason: 'Conflict', message: 'it was changed' };
       }
       version += 1;
-      keeper.stored = {
+      fake.stored = {
         ...object,
         metadata: { ...object.metadata, uid: 'u', resourceVersion: `${version}` },
       };
-      return { kind: 'done', value: keeper.stored };
+      return { kind: 'done', value: fake.stored };
     },
   };
-  return keeper;
+  return fake;
 }
 
-/** A Secret of the chart, which holds nothing yet. */
+/** Returns the empty Secret that the Helm chart creates. */
 export function anEmptySecret(): LiveObject {
   return {
     apiVersion: 'v1',

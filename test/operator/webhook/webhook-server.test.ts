@@ -1,4 +1,4 @@
-/** The webhook as an API server meets it, and as anybody else may. */
+/** Tests the webhook server with requests from the API server and from other clients. */
 import assert from 'node:assert/strict';
 import type { AddressInfo } from 'node:net';
 import { before, describe, it, type TestContext } from 'node:test';
@@ -29,12 +29,12 @@ before(async () => {
   ca = await issueCa('ours', Date.now(), 3_600_000);
 });
 
-type Ask = (
+type Send = (
   body: string,
   how?: { method?: 'GET' | 'POST'; path?: string },
 ) => Promise<readonly [number, string]>;
 
-async function serve(t: TestContext, limits: Outcome<LiveObject> = NONE, isReady = true): Promise<Ask> {
+async function serve(t: TestContext, limits: Outcome<LiveObject> = NONE, isReady = true): Promise<Send> {
   const answer = answerReviews({
     reader: { read: async () => limits },
     limits: { namespace: 'operators', name: 'limits' },
@@ -54,60 +54,61 @@ async function serve(t: TestContext, limits: Outcome<LiveObject> = NONE, isReady
   const origin = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
   return async (body, { method = 'POST', path = '/validate' } = {}) => {
     const options = { method, dispatcher, ...(method === 'POST' ? { body } : {}) };
-    const { statusCode, body: said } = await request(`${origin}${path}`, options);
-    return [statusCode, await said.text()];
+    const { statusCode, body: response } = await request(`${origin}${path}`, options);
+    return [statusCode, await response.text()];
   };
 }
 
 describe('the webhook’s server', () => {
-  it('answers a review by the rules, over TLS', async (t) => {
-    const ask = await serve(t);
-    const [status, text] = await ask(
+  it('validates a review against the rules, over TLS', async (t) => {
+    const send = await serve(t);
+    const [status, text] = await send(
       JSON.stringify(aReview('EtcdCluster', { next: EVEN, before: undefined })),
     );
-    const said: unknown = JSON.parse(text);
-    assert.deepEqual([status, valueAt(said, 'response.allowed')], [200, false]);
-    assert.match(String(valueAt(said, 'response.status.message')), /^size must be odd/);
+    const response: unknown = JSON.parse(text);
+    assert.deepEqual([status, valueAt(response, 'response.allowed')], [200, false]);
+    assert.match(String(valueAt(response, 'response.status.message')), /\bodd\b/);
   });
 
-  it('refuses connections until it has a certificate to show', async (t) => {
-    const ask = await serve(t, NONE, false);
-    await assert.rejects(ask('{}'));
+  it('rejects connections until it has a certificate', async (t) => {
+    const send = await serve(t, NONE, false);
+    await assert.rejects(send('{}'));
   });
 
-  it('says what is wrong with what is no review, and answers the next one', async (t) => {
-    const ask = await serve(t);
-    assert.deepEqual((await ask('{')).slice(0, 1), [400]);
-    assert.deepEqual((await ask('', { method: 'GET' })).slice(0, 1), [405]);
-    assert.deepEqual((await ask('{}', { path: '/' })).slice(0, 1), [404]);
+  it('rejects invalid requests, and keeps serving', async (t) => {
+    const send = await serve(t);
+    assert.deepEqual((await send('{')).slice(0, 1), [400]);
+    assert.deepEqual((await send('', { method: 'GET' })).slice(0, 1), [405]);
+    assert.deepEqual((await send('{}', { path: '/' })).slice(0, 1), [404]);
     const body = aReview('EtcdBackup', { next: undefined, before: EVEN });
-    assert.deepEqual((await ask(JSON.stringify(body))).slice(0, 1), [200]);
+    assert.deepEqual((await send(JSON.stringify(body))).slice(0, 1), [200]);
   });
 
-  it('reads no more than a mebibyte', async (t) => {
-    const ask = await serve(t);
-    assert.deepEqual((await ask('x'.repeat(1024 * 1024 + 1))).slice(0, 1), [413]);
-    assert.deepEqual((await ask('x'.repeat(1024 * 1024))).slice(0, 1), [400]);
+  it('reads at most 1 MiB', async (t) => {
+    const send = await serve(t);
+    assert.deepEqual((await send('x'.repeat(1024 * 1024 + 1))).slice(0, 1), [413]);
+    assert.deepEqual((await send('x'.repeat(1024 * 1024))).slice(0, 1), [400]);
   });
 
-  it('gives no answer while limits are not known: unknown is not none', async (t) => {
-    const ask = await serve(t, { kind: 'unknown', why: 'no answer' });
+  it('fails while the limits cannot be read, instead of assuming that there are none', async (t) => {
+    const send = await serve(t, { kind: 'unknown', why: 'no answer' });
     const next = { ...EVEN, spec: { size: 3 } };
-    const [status, text] = await ask(JSON.stringify(aReview('EtcdCluster', { next, before: undefined })));
-    assert.deepEqual([status, text], [503, 'the ConfigMap limits cannot be read: no answer\n']);
+    const [status, text] = await send(JSON.stringify(aReview('EtcdCluster', { next, before: undefined })));
+    assert.equal(status, 503);
+    assert.match(text, /ConfigMap limits.*no answer/);
   });
 
   it('applies the limits of the ConfigMap', async (t) => {
     const metadata = { name: 'limits', uid: 'u', resourceVersion: '1' };
-    const ask = await serve(t, { kind: 'done', value: { metadata, data: { 'here.max-size': '1' } } });
+    const send = await serve(t, { kind: 'done', value: { metadata, data: { 'here.max-size': '1' } } });
     const next = { ...EVEN, spec: { size: 3 } };
-    const [, text] = await ask(JSON.stringify(aReview('EtcdCluster', { next, before: undefined })));
-    assert.match(text, /size must not grow beyond the limit/);
+    const [, text] = await send(JSON.stringify(aReview('EtcdCluster', { next, before: undefined })));
+    assert.match(text, /size.*limit/);
   });
 });
 
-describe('an answer', () => {
-  it('is counted by what became of the review, and the log names the object and the rule', async () => {
+describe('the review handler', () => {
+  it('counts each outcome, and logs the object and the rule of a denial', async () => {
     const outcomes: ReviewOutcome[] = [];
     const { logger, lines } = captureLog();
     const answer = answerReviews({
@@ -130,7 +131,7 @@ describe('an answer', () => {
       field: 'spec.size',
       namespace: 'here',
       object: 'demo',
-      msg: 'refused',
+      msg: 'denied an admission request',
     });
   });
 });
