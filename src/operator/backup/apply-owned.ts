@@ -1,4 +1,4 @@
-/** Applies and removes the objects of an EtcdBackup, without touching objects of the same name that belong to others. */
+/** Applies the objects of an EtcdBackup, without touching objects of the same name that have another owner. */
 import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-api.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
 import type { Problem } from '../../model/problem.ts';
@@ -29,7 +29,7 @@ export function carefulWriter(
         return found;
       }
       const { labels = {}, ownerReferences = [] } = found.value.metadata;
-      // A backup tool or an orphaning deletion removes the owner, but not the labels.
+      // A backup tool or an orphaning deletion removes the owner reference, but not the labels.
       const isOwn =
         labels['app.kubernetes.io/managed-by'] === MANAGED_BY &&
         ownerReferences.every((each) => each.kind === owner?.kind && each.name === owner.name);
@@ -38,7 +38,7 @@ export function carefulWriter(
         : {
             kind: 'conflict',
             reason: 'NameTaken',
-            message: 'an object of this name belongs to another owner; rename one of them',
+            message: 'an object with this name belongs to another owner; rename one of them',
           };
     },
   };

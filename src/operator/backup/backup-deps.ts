@@ -23,7 +23,7 @@ export type BackupOptions = {
   readonly settings: ResourceSettings;
   /** Returns the cluster `namespace/name` if it can be backed up. */
   readonly clusterOf: (key: string) => ResolvedBackup['cluster'] | undefined;
-  /** Returns the cached mark of a CronJob, ServiceAccount, Role or RoleBinding. */
+  /** Returns the cached version mark of a CronJob, ServiceAccount, Role or RoleBinding. */
   readonly childOf: (type: ResourceType, namespace: string, name: string) => LiveMark | undefined;
   /** Receives the health of each schedule, for the status and the metrics of its cluster. */
   readonly schedules: Pick<KnownSchedules, 'note' | 'forget'>;
@@ -37,7 +37,7 @@ export type BackupDeps = BackupOptions & {
   readonly warnings: Warnings;
 };
 
-/** The cached objects that work for one cluster. */
+/** The cached backups and backup workloads of one cluster. */
 export type Workloads = {
   readonly backups: readonly KeptBackup[];
   readonly jobs: readonly CachedJob[];
@@ -45,7 +45,7 @@ export type Workloads = {
   readonly deploymentOf: (name: string) => CachedDeployment | undefined;
 };
 
-/** Some problems show only in Events, or after a time, so unfinished work is polled. */
+/** Some problems appear only in Events or after a delay, so unfinished work is polled. */
 export const POLL: WorkResult = { kind: 'again', afterMs: 10_000 };
 
 /** Writes the status unless the object has changed, and reports a new problem in an Event and in the log. */
@@ -65,9 +65,12 @@ export async function writeStatus(
     throwUnlessChanged(`the status of EtcdBackup ${name}`, outcome);
     return;
   }
-  for (const { type, status: holds, reason, message } of status.conditions ?? []) {
+  for (const { type, status: conditionStatus, reason, message } of status.conditions ?? []) {
     const before = backup.status.conditions?.find((each) => each.type === type);
-    const isProblem = type === 'Ready' ? holds === 'False' && reason !== 'ClusterMissing' : holds === 'True';
+    const isProblem =
+      type === 'Ready'
+        ? conditionStatus === 'False' && reason !== 'ClusterMissing'
+        : conditionStatus === 'True';
     if (
       isProblem &&
       (before?.reason !== reason || (status.phase === 'Failed' && backup.status.phase !== 'Failed'))
@@ -79,7 +82,10 @@ export async function writeStatus(
   }
 }
 
-/** An object that is gone or has changed is reconciled again because of that change. */
+/**
+ * Throws for any failure except not-found and conflict. In those cases, the change to the object triggers another
+ * reconcile.
+ */
 export function throwUnlessChanged(what: string, outcome: Outcome<unknown>): void {
   if (outcome.kind !== 'done' && outcome.kind !== 'not-found' && outcome.kind !== 'conflict') {
     throw new Error(`${what}: ${failureText(outcome)}`);

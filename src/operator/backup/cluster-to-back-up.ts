@@ -7,7 +7,7 @@ import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import { specOfVersion } from '../../resources/spec-of-version.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 
-/** What a backup has to know of its cluster; undefined while there is nothing in it to back up. */
+/** Returns what a backup needs to know about its cluster, or undefined while the cluster has nothing to back up. */
 export function clusterToBackUp(
   observed: ClusterObservation | undefined,
   settings: ResourceSettings,

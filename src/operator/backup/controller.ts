@@ -28,14 +28,14 @@ type BackupControllerOptions = BackupOptions & {
   /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly random: () => number;
-  readonly onNews: (type: ResourceType, news: FollowNews) => void;
-  readonly onQueueNews: (news: QueueNews) => void;
+  readonly onNews: (type: ResourceType, notification: FollowNews) => void;
+  readonly onQueueNews: (notification: QueueNews) => void;
 };
 
 type BackupController = {
   /** Reconciles the schedules and the unfinished backups of the cluster `namespace/name`. */
   readonly enqueue: (cluster: string) => void;
-  /** Works until `signal` fires. */
+  /** Runs until `signal` fires. */
   readonly run: (signal: AbortSignal) => Promise<void>;
 };
 
@@ -46,12 +46,21 @@ export function createBackupController(options: BackupControllerOptions): Backup
   const { deps, forget, reconcile } = createReconciler(options);
   const watch = <T extends OfCluster>(
     type: ResourceType,
-    keep: (object: LiveObject) => T,
+    transform: (object: LiveObject) => T,
     labelSelector: string | undefined,
     onChange: (change: Change<T>, value: T) => void,
   ) =>
     new ClusterIndex<T>(
-      { reader, namespaces, clock, random, type, keep, labelSelector, onNews: (news) => onNews(type, news) },
+      {
+        reader,
+        namespaces,
+        clock,
+        random,
+        type,
+        keep: transform,
+        labelSelector,
+        onNews: (notification) => onNews(type, notification),
+      },
       onChange,
     );
   const enqueue = (cluster: string): void => {
@@ -61,7 +70,7 @@ export function createBackupController(options: BackupControllerOptions): Backup
       }
     }
   };
-  const ofOperator = `app.kubernetes.io/managed-by=${MANAGED_BY},${CLUSTER_LABEL}`;
+  const managedSelector = `app.kubernetes.io/managed-by=${MANAGED_BY},${CLUSTER_LABEL}`;
   const backups = watch(ETCD_BACKUP, readBackup, undefined, (change, backup) => {
     if ('old' in change && change.old.value.uid !== ('now' in change ? change.now.value.uid : undefined)) {
       forget(change.old.value);
@@ -69,10 +78,12 @@ export function createBackupController(options: BackupControllerOptions): Backup
     queue.add(change.key);
     enqueue(clusterKeyOf(backup));
   });
-  const jobs = watch(JOB, readJob, ofOperator, (_, job) => enqueue(clusterKeyOf(job)));
-  const deployments = watch(DEPLOYMENT, readDeployment, ofOperator, (_, each) => enqueue(clusterKeyOf(each)));
+  const jobs = watch(JOB, readJob, managedSelector, (_, job) => enqueue(clusterKeyOf(job)));
+  const deployments = watch(DEPLOYMENT, readDeployment, managedSelector, (_, each) =>
+    enqueue(clusterKeyOf(each)),
+  );
   const pods = watch(POD, readJobPod, TARGET_CLUSTER_LABEL, ({ key }, pod) => {
-    finishing.add(key);
+    cleanupQueue.add(key);
     enqueue(clusterKeyOf(pod));
   });
   const work = async (key: string, signal: AbortSignal): Promise<WorkResult> => {
@@ -89,7 +100,7 @@ export function createBackupController(options: BackupControllerOptions): Backup
   };
   const common = { workers: WORKERS, clock, random, onNews: options.onQueueNews };
   const queue = createWorkQueue({ ...common, work });
-  const finishing = createWorkQueue({
+  const cleanupQueue = createWorkQueue({
     ...common,
     work: async (key, signal) => {
       const pod = pods.get(key);
@@ -103,13 +114,13 @@ export function createBackupController(options: BackupControllerOptions): Backup
       const synced = Promise.all([backups, jobs, pods].map(({ reflector }) => reflector.whenSynced(signal)));
       await Promise.all([
         ...[backups, jobs, deployments, pods].map(({ reflector }) => reflector.run(signal)),
-        ...[queue, finishing].map((each) => synced.then(() => each.run(signal))),
+        ...[queue, cleanupQueue].map((each) => synced.then(() => each.run(signal))),
       ]);
     },
   };
 }
 
-/** Holds what the operator remembers of each backup between reconciles. */
+/** Creates the reconcile function, and the state that is cached for each backup between reconciles. */
 function createReconciler(options: BackupOptions) {
   const { reader, writer, clock, schedules } = options;
   const deps = {
@@ -117,12 +128,12 @@ function createReconciler(options: BackupOptions) {
     applied: new AppliedObjects(carefulWriter(reader, writer)),
     warnings: new Warnings(reader, clock),
   };
-  const memories = new Map<string, ScheduleMemory>();
+  const scheduleCaches = new Map<string, ScheduleMemory>();
   const forget = (backup: KeptBackup): void => {
     schedules.forget(clusterKeyOf(backup), backup.name);
     deps.applied.forget(backup.uid);
     deps.warnings.forget(backup.uid);
-    memories.delete(backup.uid);
+    scheduleCaches.delete(backup.uid);
   };
   const reconcile = async (
     backup: KeptBackup,
@@ -136,13 +147,13 @@ function createReconciler(options: BackupOptions) {
     if (!backup.isSchedule) {
       return reconcileSingle(deps, backup, workloads, signal);
     }
-    const memory = memories.get(backup.uid) ?? { desired: undefined, report: undefined, problems: {} };
-    memories.set(backup.uid, memory);
+    const cache = scheduleCaches.get(backup.uid) ?? { desired: undefined, report: undefined, problems: {} };
+    scheduleCaches.set(backup.uid, cache);
     return reconcileSchedule(
       deps,
       { ...backup, spec: { schedule: '', ...backup.spec } },
       workloads,
-      memory,
+      cache,
       signal,
     );
   };

@@ -1,4 +1,4 @@
-/** Ends Jobs that Kubernetes cannot end by itself, and frees the work volumes of failed attempts. */
+/** Terminates Jobs that Kubernetes cannot finish on its own, and frees the work volumes of failed attempts. */
 
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';

@@ -1,14 +1,14 @@
-/** Backups that are made before something which cannot be taken back. Pure. */
+/** Evaluates a safety backup (before an upgrade or restore) or a final backup (before deletion). Pure. */
 
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 
 export type LastBackup =
   | { readonly kind: 'complete' }
   | { readonly kind: 'under-way' }
-  /** Whatever waits for it goes on without it. `why`: a clause. */
+  /** The waiting operation proceeds without the backup. `why` is a clause. */
   | { readonly kind: 'given-up'; readonly why: string };
 
-/** Nobody waits for longer: a store that is gone must not keep a cluster for ever. */
+/** The wait is limited, so that an unavailable store cannot block a cluster indefinitely. */
 export const LAST_BACKUP_MS_MAX = 15 * 60_000;
 
 export function judgeLastBackup(
@@ -19,19 +19,22 @@ export function judgeLastBackup(
   if (phase === 'Completed') {
     return { kind: 'complete' };
   }
-  const said = conditions[0]?.message ?? 'nothing was said of it';
+  const message = conditions[0]?.message ?? 'the backup has reported no status';
   if (phase === 'Failed') {
-    return { kind: 'given-up', why: said };
+    return { kind: 'given-up', why: message };
   }
   return nowMs - createdAtMs < LAST_BACKUP_MS_MAX
     ? { kind: 'under-way' }
-    : { kind: 'given-up', why: `it was not complete after ${LAST_BACKUP_MS_MAX / 60_000} minutes: ${said}` };
+    : {
+        kind: 'given-up',
+        why: `the backup did not complete within ${LAST_BACKUP_MS_MAX / 60_000} minutes: ${message}`,
+      };
 }
 
-/** Enough of a UID to tell an object from an earlier one of its name. */
+/** Enough of a UID to distinguish an object from an earlier object with the same name. */
 const UID_CHARS = 8;
 
-/** Something that happens to the object with this UID once, such as `end-1a2b3c4d`. */
+/** Returns an ID for a one-time operation on the object with this UID, such as `end-1a2b3c4d`. */
 export function occasionOf(what: string, uid: string): string {
   return `${what}-${uid.slice(0, UID_CHARS)}`;
 }

@@ -1,4 +1,7 @@
-/** Has a backup made before something that cannot be taken back, where a store is known, and tells how it stands. */
+/**
+ * Starts a safety backup (before an upgrade or restore) or a final backup (before deletion) if a store is known, and
+ * returns its status.
+ */
 
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { ObjectReader, RecordKeeper } from '../../adapters/kube/object-api.ts';
@@ -14,23 +17,29 @@ export type LastBackupDeps = {
   readonly records: Pick<RecordKeeper, 'create'>;
 };
 
-type LastBackupWish = {
+type SafetyBackupRequest = {
   readonly namespace: string;
   readonly cluster: string;
-  /** What it is made before, as it goes into a name, such as `end-1a2b3c4d`: the same each time it is asked for. */
+  /**
+   * The ID of the operation that waits for the backup, such as `end-1a2b3c4d`. It is part of the backup's name, so it
+   * must be the same in every call.
+   */
   readonly occasion: string;
-  /** The EtcdBackup whose store is used; undefined: that of a schedule of the cluster, if there is one. */
+  /**
+   * The EtcdBackup whose store is used. If undefined, the store of one of the cluster's schedules is used, if there is
+   * any.
+   */
   readonly like: string | undefined;
   readonly nowMs: number;
 };
 
-/** Enough to find a schedule among; there is one object for each run that is kept. */
+/** Enough to find a schedule, although each retained run also has an EtcdBackup. */
 const BACKUPS_MAX = 500;
 
-/** Undefined: no store is known. */
+/** Creates the backup if it does not exist, and returns its status. Returns undefined if no store is known. */
 export async function makeLastBackup(
   { reader, records }: LastBackupDeps,
-  { namespace, cluster, occasion, like, nowMs }: LastBackupWish,
+  { namespace, cluster, occasion, like, nowMs }: SafetyBackupRequest,
   signal: AbortSignal,
 ): Promise<LastBackup | undefined> {
   const name = lastBackupName(cluster, occasion);
@@ -40,28 +49,30 @@ export async function makeLastBackup(
     return judgeLastBackup(readBackup(found.value).status, createdAtMs, nowMs);
   }
   if (found.kind !== 'not-found') {
-    return givenUp(found);
+    return statusAfterFailure(found);
   }
-  const known = await findModel(reader, { namespace, cluster, like }, signal);
-  if (known === undefined || 'kind' in known) {
-    return known;
+  const template = await findTemplate(reader, { namespace, cluster, like }, signal);
+  if (template === undefined || 'kind' in template) {
+    return template;
   }
   const { apiVersion, kind } = ETCD_BACKUP;
-  const object = { apiVersion, kind, metadata: { name, namespace }, spec: onceLike(known, cluster) };
-  const made = await records.create(ETCD_BACKUP, object, signal);
-  return made.kind === 'done' || made.kind === 'conflict' ? { kind: 'under-way' } : givenUp(made);
+  const object = { apiVersion, kind, metadata: { name, namespace }, spec: onceLike(template, cluster) };
+  const created = await records.create(ETCD_BACKUP, object, signal);
+  return created.kind === 'done' || created.kind === 'conflict'
+    ? { kind: 'under-way' }
+    : statusAfterFailure(created);
 }
 
-/** A namespace that is being deleted takes no new object, for one. */
-function givenUp(failure: Failure): LastBackup {
+/** Abandons the backup if the API server rejected the request, for example because the namespace is being deleted. */
+function statusAfterFailure(failure: Failure): LastBackup {
   return failure.kind === 'refused'
-    ? { kind: 'given-up', why: `no EtcdBackup can be made: ${failureText(failure)}` }
+    ? { kind: 'given-up', why: `failed to create an EtcdBackup: ${failureText(failure)}` }
     : { kind: 'under-way' };
 }
 
-async function findModel(
+async function findTemplate(
   reader: LastBackupDeps['reader'],
-  { namespace, cluster, like }: Pick<LastBackupWish, 'namespace' | 'cluster' | 'like'>,
+  { namespace, cluster, like }: Pick<SafetyBackupRequest, 'namespace' | 'cluster' | 'like'>,
   signal: AbortSignal,
 ): Promise<KeptBackup | LastBackup | undefined> {
   if (like !== undefined) {
@@ -69,13 +80,13 @@ async function findModel(
     return found.kind === 'not-found'
       ? {
           kind: 'given-up',
-          why: `there is no EtcdBackup ${like} in this namespace, whose store was to be used`,
+          why: `EtcdBackup ${like}, which specifies the store, does not exist in this namespace`,
         }
-      : modelIn(found);
+      : templateIn(found);
   }
   const page = await reader.list(ETCD_BACKUP, { namespace, limit: BACKUPS_MAX }, signal);
   if (page.kind !== 'done') {
-    return givenUp(page);
+    return statusAfterFailure(page);
   }
   return page.value.items
     .map((object) => readBackup(object))
@@ -88,9 +99,9 @@ async function findModel(
     );
 }
 
-function modelIn(found: Outcome<LiveObject>): KeptBackup | LastBackup {
+function templateIn(found: Outcome<LiveObject>): KeptBackup | LastBackup {
   if (found.kind !== 'done') {
-    return givenUp(found);
+    return statusAfterFailure(found);
   }
   const backup = readBackup(found.value);
   const { invalid, name } = backup;

@@ -1,7 +1,10 @@
 import { Cron } from 'croner';
 import { parseCronLine } from '../../api/validation/cron-line.ts';
 
-/** A day that exists only in leap years can be skipped by a change to summer time, but not twice in a row. */
+/**
+ * Limits the search. Daylight saving time can skip a run on a day that exists only in leap years, but not twice in a
+ * row.
+ */
 const SKIPS_MAX = 64;
 
 /** Returns the first time after `afterMs` at which Kubernetes runs the schedule, or undefined if it never does. */
@@ -16,7 +19,7 @@ export function nextRunMs(line: string, zone: string | undefined, afterMs: numbe
   const [, hours] = schedule.fields;
   const hourFormat = new Intl.DateTimeFormat('en', { timeZone: timezone, hour: 'numeric', hourCycle: 'h23' });
   let next = cron.nextRun(new Date(afterMs));
-  // If summer time skips the hour of a run, the library moves that run, but Kubernetes omits it.
+  // If daylight saving time skips the hour of a run, the library moves that run, but Kubernetes omits it.
   for (
     let skips = 0;
     next !== null && hours?.includes(Number(hourFormat.format(next))) === false && skips < SKIPS_MAX;

@@ -13,23 +13,23 @@ const jobSchema = v.object({
 });
 const podSchema = v.object({ status: maybe(podStatusSchema) });
 
-/** A Job fails for good when Kubernetes has given it up (batch/v1 JobCondition). */
+/** Returns why the Job failed, once Kubernetes has stopped retrying it (batch/v1 JobCondition). */
 export function failureOf(job: unknown): string | undefined {
   const failed = trueConditionOf(job, 'Failed');
-  return failed === undefined ? undefined : (failed.message ?? 'Kubernetes does not say why');
+  return failed === undefined ? undefined : (failed.message ?? 'Kubernetes reported no reason');
 }
 
 export function isComplete(job: unknown): boolean {
   return trueConditionOf(job, 'Complete') !== undefined;
 }
 
-export function trueConditionOf(job: unknown, wanted: string) {
+export function trueConditionOf(job: unknown, conditionType: string) {
   const parsed = v.safeParse(jobSchema, job);
   const conditions = parsed.success ? parsed.output.status?.conditions : undefined;
-  return conditions?.find(({ type, status }) => type === wanted && status === 'True');
+  return conditions?.find(({ type, status }) => type === conditionType && status === 'True');
 }
 
-/** A Pod that has failed is followed by another one, and tells by itself why. */
+/** Returns why a Pod cannot run. Failed Pods are skipped, because they report their own error and are replaced. */
 export function obstacleIn(pods: readonly unknown[]): string | undefined {
   for (const pod of pods) {
     const status = statusOfPod(pod);

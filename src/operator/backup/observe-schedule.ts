@@ -13,11 +13,11 @@ import { backupDueMs, START_MS_MAX } from './schedule-health.ts';
 import { currentCatalog, lastSuccessMsOf } from './schedule-status.ts';
 import { archivePodProblem, isFinishedJob, jobProblem, stuckObjects } from './workload-problems.ts';
 
-type Scene = {
+type ScheduleContext = {
   readonly backup: KeptBackup & { readonly spec: ScheduleFacts['spec'] };
   readonly cluster: ResolvedBackup['cluster'];
   readonly workloads: Workloads;
-  readonly memory: ScheduleMemory;
+  readonly cache: ScheduleMemory;
   readonly needsCheck: boolean;
   readonly check: CachedJob | undefined;
 };
@@ -27,10 +27,10 @@ export function nowMsOf({ clock }: Pick<BackupDeps, 'clock'>): number {
 }
 
 export function timesOf(
-  backup: Scene['backup'],
-  cluster: Scene['cluster'],
+  backup: ScheduleContext['backup'],
+  cluster: ScheduleContext['cluster'],
 ): Pick<ScheduleFacts, 'spec' | 'lastSuccessMs' | 'sinceMs'> {
-  // A schedule that has no backup in its current store owes one from the time that store was first listed.
+  // If a schedule has no backup in its current store, one is due counting from the time that store was first listed.
   const listedMs = Date.parse(currentCatalog(backup, cluster)?.time ?? '') || 0;
   return {
     spec: backup.spec,
@@ -41,10 +41,10 @@ export function timesOf(
 
 export async function observeSchedule(
   deps: BackupDeps,
-  scene: Scene,
+  context: ScheduleContext,
   signal: AbortSignal,
 ): Promise<ScheduleFacts> {
-  const { backup, cluster, workloads, memory, needsCheck, check } = scene;
+  const { backup, cluster, workloads, cache, needsCheck, check } = context;
   const { name, namespace, uid, status } = backup;
   const nowMs = nowMsOf(deps);
   const times = timesOf(backup, cluster);
@@ -75,12 +75,12 @@ export async function observeSchedule(
       return { name: job.name, createdAtMs: job.createdAtMs, isFinished: isFinishedJob(job), problem };
     };
   const time = status.archive?.reportTime;
-  if (backup.spec.continuous !== undefined && (memory.report === undefined || memory.report.time !== time)) {
-    memory.report = { time, seenAtMs: nowMs };
+  if (backup.spec.continuous !== undefined && (cache.report === undefined || cache.report.time !== time)) {
+    cache.report = { time, seenAtMs: nowMs };
   }
   return {
-    ...{ ...times, nowMs, status, previous: memory.problems },
-    isSettling: nowMs - (memory.desired?.sinceMs ?? nowMs) < START_MS_MAX,
+    ...{ ...times, nowMs, status, previous: cache.problems },
+    isSettling: nowMs - (cache.desired?.sinceMs ?? nowMs) < START_MS_MAX,
     backups: backups.map(runOf('The backup Job')),
     drills: drills.map(runOf('The restore test')),
     check: needsCheck ? { problem: check && runOf('The store check')(check).problem } : undefined,
@@ -89,15 +89,18 @@ export async function observeSchedule(
       ...ofPods,
       pods: archivePods,
     }),
-    archiveSilentMs: nowMs - (memory.report?.seenAtMs ?? nowMs),
+    archiveSilentMs: nowMs - (cache.report?.seenAtMs ?? nowMs),
   };
 }
 
-/** What the operator remembers of a schedule. After a restart, a silent archive is noticed up to a minute later. */
+/**
+ * The cached state of a schedule. After an operator restart, an archive that has stopped reporting is noticed up to a
+ * minute later.
+ */
 export type ScheduleMemory = {
-  /** The desired objects as JSON, and since when they have been desired. */
+  /** A digest of the desired objects, and the time when they last changed. */
   desired: { readonly digest: string; readonly sinceMs: number } | undefined;
-  /** The last `reportTime` of the archive, and when the operator first saw it. Its clock may differ from ours. */
+  /** The last `reportTime` of the archive, and when the operator first saw it. The two clocks may differ. */
   report: { readonly time: string | undefined; readonly seenAtMs: number } | undefined;
   problems: Partial<ScheduleProblems>;
 };

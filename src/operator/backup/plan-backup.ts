@@ -20,14 +20,14 @@ export type ObservedBackup = Pick<
   readonly job: Pick<CachedJob, 'failure' | 'isComplete'> | undefined;
   /** Why its Job cannot be created, cannot start, or has failed. */
   readonly problem: Problem | undefined;
-  /** Whether the Job of a schedule created this object, and so is its Job. */
+  /** Whether a schedule's Job created this object, and therefore takes the backup itself. */
   readonly isCarriedOut: boolean;
   /** Undefined if the cluster cannot be backed up yet. */
   readonly cluster: ResolvedBackup['cluster'] | undefined;
 };
 
 type BackupPlan =
-  /** The backup has finished. `deleteAtMs` is the end of its `ttl`. */
+  /** The backup has finished. `deleteAtMs` is when its `ttl` expires. */
   | { readonly kind: 'finished'; readonly deleteAtMs?: number }
   | { readonly kind: 'wait' }
   | { readonly kind: 'report'; readonly status: EtcdBackupStatus }
@@ -40,7 +40,7 @@ const JOB_SEEN_MS_MAX = 60_000;
 export function planBackup(observed: ObservedBackup): BackupPlan {
   const { spec, status, job, cluster, problem, nowMs } = observed;
   if (status.phase === 'Completed' || status.phase === 'Failed') {
-    return planEnd(spec, status, nowMs);
+    return planExpiry(spec, status, nowMs);
   }
   if (observed.invalid !== undefined) {
     return planReport(observed, 'Failed', { reason: 'SpecInvalid', message: `${observed.invalid}.` });
@@ -56,7 +56,7 @@ export function planBackup(observed: ObservedBackup): BackupPlan {
     job === undefined && observed.isCarriedOut && nowMs - observed.createdAtMs > JOB_SEEN_MS_MAX;
   if (job?.isComplete === true || isJobGone) {
     const message =
-      `The Job ended without storing a backup. ${failedAttemptOf(status)?.message ?? ''}`.trim();
+      `The Job exited without storing a backup. ${failedAttemptOf(status)?.message ?? ''}`.trim();
     return planReport(observed, 'Failed', { reason: 'JobFailed', message });
   }
   if (job === undefined && !observed.isCarriedOut) {
@@ -71,12 +71,12 @@ export function planBackup(observed: ObservedBackup): BackupPlan {
 }
 
 export function clusterMissing({ clusterName }: EtcdBackupSpec): Problem {
-  const message = `The EtcdCluster ${clusterName} does not exist in this namespace, or has not formed yet. Backups start when it has.`;
+  const message = `The EtcdCluster ${clusterName} does not exist in this namespace, or has not formed yet. Backups start once it has formed.`;
   return { reason: 'ClusterMissing', message };
 }
 
-/** The object is deleted after its `ttl`. The stored backup stays. */
-function planEnd({ ttl }: EtcdBackupSpec, status: EtcdBackupStatus, nowMs: number): BackupPlan {
+/** Plans the deletion of the object after its `ttl`. The stored backup is not deleted. */
+function planExpiry({ ttl }: EtcdBackupSpec, status: EtcdBackupStatus, nowMs: number): BackupPlan {
   if (ttl === undefined || status.completionTime === undefined) {
     return { kind: 'finished' };
   }

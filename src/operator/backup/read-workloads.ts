@@ -15,7 +15,7 @@ export type CachedJob = {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** The name of the cluster that it works for. */
+  /** The name of the cluster that the Job belongs to. */
   readonly cluster: string;
   /** Kind and name of its owner, such as `CronJob/nightly`. */
   readonly owner: string;
@@ -28,7 +28,7 @@ export type CachedJob = {
   readonly checked: string | undefined;
 };
 
-/** How the main container of a Pod has exited. `problem` is undefined for the exit code 0. */
+/** How the main container of a Pod exited. `problem` is undefined for exit code 0. */
 type Exit = { readonly code: number; readonly atMs: number; readonly problem: Problem | undefined };
 
 export type CachedJobPod = {

@@ -1,4 +1,4 @@
-/** Keeps the CronJobs, the archive and the store check of a schedule in place, and reports its health. */
+/** Reconciles the CronJobs, the archive and the store check of a schedule, and reports the schedule's health. */
 
 import { createHash } from 'node:crypto';
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
@@ -46,13 +46,13 @@ export async function reconcileSchedule(
   deps: BackupDeps,
   backup: Schedule,
   workloads: Workloads,
-  memory: ScheduleMemory,
+  cache: ScheduleMemory,
   signal: AbortSignal,
 ): Promise<WorkResult> {
   const { namespace, name, spec, createdAtMs } = backup;
   const clusterKey = `${namespace}/${spec.clusterName}`;
   const cluster = deps.clusterOf(clusterKey);
-  const problem = await applyAndJudge(deps, backup, cluster, workloads, memory, signal);
+  const problem = await applyAndCheckHealth(deps, backup, cluster, workloads, cache, signal);
   const status = scheduleStatusOf(backup, cluster, problem, nowMsOf(deps));
   const [ready] = status.conditions;
   if (spec.suspend === true) {
@@ -71,7 +71,7 @@ export async function reconcileSchedule(
   if (!isWritten(backup.status, status)) {
     await writeStatus(deps, backup, status, signal);
   }
-  await expireArchiveStatus(deps, backup, cluster, memory, signal);
+  await expireArchiveStatus(deps, backup, cluster, cache, signal);
   const isBusy =
     problem !== undefined ||
     spec.continuous !== undefined ||
@@ -80,19 +80,19 @@ export async function reconcileSchedule(
   return isBusy || (dueMs ?? Infinity) < nowMsOf(deps) ? POLL : { kind: 'again', afterMs: SLOW_POLL_MS };
 }
 
-async function applyAndJudge(
+async function applyAndCheckHealth(
   deps: BackupDeps,
   backup: Schedule,
   cluster: Cluster | undefined,
   workloads: Workloads,
-  memory: ScheduleMemory,
+  cache: ScheduleMemory,
   signal: AbortSignal,
 ): Promise<Problem | undefined> {
   if (backup.invalid !== undefined) {
     return { reason: 'SpecInvalid', message: `${backup.invalid}.` };
   }
   if (cluster === undefined) {
-    memory.desired = undefined;
+    cache.desired = undefined;
     // A restore may need the ServiceAccount of the schedule before the cluster exists.
     return (
       (await applyOwned(deps, backup, backupAccess({ backup }), workloads, signal)) ??
@@ -102,9 +102,9 @@ async function applyAndJudge(
   const resolved = { backup, cluster, settings: deps.settings };
   const objects = objectsOf(resolved, backup.spec.schedule);
   const digest = createHash('sha256').update(JSON.stringify(objects)).digest('base64');
-  if (memory.desired?.digest !== digest) {
+  if (cache.desired?.digest !== digest) {
     await removeUndesired(deps, backup, signal);
-    Object.assign(memory, { desired: { digest, sinceMs: nowMsOf(deps) }, report: undefined, problems: {} });
+    Object.assign(cache, { desired: { digest, sinceMs: nowMsOf(deps) }, report: undefined, problems: {} });
   }
   // The archive reports the catalog itself.
   const needsCheck =
@@ -128,13 +128,9 @@ async function applyAndJudge(
   if (isPaused(resolved)) {
     return rejection;
   }
-  const facts = await observeSchedule(
-    deps,
-    { backup, cluster, workloads, memory, needsCheck, check },
-    signal,
-  );
-  memory.problems = scheduleProblems(facts);
-  return rejection ?? Object.values(memory.problems).find((problem) => problem !== undefined);
+  const facts = await observeSchedule(deps, { backup, cluster, workloads, cache, needsCheck, check }, signal);
+  cache.problems = scheduleProblems(facts);
+  return rejection ?? Object.values(cache.problems).find((problem) => problem !== undefined);
 }
 
 function objectsOf(resolved: ResolvedBackup, schedule: string): readonly AppliedObject[] {
@@ -181,7 +177,10 @@ async function currentCheck(
   return undefined;
 }
 
-/** Replaces what a silent archive said last, and removes the status of an archive that is no longer desired. */
+/**
+ * Expires the status of an archive that has stopped reporting, and removes the status of an archive that is no longer
+ * desired.
+ */
 async function expireArchiveStatus(
   deps: BackupDeps,
   backup: KeptBackup,

@@ -3,7 +3,7 @@ import type { Outcome } from '../../adapters/kube/outcome.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import type { KeptBackup } from '../../resources/read/read-backup.ts';
 
-/** Removes an object that was made for this EtcdBackup; anybody else's of that name stays. */
+/** Removes an object that this EtcdBackup owns. An object with the same name and another owner is left alone. */
 export async function removeOwn(
   reader: Pick<ObjectReader, 'read'>,
   writer: Pick<ObjectWriter, 'remove'>,

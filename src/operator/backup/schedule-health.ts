@@ -1,4 +1,7 @@
-/** Compares what a schedule has stored with what its spec promises. A missing Job or a silent archive is not health. */
+/**
+ * Compares what a schedule has stored with what its spec requires. A missing Job or an archive that does not report
+ * counts as unhealthy.
+ */
 
 import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import { parseCronLine } from '../../api/validation/cron-line.ts';
@@ -16,16 +19,16 @@ export type ObservedRun = {
   readonly problem: Problem | undefined;
 };
 
-/** What is wrong with each duty of a schedule, in order of precedence. */
+/** The problem of each task of a schedule, in order of precedence. */
 export type ScheduleProblems = {
-  readonly [duty in 'backup' | 'archive' | 'check' | 'drill']: Problem | undefined;
+  readonly [task in 'backup' | 'archive' | 'check' | 'drill']: Problem | undefined;
 };
 
 export type ScheduleFacts = {
   readonly nowMs: number;
   readonly spec: EtcdBackupSpec & { readonly schedule: string };
   readonly status: EtcdBackupStatus;
-  /** When the schedule and its cluster both existed. */
+  /** The time from which both the schedule and its cluster existed. */
   readonly sinceMs: number;
   readonly lastSuccessMs: number | undefined;
   /** Whether the objects of the schedule have changed within the last minute, so that Kubernetes may not have acted yet. */
@@ -37,13 +40,13 @@ export type ScheduleFacts = {
   /** The last Warning about the CronJob of the backups. */
   readonly cronWarning: string | undefined;
   readonly archivePod: Problem | undefined;
-  /** For how long the operator has seen no new report of the archive. */
+  /** How long the operator has seen no new report from the archive. */
   readonly archiveSilentMs: number;
-  /** The result of the last call. A cause stays while Kubernetes retries, and after its Job was removed. */
+  /** The result of the last call. A cause is retained while Kubernetes retries, and after its Job was removed. */
   readonly previous: Partial<ScheduleProblems>;
 };
 
-/** Kubernetes creates a Job within seconds of its time. */
+/** Kubernetes creates a Job within seconds of its scheduled time. */
 export const START_MS_MAX = 45_000;
 
 /** A backup of the largest database takes minutes. */
@@ -87,11 +90,11 @@ function backupProblem(facts: ScheduleFacts): Problem | undefined {
     };
   }
   if ((lastSuccessMs ?? 0) > nowMs + RUN_MS_MAX) {
-    const message = `The last backup is dated ${timestampOf(lastSuccessMs ?? 0)}, which is in the future; synchronise the clocks of the nodes.`;
+    const message = `The last backup is dated ${timestampOf(lastSuccessMs ?? 0)}, which is in the future; synchronize the clocks of the nodes.`;
     return { reason: 'ClockSkewed', message };
   }
-  const duty = { noun: 'backup', reason: 'BackupOverdue', runs: facts.backups, dueMs, doneMs: lastSuccessMs };
-  return dutyProblem({ ...duty, previous: facts.previous.backup, warning: cronWarning }, facts);
+  const task = { noun: 'backup', reason: 'BackupOverdue', runs: facts.backups, dueMs, doneMs: lastSuccessMs };
+  return taskProblem({ ...task, previous: facts.previous.backup, warning: cronWarning }, facts);
 }
 
 function drillProblem(facts: ScheduleFacts, schedule: string): Problem | undefined {
@@ -105,26 +108,26 @@ function drillProblem(facts: ScheduleFacts, schedule: string): Problem | undefin
   // A test that ran before the first backup had nothing to restore.
   const fromMs = verified?.status === 'Unknown' ? (lastSuccessMs ?? facts.nowMs) : (doneMs ?? sinceMs);
   const dueMs = nextRunMs(schedule, zone, fromMs) ?? Infinity;
-  const duty = { noun: 'restore test', reason: 'RestoreTestOverdue', runs: facts.drills, dueMs, doneMs };
-  return dutyProblem({ ...duty, previous: facts.previous.drill, warning: undefined }, facts);
+  const task = { noun: 'restore test', reason: 'RestoreTestOverdue', runs: facts.drills, dueMs, doneMs };
+  return taskProblem({ ...task, previous: facts.previous.drill, warning: undefined }, facts);
 }
 
-type Duty = {
+type ScheduledTask = {
   readonly noun: string;
   readonly reason: string;
   readonly runs: readonly ObservedRun[];
   readonly dueMs: number;
-  /** When it last succeeded. */
+  /** The time of the last success. */
   readonly doneMs: number | undefined;
   readonly previous: Problem | undefined;
   readonly warning: string | undefined;
 };
 
-function dutyProblem(duty: Duty, { nowMs, isSettling, status }: ScheduleFacts): Problem | undefined {
-  const { noun, reason, dueMs, doneMs = 0, previous, warning } = duty;
+function taskProblem(task: ScheduledTask, { nowMs, isSettling, status }: ScheduleFacts): Problem | undefined {
+  const { noun, reason, dueMs, doneMs = 0, previous, warning } = task;
   const isDue = nowMs >= dueMs;
   // An older Job that has not finished keeps Kubernetes from starting the next one.
-  const runs = duty.runs
+  const runs = task.runs
     .filter(({ createdAtMs, isFinished }) => createdAtMs > doneMs || (isDue && !isFinished))
     .toSorted((a, b) => b.createdAtMs - a.createdAtMs);
   const failing = runs.find(({ problem }) => problem !== undefined);
@@ -135,7 +138,7 @@ function dutyProblem(duty: Duty, { nowMs, isSettling, status }: ScheduleFacts): 
   if (running !== undefined && nowMs - running.createdAtMs > RUN_MS_MAX) {
     return { reason, message: `The ${noun} Job ${running.name} has not finished after an hour.` };
   }
-  // After a restart, the operator has no previous result, but the status has.
+  // After an operator restart, the previous result is available only from the status.
   const reported = status.conditions?.find((each) => each.type === 'Ready' && each.reason === reason);
   const known = previous ?? (reported && { reason, message: reported.message });
   if (
@@ -160,7 +163,7 @@ function archiveProblem(facts: ScheduleFacts, maxLagMs: number): Problem | undef
     const since = status.archive?.reportTime === undefined ? '' : ` since ${status.archive.reportTime}`;
     return {
       reason: ARCHIVE_SILENT,
-      message: `The archive has not reported${since}, so no changes are known to be stored.`,
+      message: `The archive has not reported${since}, so recent changes may not be stored.`,
     };
   }
   const lagMs = status.archive?.lagSeconds === undefined ? undefined : status.archive.lagSeconds * 1_000;

@@ -26,7 +26,10 @@ export function currentCatalog(
     : undefined;
 }
 
-/** The store has the last word, because an object can lose its status, and can outlive its cluster or its store. */
+/**
+ * Returns the time of the last successful backup. The store takes precedence over the status, because an object can
+ * lose its status, and can outlive its cluster or its store.
+ */
 export function lastSuccessMsOf(backup: KeptBackup, cluster: Cluster | undefined): number | undefined {
   const catalog = currentCatalog(backup, cluster);
   const reportedMs = msOf(backup.status.lastSuccessfulTime);

@@ -1,4 +1,4 @@
-/** Derives why a Job or an archive does not make progress from its Pods, and from the Warning Events of Kubernetes. */
+/** Derives, from its Pods and from Warning Events, why a Job or an archive makes no progress. */
 
 import type { Problem } from '../../model/problem.ts';
 import type { Suspect } from '../cluster/observe/suspects.ts';
@@ -7,10 +7,10 @@ import type { CachedDeployment, CachedJob, CachedJobPod } from './read-workloads
 /** Returns the newest Warning about the object with this UID. */
 type WarningOf = (uid: string) => Problem | undefined;
 
-/** A Pod may be unschedulable for a moment while its volume is created. */
+/** A Pod may be unschedulable briefly while its volume is created. */
 const SETTLE_MS = 25_000;
 
-type Scene = {
+type PodContext = {
   readonly pods: readonly CachedJobPod[];
   readonly warningOf: WarningOf;
   readonly nowMs: number;
@@ -32,44 +32,47 @@ export function stuckObjects(
   ].filter(({ createdAtMs }) => nowMs - createdAtMs > SETTLE_MS);
 }
 
-/** `reported` is the last error that the Job wrote into the status of its EtcdBackup. */
+/**
+ * Returns why a Job makes no progress. `reported` is the last error that the Job wrote into the status of its
+ * EtcdBackup.
+ */
 export function jobProblem(
   title: string,
   job: CachedJob,
   reported: Problem | undefined,
-  scene: Scene,
+  context: PodContext,
 ): Problem | undefined {
   if (job.isComplete) {
     return undefined;
   }
   const subject = `${title} ${job.name}`;
-  const pods = scene.pods.filter((pod) => pod.job?.uid === job.uid);
-  const warning = pods.length === 0 && reported === undefined ? scene.warningOf(job.uid) : undefined;
-  const given = job.failure === undefined ? undefined : { reason: 'JobFailed', message: job.failure };
+  const pods = context.pods.filter((pod) => pod.job?.uid === job.uid);
+  const warning = pods.length === 0 && reported === undefined ? context.warningOf(job.uid) : undefined;
+  const jobFailure = job.failure === undefined ? undefined : { reason: 'JobFailed', message: job.failure };
   return (
-    podsProblem(subject, { ...scene, pods }) ??
+    podsProblem(subject, { ...context, pods }) ??
     cannotStart(subject, job.failure === undefined ? warning : undefined) ??
-    hasFailed(subject, reported ?? given)
+    hasFailed(subject, reported ?? jobFailure)
   );
 }
 
 export function archivePodProblem(
   deployment: CachedDeployment | undefined,
-  scene: Scene,
+  context: PodContext,
 ): Problem | undefined {
   const subject = 'The archive';
-  const pods = scene.pods.filter(
+  const pods = context.pods.filter(
     ({ isDeleted, phase }) => !isDeleted && phase !== 'Failed' && phase !== 'Succeeded',
   );
   const failure =
     pods.length === 0 && deployment?.failure !== undefined
       ? { reason: 'FailedCreate', message: deployment.failure }
       : undefined;
-  return podsProblem(subject, { ...scene, pods }) ?? cannotStart(subject, failure);
+  return podsProblem(subject, { ...context, pods }) ?? cannotStart(subject, failure);
 }
 
 /** Returns the problem of the newest Pod that has one. */
-function podsProblem(subject: string, { pods, warningOf, nowMs }: Scene): Problem | undefined {
+function podsProblem(subject: string, { pods, warningOf, nowMs }: PodContext): Problem | undefined {
   return pods
     .toSorted((a, b) => b.createdAtMs - a.createdAtMs)
     .map(({ uid, phase, obstacle, exit, lastExit, createdAtMs }) => {

@@ -6,8 +6,8 @@ import { lastBackupName, onceLike } from '../../../src/resources/backup/one-off-
 
 const CREATED_MS = 1_000;
 
-describe('a backup before something that cannot be taken back', () => {
-  it('is waited for while it is under way, and for no longer than its time', () => {
+describe('a safety or final backup', () => {
+  it('is awaited while it runs, up to a time limit', () => {
     const running = { phase: 'Running' } as const;
     const until = CREATED_MS + LAST_BACKUP_MS_MAX;
     assert.deepEqual(judgeLastBackup(running, CREATED_MS, until - 1), { kind: 'under-way' });
@@ -15,7 +15,7 @@ describe('a backup before something that cannot be taken back', () => {
     assert.deepEqual(judgeLastBackup({ phase: 'Completed' }, CREATED_MS, until), { kind: 'complete' });
   });
 
-  it('is given up with what was said of it once it has failed', () => {
+  it('is abandoned with its error message once it has failed', () => {
     const ready = { type: 'Ready', status: 'False', reason: 'X', message: 'No such bucket.' } as const;
     const conditions = [{ ...ready, lastTransitionTime: '2026-01-01T00:00:00Z' }];
     assert.deepEqual(judgeLastBackup({ phase: 'Failed', conditions }, CREATED_MS, CREATED_MS), {
@@ -24,7 +24,7 @@ describe('a backup before something that cannot be taken back', () => {
     });
   });
 
-  it('is stored as the schedule stores its own, and made once', () => {
+  it('uses the store settings of the schedule, and runs only once', () => {
     const nightly: EtcdBackupSpec = {
       clusterName: 'demo',
       storageType: 'S3',
@@ -43,7 +43,7 @@ describe('a backup before something that cannot be taken back', () => {
     });
   });
 
-  it('has a name that an EtcdBackup may have, however long that of the cluster is', () => {
+  it('has a valid EtcdBackup name, even if the cluster name is long', () => {
     assert.equal(lastBackupName('demo', 'end-1a2b3c4d'), 'demo-end-1a2b3c4d');
     const long = lastBackupName(`${'a'.repeat(38)}-${'b'.repeat(14)}`, 'end-1a2b3c4d');
     assert.equal(long, `${'a'.repeat(38)}-end-1a2b3c4d`);

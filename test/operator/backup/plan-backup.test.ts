@@ -32,8 +32,8 @@ function observed(changes: Partial<ObservedBackup> = {}): ObservedBackup {
   };
 }
 
-/** Phase, reason and message of what is to be said. */
-function told(changes: Partial<ObservedBackup>): readonly (string | undefined)[] {
+/** Returns the phase, reason and message of the planned status. */
+function reportOf(changes: Partial<ObservedBackup>): readonly (string | undefined)[] {
   const plan = planBackup(observed(changes));
   assert.ok(plan.kind === 'report');
   const [condition] = plan.status.conditions ?? [];
@@ -41,23 +41,23 @@ function told(changes: Partial<ObservedBackup>): readonly (string | undefined)[]
 }
 
 describe('an EtcdBackup', () => {
-  it('gets its Job as soon as there is a cluster, and then nothing more', () => {
+  it('starts its Job once the cluster exists, and then waits', () => {
     assert.deepEqual(planBackup(observed()), { kind: 'start', cluster: CLUSTER });
     assert.deepEqual(planBackup(observed({ job: { failure: undefined, isComplete: false } })), {
       kind: 'wait',
     });
   });
 
-  it('that a schedule has made is left to the Job that made it', () => {
+  it('that a schedule created is left to the schedule’s Job', () => {
     assert.deepEqual(planBackup(observed({ isCarriedOut: true })), { kind: 'wait' });
   });
 
   it('has failed if its Job ends or disappears without a result', () => {
-    assert.deepEqual(told({ job: { failure: undefined, isComplete: true } }).slice(0, 2), [
+    assert.deepEqual(reportOf({ job: { failure: undefined, isComplete: true } }).slice(0, 2), [
       'Failed',
       'JobFailed',
     ]);
-    assert.deepEqual(told({ isCarriedOut: true, createdAtMs: NOW_MS - 61_000 }).slice(0, 2), [
+    assert.deepEqual(reportOf({ isCarriedOut: true, createdAtMs: NOW_MS - 61_000 }).slice(0, 2), [
       'Failed',
       'JobFailed',
     ]);
@@ -65,22 +65,22 @@ describe('an EtcdBackup', () => {
 
   it('says why its Pod cannot start', () => {
     const problem = { reason: 'PodWaits', message: 'No node.' };
-    assert.deepEqual(told({ job: { failure: undefined, isComplete: false }, problem }), [
+    assert.deepEqual(reportOf({ job: { failure: undefined, isComplete: false }, problem }), [
       'Pending',
       'PodWaits',
       'No node.',
     ]);
   });
 
-  it('waits for a cluster that is not there, and says so once', () => {
-    const [phase, reason] = told({ cluster: undefined });
+  it('waits for a missing cluster, and reports that once', () => {
+    const [phase, reason] = reportOf({ cluster: undefined });
     assert.deepEqual([phase, reason], ['Pending', 'ClusterMissing']);
     const plan = planBackup(observed({ cluster: undefined }));
     assert.ok(plan.kind === 'report');
     assert.deepEqual(planBackup(observed({ cluster: undefined, status: plan.status })), { kind: 'wait' });
   });
 
-  it('has failed once nobody tries again, with the last reason that its Job gave', () => {
+  it('fails with the last error of its Job once Kubernetes stops retrying', () => {
     const refused = {
       type: 'Ready',
       status: 'False',
@@ -89,28 +89,28 @@ describe('an EtcdBackup', () => {
       lastTransitionTime: '2026-03-01T11:59:00Z',
     } as const;
     const job = { failure: 'Job has reached the specified backoff limit', isComplete: false };
-    const [phase, reason, message] = told({
+    const [phase, reason, message] = reportOf({
       job,
       problem: refused,
       status: { phase: 'Running', conditions: [refused] },
     });
     assert.deepEqual([phase, reason], ['Failed', 'StoreForbidden']);
     assert.match(message ?? '', /correct the Secret\. Kubernetes has stopped retrying\.$/);
-    assert.deepEqual(told({ job }).slice(0, 2), ['Failed', 'JobFailed']);
+    assert.deepEqual(reportOf({ job }).slice(0, 2), ['Failed', 'JobFailed']);
     const plan = planBackup(observed({ job, status: { phase: 'Running', conditions: [refused] } }));
     const [condition] = (plan.kind === 'report' && plan.status.conditions) || [];
-    assert.equal(condition?.lastTransitionTime, refused.lastTransitionTime, 'it was not ready before');
+    assert.equal(condition?.lastTransitionTime, refused.lastTransitionTime, 'Ready was already False');
   });
 
-  it('that cannot be is refused, and begins nothing', () => {
-    const [phase, reason, message] = told({ invalid: 'spec.s3 is missing; correct the spec' });
+  it('with an invalid spec fails without starting a Job', () => {
+    const [phase, reason, message] = reportOf({ invalid: 'spec.s3 is missing; correct the spec' });
     assert.deepEqual(
       [phase, reason, message],
       ['Failed', 'SpecInvalid', 'spec.s3 is missing; correct the spec.'],
     );
   });
 
-  it('goes after its ttl, counted from when it was complete, and not before', () => {
+  it('is deleted once its ttl has passed since completion', () => {
     const { spec } = observed();
     const status = { phase: 'Completed', completionTime: '2026-03-01T11:00:00Z' } as const;
     assert.deepEqual(planBackup(observed({ status })), { kind: 'finished' });

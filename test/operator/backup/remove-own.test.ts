@@ -7,7 +7,7 @@ import { DEPLOYMENT } from '../../../src/resources/kinds.ts';
 const BACKUP = { namespace: 'team', uid: 'uid-b' };
 const NEVER = new AbortController().signal;
 
-/** Names of what is removed where the Deployment has this owner. */
+/** Returns what is removed if the Deployment has this owner. */
 async function removedOf(owner: string): Promise<readonly unknown[]> {
   const removed: unknown[] = [];
   const value = {
@@ -33,8 +33,8 @@ async function removedOf(owner: string): Promise<readonly unknown[]> {
   return removed;
 }
 
-describe('a schedule that wants something no more', () => {
-  it('loses its own object, and nobody else’s of that name', async () => {
+describe('a schedule that no longer needs an object', () => {
+  it('removes the object only if it owns it', async () => {
     assert.deepEqual(await removedOf('uid-b'), [['nightly-archive', 'uid-d']]);
     assert.deepEqual(await removedOf('uid-other'), []);
   });

@@ -129,7 +129,7 @@ describe('the archive of a schedule', () => {
   });
 });
 
-describe('the other duties of a schedule', () => {
+describe('the other tasks of a schedule', () => {
   const spec = { ...SPEC, drill: { schedule: '0 5 * * *' } };
 
   it('include a restore test that fails, or that does not run', () => {
