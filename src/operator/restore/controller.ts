@@ -13,14 +13,14 @@ type RestoreControllerOptions = RestoreDeps & {
   /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly random: () => number;
-  readonly onNews: (type: ResourceType, news: FollowNews) => void;
-  readonly onQueueNews: (news: QueueNews) => void;
+  readonly onNews: (type: ResourceType, notification: FollowNews) => void;
+  readonly onQueueNews: (notification: QueueNews) => void;
 };
 
 type RestoreController = {
   /** Reconciles the restores of the cluster `namespace/name`. This is cheap if there are none. */
   readonly enqueue: (cluster: string) => void;
-  /** Works until `signal` fires. */
+  /** Runs until `signal` fires. */
   readonly run: (signal: AbortSignal) => Promise<void>;
 };
 
@@ -35,7 +35,7 @@ export function createRestoreController(options: RestoreControllerOptions): Rest
     keep: readRestore,
     onChange: (change) =>
       void queue.add(clusterOf((change.kind === 'removed' ? change.old : change.now).value)),
-    onNews: (news) => onNews(ETCD_RESTORE, news),
+    onNews: (notification) => onNews(ETCD_RESTORE, notification),
   });
   const restoresOf = (key: string): readonly CachedRestore[] =>
     restores
@@ -50,7 +50,7 @@ export function createRestoreController(options: RestoreControllerOptions): Rest
   return {
     enqueue: (cluster) => void queue.add(cluster),
     run: async (signal) => {
-      // A running restore whose object is not in the cache counts as cancelled, so the cache must be complete first.
+      // A running restore whose object is not in the cache counts as canceled, so the cache must be synced first.
       await Promise.all([restores.run(signal), restores.whenSynced(signal).then(() => queue.run(signal))]);
     },
   };

@@ -22,14 +22,18 @@ export type Gathered = {
   readonly running?: { readonly restore: CachedRestore; readonly resolved: ResolvedRestore | string };
 };
 
-type Scene = {
+type GatherInput = {
   readonly observed: ClusterObservation;
   readonly stored: StoredState;
   readonly restores: readonly CachedRestore[];
 };
 
-export async function gatherFacts(deps: RestoreDeps, scene: Scene, signal: AbortSignal): Promise<Gathered> {
-  const { observed, stored, restores } = scene;
+export async function gatherFacts(
+  deps: RestoreDeps,
+  input: GatherInput,
+  signal: AbortSignal,
+): Promise<Gathered> {
+  const { observed, stored, restores } = input;
   const active = stored.restores?.active;
   const backups = await Promise.all(restores.map((restore) => findBackup(deps, restore, signal)));
   const requests = restores.map((restore, index) => {

@@ -1,4 +1,4 @@
-/** Derives everything that the Job of a restore is built from. */
+/** Resolves the inputs from which the Job of a restore is built. */
 import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
 import { DEFAULT_ETCD_VERSION, formatEtcdVersion } from '../../model/etcd-version.ts';
 import { podNameOf } from '../../model/naming.ts';
@@ -16,7 +16,7 @@ import type { ChosenBackup } from './restore-source-of.ts';
 
 const ENCRYPTED: TlsMode = { client: 'tls', peer: 'tls' };
 
-type BlueprintSource = {
+type ResolveRestoreInput = {
   readonly restore: CachedRestore;
   readonly active: Transaction;
   readonly observed: ClusterObservation;
@@ -24,20 +24,21 @@ type BlueprintSource = {
   readonly settings: ResourceSettings;
 };
 
-/** A sentence where nothing can be built from the spec of the cluster. */
+/** Returns the resolved restore, or a sentence that says why the cluster's spec cannot be resolved. */
 export function resolveRestore({
   restore: { spec, uid: restoreUid, name: restoreName, generation },
   active,
   observed,
   source: chosen,
   settings,
-}: BlueprintSource): ResolvedRestore | string {
+}: ResolveRestoreInput): ResolvedRestore | string {
   const { name, namespace, uid, statefulSet, cluster } = observed;
   const { security, storage, podTemplate, version } = cluster.spec;
-  // A new cluster has no Pods yet; it gets what it asks for.
+  // A new cluster has no Pods yet, so it uses the TLS mode from its spec.
   const tls = statefulSet?.tls ?? (security?.tls?.enabled === true ? ENCRYPTED : PLAIN);
   const running = statefulSet?.templateVersion;
-  const runs = running === undefined ? (version ?? DEFAULT_ETCD_VERSION) : formatEtcdVersion(running);
+  const targetVersion =
+    running === undefined ? (version ?? DEFAULT_ETCD_VERSION) : formatEtcdVersion(running);
   const resolved = resolveSpec(
     {
       name,
@@ -79,10 +80,10 @@ export function resolveRestore({
     isReplacing: spec.restoreType === 'Replace',
     resources: spec.resources,
     target: {
-      version: runs,
+      version: targetVersion,
       memberName,
       peerUrl: `${tls.peer === 'tls' ? 'https' : 'http'}://${host}:${PORTS.peer}`,
-      // Another one for each restore, so that no two have one cluster ID.
+      // The token is unique to each restore, so that no two restores produce the same cluster ID.
       token: restoreUid,
       revisionFloor: active.revisionFloor,
       bumpsRevision: spec.bumpRevision ?? true,

@@ -3,7 +3,9 @@ import type { Objection } from '../../model/restore/checks.ts';
 import type { Progress, RestoreRequest, StoredState } from '../../model/restore/facts.ts';
 import { type CachedRestore, isFinished, specDigestOf } from '../../resources/read/read-restore.ts';
 
-/** `objection` is what the operator found outside the object, such as a missing backup. */
+/**
+ * Builds the request. `objection` is a problem that the operator found outside the object, such as a missing backup.
+ */
 export function requestOf(restore: CachedRestore, objection: Objection | undefined): RestoreRequest {
   const { name, uid, spec, status, createdAtMs, isDeleted, isOwnedByCluster } = restore;
   const { survivor } = spec;
@@ -22,7 +24,7 @@ export function requestOf(restore: CachedRestore, objection: Objection | undefin
   };
 }
 
-/** The state machine asks for defects only if its record does not know the restore. */
+/** Returns why the restore cannot run. The state machine uses this only if the restore is not in its record. */
 function defectOf({ invalid, status, spec }: CachedRestore): Progress | undefined {
   if (invalid !== undefined) {
     return { reason: 'SpecInvalid', message: `${invalid}.` };

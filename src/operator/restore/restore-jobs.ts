@@ -72,8 +72,8 @@ function isObsolete(job: LiveObject, { restore, active, resolved }: JobSubject):
     target === undefined
       ? active.cutover === undefined
       : typeof resolved !== 'string' && target !== targetDigestOf(resolved);
-  const isLeaving = job.metadata.deletionTimestamp !== undefined;
-  return !isOwnedBy(job, restore.uid) || isForAnotherTarget || isComplete(job) || isLeaving;
+  const isDeleting = job.metadata.deletionTimestamp !== undefined;
+  return !isOwnedBy(job, restore.uid) || isForAnotherTarget || isComplete(job) || isDeleting;
 }
 
 function isOwnedBy({ metadata }: LiveObject, uid: string): boolean {
@@ -101,7 +101,7 @@ function progressOf({ status }: CachedRestore, pods: readonly LiveObject[]): Job
     return working('PodWaits', `The Pod of the restore Job cannot run: ${obstacle}`);
   }
   if (report?.isError === true) {
-    return working(report.reason, `${report.message} The Job tries again.`);
+    return working(report.reason, `${report.message} The Job will retry.`);
   }
   return data === undefined && report !== undefined
     ? working(report.reason, report.message)

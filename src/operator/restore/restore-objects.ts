@@ -7,7 +7,10 @@ import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
 import { stopJob } from './restore-jobs.ts';
 import { isReported, type Standing, statusOf } from './restore-status.ts';
 
-/** Protects new restores, so that a cancellation is always recorded. Returns whether any finalizer was missing. */
+/**
+ * Adds the finalizer to new restores, so that a cancellation is always recorded. Returns whether any finalizer was
+ * missing.
+ */
 export async function addFinalizers(
   { writer }: RestoreDeps,
   open: readonly CachedRestore[],
@@ -31,7 +34,7 @@ export async function addFinalizers(
 export async function reportRestore(
   deps: RestoreDeps,
   restore: CachedRestore,
-  standing: Standing | undefined,
+  desired: Standing | undefined,
   observed: ClusterObservation | undefined,
   signal: AbortSignal,
 ): Promise<void> {
@@ -42,8 +45,8 @@ export async function reportRestore(
     await removeEmptyCluster(deps, restore, observed, signal);
     const outcome = await writer.removeFinalizer(ETCD_RESTORE, restore, RESTORE_FINALIZER, signal);
     valueOrRetry(`the finalizer of EtcdRestore ${name}`, outcome);
-  } else if (standing !== undefined && !isReported(restore, standing)) {
-    const status = statusOf(restore, standing, Date.parse(clock.timestamp()));
+  } else if (desired !== undefined && !isReported(restore, desired)) {
+    const status = statusOf(restore, desired, Date.parse(clock.timestamp()));
     const outcome = await writer.applyStatus(
       ETCD_RESTORE,
       { metadata: { name, namespace, uid }, status },

@@ -1,4 +1,4 @@
-/** Where the backup of a restore is stored, and which one it is. Pure. */
+/** Determines which backup a restore uses and where it is stored. Pure. */
 
 import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
 import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
@@ -17,7 +17,7 @@ export type ChosenBackup = {
   readonly inherited?: PodSettings;
 };
 
-/** An EtcdBackup as it is known. */
+/** The fields of an EtcdBackup that a restore needs. */
 export type KnownBackup = {
   readonly name: string;
   readonly namespace: string;
@@ -26,7 +26,10 @@ export type KnownBackup = {
   readonly ignoredPredecessor?: string | undefined;
 };
 
-/** What `spec` names; or why it cannot be read now, as a sentence. `backup` is the object called `backupName`. */
+/**
+ * Returns the backup that `spec` selects, or a sentence that says why it cannot be used yet. `backup` is the object
+ * named by `backupName`.
+ */
 export function chosenBackup(
   { backupName, source, pointInTime, history }: EtcdRestoreSpec,
   backup: KnownBackup | undefined,
@@ -41,7 +44,7 @@ export function chosenBackup(
     return { store, encryption, pick: { ...pick, ...selected } };
   }
   if (backup === undefined) {
-    return `There is no EtcdBackup ${backupName} in this namespace; what it stored can be restored by spec.source.`;
+    return `EtcdBackup ${backupName} does not exist in this namespace. To restore a stored backup without its EtcdBackup, use spec.source.`;
   }
   const { spec, status, name, namespace } = backup;
   const { encryption } = spec;
@@ -61,7 +64,7 @@ export function chosenBackup(
   const { storagePath = '', phase } = status;
   const at = storagePath.lastIndexOf(`/${folder}`);
   return phase !== 'Completed' || at < 0
-    ? `EtcdBackup ${name} is not complete.`
+    ? `EtcdBackup ${name} has not completed.`
     : { ...common, pick: { kind: 'named', name: storagePath.slice(at + 1), ...selected } };
 }
 

@@ -9,14 +9,16 @@ import type { FinishedRestore, PreparedData, Transaction } from '../../model/res
 import type { CachedRestore } from '../../resources/read/read-restore.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 
-/** What the status of one restore is to say. */
+/** The values that the status of one restore should report. */
 export type Standing = Problem & {
   readonly phase: RestorePhase;
   readonly active?: Transaction;
   readonly data?: PreparedData | undefined;
 };
 
-/** Returns undefined if the status is not to change. `progress` is that of the running restore. */
+/**
+ * Returns the desired status, or undefined if the status should not change. `progress` belongs to the running restore.
+ */
 export function standingOf(
   restore: CachedRestore,
   facts: RestoreFacts,
@@ -52,17 +54,17 @@ function phaseOf({ state }: Transaction, { reason }: Problem): RestorePhase {
 }
 
 function repetitionText({ outcome, reason, at }: FinishedRestore): string {
-  const result = outcome === 'Failed' ? `ended with ${reason}` : 'completed';
+  const result = outcome === 'Failed' ? `failed with reason ${reason}` : 'completed';
   return `A restore with this name and spec ${result} at ${timestampOf(Date.parse(at))}, and a restore never runs twice. Nothing was changed. To restore again, create the EtcdRestore under a new name.`;
 }
 
 /** Returns the fields of the status that the operator owns. The Job owns `job` and `data`. */
 export function statusOf(
   { generation, status, spec }: CachedRestore,
-  standing: Standing,
+  desired: Standing,
   nowMs: number,
 ): EtcdRestoreStatus {
-  const { phase, reason, message, active, data } = standing;
+  const { phase, reason, message, active, data } = desired;
   const now = timestampOf(nowMs);
   const ready = { type: 'Ready', status: phase === 'Completed' ? 'True' : 'False' } as const;
   const lastTransitionTime = transitionTime(status.conditions, ready, now);

@@ -29,14 +29,14 @@ export async function reconcileWithoutRecord(
   // Without a readable record, a cluster is not known to be empty.
   const removable = unreadable === undefined && observed?.record.kind === 'absent' ? observed : undefined;
   for (const restore of open) {
-    const standing = isFinished(restore)
+    const desired = isFinished(restore)
       ? undefined
-      : await standingWithoutRecord(deps, restore, target, signal);
-    await reportRestore(deps, restore, standing, removable, signal);
+      : await statusWithoutRecord(deps, restore, target, signal);
+    await reportRestore(deps, restore, desired, removable, signal);
   }
 }
 
-async function standingWithoutRecord(
+async function statusWithoutRecord(
   deps: RestoreDeps,
   restore: CachedRestore,
   target: Target,
@@ -93,7 +93,7 @@ async function prepareCluster(
     : createCluster(deps, restore, signal);
 }
 
-/** The API server's answers to an object that it can never accept. */
+/** The status codes with which the API server rejects an object that it can never accept. */
 const INVALID_STATUSES = [400, 422];
 
 async function createCluster(

@@ -14,7 +14,7 @@ const ONE: KnownBackup = {
 };
 
 describe('the backup that is restored', () => {
-  it('is the one that an object has stored, by its name below the path of the store', () => {
+  it('is the backup that the EtcdBackup stored, named relative to the path of the store', () => {
     const chosen = chosenBackup({ clusterName: 'demo', backupName: 'one' }, ONE);
     assert.ok(typeof chosen === 'object');
     assert.deepEqual(chosen.pick, {
@@ -23,7 +23,7 @@ describe('the backup that is restored', () => {
     });
   });
 
-  it('is the newest of a schedule that is not past a point', () => {
+  it('is the newest backup of a schedule up to a point in time', () => {
     const nightly = { ...ONE, name: 'nightly', spec: { ...ONE.spec, schedule: '@daily' }, status: {} };
     const pointInTime = { time: '2026-03-01T00:00:00Z' };
     const chosen = chosenBackup({ clusterName: 'demo', backupName: 'nightly', pointInTime }, nightly);
@@ -32,7 +32,7 @@ describe('the backup that is restored', () => {
     assert.deepEqual(chosen.pick, { kind: 'newest', folder: 'team/demo/', schedule: 'nightly', untilMs });
   });
 
-  it('needs no object where its place is named', () => {
+  it('needs no EtcdBackup if spec.source is set', () => {
     const source = { ...STORE, path: 'team/demo/c1/snapshots/7' };
     const chosen = chosenBackup({ clusterName: 'demo', source }, undefined);
     assert.deepEqual(chosen, {
@@ -42,12 +42,15 @@ describe('the backup that is restored', () => {
     });
   });
 
-  it('is none while it is missing or not complete', () => {
+  it('is unavailable while the EtcdBackup is missing or incomplete', () => {
     assert.match(
       String(chosenBackup({ clusterName: 'demo', backupName: 'one' }, undefined)),
-      /no EtcdBackup one/,
+      /EtcdBackup one .*spec\.source/,
     );
     const running = { ...ONE, status: { phase: 'Running' } as const };
-    assert.match(String(chosenBackup({ clusterName: 'demo', backupName: 'one' }, running)), /not complete/);
+    assert.match(
+      String(chosenBackup({ clusterName: 'demo', backupName: 'one' }, running)),
+      /EtcdBackup one .*not complete/,
+    );
   });
 });
