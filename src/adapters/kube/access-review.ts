@@ -2,25 +2,25 @@ import * as v from 'valibot';
 import type { ApiTransport } from './api-transport.ts';
 import { type Outcome, outcomeOf } from './outcome.ts';
 
-/** What somebody wants to do, as Roles have it. */
+/** An action to check, in the terms of an RBAC rule. */
 export type Wish = {
   readonly verb: string;
   /** Empty for the core group. */
   readonly group: string;
   /** Such as `pods/exec`. */
   readonly resource: string;
-  /** All namespaces unless given. */
+  /** Defaults to all namespaces. */
   readonly namespace?: string | undefined;
 };
 
 const REVIEW_TIMEOUT_MS = 10_000;
-/** The answer has a dozen short fields, and the reason of an authorizer. */
+/** The response has a dozen short fields, plus the authorizer's reason. */
 const REVIEW_BYTES_MAX = 64 * 1024;
 const PATH = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
 
 const reviewSchema = v.object({ status: v.object({ allowed: v.boolean() }) });
 
-/** Whether we may do that, as `kubectl auth can-i` asks it. */
+/** Returns whether the current user may perform the action, like `kubectl auth can-i`. */
 export async function mayDo(
   transport: Pick<ApiTransport, 'exchange'>,
   { verb, group, resource: path, namespace }: Wish,

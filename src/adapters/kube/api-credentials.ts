@@ -1,6 +1,6 @@
-/** How we prove to the API server who we are, and how it proves to us who it is. */
+/** The credentials with which the client and the API server authenticate each other. */
 
-/** For TLS, as PEM texts; Node's defaults apply to fields that are missing. */
+/** TLS options, with certificates and keys in PEM format. Node's defaults apply to missing fields. */
 export type TlsIdentity = {
   readonly ca?: string;
   readonly cert?: string;
@@ -16,13 +16,13 @@ export type Credentials = {
 };
 
 export type ApiCredentials = {
-  /** Such as `https://10.96.0.1:443`, without a slash at the end; it may have a path. */
+  /** Such as `https://10.96.0.1:443`. It has no trailing slash, but may have a path. */
   readonly server: string;
   /** The namespace of the context or of the Pod, if there is one. */
   readonly namespace: string | undefined;
   /**
-   * The current credentials. `after: 'refusal'` says that the last ones were not accepted, so files and plugins are
-   * read again instead of using what is remembered. Rejects if a file or a plugin fails, or if `signal` fires.
+   * Returns the current credentials. `after: 'refusal'` means that the server rejected the last credentials, so files
+   * and plugins are read again instead of using the cache. Rejects if a file or a plugin fails, or if `signal` fires.
    */
   read(after: 'nothing' | 'refusal', signal: AbortSignal): Promise<Credentials>;
 };

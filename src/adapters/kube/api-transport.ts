@@ -1,15 +1,15 @@
-/** How requests reach the API server: the port between our questions and HTTP. */
+/** The interface between Kubernetes API calls and the HTTP client that sends them. */
 
 export type ApiRequest = {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** Path and query. */
   readonly path: string;
-  /** JSON; `contentType` names the kind. */
+  /** JSON, with the media type in `contentType`. */
   readonly body?: string;
   readonly contentType?: string;
-  /** For `exchange` the whole exchange, for `stream` the time until the answer begins. */
+  /** For `exchange`, the timeout for the entire request. For `stream`, the timeout until the response starts. */
   readonly timeoutMs: number;
-  /** A larger answer counts as none. */
+  /** A larger response is treated as no response. */
   readonly bodyBytesMax: number;
 };
 
@@ -17,24 +17,24 @@ export type ApiAnswer =
   | {
       readonly kind: 'answered';
       readonly status: number;
-      /** From the header `Retry-After`. */
+      /** From the `Retry-After` header. */
       readonly retryAfterMs?: number;
       readonly body: string;
     }
-  /** There was no complete answer: the request may or may not have been carried out. */
+  /** There was no complete response, so the request may or may not have been applied. */
   | { readonly kind: 'unknown'; readonly why: string };
 
-/** A body that may go on for minutes. Reading rejects when the connection breaks or the signal fires. */
+/** A response body that may stream for minutes. Reading rejects if the connection breaks or the signal fires. */
 type ApiStream = { readonly kind: 'streaming'; readonly chunks: AsyncIterable<Uint8Array> };
 
 export type ApiTransport = {
-  /** Sends a request and waits for the whole answer; never rejects. */
+  /** Sends a request and waits for the complete response. Never rejects. */
   exchange(request: ApiRequest, signal: AbortSignal): Promise<ApiAnswer>;
   /**
-   * Returns a stream if the answer is a 200, or else the answer; never rejects. The stream lasts until `signal`
+   * Returns a stream if the status is 200, and the response otherwise. Never rejects. The stream lasts until `signal`
    * fires.
    */
   stream(request: ApiRequest, signal: AbortSignal): Promise<ApiStream | ApiAnswer>;
-  /** Ends whatever is under way. */
+  /** Aborts all requests in progress. */
   close(): Promise<void>;
 };

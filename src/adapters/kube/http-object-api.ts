@@ -18,27 +18,27 @@ import { POD, type ResourcePlace, type ResourceType, resourcePath } from './reso
 
 type HttpObjectApiOptions = {
   readonly transport: ApiTransport;
-  /** The owner of our fields in server-side apply. */
+  /** The field manager for server-side apply. */
   readonly fieldManager: string;
 };
 
-/** A healthy API server answers in milliseconds; admission webhooks may take up to 10 s by default. */
+/** A healthy API server responds in milliseconds, but admission webhooks may take up to 10 s by default. */
 const CALL_TIMEOUT_MS = 15_000;
-/** A page of objects is sent in one piece. */
+/** Longer, because a page of objects is sent in a single response. */
 const LIST_TIMEOUT_MS = 30_000;
-/** Until a watch begins. A server that has to fill its cache first takes seconds. */
-const WATCH_BEGIN_TIMEOUT_MS = 30_000;
-/** etcd refuses values above 1.5 MiB; as JSON an object may be a few times that. */
+/** The timeout until a watch starts. A server that must fill its cache first takes seconds. */
+const WATCH_START_TIMEOUT_MS = 30_000;
+/** etcd rejects values above 1.5 MiB. As JSON, an object may be a few times that size. */
 const OBJECT_BYTES_MAX = 8 * 1024 * 1024;
-/** Room for a page of a hundred large objects. If it is not enough, the caller has to ask for smaller pages. */
+/** Enough for a page of a hundred large objects. If a page is larger, the caller must request smaller pages. */
 const PAGE_BYTES_MAX = 32 * 1024 * 1024;
 
-/** The Kubernetes API over HTTP: reads, server-side apply, and small objects that are written whole. */
+/** Creates an HTTP client for the Kubernetes API: reads, server-side apply, and create and update for small objects. */
 export function createHttpObjectApi(
   options: HttpObjectApiOptions,
 ): ObjectReader & ObjectWriter & RecordKeeper & ObjectRehearser & PodEvictor {
   const { transport } = options;
-  const ask = async (call: Call, signal: AbortSignal): Promise<Outcome<LiveObject>> =>
+  const send = async (call: Call, signal: AbortSignal): Promise<Outcome<LiveObject>> =>
     outcomeOf(await transport.exchange(requestOf(call), signal), liveObjectOf);
   const manager = { fieldManager: options.fieldManager };
   const apply = (
@@ -48,10 +48,10 @@ export function createHttpObjectApi(
     signal: AbortSignal,
     fieldManager = options.fieldManager,
   ): Promise<Outcome<LiveObject>> => {
-    // We only name fields that are ours alone, so taking them over from others (`force`) is right.
+    // `force` is safe, because the operator applies only fields that it alone should manage.
     const query = { fieldManager, force: 'true' };
     const call = { method: 'PATCH', contentType: 'application/apply-patch+yaml' } as const;
-    return ask({ ...call, path: pathOf(type, place, query), body: identified(type, object) }, signal);
+    return send({ ...call, path: pathOf(type, place, query), body: bodyOf(type, object) }, signal);
   };
   const creation = (
     type: ResourceType,
@@ -59,10 +59,10 @@ export function createHttpObjectApi(
     query: Readonly<Record<string, string>>,
   ): Call => {
     const path = pathOf(type, { namespace: object.metadata.namespace }, { ...manager, ...query });
-    return { method: 'POST', path, body: identified(type, object) };
+    return { method: 'POST', path, body: bodyOf(type, object) };
   };
   return {
-    read: (type, name, signal) => ask({ method: 'GET', path: pathOf(type, name) }, signal),
+    read: (type, name, signal) => send({ method: 'GET', path: pathOf(type, name) }, signal),
     list: async (type, query, signal) => {
       const { limit, continueToken, ...scope } = query;
       const page = { ...selection(scope), limit: String(limit), continue: continueToken };
@@ -71,28 +71,18 @@ export function createHttpObjectApi(
       return outcomeOf(await transport.exchange({ method: 'GET', path, ...bounds }, signal), pageOf);
     },
     watch: (type, query, signal) => {
-      const { resourceVersion, timeoutSeconds, silenceMsMax, ...scope } = query;
-      const path = pathOf(
-        type,
-        { namespace: scope.namespace },
-        {
-          ...selection(scope),
-          watch: 'true',
-          allowWatchBookmarks: 'true',
-          resourceVersion,
-          timeoutSeconds: String(timeoutSeconds),
-        },
-      );
-      const bounds = { timeoutMs: WATCH_BEGIN_TIMEOUT_MS, bodyBytesMax: OBJECT_BYTES_MAX };
-      return readWatch(transport, { method: 'GET', path, ...bounds }, silenceMsMax, signal);
+      const path = watchPathOf(type, query);
+      const bounds = { timeoutMs: WATCH_START_TIMEOUT_MS, bodyBytesMax: OBJECT_BYTES_MAX };
+      return readWatch(transport, { method: 'GET', path, ...bounds }, query.silenceMsMax, signal);
     },
     apply: (type, object, signal, owner) => apply(type, object, nameOf(object), signal, owner),
     applyStatus: (type, object, signal, owner) =>
       apply(type, object, { ...nameOf(object), subresource: 'status' }, signal, owner),
     removeFinalizer: async (type, object, finalizer, signal) =>
-      failedTestAsConflict(await ask(finalizerRemoval(type, object, finalizer), signal)),
-    remove: async (type, name, how, signal) => {
-      const request = requestOf({ method: 'DELETE', path: pathOf(type, name), body: deleteOptions(how) });
+      failedTestAsConflict(await send(finalizerRemoval(type, object, finalizer), signal)),
+    remove: async (type, name, removal, signal) => {
+      const body = deleteOptions(removal);
+      const request = requestOf({ method: 'DELETE', path: pathOf(type, name), body });
       return outcomeOf(await transport.exchange(request, signal), () => 'accepted');
     },
     evict: async (pod, uid, signal) => {
@@ -100,19 +90,36 @@ export function createHttpObjectApi(
       const request = requestOf({ method: 'POST', path, body: eviction(pod, uid) });
       return outcomeOf(await transport.exchange(request, signal), () => 'accepted');
     },
-    create: (type, object, signal) => ask(creation(type, object, {}), signal),
+    create: (type, object, signal) => send(creation(type, object, {}), signal),
     rehearse: async (type, object, signal) => {
       const request = requestOf(creation(type, object, { dryRun: 'All' }));
       return outcomeOf(await transport.exchange(request, signal), () => 'accepted');
     },
     update: (type, object, signal) => {
       const path = pathOf(type, nameOf(object), manager);
-      return ask({ method: 'PUT', path, body: identified(type, object) }, signal);
+      return send({ method: 'PUT', path, body: bodyOf(type, object) }, signal);
     },
   };
 }
 
 type Call = Pick<ApiRequest, 'method' | 'path'> & { readonly body?: string; readonly contentType?: string };
+
+function watchPathOf(
+  type: ResourceType,
+  { resourceVersion, timeoutSeconds, ...scope }: Parameters<ObjectReader['watch']>[1],
+): string {
+  return pathOf(
+    type,
+    { namespace: scope.namespace },
+    {
+      ...selection(scope),
+      watch: 'true',
+      allowWatchBookmarks: 'true',
+      resourceVersion,
+      timeoutSeconds: String(timeoutSeconds),
+    },
+  );
+}
 
 function finalizerRemoval(
   type: ResourceType,
@@ -134,7 +141,10 @@ function finalizerRemoval(
   };
 }
 
-/** The API server answers a failed `test` with 422 and this message. Admission policies use 422 with their own. */
+/**
+ * Converts a failed JSON Patch `test` to a conflict. The API server reports it with 422 and this message; admission
+ * policies also use 422, but with their own messages.
+ */
 function failedTestAsConflict(outcome: Outcome<LiveObject>): Outcome<LiveObject> {
   return outcome.kind === 'refused' &&
     outcome.status === 422 &&
@@ -171,8 +181,8 @@ function nameOf(object: KubeObject): ObjectName {
   return { namespace: object.metadata.namespace, name: object.metadata.name };
 }
 
-/** Items of lists come without apiVersion and kind, and must have them when they are sent back. */
-function identified(type: ResourceType, object: KubeObject): string {
+/** Serializes an object with its apiVersion and kind, which list items lack but which are required on a write. */
+function bodyOf(type: ResourceType, object: KubeObject): string {
   return JSON.stringify({ ...object, apiVersion: type.apiVersion, kind: type.kind });
 }
 

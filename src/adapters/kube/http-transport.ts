@@ -6,23 +6,23 @@ import { trustAnchors } from '../../runtime/trust-anchors.ts';
 import type { ApiCredentials, Credentials } from './api-credentials.ts';
 import type { ApiAnswer, ApiRequest, ApiTransport } from './api-transport.ts';
 
-/** Enough for all workers and a few lists at a time; more would only wait at the API server. */
+/** Enough for all workers and a few concurrent lists. More requests would only queue at the API server. */
 const CALLS_MAX = 8;
 /** Less than the 90 s after which the API server closes idle connections (1.34: apiserver's `secure_serving.go`). */
 const IDLE_MS = 60_000;
-/** After this much silence the kernel checks whether the other end is alive, then once a second, ten times. */
+/** After this much idle time, the kernel starts to send TCP keepalive probes: one per second, ten in total. */
 const KEEP_ALIVE_DELAY_MS = 15_000;
-/** No error message is longer. */
-const REFUSAL_BYTES_MAX = 64 * 1024;
+/** No error response is larger than this. */
+const ERROR_BYTES_MAX = 64 * 1024;
 
-/** An answer whose body is still to be read, and the headers that were sent for it. */
-type Begun = { readonly response: IncomingMessage; readonly shown: Credentials['headers'] };
+/** A response whose body has not been read yet, and the credential headers of its request. */
+type PendingResponse = { readonly response: IncomingMessage; readonly sentHeaders: Credentials['headers'] };
 
 /**
- * HTTP/1.1 to one API server, over connections that are kept open, with Node's own client; undici would take 10 to 20
- * MB more. Watches have their own connections, so that calls never wait for them. If the credentials are refused
- * (401, before anything is done), they are read again and the request is repeated once. New certificates open new
- * connections.
+ * Creates an HTTP/1.1 client for one API server, with persistent connections. It uses Node's built-in client, because
+ * undici would need 10 to 20 MB more. Watches have their own connections, so that other calls never wait for them.
+ * After a 401, which means that nothing was applied, the credentials are reloaded and the request is retried once. New
+ * certificates open new connections.
  */
 export function createHttpTransport(credentials: ApiCredentials): ApiTransport {
   const server = new URL(credentials.server);
@@ -37,13 +37,13 @@ export function createHttpTransport(credentials: ApiCredentials): ApiTransport {
     request: ApiRequest,
     after: 'nothing' | 'refusal',
     signal: AbortSignal,
-  ): Promise<Begun> => {
+  ): Promise<PendingResponse> => {
     const { headers, tls } = await credentials.read(after, signal);
     if (isClosed) {
       throw new Error('the client is closed');
     }
     const exchange = (isSecure ? openSecure : openPlain)({
-      // In a URL, IPv6 addresses are in brackets; here they are not.
+      // A URL has brackets around an IPv6 address, but this option must not.
       host: server.hostname.replace(/^\[(.*)\]$/, '$1'),
       port: server.port,
       method: request.method,
@@ -57,16 +57,16 @@ export function createHttpTransport(credentials: ApiCredentials): ApiTransport {
     exchange.on('socket', (socket) => socket.setKeepAlive(true, KEEP_ALIVE_DELAY_MS));
     const response = await answerTo(exchange, request.body, signal);
     if (response.statusCode !== 401 || after === 'refusal') {
-      return { response, shown: headers };
+      return { response, sentHeaders: headers };
     }
-    await readAnswer(REFUSAL_BYTES_MAX, response);
+    await readAnswer(ERROR_BYTES_MAX, response);
     return send(use, request, 'refusal', signal);
   };
   return {
     exchange: async (request, signal) => {
       const bounded = within(signal, request.timeoutMs);
       try {
-        return await untilHeard(request.timeoutMs, bounded, async () =>
+        return await retryWhileThrottled(request.timeoutMs, bounded, async () =>
           answerOf(await send('calls', request, 'nothing', bounded), request.bodyBytesMax),
         );
       } catch (error) {
@@ -74,14 +74,14 @@ export function createHttpTransport(credentials: ApiCredentials): ApiTransport {
       }
     },
     stream: async (request, signal) => {
-      const begin = new AbortController();
-      const either = AbortSignal.any([signal, begin.signal]);
-      const timer = setTimeout(() => begin.abort(timeout()), request.timeoutMs);
+      const startTimeout = new AbortController();
+      const either = AbortSignal.any([signal, startTimeout.signal]);
+      const timer = setTimeout(() => startTimeout.abort(timeout()), request.timeoutMs);
       try {
-        const begun = await send('watches', request, 'nothing', either);
-        return begun.response.statusCode === 200
-          ? { kind: 'streaming', chunks: begun.response }
-          : await answerOf(begun, REFUSAL_BYTES_MAX);
+        const pending = await send('watches', request, 'nothing', either);
+        return pending.response.statusCode === 200
+          ? { kind: 'streaming', chunks: pending.response }
+          : await answerOf(pending, ERROR_BYTES_MAX);
       } catch (error) {
         return unknownAfter(either.aborted ? either.reason : error);
       } finally {
@@ -101,12 +101,12 @@ function headersOf(request: ApiRequest): Readonly<Record<string, string | number
     accept: 'application/json',
     'user-agent': 'quorate',
     ...(request.contentType === undefined ? {} : { 'content-type': request.contentType }),
-    // Node does not add it to DELETE requests by itself.
+    // Node does not add this header to DELETE requests automatically.
     ...(request.body === undefined ? {} : { 'content-length': Buffer.byteLength(request.body) }),
   };
 }
 
-async function answerOf({ response, shown }: Begun, bytesMax: number): Promise<ApiAnswer> {
+async function answerOf({ response, sentHeaders }: PendingResponse, bytesMax: number): Promise<ApiAnswer> {
   const { statusCode: status = 0 } = response;
   const retryAfterMs = retryAfterMsOf(response.headers['retry-after']);
   const body = await readAnswer(bytesMax, response);
@@ -114,22 +114,22 @@ async function answerOf({ response, shown }: Begun, bytesMax: number): Promise<A
     kind: 'answered',
     status,
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
-    body: status >= 400 ? withoutToken(body, shown) : body,
+    body: status >= 400 ? withoutToken(body, sentHeaders) : body,
   };
 }
 
 /**
- * Asks again when a server with too many requests (429: nothing was done) says so, as long as that is within `timeoutMs`;
- * whoever asks sooner is refused again.
+ * Retries after a 429, which means that nothing was applied, if the server's `Retry-After` delay fits within
+ * `timeoutMs`. An earlier retry would be rejected again.
  */
-async function untilHeard(
+async function retryWhileThrottled(
   timeoutMs: number,
   signal: AbortSignal,
-  ask: () => Promise<ApiAnswer>,
+  attempt: () => Promise<ApiAnswer>,
 ): Promise<ApiAnswer> {
   const endMs = performance.now() + timeoutMs;
   for (;;) {
-    const answer = await ask();
+    const answer = await attempt();
     const pauseMs = answer.kind === 'answered' && answer.status === 429 ? answer.retryAfterMs : undefined;
     if (pauseMs === undefined || performance.now() + pauseMs >= endMs) {
       return answer;
@@ -138,14 +138,14 @@ async function untilHeard(
   }
 }
 
-/** Error messages are shown to people, and a proxy may quote the request in them. */
-function withoutToken(text: string, shown: Credentials['headers']): string {
-  const token = /^Bearer (.+)$/i.exec(shown['authorization'] ?? '')?.[1];
+/** Redacts the bearer token, because error messages are shown to users and a proxy may quote the request in them. */
+function withoutToken(text: string, sentHeaders: Credentials['headers']): string {
+  const token = /^Bearer (.+)$/i.exec(sentHeaders['authorization'] ?? '')?.[1];
   return token === undefined ? text : text.replaceAll(token, '(token)');
 }
 
 function timeout(): DOMException {
-  return new DOMException('no answer in time', 'TimeoutError');
+  return new DOMException('the request timed out', 'TimeoutError');
 }
 
 function unknownAfter(error: unknown): ApiAnswer {

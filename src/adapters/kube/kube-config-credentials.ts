@@ -3,32 +3,35 @@ import { errorText } from '../../runtime/error-text.ts';
 import type { ApiCredentials, Credentials, TlsIdentity } from './api-credentials.ts';
 import { rememberCredentials } from './remember-credentials.ts';
 
-/** Where the kubeconfig is. */
-type KubeConfigPlace =
-  /** `KUBECONFIG`, `~/.kube/config`, or the Pod's ServiceAccount, whichever is there first. `context`: the current one unless given. */
+/** Where to load the kubeconfig from. */
+type KubeConfigSource =
+  /**
+   * The first that exists of `KUBECONFIG`, `~/.kube/config` and the Pod's ServiceAccount. `context` defaults to the
+   * current context.
+   */
   | { readonly kind: 'usual'; readonly context?: string }
   | { readonly kind: 'file'; readonly path: string; readonly context?: string }
-  /** The ServiceAccount of the Pod whose file system is at `root`; empty for our own Pod. */
+  /** The ServiceAccount of the Pod whose file system is at `root`. `root` is empty for this process's own Pod. */
   | { readonly kind: 'service-account'; readonly root: string };
 
 type CredentialsFound =
   | { readonly kind: 'found'; readonly credentials: ApiCredentials }
-  /** There is no kubeconfig, or it cannot be used; `why` says what was seen and what to do. */
+  /** The kubeconfig is missing or cannot be used. `why` says what failed and what to do. */
   | { readonly kind: 'unusable'; readonly why: string };
 
 /**
- * Finds the API server and our credentials as @kubernetes/client-node does: certificates, tokens, token files
- * that rotate, exec plugins. Only this file of the library is loaded, and only when asked for. In a bundle that
- * leaves out what we never reach of it (proxies, OpenID, the generated client) it costs 4 MB and 10 ms, with
- * that 18 MB; the whole library unbundled 130 MB and a second.
+ * Finds the API server and the credentials with @kubernetes/client-node: certificates, tokens, rotating token files and
+ * exec plugins. Only one file of the library is loaded, on demand. In a bundle without the unused parts (proxies,
+ * OpenID, the generated client), it costs 4 MB and 10 ms; with them, 18 MB. The entire library, unbundled, costs 130 MB
+ * and one second.
  */
 export async function findCredentials(
-  place: KubeConfigPlace,
+  source: KubeConfigSource,
   nowMs: () => number,
 ): Promise<CredentialsFound> {
   try {
     const { KubeConfig } = await import('@kubernetes/client-node/dist/config.js');
-    const load = (): KubeConfig => loadFrom(place, new KubeConfig());
+    const load = (): KubeConfig => loadFrom(source, new KubeConfig());
     const config = load();
     const unusable = whyUnusable(config);
     if (unusable !== undefined) {
@@ -39,33 +42,33 @@ export async function findCredentials(
       credentials: {
         server: config.getCurrentCluster()?.server ?? '',
         namespace: config.getContextObject(config.getCurrentContext())?.namespace,
-        read: rememberCredentials({ load, show, nowMs }),
+        read: rememberCredentials({ load, readCredentials, nowMs }),
       },
     };
   } catch (error) {
-    return { kind: 'unusable', why: `the kubeconfig cannot be used: ${errorText(error)}` };
+    return { kind: 'unusable', why: `failed to load the kubeconfig: ${errorText(error)}` };
   }
 }
 
-function loadFrom(place: KubeConfigPlace, config: KubeConfig): KubeConfig {
-  switch (place.kind) {
+function loadFrom(source: KubeConfigSource, config: KubeConfig): KubeConfig {
+  switch (source.kind) {
     case 'usual':
       config.loadFromDefault();
       break;
     case 'file':
-      config.loadFromFile(place.path);
+      config.loadFromFile(source.path);
       break;
     case 'service-account':
-      config.loadFromCluster(place.root);
+      config.loadFromCluster(source.root);
       break;
   }
-  if ('context' in place && place.context !== undefined) {
-    config.setCurrentContext(place.context);
+  if ('context' in source && source.context !== undefined) {
+    config.setCurrentContext(source.context);
   }
   return config;
 }
 
-/** What the library assumes if it finds no kubeconfig (2.0.1, `loadFromDefault`). */
+/** The server that the library assumes if it finds no kubeconfig (2.0.1, `loadFromDefault`). */
 const GUESSED_SERVER = 'http://localhost:8080';
 
 function whyUnusable(config: KubeConfig): string | undefined {
@@ -74,34 +77,34 @@ function whyUnusable(config: KubeConfig): string | undefined {
     const context = config.getCurrentContext();
     if (config.getContexts().length > 0 && config.getContextObject(context) === null) {
       const names = config.getContexts().map(({ name }) => name);
-      return `the kubeconfig has no context "${context}", but ${names.join(', ')}`;
+      return `the kubeconfig has no context "${context}"; available contexts: ${names.join(', ')}`;
     }
-    return `the kubeconfig's current context "${context}" names no cluster: choose one with kubectl config use-context`;
+    return `the current kubeconfig context "${context}" has no cluster; select a context with kubectl config use-context`;
   }
   if (cluster.server === GUESSED_SERVER && cluster.name === 'cluster') {
-    return 'there is no kubeconfig: KUBECONFIG is not set, ~/.kube/config is not there, and this is no Pod';
+    return 'there is no kubeconfig: KUBECONFIG is not set, ~/.kube/config does not exist, and the process is not running in a Pod';
   }
   return cluster.proxyUrl === undefined
     ? undefined
-    : 'the kubeconfig asks for a proxy (proxy-url), which is not supported: use a direct connection';
+    : 'the kubeconfig specifies a proxy (proxy-url), which is not supported; use a direct connection';
 }
 
-/** The credentials of this configuration. Files are read, and a plugin is run if there is one. */
-async function show(config: KubeConfig): Promise<Credentials> {
-  const asked: HttpsOptions = {};
-  await config.applyToHTTPSOptions(asked);
+/** Returns the credentials of this configuration. This reads files, and runs the exec plugin if there is one. */
+async function readCredentials(config: KubeConfig): Promise<Credentials> {
+  const options: HttpsOptions = {};
+  await config.applyToHTTPSOptions(options);
   const tls: TlsIdentity = {
-    ...pem('ca', asked.ca),
-    ...pem('cert', asked.cert),
-    ...pem('key', asked.key),
-    ...(asked.servername === undefined ? {} : { servername: asked.servername }),
-    ...(asked.rejectUnauthorized === undefined ? {} : { rejectUnauthorized: asked.rejectUnauthorized }),
+    ...pem('ca', options.ca),
+    ...pem('cert', options.cert),
+    ...pem('key', options.key),
+    ...(options.servername === undefined ? {} : { servername: options.servername }),
+    ...(options.rejectUnauthorized === undefined ? {} : { rejectUnauthorized: options.rejectUnauthorized }),
   };
   const password =
-    typeof asked.auth === 'string'
-      ? { authorization: `Basic ${Buffer.from(asked.auth).toString('base64')}` }
+    typeof options.auth === 'string'
+      ? { authorization: `Basic ${Buffer.from(options.auth).toString('base64')}` }
       : {};
-  return { headers: { ...password, ...headersOf(asked.headers) }, tls };
+  return { headers: { ...password, ...headersOf(options.headers) }, tls };
 }
 
 type HttpsOptions = Parameters<KubeConfig['applyToHTTPSOptions']>[0];
@@ -113,7 +116,7 @@ function pem(field: 'ca' | 'cert' | 'key', value: unknown): TlsIdentity {
   return typeof value === 'string' ? { [field]: value } : {};
 }
 
-/** A token file may end with a line feed, which no header may contain. */
+/** Normalizes the headers. A token file may end with a newline, which a header must not contain. */
 function headersOf(headers: unknown): Readonly<Record<string, string>> {
   const pairs = typeof headers === 'object' && headers !== null ? Object.entries(headers) : [];
   return Object.fromEntries(

@@ -1,6 +1,8 @@
 import * as v from 'valibot';
 
-/** Who owns an object (meta/v1 OwnerReference); the garbage collector removes it after its owners. */
+/**
+ * The owner of an object (meta/v1 OwnerReference). The garbage collector deletes an object after its owners are gone.
+ */
 type OwnerReference = {
   readonly apiVersion: string;
   readonly kind: string;
@@ -10,7 +12,7 @@ type OwnerReference = {
   readonly blockOwnerDeletion?: boolean;
 };
 
-/** The part of meta/v1 ObjectMeta that our code uses; other fields are kept. */
+/** The part of meta/v1 ObjectMeta that quorate uses. Other fields are preserved. */
 export type ObjectMeta = {
   readonly name: string;
   readonly namespace?: string;
@@ -33,9 +35,7 @@ export type KubeObject = {
   readonly [field: string]: unknown;
 };
 
-/**
- * An object that was read from the API server, so it has a UID and a resourceVersion. Items of lists have no kind.
- */
+/** An object that was read from the API server, so it has a UID and a resourceVersion. List items have no kind. */
 export type LiveObject = KubeObject & {
   readonly metadata: ObjectMeta & { readonly uid: string; readonly resourceVersion: string };
 };
@@ -67,7 +67,7 @@ const liveObjectSchema = v.looseObject({
   }),
 });
 
-/** Whether this is an object of the API server, judged by its metadata; other fields are not checked. */
+/** Returns whether the value has the metadata of an object from the API server. Other fields are not checked. */
 export function isLiveObject(value: unknown): value is LiveObject {
   return v.is(liveObjectSchema, value);
 }

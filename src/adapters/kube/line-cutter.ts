@@ -1,36 +1,36 @@
-/** Splits a stream of bytes into lines. Characters that are split between two chunks are put together again. */
-type LineCutter = {
-  /** The lines that this chunk completes, without line ends; `too-long` if one exceeds the limit. */
+/** Splits a stream of bytes into lines. A character that spans two chunks is reassembled. */
+type LineSplitter = {
+  /** Returns the lines that this chunk completes, without newlines, or `too-long` if a line exceeds the limit. */
   push(chunk: Uint8Array): readonly string[] | 'too-long';
-  /** Whether a line has begun that is not complete. */
+  /** Returns whether an incomplete line is buffered. */
   isInsideLine(): boolean;
 };
 
 const LINE_FEED = 0x0a;
 
-/** Splits lines of up to `bytesMax` bytes, and never holds more than that and one chunk. */
-export function createLineCutter(bytesMax: number): LineCutter {
-  let begun: Uint8Array[] = [];
-  let begunBytes = 0;
+/** Creates a splitter for lines of up to `bytesMax` bytes. It never buffers more than that plus one chunk. */
+export function createLineCutter(bytesMax: number): LineSplitter {
+  let buffered: Uint8Array[] = [];
+  let bufferedBytes = 0;
   return {
-    isInsideLine: () => begunBytes > 0,
+    isInsideLine: () => bufferedBytes > 0,
     push: (chunk) => {
       const lines: string[] = [];
       let from = 0;
       for (let at = chunk.indexOf(LINE_FEED); at !== -1; at = chunk.indexOf(LINE_FEED, from)) {
-        if (begunBytes + at - from > bytesMax) {
+        if (bufferedBytes + at - from > bytesMax) {
           return 'too-long';
         }
-        lines.push(Buffer.concat([...begun, chunk.subarray(from, at)]).toString('utf8'));
-        begun = [];
-        begunBytes = 0;
+        lines.push(Buffer.concat([...buffered, chunk.subarray(from, at)]).toString('utf8'));
+        buffered = [];
+        bufferedBytes = 0;
         from = at + 1;
       }
       if (from < chunk.length) {
-        begun.push(chunk.subarray(from));
-        begunBytes += chunk.length - from;
+        buffered.push(chunk.subarray(from));
+        bufferedBytes += chunk.length - from;
       }
-      return begunBytes > bytesMax ? 'too-long' : lines;
+      return bufferedBytes > bytesMax ? 'too-long' : lines;
     },
   };
 }

@@ -1,14 +1,14 @@
-/** What the operator asks of the Kubernetes API. Every call is bounded in time and size, and none throws. */
+/** The Kubernetes API calls that the operator uses. Every call has a timeout and a size limit, and none throws. */
 import type { KubeObject, LiveObject } from './kube-object.ts';
 import type { Failure, Outcome } from './outcome.ts';
 import type { ResourceType } from './resource-type.ts';
 
-/** One object; cluster-wide ones have no namespace. */
+/** Identifies one object. Cluster-scoped objects have no namespace. */
 export type ObjectName = { readonly namespace?: string | undefined; readonly name: string };
 
-/** Which objects of a type. */
+/** Selects objects of one type. */
 export type ObjectScope = {
-  /** All namespaces unless given. */
+  /** Defaults to all namespaces. */
   readonly namespace?: string | undefined;
   /** Such as `app.kubernetes.io/managed-by=quorate`. */
   readonly labelSelector?: string | undefined;
@@ -17,30 +17,30 @@ export type ObjectScope = {
 };
 
 export type PageQuery = ObjectScope & {
-  /** Objects in one page. */
+  /** The maximum number of objects in a page. */
   readonly limit: number;
-  /** Asks for the page after the one that returned this token; the first page unless given. */
+  /** The token from the previous page. Omit it to get the first page. */
   readonly continueToken?: string | undefined;
 };
 
 export type ObjectPage = {
   readonly items: readonly LiveObject[];
-  /** Of the whole list, as it was when the first page was read. */
+  /** The resourceVersion of the entire list, as of the first page. */
   readonly resourceVersion: string;
   /** Undefined on the last page. */
   readonly continueToken: string | undefined;
 };
 
 type WatchQuery = ObjectScope & {
-  /** Only changes after this version. */
+  /** Only changes after this version are reported. */
   readonly resourceVersion: string;
-  /** After this time the server ends the watch. */
+  /** The server closes the watch after this time. */
   readonly timeoutSeconds: number;
-  /** A connection that sends nothing for so long is taken for dead. */
+  /** A connection that sends nothing for this long is considered dead. */
   readonly silenceMsMax: number;
 };
 
-/** An event of a watch; `ended` is always the last. */
+/** A watch event. The last event is always `ended`. */
 export type WatchEvent =
   /** The server has accepted the watch. */
   | { readonly kind: 'opened' }
@@ -50,32 +50,32 @@ export type WatchEvent =
   | { readonly kind: 'ended'; readonly how: WatchEnd };
 
 export type WatchEnd =
-  /** The server ended it in order, as it does when the time is up. */
+  /** The server closed the watch normally, as it does on timeout. */
   | { readonly kind: 'closed' }
-  /** It sent something that cannot be read, so changes may have been missed. */
+  /** The server sent something that cannot be parsed, so changes may have been missed. */
   | { readonly kind: 'unreadable'; readonly why: string }
   | Failure;
 
 export type ObjectReader = {
   read(type: ResourceType, name: ObjectName, signal: AbortSignal): Promise<Outcome<LiveObject>>;
-  /** One page of the current objects, read with a quorum, not from an old cache of the server. */
+  /** Reads one page of the current objects with a consistent read, not from a stale cache of the server. */
   list(type: ResourceType, query: PageQuery, signal: AbortSignal): Promise<Outcome<ObjectPage>>;
   watch(type: ResourceType, query: WatchQuery, signal: AbortSignal): AsyncIterable<WatchEvent>;
 };
 
 export type RemoveOptions = {
-  /** Only if it is still this object; `conflict` otherwise. */
+  /** A precondition: if the object has another UID, the result is `conflict`. */
   readonly uid?: string | undefined;
   readonly resourceVersion?: string | undefined;
-  /** What happens to the objects that it owns (meta/v1 DeletionPropagation); by default what the type defines. */
+  /** What happens to dependent objects (meta/v1 DeletionPropagation). The default depends on the type. */
   readonly propagation?: 'Background' | 'Foreground' | 'Orphan' | undefined;
 };
 
 export type ObjectWriter = {
   /**
-   * Server-side apply: creates the object, or sets its fields. Fields that we applied before and do not name now are
-   * removed; fields of other owners are taken over. The object has to have an apiVersion, a kind, a name and a
-   * namespace. `owner`: of the fields, if not we: what we applied before then stays.
+   * Creates the object or sets its fields with server-side apply. Fields that the same manager applied before and now
+   * omits are removed; fields of other managers are taken over. The object must have an apiVersion, a kind, a name and
+   * a namespace. `owner` selects another field manager, which leaves the fields of the default manager in place.
    */
   apply(
     type: ResourceType,
@@ -83,7 +83,7 @@ export type ObjectWriter = {
     signal: AbortSignal,
     owner?: string,
   ): Promise<Outcome<LiveObject>>;
-  /** The same for the status; `not-found` if the object is gone. `owner`: of whose fields, if not of ours. */
+  /** Like `apply`, for the status subresource. Returns `not-found` if the object is gone. */
   applyStatus(
     type: ResourceType,
     object: KubeObject,
@@ -100,7 +100,7 @@ export type ObjectWriter = {
     finalizer: string,
     signal: AbortSignal,
   ): Promise<Outcome<LiveObject>>;
-  /** Asks for removal; finalizers may keep the object for a while. */
+  /** Requests deletion. Finalizers may keep the object for a while. */
   remove(
     type: ResourceType,
     name: ObjectName,
@@ -110,21 +110,23 @@ export type ObjectWriter = {
 };
 
 export type PodEvictor = {
-  /** Asks for the removal of this very Pod, as a drain does: a PodDisruptionBudget may refuse it for now (429). */
+  /**
+   * Requests the eviction of the Pod with this UID, as a drain does. A PodDisruptionBudget may deny it temporarily
+   * (429).
+   */
   evict(pod: ObjectName, uid: string, signal: AbortSignal): Promise<Outcome<'accepted'>>;
 };
 
-/** What would happen, without any of it. */
 export type ObjectRehearser = {
-  /** Whether `create` would do it: schemas, quotas and admission have their say, and nothing is stored. */
+  /** Checks whether `create` would succeed. Schema validation, quotas and admission run, but nothing is stored. */
   rehearse(type: ResourceType, object: KubeObject, signal: AbortSignal): Promise<Outcome<'accepted'>>;
 };
 
-/** For small objects that are written whole, such as Leases and Events. */
+/** A client for small objects that are replaced entirely on each write, such as Leases and Events. */
 export type RecordKeeper = {
   read(type: ResourceType, name: ObjectName, signal: AbortSignal): Promise<Outcome<LiveObject>>;
-  /** `conflict` with reason `AlreadyExists` if the name is taken. */
+  /** Returns `conflict` with reason `AlreadyExists` if the name is taken. */
   create(type: ResourceType, object: KubeObject, signal: AbortSignal): Promise<Outcome<LiveObject>>;
-  /** Replaces the object; `conflict` if it has a resourceVersion that is no longer the current one. */
+  /** Replaces the object. Returns `conflict` if `object` has an outdated resourceVersion. */
   update(type: ResourceType, object: KubeObject, signal: AbortSignal): Promise<Outcome<LiveObject>>;
 };

@@ -2,15 +2,18 @@ import * as v from 'valibot';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { ApiAnswer } from './api-transport.ts';
 
-/** Why something was not done. These are values, not exceptions, since they are expected. */
+/** Why an API call failed. Failures are values, not exceptions, because they are expected. */
 export type Failure =
-  /** The API server says that the object does not exist; a 404 of a proxy does not count. */
+  /** The API server reports that the object does not exist. A 404 from a proxy does not count. */
   | { readonly kind: 'not-found'; readonly message: string }
-  /** A precondition, another field manager, or a name that exists already (`AlreadyExists`). Nothing was done. */
+  /**
+   * A failed precondition, a conflict with another field manager, or a name in use (`AlreadyExists`). Nothing was
+   * applied.
+   */
   | { readonly kind: 'conflict'; readonly reason: string; readonly message: string }
-  /** 410: this resourceVersion or page is too old. */
+  /** 410: the resourceVersion or continue token is too old. */
   | { readonly kind: 'gone'; readonly message: string }
-  /** Any other 4xx. Nothing was done. */
+  /** Any other 4xx. Nothing was applied. */
   | {
       readonly kind: 'refused';
       readonly status: number;
@@ -18,12 +21,14 @@ export type Failure =
       readonly message: string;
       readonly retryAfterMs?: number;
     }
-  /** No answer, or a 5xx: it may or may not have been done. */
+  /** No response, or a 5xx. The request may or may not have been applied. */
   | { readonly kind: 'unknown'; readonly why: string; readonly retryAfterMs?: number };
 
 export type Outcome<T> = { readonly kind: 'done'; readonly value: T } | Failure;
 
-/** The outcome of a request. `read` gets the body of a 2xx answer, and returns undefined if it cannot be used. */
+/**
+ * Returns the outcome of a request. `read` parses the body of a 2xx response, and returns undefined if it is invalid.
+ */
 export function outcomeOf<T>(answer: ApiAnswer, read: (json: unknown) => T | undefined): Outcome<T> {
   if (answer.kind === 'unknown') {
     return answer;
@@ -34,21 +39,21 @@ export function outcomeOf<T>(answer: ApiAnswer, read: (json: unknown) => T | und
     return value === undefined
       ? {
           kind: 'unknown',
-          why: `the API server answered ${answer.status} with something that cannot be read`,
+          why: `the API server returned HTTP ${answer.status} with an invalid response body`,
         }
       : { kind: 'done', value };
   }
   return failureOf(answer.status, json, answer.retryAfterMs);
 }
 
-/** The failure for a status code and the explanation of the API server (meta/v1 Status), if there is one. */
+/** Returns the failure for a status code and, if there is one, the API server's explanation (meta/v1 Status). */
 export function failureOf(code: number, explanation: unknown, retryAfterMs?: number): Failure {
   const parsed = v.safeParse(statusSchema, explanation);
   const status = parsed.success ? parsed.output : undefined;
   const reason = status?.reason ?? '';
-  const message = status?.message ?? `the API server answered ${code}`;
-  const askedMs = retryAfterMs ?? secondsToMs(status?.details?.retryAfterSeconds);
-  const pace = askedMs === undefined ? {} : { retryAfterMs: askedMs };
+  const message = status?.message ?? `the API server returned HTTP ${code}`;
+  const delayMs = retryAfterMs ?? secondsToMs(status?.details?.retryAfterSeconds);
+  const retryAfter = delayMs === undefined ? {} : { retryAfterMs: delayMs };
   if (code === 404 && reason === 'NotFound') {
     return { kind: 'not-found', message };
   }
@@ -59,11 +64,11 @@ export function failureOf(code: number, explanation: unknown, retryAfterMs?: num
     return { kind: 'gone', message };
   }
   return code >= 400 && code < 500
-    ? { kind: 'refused', status: code, reason, message, ...pace }
-    : { kind: 'unknown', why: `${message} (${code}${reason === '' ? '' : ` ${reason}`})`, ...pace };
+    ? { kind: 'refused', status: code, reason, message, ...retryAfter }
+    : { kind: 'unknown', why: `${message} (${code}${reason === '' ? '' : ` ${reason}`})`, ...retryAfter };
 }
 
-/** A failure in a clause, for people. */
+/** Returns a human-readable clause that describes the failure. */
 export function failureText(failure: Failure): string {
   switch (failure.kind) {
     case 'unknown':

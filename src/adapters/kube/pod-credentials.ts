@@ -5,15 +5,15 @@ import type { ApiCredentials } from './api-credentials.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Who a Pod is to the API server: its ServiceAccount's token, which the kubelet renews, in `folder`. */
-export function podCredentials(folder: string, environment: Environment): ApiCredentials {
+/** Returns a Pod's credentials: the ServiceAccount token in `directory`, which the kubelet renews. */
+export function podCredentials(directory: string, environment: Environment): ApiCredentials {
   const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '443' } = environment;
   return {
     server: `https://${urlHostOf(host)}:${port}`,
     namespace: undefined,
     read: async (_after, signal) => {
       const [token, ca] = await Promise.all(
-        ['token', 'ca.crt'].map((file) => readFile(join(folder, file), { encoding: 'utf8', signal })),
+        ['token', 'ca.crt'].map((file) => readFile(join(directory, file), { encoding: 'utf8', signal })),
       );
       return { headers: { authorization: `Bearer ${token?.trim()}` }, tls: { ca: ca ?? '' } };
     },

@@ -5,12 +5,12 @@ import type { WatchEnd, WatchEvent } from './object-api.ts';
 import { type Outcome, outcomeOf } from './outcome.ts';
 import { parseWatchLine } from './watch-line.ts';
 
-/** etcd refuses values above 1.5 MiB; as JSON with its managed fields an object may be a few times that. */
+/** etcd rejects values above 1.5 MiB. As JSON with its managed fields, an object may be a few times that size. */
 const LINE_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
- * The events of one watch. It ends when the server or the connection ends it, after `silenceMsMax` without a byte (a
- * half-open connection would hang for ever), or when `signal` fires.
+ * Yields the events of one watch. The watch ends when the server closes it, when the connection breaks, when `signal`
+ * fires, or after `silenceMsMax` without data, because a half-open connection would hang indefinitely.
  */
 export async function* readWatch(
   transport: ApiTransport,
@@ -18,9 +18,9 @@ export async function* readWatch(
   silenceMsMax: number,
   signal: AbortSignal,
 ): AsyncGenerator<WatchEvent, void> {
-  const silence = new AbortController();
-  const either = AbortSignal.any([signal, silence.signal]);
-  const timer = setTimeout(() => silence.abort(), silenceMsMax);
+  const idle = new AbortController();
+  const either = AbortSignal.any([signal, idle.signal]);
+  const timer = setTimeout(() => idle.abort(), silenceMsMax);
   try {
     const stream = await transport.stream(request, either);
     if (stream.kind !== 'streaming') {
@@ -29,12 +29,12 @@ export async function* readWatch(
     }
     timer.refresh();
     yield { kind: 'opened' };
-    const cutter = createLineCutter(LINE_BYTES_MAX);
+    const splitter = createLineCutter(LINE_BYTES_MAX);
     for await (const chunk of stream.chunks) {
       timer.refresh();
-      const lines = cutter.push(chunk);
+      const lines = splitter.push(chunk);
       if (lines === 'too-long') {
-        yield unreadable(`a line is longer than ${LINE_BYTES_MAX} bytes`);
+        yield unreadable(`a watch event is longer than ${LINE_BYTES_MAX} bytes`);
         return;
       }
       for (const line of lines) {
@@ -45,14 +45,18 @@ export async function* readWatch(
         }
       }
     }
-    // The server ends a watch between two lines; a broken connection may end anywhere.
-    yield cutter.isInsideLine() ? broken('the watch ended inside a line') : { kind: 'ended', how: CLOSED };
+    // The server closes a watch between two lines, but a broken connection may end anywhere.
+    yield splitter.isInsideLine()
+      ? broken('the watch ended in the middle of an event')
+      : { kind: 'ended', how: CLOSED };
   } catch (error) {
-    yield broken(silence.signal.aborted ? `nothing was heard for ${silenceMsMax} ms` : errorText(error));
+    yield broken(
+      idle.signal.aborted ? `the watch received no data for ${silenceMsMax} ms` : errorText(error),
+    );
   } finally {
     clearTimeout(timer);
-    // If the caller stops reading early, the connection is closed, too.
-    silence.abort();
+    // This also closes the connection if the caller stops reading early.
+    idle.abort();
   }
 }
 

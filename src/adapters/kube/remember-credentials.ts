@@ -1,31 +1,34 @@
 import type { ApiCredentials, Credentials } from './api-credentials.ts';
 
-type RememberOptions<Config> = {
-  /** Reads the configuration again, without anything remembered. */
+type CacheOptions<Config> = {
+  /** Loads the configuration, bypassing any cache. */
   readonly load: () => Config;
-  /** The credentials of this configuration. It may read files and run plugins, and take long. */
-  readonly show: (config: Config) => Promise<Credentials>;
+  /** Returns the credentials of this configuration. This may read files and run plugins, so it can be slow. */
+  readonly readCredentials: (config: Config) => Promise<Credentials>;
   readonly nowMs: () => number;
 };
 
-/** Files and plugins are not read for every call. Kubelets renew tokens long before they expire. */
-const REMEMBERED_MS = 10_000;
-/** However many calls are refused at once, the configuration is read again only once in this time. */
-const RELOADED_MS = 2_000;
-/** A plugin may wait for a person or a remote server. One that takes longer is taken for stuck. */
-const SHOWN_MS_MAX = 60_000;
+/**
+ * Credentials are cached so that files and plugins are not read for every call. The kubelet renews tokens long before
+ * they expire.
+ */
+const CACHE_MS = 10_000;
+/** The configuration is reloaded at most once in this time, even if many calls are rejected at once. */
+const RELOAD_INTERVAL_MS = 2_000;
+/** A plugin may wait for a person or a remote server. After this time, it is considered stuck. */
+const READ_MS_MAX = 60_000;
 
-/** Reads credentials rarely, and only once at a time however many callers there are. */
-export function rememberCredentials<Config>(options: RememberOptions<Config>): ApiCredentials['read'] {
-  const { load, show, nowMs } = options;
+/** Returns a function that reads credentials through a cache. Concurrent callers share one read. */
+export function rememberCredentials<Config>(options: CacheOptions<Config>): ApiCredentials['read'] {
+  const { load, readCredentials, nowMs } = options;
   let config: Config | undefined;
   let loadedAtMs = Number.NEGATIVE_INFINITY;
   let latest: Reading | undefined;
   const start = (): Reading => {
-    const reading: Reading = { credentials: ask(), untilMs: nowMs() + SHOWN_MS_MAX };
+    const reading: Reading = { credentials: read(), untilMs: nowMs() + READ_MS_MAX };
     reading.credentials.then(
       () => {
-        reading.untilMs = nowMs() + REMEMBERED_MS;
+        reading.untilMs = nowMs() + CACHE_MS;
       },
       () => {
         // The next caller tries again.
@@ -34,15 +37,15 @@ export function rememberCredentials<Config>(options: RememberOptions<Config>): A
     );
     return reading;
   };
-  const ask = async (): Promise<Credentials> => {
+  const read = async (): Promise<Credentials> => {
     if (config === undefined) {
       config = load();
       loadedAtMs = nowMs();
     }
-    return show(config);
+    return readCredentials(config);
   };
   return (after, signal) => {
-    if (after === 'refusal' && nowMs() - loadedAtMs >= RELOADED_MS) {
+    if (after === 'refusal' && nowMs() - loadedAtMs >= RELOAD_INTERVAL_MS) {
       config = undefined;
       latest = undefined;
     }
@@ -56,8 +59,8 @@ export function rememberCredentials<Config>(options: RememberOptions<Config>): A
 type Reading = { readonly credentials: Promise<Credentials>; untilMs: number };
 
 /**
- * A caller does not wait for a plugin that hangs longer than its signal allows; the next caller waits for the same
- * run.
+ * Stops waiting for a hanging plugin when `signal` fires. The plugin keeps running, and the next caller waits for the
+ * same run.
  */
 function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-/** A kind of object and where the API server keeps it. */
+/** A kind of object and its API path. */
 export type ResourceType = {
   /** `v1` for the core group, otherwise group and version, such as `apps/v1`. */
   readonly apiVersion: string;
@@ -9,7 +9,9 @@ export type ResourceType = {
 
 export const POD: ResourceType = { apiVersion: 'v1', kind: 'Pod', plural: 'pods' };
 
-/** Which object or collection; without a namespace it is cluster-wide, without a name the collection. */
+/**
+ * Identifies an object or a collection. Without a namespace, it is cluster-wide; without a name, it is the collection.
+ */
 export type ResourcePlace = {
   readonly namespace?: string | undefined;
   readonly name?: string | undefined;
@@ -17,36 +19,35 @@ export type ResourcePlace = {
 };
 
 /**
- * Names that Kubernetes does not allow, since they are part of a path (apimachinery 0.34, `IsValidPathSegmentName`).
- * Programs that read the path as a URL would follow two dots upwards.
+ * Names that Kubernetes does not allow as a path segment (apimachinery 0.34, `IsValidPathSegmentName`). A program that
+ * parses the path as a URL would resolve `..` to the parent.
  */
-const NO_PART_OF_A_PATH = /^\.{1,2}$|[/%]|^$/;
+const INVALID_PATH_SEGMENT = /^\.{1,2}$|[/%]|^$/;
 
 /**
- * The path of an object or a collection (Kubernetes API concepts, "Resource URIs").
- *
- * @throws Error for a name that would lead elsewhere
+ * Returns the path of an object or a collection (Kubernetes API concepts, "Resource URIs").
+ * @throws Error if a name would change the meaning of the path
  */
-export function resourcePath(type: ResourceType, place: ResourcePlace): string {
+export function resourcePath(type: ResourceType, location: ResourcePlace): string {
   const root = type.apiVersion.includes('/') ? '/apis' : '/api';
   const parts = [
     ...type.apiVersion.split('/'),
-    ...(place.namespace === undefined ? [] : ['namespaces', place.namespace]),
+    ...(location.namespace === undefined ? [] : ['namespaces', location.namespace]),
     type.plural,
-    ...(place.name === undefined ? [] : [place.name]),
-    ...(place.subresource === undefined ? [] : [place.subresource]),
+    ...(location.name === undefined ? [] : [location.name]),
+    ...(location.subresource === undefined ? [] : [location.subresource]),
   ];
-  const astray = parts.find((part) => NO_PART_OF_A_PATH.test(part));
-  if (astray !== undefined) {
-    throw new Error(`"${astray}" is no name of a ${type.kind}, or of a namespace: nothing is asked about it`);
+  const invalid = parts.find((part) => INVALID_PATH_SEGMENT.test(part));
+  if (invalid !== undefined) {
+    throw new Error(`"${invalid}" is not a valid ${type.kind} name or namespace name; no request was sent`);
   }
   return [root, ...parts.map(encodeURIComponent)].join('/');
 }
 
-/** The plural in such a path, such as `statefulsets`; undefined for other paths. */
+/** Returns the plural resource name in an API path, such as `statefulsets`, or undefined for other paths. */
 export function pluralInPath(path: string): string | undefined {
   return /^\/(?:api|apis\/[^/]+)\/[^/]+(?:\/namespaces\/[^/]+)?\/([a-z]+)(?:[/?]|$)/.exec(path)?.[1];
 }
 
-/** Used as client-go's leader election uses it (client-go 0.35: resourcelock/leaselock.go). */
+/** Used in the same way as by client-go's leader election (client-go 0.35: resourcelock/leaselock.go). */
 export const LEASE: ResourceType = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', plural: 'leases' };

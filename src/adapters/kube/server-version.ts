@@ -5,48 +5,48 @@ import type { ApiTransport } from './api-transport.ts';
 const versionSchema = v.object({ major: v.literal('1'), minor: v.pipe(v.string(), v.regex(/^[0-9]+/)) });
 
 const VERSION_TIMEOUT_MS = 10_000;
-/** The answer has a dozen short fields. */
+/** The response has a dozen short fields. */
 const VERSION_BYTES_MAX = 64 * 1024;
 
-/** Kubelets have native sidecars by default since this minor (KEP-753), and refuse the Pods before it. */
+/** Kubelets enable native sidecars by default since this minor version (KEP-753). Older kubelets reject such Pods. */
 const NATIVE_SIDECARS_OF_KUBELETS_SINCE = 29;
-/** How many minors a kubelet may be older than its API server (Kubernetes, "Version Skew Policy"). */
+/** How many minor versions a kubelet may be behind its API server (Kubernetes, "Version Skew Policy"). */
 const KUBELET_LAG_MAX = 3;
 
-/** With an API server of this minor, every kubelet has native sidecars. */
+/** From this minor version of the API server, every kubelet supports native sidecars. */
 export const NATIVE_SIDECARS_SINCE = NATIVE_SIDECARS_OF_KUBELETS_SINCE + KUBELET_LAG_MAX;
 
 /** The API server may be restarting, and the operator should start soon after it. */
-const ASK_AGAIN: BackOffRule = { baseMs: 500, capMs: 10_000 };
+const RETRY_BACKOFF: BackOffRule = { baseMs: 500, capMs: 10_000 };
 
-type Asking = {
+type RetryOptions = {
   readonly random: () => number;
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
-  /** Called with the cause after each failed attempt; what it throws ends the attempts. */
+  /** Called with the cause after each failed attempt. If it throws, there are no more attempts. */
   readonly onFailure: (why: string) => void;
 };
 
 /**
- * The minor version of the API server, such as 34 for 1.34. Asks until there is an answer; rejects when `signal`
- * fires.
+ * Returns the minor version of the API server, such as 34 for 1.34. Retries until it succeeds, and rejects when
+ * `signal` fires.
  */
 export async function untilServerMinor(
   transport: Pick<ApiTransport, 'exchange'>,
-  { random, pause, onFailure }: Asking,
+  { random, pause, onFailure }: RetryOptions,
   signal: AbortSignal,
 ): Promise<number> {
   for (let failures = 1; ; failures++) {
-    const minor = await serverMinor(transport, signal);
+    const minor = await fetchServerMinor(transport, signal);
     if (typeof minor === 'number') {
       return minor;
     }
     signal.throwIfAborted();
     onFailure(minor.unknown);
-    await pause(backOffDelayMs(ASK_AGAIN, failures, random), signal);
+    await pause(backOffDelayMs(RETRY_BACKOFF, failures, random), signal);
   }
 }
 
-async function serverMinor(
+async function fetchServerMinor(
   transport: Pick<ApiTransport, 'exchange'>,
   signal: AbortSignal,
 ): Promise<number | { readonly unknown: string }> {
@@ -63,5 +63,5 @@ async function serverMinor(
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), versionSchema), answer.body);
   return parsed.success
     ? Number.parseInt(parsed.output.minor, 10)
-    : { unknown: `/version answers ${answer.status} with no version of Kubernetes 1.x` };
+    : { unknown: `/version returned HTTP ${answer.status} without a Kubernetes 1.x version` };
 }

@@ -4,11 +4,11 @@ import { isLiveObject } from './kube-object.ts';
 import type { WatchEvent } from './object-api.ts';
 import { failureOf } from './outcome.ts';
 
-/** One line of a watch (meta/v1 WatchEvent). A line that cannot be read ends the watch as `unreadable`. */
+/** Parses one line of a watch (meta/v1 WatchEvent). An invalid line ends the watch as `unreadable`. */
 export function parseWatchLine(line: string): WatchEvent {
   const parsed = v.safeParse(lineSchema, parseJson(line));
   if (!parsed.success) {
-    return unreadable(`a line is no watch event: ${line.slice(0, SHOWN_CHARS)}`);
+    return unreadable(`invalid watch event: ${line.slice(0, SHOWN_CHARS)}`);
   }
   const { type, object } = parsed.output;
   switch (type) {
@@ -17,23 +17,23 @@ export function parseWatchLine(line: string): WatchEvent {
     case 'DELETED':
       return isLiveObject(object)
         ? { kind: KINDS[type], object }
-        : unreadable(`${type} without an object: ${line.slice(0, SHOWN_CHARS)}`);
+        : unreadable(`${type} watch event without a valid object: ${line.slice(0, SHOWN_CHARS)}`);
     case 'BOOKMARK': {
       const mark = v.safeParse(bookmarkSchema, object);
       return mark.success
         ? { kind: 'bookmark', resourceVersion: mark.output.metadata.resourceVersion }
-        : unreadable('a bookmark without a resourceVersion');
+        : unreadable('BOOKMARK watch event without a resourceVersion');
     }
     case 'ERROR': {
       const code = v.safeParse(errorSchema, object);
       return { kind: 'ended', how: failureOf(code.success ? code.output.code : 500, object) };
     }
     default:
-      return unreadable(`an event of the type ${type.slice(0, SHOWN_CHARS)}`);
+      return unreadable(`unknown watch event type ${type.slice(0, SHOWN_CHARS)}`);
   }
 }
 
-/** Enough to recognise the line, and not too much for a log. */
+/** Enough to recognize the line, and short enough for a log. */
 const SHOWN_CHARS = 120;
 
 const KINDS = { ADDED: 'added', MODIFIED: 'modified', DELETED: 'deleted' } as const;

@@ -9,14 +9,14 @@ const NODES: ResourceType = { apiVersion: 'v1', kind: 'Node', plural: 'nodes' };
 const SET = { namespace: 'ns', name: 'a' };
 const SET_PATH = '/apis/apps/v1/namespaces/ns/statefulsets/a';
 
-describe('the object API reading', () => {
-  it('reads an object, in a namespace or in none', async (t) => {
+describe('object API reads', () => {
+  it('reads namespaced and cluster-scoped objects', async (t) => {
     const { server, api } = await openObjectApi(t);
-    const asked = api.read(SETS, SET, t.signal);
+    const pending = api.read(SETS, SET, t.signal);
     const visit = await server.next();
     assert.deepEqual([visit.method, visit.path], ['GET', SET_PATH]);
     visit.answer(200, aLiveObject('a', 3, { fields: { spec: { replicas: 3 } } }));
-    const read = await asked;
+    const read = await pending;
     assert.ok(read.kind === 'done');
     assert.equal(read.value.metadata.resourceVersion, '3');
     assert.deepEqual(read.value['spec'], { replicas: 3 });
@@ -28,14 +28,14 @@ describe('the object API reading', () => {
     assert.deepEqual(await node, { kind: 'not-found', message: 'nodes "n" not found' });
   });
 
-  it('takes an object without a UID for nonsense', async (t) => {
+  it('treats an object without a UID as an invalid response', async (t) => {
     const { server, api } = await openObjectApi(t);
-    const asked = api.read(SETS, SET, t.signal);
+    const pending = api.read(SETS, SET, t.signal);
     (await server.next()).answer(200, { metadata: { name: 'a' } });
-    assert.equal((await asked).kind, 'unknown');
+    assert.equal((await pending).kind, 'unknown');
   });
 
-  it('lists a page and goes on where it ended', async (t) => {
+  it('lists a page, and continues with its token', async (t) => {
     const { server, api } = await openObjectApi(t);
     const scope = { namespace: 'ns', labelSelector: 'a in (b,c)' };
     const first = api.list(SETS, { ...scope, limit: 2 }, t.signal);
@@ -51,7 +51,7 @@ describe('the object API reading', () => {
     const next = await server.next();
     assert.equal(next.path, '/apis/apps/v1/statefulsets');
     assert.equal(next.query.get('continue'), 'more');
-    // What Go makes of an empty list.
+    // Go serializes an empty list as null.
     next.answer(200, { metadata: { resourceVersion: '9' }, items: null });
     const last = await second;
     assert.deepEqual(last, {
@@ -60,41 +60,41 @@ describe('the object API reading', () => {
     });
   });
 
-  it('says that a page is too old', async (t) => {
+  it('reports an expired continue token', async (t) => {
     const { server, api } = await openObjectApi(t);
-    const asked = api.list(SETS, { limit: 2, continueToken: 'old' }, t.signal);
+    const pending = api.list(SETS, { limit: 2, continueToken: 'old' }, t.signal);
     (await server.next()).answer(410, aStatus(410, 'Expired', 'the token is too old'));
-    assert.deepEqual(await asked, { kind: 'gone', message: 'the token is too old' });
+    assert.deepEqual(await pending, { kind: 'gone', message: 'the token is too old' });
   });
 });
 
-describe('the object API writing', () => {
+describe('object API writes', () => {
   it('applies as our field manager, with force', async (t) => {
     const { server, api } = await openObjectApi(t);
-    const wanted = { metadata: { name: 'a', namespace: 'ns' }, spec: { replicas: 3 } };
-    const asked = api.apply(SETS, wanted, t.signal);
+    const desired = { metadata: { name: 'a', namespace: 'ns' }, spec: { replicas: 3 } };
+    const pending = api.apply(SETS, desired, t.signal);
     const visit = await server.next();
     assert.deepEqual([visit.method, visit.path], ['PATCH', SET_PATH]);
     assert.equal(visit.headers['content-type'], 'application/apply-patch+yaml');
     assert.deepEqual(Object.fromEntries(visit.query), { fieldManager: 'quorate', force: 'true' });
-    assert.deepEqual(JSON.parse(visit.body), { ...wanted, apiVersion: 'apps/v1', kind: 'StatefulSet' });
+    assert.deepEqual(JSON.parse(visit.body), { ...desired, apiVersion: 'apps/v1', kind: 'StatefulSet' });
     visit.answer(201, aLiveObject('a', 1));
-    assert.equal((await asked).kind, 'done');
+    assert.equal((await pending).kind, 'done');
   });
 
-  it('applies a status apart', async (t) => {
+  it('applies a status through the subresource', async (t) => {
     const { server, api } = await openObjectApi(t);
-    const asked = api.applyStatus(SETS, { metadata: { name: 'a', namespace: 'ns' } }, t.signal);
+    const pending = api.applyStatus(SETS, { metadata: { name: 'a', namespace: 'ns' } }, t.signal);
     const visit = await server.next();
     assert.equal(visit.path, `${SET_PATH}/status`);
     visit.answer(409, aStatus(409, 'Conflict', 'another UID'));
-    assert.deepEqual(await asked, { kind: 'conflict', reason: 'Conflict', message: 'another UID' });
+    assert.deepEqual(await pending, { kind: 'conflict', reason: 'Conflict', message: 'another UID' });
   });
 
-  it('removes only what it means, in the way it is told', async (t) => {
+  it('deletes with preconditions and a propagation policy', async (t) => {
     const { server, api } = await openObjectApi(t);
     const how = { uid: 'u1', resourceVersion: '4', propagation: 'Foreground' } as const;
-    const asked = api.remove(SETS, SET, how, t.signal);
+    const pending = api.remove(SETS, SET, how, t.signal);
     const visit = await server.next();
     assert.deepEqual([visit.method, visit.path], ['DELETE', SET_PATH]);
     assert.deepEqual(JSON.parse(visit.body), {
@@ -104,7 +104,7 @@ describe('the object API writing', () => {
       propagationPolicy: 'Foreground',
     });
     visit.answer(200, { kind: 'Status', status: 'Success' });
-    assert.deepEqual(await asked, { kind: 'done', value: 'accepted' });
+    assert.deepEqual(await pending, { kind: 'done', value: 'accepted' });
   });
 
   it('creates and replaces records', async (t) => {
@@ -124,11 +124,11 @@ describe('the object API writing', () => {
     assert.equal((await updated).kind, 'done');
   });
 
-  it('hands on what the API server refuses, in its own words', async (t) => {
+  it('returns the API server’s message for a rejected request', async (t) => {
     const { server, api } = await openObjectApi(t);
-    const asked = api.apply(SETS, { metadata: { name: 'a', namespace: 'ns' } }, t.signal);
+    const pending = api.apply(SETS, { metadata: { name: 'a', namespace: 'ns' } }, t.signal);
     (await server.next()).answer(422, aStatus(422, 'Invalid', 'spec.replicas: must not be negative'));
-    assert.deepEqual(await asked, {
+    assert.deepEqual(await pending, {
       kind: 'refused',
       status: 422,
       reason: 'Invalid',

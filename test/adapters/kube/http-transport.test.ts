@@ -3,6 +3,7 @@ import { describe, it, type TestContext } from 'node:test';
 import type { ApiCredentials } from '../../../src/adapters/kube/api-credentials.ts';
 import type { ApiRequest, ApiTransport } from '../../../src/adapters/kube/api-transport.ts';
 import { createHttpTransport } from '../../../src/adapters/kube/http-transport.ts';
+import { whyUnanswered } from '../../../src/runtime/http-answer.ts';
 import { refusingOrigin, serveTcp } from '../../support/http-origin.ts';
 import { aStatus, serveScriptedApi } from '../../support/scripted-api-server.ts';
 
@@ -15,23 +16,23 @@ function open(t: TestContext, server: string | ApiCredentials): ApiTransport {
   return transport;
 }
 
-/** Credentials that are new after each refusal. */
-function renewable(server: string): ApiCredentials & { readonly asked: string[] } {
-  const asked: string[] = [];
+/** Returns credentials that change after each 401. */
+function renewable(server: string): ApiCredentials & { readonly reads: string[] } {
+  const reads: string[] = [];
   return {
     server,
     namespace: undefined,
-    asked,
+    reads,
     read: async (after) => {
-      asked.push(after);
-      const count = asked.filter((each) => each === 'refusal').length;
+      reads.push(after);
+      const count = reads.filter((each) => each === 'refusal').length;
       return { headers: { authorization: `Bearer ${count}` }, tls: {} };
     },
   };
 }
 
 describe('the transport', () => {
-  it('sends what it is given and hands back status, body and when to come back', async (t) => {
+  it('sends the request, and returns the status, the body and Retry-After', async (t) => {
     const api = await serveScriptedApi(t);
     const transport = open(t, api.origin);
     const request = {
@@ -41,37 +42,37 @@ describe('the transport', () => {
       body: '{"d":1}',
       contentType: 'application/json',
     };
-    const asked = transport.exchange({ ...request, method: 'POST' }, t.signal);
+    const pending = transport.exchange({ ...request, method: 'POST' }, t.signal);
     const visit = await api.next();
     assert.deepEqual(
       [visit.method, visit.path, visit.query.get('b'), visit.body, visit.headers['content-type']],
       ['POST', '/a', 'c', '{"d":1}', 'application/json'],
     );
     visit.answer(429, '{}', { 'retry-after': '3600' });
-    assert.deepEqual(await asked, { kind: 'answered', status: 429, retryAfterMs: 3_600_000, body: '{}' });
+    assert.deepEqual(await pending, { kind: 'answered', status: 429, retryAfterMs: 3_600_000, body: '{}' });
   });
 
-  it('asks again when a server with too many requests says so, and no sooner', async (t) => {
+  it('retries a 429 after its Retry-After delay, and no sooner', async (t) => {
     const api = await serveScriptedApi(t);
-    const asked = open(t, api.origin).exchange(GET, t.signal);
+    const pending = open(t, api.origin).exchange(GET, t.signal);
     (await api.next()).answer(429, '{}', { 'retry-after': '1' });
     const refusedMs = performance.now();
     (await api.next()).answer(200, '{"it":"works"}');
     // Timers may fire a millisecond early.
     assert.ok(performance.now() - refusedMs >= 999);
-    assert.deepEqual(await asked, { kind: 'answered', status: 200, body: '{"it":"works"}' });
+    assert.deepEqual(await pending, { kind: 'answered', status: 200, body: '{"it":"works"}' });
   });
 
-  it('keeps the path of a server that is behind one', async (t) => {
+  it('keeps the base path of the server URL', async (t) => {
     const api = await serveScriptedApi(t);
-    const asked = open(t, `${api.origin}/clusters/c-1`).exchange(GET, t.signal);
+    const pending = open(t, `${api.origin}/clusters/c-1`).exchange(GET, t.signal);
     const visit = await api.next();
     assert.equal(visit.path, '/clusters/c-1/x');
     visit.answer(200, '');
-    await asked;
+    await pending;
   });
 
-  it('keeps its connections', async (t) => {
+  it('reuses connections', async (t) => {
     let sockets = 0;
     const origin = await serveTcp(t, (socket) => {
       sockets += 1;
@@ -81,11 +82,11 @@ describe('the transport', () => {
     for (let call = 0; call < 10; call++) {
       assert.equal((await transport.exchange(GET, t.signal)).kind, 'answered');
     }
-    // One may be opened while the last answer of another is still being put away.
+    // A second connection may open while the first is still being returned to the pool.
     assert.ok(sockets <= 2, `${sockets} connections`);
   });
 
-  it('keeps calls going while watches are open', async (t) => {
+  it('does not block calls while watches are open', async (t) => {
     const api = await serveScriptedApi(t);
     const transport = open(t, api.origin);
     for (let watch = 0; watch < 20; watch++) {
@@ -93,21 +94,21 @@ describe('the transport', () => {
       (await api.next()).beginWatch();
       assert.equal((await opened).kind, 'streaming');
     }
-    const asked = transport.exchange(GET, t.signal);
+    const pending = transport.exchange(GET, t.signal);
     (await api.next()).answer(200, '{}');
-    assert.equal((await asked).kind, 'answered');
+    assert.equal((await pending).kind, 'answered');
   });
 
-  it('shows new credentials when the old ones are refused, once', async (t) => {
+  it('retries once with new credentials after a 401', async (t) => {
     const api = await serveScriptedApi(t);
     const credentials = renewable(api.origin);
     const transport = open(t, credentials);
-    const asked = transport.exchange({ ...GET, method: 'PUT', body: '{}' }, t.signal);
+    const pending = transport.exchange({ ...GET, method: 'PUT', body: '{}' }, t.signal);
     const [first, second] = [await visitAnswering(401), await api.next()];
     second.answer(200, '{"ok":1}');
     assert.equal(first.headers.authorization, 'Bearer 0');
     assert.deepEqual([second.headers.authorization, second.body], ['Bearer 1', '{}']);
-    assert.deepEqual(await asked, { kind: 'answered', status: 200, body: '{"ok":1}' });
+    assert.deepEqual(await pending, { kind: 'answered', status: 200, body: '{"ok":1}' });
 
     const again = transport.exchange(GET, t.signal);
     await visitAnswering(401);
@@ -122,7 +123,7 @@ describe('the transport', () => {
     }
   });
 
-  it('opens new connections when the certificates change, and lets running ones end', async (t) => {
+  it('opens new connections when the certificates change, and lets running requests finish', async (t) => {
     const api = await serveScriptedApi(t);
     let ca = 'one';
     const credentials = {
@@ -134,16 +135,16 @@ describe('the transport', () => {
     const slow = transport.exchange(GET, t.signal);
     const slowVisit = await api.next();
     ca = 'two';
-    const asked = transport.exchange(GET, t.signal);
+    const pending = transport.exchange(GET, t.signal);
     (await api.next()).answer(200, '{}');
-    assert.equal((await asked).kind, 'answered');
+    assert.equal((await pending).kind, 'answered');
     slowVisit.answer(200, '{"slow":1}');
     assert.deepEqual(await slow, { kind: 'answered', status: 200, body: '{"slow":1}' });
   });
 });
 
-describe('the transport in trouble', () => {
-  it('says in one clause why there is no answer', async (t) => {
+describe('transport failures', () => {
+  it('reports why there is no response', async (t) => {
     const refused = await open(t, await refusingOrigin()).exchange(GET, t.signal);
     assert.match(refused.kind === 'unknown' ? refused.why : '', /ECONNREFUSED/);
     const reset = await serveTcp(t, (socket) => socket.resetAndDestroy());
@@ -157,7 +158,7 @@ describe('the transport in trouble', () => {
     assert.deepEqual(await open(t, failing).exchange(GET, t.signal), { kind: 'unknown', why: 'no token' });
   });
 
-  it('tells nothing of the token it shows, whatever goes wrong', async (t) => {
+  it('never includes its token in an error', async (t) => {
     const token = 'the-token-of-an-operator';
     const servers = [
       await refusingOrigin(),
@@ -182,52 +183,53 @@ describe('the transport in trouble', () => {
     }
   });
 
-  it('passes nothing on of its token that is quoted in a refusal', async (t) => {
+  it('redacts its token from an error response', async (t) => {
     const api = await serveScriptedApi(t);
     const token = 'the-token-of-an-operator';
     const read = async () => ({ headers: { authorization: `Bearer ${token}` }, tls: {} });
     const transport = open(t, { server: api.origin, namespace: undefined, read });
     const quoted = { kind: 'Status', reason: 'Forbidden', message: `no: Bearer ${token}, "${token}"` };
     for (const ask of [transport.exchange, transport.stream]) {
-      const asked = ask(GET, t.signal);
+      const pending = ask(GET, t.signal);
       (await api.next()).answer(403, quoted);
-      const answer = await asked;
+      const answer = await pending;
       assert.ok(answer.kind === 'answered' && answer.status === 403);
       assert.match(answer.body, /no: Bearer \(token\)/);
       assert.ok(!answer.body.includes(token), answer.body);
     }
   });
 
-  it('bounds an answer in time', async (t) => {
-    const silent = await serveTcp(t);
-    const late = { kind: 'unknown', why: 'no answer in time' };
-    assert.deepEqual(await open(t, silent).exchange({ ...GET, timeoutMs: 20 }, t.signal), late);
-    assert.deepEqual(await open(t, silent).stream({ ...GET, timeoutMs: 20 }, t.signal), late);
+  it('times out', async (t) => {
+    const unresponsive = await serveTcp(t);
+    const timedOut = { kind: 'unknown', why: whyUnanswered(new DOMException('', 'TimeoutError')) };
+    assert.deepEqual(await open(t, unresponsive).exchange({ ...GET, timeoutMs: 20 }, t.signal), timedOut);
+    assert.deepEqual(await open(t, unresponsive).stream({ ...GET, timeoutMs: 20 }, t.signal), timedOut);
     const trickling = await serveTcp(t, (socket) =>
       socket.write('HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\n{'),
     );
-    assert.deepEqual(await open(t, trickling).exchange({ ...GET, timeoutMs: 20 }, t.signal), late);
+    assert.deepEqual(await open(t, trickling).exchange({ ...GET, timeoutMs: 20 }, t.signal), timedOut);
   });
 
-  it('bounds an answer in size', async (t) => {
+  it('limits the size of a response', async (t) => {
     const api = await serveScriptedApi(t);
-    const asked = open(t, api.origin).exchange(GET, t.signal);
+    const pending = open(t, api.origin).exchange(GET, t.signal);
     (await api.next()).answer(200, 'x'.repeat(1_001));
-    assert.deepEqual(await asked, { kind: 'unknown', why: 'the answer is larger than 1000 bytes' });
+    const response = await pending;
+    assert.match(response.kind === 'unknown' ? response.why : '', /1000 bytes/);
   });
 
-  it('stops when it is told to', async (t) => {
+  it('aborts a request on its signal', async (t) => {
     const api = await serveScriptedApi(t);
     const transport = open(t, api.origin);
     const stop = new AbortController();
-    const asked = transport.exchange(GET, stop.signal);
+    const pending = transport.exchange(GET, stop.signal);
     const visit = await api.next();
     stop.abort();
-    assert.equal((await asked).kind, 'unknown');
+    assert.equal((await pending).kind, 'unknown');
     await visit.closed;
   });
 
-  it('gives a stream for a 200, the answer for anything else, and ends the stream on a signal', async (t) => {
+  it('returns a stream for a 200 and the response otherwise, and aborts the stream on its signal', async (t) => {
     const api = await serveScriptedApi(t);
     const transport = open(t, api.origin);
     const refused = transport.stream(GET, t.signal);
@@ -250,13 +252,13 @@ describe('the transport in trouble', () => {
     await visit.closed;
   });
 
-  it('breaks off what is under way when it is closed', async (t) => {
+  it('aborts requests in progress when it is closed', async (t) => {
     const api = await serveScriptedApi(t);
     const transport = open(t, api.origin);
-    const asked = transport.exchange(GET, t.signal);
+    const pending = transport.exchange(GET, t.signal);
     await api.next();
     await transport.close();
-    assert.equal((await asked).kind, 'unknown');
+    assert.equal((await pending).kind, 'unknown');
     const closed = await transport.exchange(GET, t.signal);
     assert.deepEqual(closed, { kind: 'unknown', why: 'the client is closed' });
   });

@@ -7,10 +7,10 @@ import type { ApiCredentials } from '../../../src/adapters/kube/api-credentials.
 import { findCredentials } from '../../../src/adapters/kube/kube-config-credentials.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 
-async function aFolder(t: TestContext): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'quorate-kubeconfig-'));
-  t.after(() => rm(folder, { recursive: true, force: true }));
-  return folder;
+async function aDirectory(t: TestContext): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), 'quorate-kubeconfig-'));
+  t.after(() => rm(directory, { recursive: true, force: true }));
+  return directory;
 }
 
 type Parts = {
@@ -19,9 +19,9 @@ type Parts = {
   readonly namespace?: string;
 };
 
-/** A kubeconfig file with one context; JSON is YAML. */
-async function writeKubeConfig(folder: string, parts: Parts): Promise<string> {
-  const path = join(folder, 'config');
+/** Writes a kubeconfig file with one context. JSON is valid YAML. */
+async function writeKubeConfig(directory: string, parts: Parts): Promise<string> {
+  const path = join(directory, 'config');
   const config = {
     apiVersion: 'v1',
     kind: 'Config',
@@ -35,14 +35,14 @@ async function writeKubeConfig(folder: string, parts: Parts): Promise<string> {
 }
 
 async function found(t: TestContext, parts: Parts): Promise<ApiCredentials> {
-  const path = await writeKubeConfig(await aFolder(t), parts);
+  const path = await writeKubeConfig(await aDirectory(t), parts);
   const result = await findCredentials({ kind: 'file', path }, aManualClock().nowMs);
   assert.ok(result.kind === 'found', JSON.stringify(result));
   return result.credentials;
 }
 
 async function whyUnusable(t: TestContext, parts: Parts): Promise<string> {
-  const path = await writeKubeConfig(await aFolder(t), parts);
+  const path = await writeKubeConfig(await aDirectory(t), parts);
   const result = await findCredentials({ kind: 'file', path }, aManualClock().nowMs);
   return result.kind === 'unusable' ? result.why : 'found';
 }
@@ -50,7 +50,7 @@ async function whyUnusable(t: TestContext, parts: Parts): Promise<string> {
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 describe('findCredentials in a kubeconfig', () => {
-  it('finds server, namespace, certificates and authority', async (t) => {
+  it('finds the server, namespace, certificates and CA', async (t) => {
     const credentials = await found(t, {
       cluster: { 'certificate-authority-data': base64('CA'), 'tls-server-name': 'kubernetes' },
       user: { 'client-certificate-data': base64('CERT'), 'client-key-data': base64('KEY') },
@@ -64,11 +64,11 @@ describe('findCredentials in a kubeconfig', () => {
     });
   });
 
-  it('finds a token, a password, and whom to act as', async (t) => {
-    const token = await found(t, { user: { token: 'abc\n', as: 'somebody' } });
+  it('finds a token, a password and an impersonated user', async (t) => {
+    const token = await found(t, { user: { token: 'abc\n', as: 'jane' } });
     assert.deepEqual((await token.read('nothing', t.signal)).headers, {
       authorization: 'Bearer abc',
-      'impersonate-user': 'somebody',
+      'impersonate-user': 'jane',
     });
     const password = await found(t, { user: { username: 'me', password: 'secret' } });
     assert.deepEqual((await password.read('nothing', t.signal)).headers, {
@@ -76,9 +76,9 @@ describe('findCredentials in a kubeconfig', () => {
     });
   });
 
-  it('trusts blindly only where it is told to', async (t) => {
-    const blind = await found(t, { cluster: { 'insecure-skip-tls-verify': true } });
-    assert.deepEqual((await blind.read('nothing', t.signal)).tls, { rejectUnauthorized: false });
+  it('skips TLS verification if the kubeconfig says so', async (t) => {
+    const insecure = await found(t, { cluster: { 'insecure-skip-tls-verify': true } });
+    assert.deepEqual((await insecure.read('nothing', t.signal)).tls, { rejectUnauthorized: false });
   });
 
   it('runs an exec plugin', async (t) => {
@@ -99,7 +99,7 @@ describe('findCredentials in a kubeconfig', () => {
     assert.deepEqual(headers, { authorization: 'Bearer from-plugin' });
   });
 
-  it('says what a plugin complained about', async (t) => {
+  it('reports the error output of a plugin', async (t) => {
     const script = 'process.stderr.write("log in first"); process.exit(1)';
     const credentials = await found(t, {
       user: { exec: { command: process.execPath, args: ['-e', script] } },
@@ -110,18 +110,18 @@ describe('findCredentials in a kubeconfig', () => {
   it('says why a kubeconfig cannot be used', async (t) => {
     assert.match(await whyUnusable(t, { cluster: { 'proxy-url': 'http://127.0.0.1:1' } }), /proxy-url/);
     assert.match(await whyUnusable(t, { cluster: { server: undefined } }), /server is missing/);
-    const path = join(await aFolder(t), 'nothing');
+    const path = join(await aDirectory(t), 'nothing');
     const missing = await findCredentials({ kind: 'file', path }, aManualClock().nowMs);
     assert.match(missing.kind === 'unusable' ? missing.why : '', /ENOENT/);
     await writeFile(path, 'current-context: nowhere\n');
     const nowhere = await findCredentials({ kind: 'file', path }, aManualClock().nowMs);
-    assert.match(nowhere.kind === 'unusable' ? nowhere.why : '', /"nowhere" names no cluster/);
+    assert.match(nowhere.kind === 'unusable' ? nowhere.why : '', /"nowhere".*kubectl config use-context/);
   });
 });
 
 describe('findCredentials in a Pod', () => {
-  it('finds the ServiceAccount, and its new token after a refusal', async (t) => {
-    const root = await aFolder(t);
+  it('finds the ServiceAccount, and reloads its token after a 401', async (t) => {
+    const root = await aDirectory(t);
     const account = join(root, 'var/run/secrets/kubernetes.io/serviceaccount');
     await mkdir(account, { recursive: true });
     await writeFile(join(account, 'ca.crt'), 'CA');

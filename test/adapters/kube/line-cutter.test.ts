@@ -4,7 +4,7 @@ import { createLineCutter } from '../../../src/adapters/kube/line-cutter.ts';
 import fc from '../../support/fast-check.ts';
 
 describe('createLineCutter', () => {
-  it('gives back every line, wherever the chunks are cut', () => {
+  it('returns every line, regardless of chunk boundaries', () => {
     const line = fc.string({ unit: 'grapheme' }).map((text) => text.replaceAll('\n', ''));
     fc.assert(
       fc.property(fc.array(line), fc.array(fc.nat(), { maxLength: 20 }), (lines, cuts) => {
@@ -14,30 +14,30 @@ describe('createLineCutter', () => {
           ...cuts.map((cut) => cut % (bytes.length + 1)).toSorted((a, b) => a - b),
           bytes.length,
         ];
-        const cutter = createLineCutter(10_000);
+        const splitter = createLineCutter(10_000);
         const found = edges.slice(1).flatMap((to, index) => {
-          const pushed = cutter.push(bytes.subarray(edges[index], to));
+          const pushed = splitter.push(bytes.subarray(edges[index], to));
           return pushed === 'too-long' ? ['too long'] : pushed;
         });
         assert.deepEqual(found, lines);
-        assert.equal(cutter.isInsideLine(), false);
+        assert.equal(splitter.isInsideLine(), false);
       }),
     );
   });
 
-  it('knows when a line has begun and not ended', () => {
-    const cutter = createLineCutter(100);
-    assert.deepEqual(cutter.push(Buffer.from('a\nb')), ['a']);
-    assert.equal(cutter.isInsideLine(), true);
-    assert.deepEqual(cutter.push(Buffer.from('\n')), ['b']);
-    assert.equal(cutter.isInsideLine(), false);
+  it('reports an incomplete line', () => {
+    const splitter = createLineCutter(100);
+    assert.deepEqual(splitter.push(Buffer.from('a\nb')), ['a']);
+    assert.equal(splitter.isInsideLine(), true);
+    assert.deepEqual(splitter.push(Buffer.from('\n')), ['b']);
+    assert.equal(splitter.isInsideLine(), false);
   });
 
-  it('refuses a line beyond the bound, in one chunk or in many', () => {
+  it('rejects a line above the limit, in one chunk or in several', () => {
     assert.equal(createLineCutter(3).push(Buffer.from('1234\n')), 'too-long');
-    const cutter = createLineCutter(3);
-    assert.deepEqual(cutter.push(Buffer.from('12')), []);
-    assert.equal(cutter.push(Buffer.from('34')), 'too-long');
+    const splitter = createLineCutter(3);
+    assert.deepEqual(splitter.push(Buffer.from('12')), []);
+    assert.equal(splitter.push(Buffer.from('34')), 'too-long');
     assert.deepEqual(createLineCutter(3).push(Buffer.from('123\n')), ['123']);
   });
 });

@@ -15,30 +15,26 @@ const answered = (status: number, body: unknown, retryAfterMs?: number) =>
   );
 
 describe('outcomeOf', () => {
-  it('is done with what was read', () => {
+  it('is done with the parsed value', () => {
     assert.deepEqual(answered(200, 5), { kind: 'done', value: 5 });
     assert.deepEqual(answered(201, 5), { kind: 'done', value: 5 });
   });
 
-  it('is unknown when the answer makes no sense or none came', () => {
+  it('is unknown if the response is invalid or missing', () => {
     assert.equal(answered(200, 'no json').kind, 'unknown');
     assert.equal(answered(200, '"text"').kind, 'unknown');
     const none = outcomeOf({ kind: 'unknown', why: 'reset' }, () => 1);
     assert.deepEqual(none, { kind: 'unknown', why: 'reset' });
   });
 
-  it('believes in absence only by the API server’s own word', () => {
+  it('is not-found only if the API server itself reports NotFound', () => {
     assert.equal(answered(404, aStatus(404, 'NotFound')).kind, 'not-found');
     const proxy = answered(404, '404 page not found');
-    assert.deepEqual(proxy, {
-      kind: 'refused',
-      status: 404,
-      reason: '',
-      message: 'the API server answered 404',
-    });
+    assert.partialDeepStrictEqual(proxy, { kind: 'refused', status: 404, reason: '' });
+    assert.match(proxy.kind === 'refused' ? proxy.message : '', /404/);
   });
 
-  it('tells conflicts, old versions and other refusals apart', () => {
+  it('distinguishes conflicts, expired versions and other rejections', () => {
     assert.deepEqual(answered(409, aStatus(409, 'AlreadyExists', 'taken')), {
       kind: 'conflict',
       reason: 'AlreadyExists',
@@ -53,7 +49,7 @@ describe('outcomeOf', () => {
     });
   });
 
-  it('hands on when to come back, from the header or from the explanation', () => {
+  it('includes the retry delay from the header or from the Status', () => {
     const busy = aStatus(429, 'TooManyRequests', 'busy');
     const byHeader = answered(429, busy, 3_000);
     assert.equal(byHeader.kind === 'refused' && byHeader.retryAfterMs, 3_000);
@@ -61,14 +57,14 @@ describe('outcomeOf', () => {
     assert.equal(byBody.kind === 'unknown' && byBody.retryAfterMs, 2_000);
   });
 
-  it('is unknown after a server error: it may have been carried out', () => {
+  it('is unknown after a server error, because the request may have been applied', () => {
     const failed = answered(500, aStatus(500, 'InternalError', 'failed calling webhook'));
     assert.deepEqual(failed, { kind: 'unknown', why: 'failed calling webhook (500 InternalError)' });
   });
 });
 
 describe('failureText', () => {
-  it('says each failure in one clause', () => {
+  it('describes each failure in one clause', () => {
     assert.equal(failureText({ kind: 'unknown', why: 'reset' }), 'reset');
     assert.equal(failureText({ kind: 'gone', message: 'old' }), 'old');
     const refused = { kind: 'refused', status: 403, reason: 'Forbidden', message: 'no' } as const;

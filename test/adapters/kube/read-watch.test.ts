@@ -7,7 +7,7 @@ import { openObjectApi } from '../../support/scripted-object-api.ts';
 const PODS = { apiVersion: 'v1', kind: 'Pod', plural: 'pods' };
 const QUERY = { resourceVersion: '5', timeoutSeconds: 60, silenceMsMax: 60_000 };
 
-/** A watch that was asked for, and the request that came of it. */
+/** Starts a watch, and returns it with the request that the server received. */
 async function watching(t: TestContext, signal = t.signal) {
   const { server, api } = await openObjectApi(t);
   const events = api.watch(PODS, QUERY, signal)[Symbol.asyncIterator]();
@@ -20,7 +20,7 @@ function eventIn(result: IteratorResult<WatchEvent, unknown>): WatchEvent | 'ove
   return result.done === true ? 'over' : result.value;
 }
 
-/** How a watch ends that is played like this after it was opened. */
+/** Opens a watch, runs `play` on the server side, and returns how the watch ended. */
 async function endOf(t: TestContext, play: (visit: Visit) => void): Promise<WatchEnd> {
   const { visit, first, next } = await watching(t);
   visit.beginWatch();
@@ -34,7 +34,7 @@ async function endOf(t: TestContext, play: (visit: Visit) => void): Promise<Watc
 }
 
 describe('a watch', () => {
-  it('asks for changes after a version, and for bookmarks', async (t) => {
+  it('requests bookmarks and the changes after a resourceVersion', async (t) => {
     const { visit, stop } = await watching(t);
     assert.equal(visit.path, '/api/v1/pods');
     assert.deepEqual(Object.fromEntries(visit.query), {
@@ -47,7 +47,7 @@ describe('a watch', () => {
     await stop();
   });
 
-  it('tells every event, in order, however it arrives', async (t) => {
+  it('yields every event in order, regardless of chunk boundaries', async (t) => {
     const { visit, first, next } = await watching(t);
     visit.beginWatch();
     assert.deepEqual(await first, { done: false, value: { kind: 'opened' } });
@@ -67,7 +67,7 @@ describe('a watch', () => {
     assert.equal(await next(), 'over');
   });
 
-  it('ends when the server refuses it', async (t) => {
+  it('ends when the server rejects it', async (t) => {
     const { visit, first, next } = await watching(t);
     visit.answer(410, aStatus(410, 'Expired', 'too old'));
     const how = { kind: 'gone', message: 'too old' };
@@ -81,10 +81,10 @@ describe('a watch', () => {
       visit.write('{"type":"ADD');
       visit.end();
     });
-    assert.deepEqual(inside, { kind: 'unknown', why: 'the watch ended inside a line' });
+    assert.match(inside.kind === 'unknown' ? inside.why : '', /middle of an event/);
   });
 
-  it('ends when nothing is heard for too long, be it before the first answer', async (t) => {
+  it('ends after receiving no data for too long, even before the first response', async (t) => {
     const { server, api } = await openObjectApi(t);
     const opening = server.next().then((visit) => visit.beginWatch());
     opening.catch(() => undefined);
@@ -92,15 +92,14 @@ describe('a watch', () => {
     for await (const event of api.watch(PODS, { ...QUERY, silenceMsMax: 100 }, t.signal)) {
       events.push(event);
     }
-    const how = { kind: 'unknown', why: 'nothing was heard for 100 ms' };
-    // Whether the server came to open it within that time is the machine's business.
-    assert.deepEqual(
-      events.filter(({ kind }) => kind !== 'opened'),
-      [{ kind: 'ended', how }],
-    );
+    // Whether the server opens the watch within that time depends on the speed of the machine.
+    const [end, ...rest] = events.filter(({ kind }) => kind !== 'opened');
+    assert.ok(end?.kind === 'ended' && end.how.kind === 'unknown');
+    assert.match(end.how.why, /100 ms/);
+    assert.deepEqual(rest, []);
   });
 
-  it('ends on a line that makes no sense, on one that is too long, and on an error', async (t) => {
+  it('ends on an invalid line, on a line that is too long, and on an error', async (t) => {
     assert.equal((await endOf(t, (visit) => visit.write('<html>\n'))).kind, 'unreadable');
     const long = await endOf(t, (visit) => visit.write('x'.repeat(9 * 1024 * 1024)));
     assert.match(long.kind === 'unreadable' ? long.why : '', /longer than/);
@@ -108,7 +107,7 @@ describe('a watch', () => {
     assert.deepEqual(gone, { kind: 'gone', message: 'old' });
   });
 
-  it('breaks off when its reader stops, and when it is told to', async (t) => {
+  it('closes the connection when its reader stops or its signal fires', async (t) => {
     const { visit, first, stop } = await watching(t);
     visit.beginWatch();
     await first;

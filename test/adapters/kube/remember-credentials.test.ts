@@ -7,16 +7,16 @@ import { aManualClock, type ManualClock } from '../../support/a-clock.ts';
 type Reader = {
   readonly read: ApiCredentials['read'];
   readonly clock: ManualClock;
-  /** `load` and `show` as they were called; what is shown is the number of the load and of the show. */
+  /** The calls to the injected functions. The returned credentials contain the number of calls to each. */
   readonly calls: string[];
-  /** What the next `show` gives instead. */
-  readonly next: { show: Promise<Credentials> | undefined };
+  /** Overrides the result of the next credential read. */
+  readonly next: { readCredentials: Promise<Credentials> | undefined };
 };
 
 function aReader(): Reader {
   const clock = aManualClock();
   const calls: string[] = [];
-  const next: Reader['next'] = { show: undefined };
+  const next: Reader['next'] = { readCredentials: undefined };
   const count = (what: string): number => calls.filter((each) => each === what).length;
   const read = rememberCredentials<number>({
     nowMs: () => clock.nowMs(),
@@ -24,25 +24,27 @@ function aReader(): Reader {
       calls.push('load');
       return count('load');
     },
-    show: async (config) => {
-      calls.push('show');
-      return next.show ?? { headers: { load: String(config), show: String(count('show')) }, tls: {} };
+    readCredentials: async (config) => {
+      calls.push('read');
+      return (
+        next.readCredentials ?? { headers: { load: String(config), read: String(count('read')) }, tls: {} }
+      );
     },
   });
   return { read, clock, calls, next };
 }
 
 describe('rememberCredentials', () => {
-  it('asks once for many who ask at once, and again after a while', async (t) => {
+  it('shares one read among concurrent callers, and reads again after the cache expires', async (t) => {
     const { read, clock, calls } = aReader();
     const all = await Promise.all([read('nothing', t.signal), read('nothing', t.signal)]);
     assert.deepEqual(all[0], all[1]);
-    assert.deepEqual(calls, ['load', 'show']);
+    assert.deepEqual(calls, ['load', 'read']);
     clock.advance(11_000);
-    assert.deepEqual((await read('nothing', t.signal)).headers, { load: '1', show: '2' });
+    assert.deepEqual((await read('nothing', t.signal)).headers, { load: '1', read: '2' });
   });
 
-  it('reads everything anew after a refusal, but not for each of many', async (t) => {
+  it('reloads the configuration after a 401, but only once for concurrent callers', async (t) => {
     const { read, clock, calls } = aReader();
     await read('nothing', t.signal);
     clock.advance(5_000);
@@ -51,28 +53,28 @@ describe('rememberCredentials', () => {
       renewed.map(({ headers }) => headers['load']),
       ['2', '2'],
     );
-    assert.deepEqual(calls, ['load', 'show', 'load', 'show']);
+    assert.deepEqual(calls, ['load', 'read', 'load', 'read']);
   });
 
-  it('asks again after a failure', async (t) => {
+  it('reads again after a failure', async (t) => {
     const { read, next } = aReader();
-    next.show = Promise.reject(new Error('the plugin failed'));
+    next.readCredentials = Promise.reject(new Error('the plugin failed'));
     await assert.rejects(read('nothing', t.signal), /the plugin failed/);
-    next.show = undefined;
-    assert.equal((await read('nothing', t.signal)).headers['show'], '2');
+    next.readCredentials = undefined;
+    assert.equal((await read('nothing', t.signal)).headers['read'], '2');
   });
 
-  it('lets go of who asked when a plugin hangs, and tries another one after a minute', async (t) => {
+  it('lets a caller abort while a plugin hangs, and runs the plugin again after a minute', async (t) => {
     const { read, clock, next, calls } = aReader();
-    next.show = new Promise(() => {});
+    next.readCredentials = new Promise(() => {});
     const stop = new AbortController();
-    const asked = read('nothing', stop.signal);
+    const pending = read('nothing', stop.signal);
     stop.abort(new Error('enough'));
-    await assert.rejects(asked, /enough/);
+    await assert.rejects(pending, /enough/);
     await assert.rejects(read('nothing', stop.signal), /enough/);
-    assert.deepEqual(calls, ['load', 'show']);
-    next.show = undefined;
+    assert.deepEqual(calls, ['load', 'read']);
+    next.readCredentials = undefined;
     clock.advance(61_000);
-    assert.equal((await read('nothing', t.signal)).headers['show'], '2');
+    assert.equal((await read('nothing', t.signal)).headers['read'], '2');
   });
 });

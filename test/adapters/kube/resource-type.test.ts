@@ -6,7 +6,7 @@ const POD: ResourceType = { apiVersion: 'v1', kind: 'Pod', plural: 'pods' };
 const LEASE: ResourceType = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', plural: 'leases' };
 
 describe('the path of an object', () => {
-  it('tells its kind again, of one and of many, in a namespace and of a whole cluster', () => {
+  it('yields its plural, for objects and collections, with and without a namespace', () => {
     for (const type of [POD, LEASE]) {
       for (const place of [
         {},
@@ -19,15 +19,15 @@ describe('the path of an object', () => {
     }
   });
 
-  it('never leads elsewhere, whatever is given as a name', () => {
-    for (const astray of ['', '.', '..', '../other/secrets/theirs', '..%2fother', 'a/b']) {
-      assert.throws(() => resourcePath(POD, { namespace: 'a', name: astray }), /is no name of a Pod/);
-      assert.throws(() => resourcePath(POD, { namespace: astray, name: 'b' }), /or of a namespace/);
+  it('rejects names that would change the path', () => {
+    for (const invalid of ['', '.', '..', '../other/secrets/theirs', '..%2fother', 'a/b']) {
+      assert.throws(() => resourcePath(POD, { namespace: 'a', name: invalid }), /not a valid Pod name/);
+      assert.throws(() => resourcePath(POD, { namespace: invalid, name: 'b' }), /namespace name/);
     }
     assert.equal(resourcePath(POD, { namespace: 'a', name: '..b' }), '/api/v1/namespaces/a/pods/..b');
   });
 
-  it('is of no kind where it is none', () => {
+  it('yields no plural if it is not a resource path', () => {
     assert.equal(pluralInPath('/healthz'), undefined);
     assert.equal(pluralInPath('/api'), undefined);
   });

@@ -11,7 +11,7 @@ function answered(status: number, body: string): ApiAnswer {
   return { kind: 'answered', status, body };
 }
 
-function asking(answers: readonly ApiAnswer[], onFailure: (why: string) => void = () => {}) {
+function aFixture(answers: readonly ApiAnswer[], onFailure: (why: string) => void = () => {}) {
   const left = [...answers];
   const pauses: number[] = [];
   return {
@@ -26,29 +26,29 @@ function asking(answers: readonly ApiAnswer[], onFailure: (why: string) => void 
 }
 
 describe('the version of the API server', () => {
-  it('is asked for again, a little later each time, while the server is down', async (t) => {
+  it('is requested again, with backoff, while the server is down', async (t) => {
     const seen: string[] = [];
-    const { ask, pauses } = asking([DOWN, BUSY, UP], (why) => seen.push(why));
+    const { ask, pauses } = aFixture([DOWN, BUSY, UP], (why) => seen.push(why));
     assert.equal(await ask(t.signal), 34);
     assert.deepEqual(pauses, [500, 1_000]);
     assert.match(seen[0] ?? '', /ECONNREFUSED/);
     assert.match(seen[1] ?? '', /503/);
   });
 
-  it('is given up when whoever hears of the failure says so', async (t) => {
-    const { ask } = asking([DOWN], () => {
+  it('is not requested again if onFailure throws', async (t) => {
+    const { ask } = aFixture([DOWN], () => {
       throw new Error('in vain');
     });
     await assert.rejects(ask(t.signal), /in vain/);
   });
 
-  it('is not asked for any more once that is not wanted', async () => {
-    const { ask } = asking([DOWN]);
+  it('is not requested again once the signal has fired', async () => {
+    const { ask } = aFixture([DOWN]);
     await assert.rejects(ask(AbortSignal.abort()), { name: 'AbortError' });
   });
 });
 
-it('an API server has native sidecars for all when the oldest kubelet that it may have does', () => {
+it('native sidecars are used from the API server version whose oldest allowed kubelet supports them', () => {
   const oldestKubelet = NATIVE_SIDECARS_SINCE - 3;
   assert.equal(oldestKubelet, 29);
 });

@@ -7,19 +7,19 @@ import { aLiveObject, aStatus } from '../../support/scripted-api-server.ts';
 const line = (type: string, object: unknown): string => JSON.stringify({ type, object });
 
 describe('parseWatchLine', () => {
-  it('reads changes of objects', () => {
+  it('parses object changes', () => {
     const object = aLiveObject('a', 7);
     assert.deepEqual(parseWatchLine(line('ADDED', object)), { kind: 'added', object });
     assert.deepEqual(parseWatchLine(line('MODIFIED', object)), { kind: 'modified', object });
     assert.deepEqual(parseWatchLine(line('DELETED', object)), { kind: 'deleted', object });
   });
 
-  it('reads a bookmark, whose object is nothing but a version', () => {
+  it('parses a bookmark, whose object has only a resourceVersion', () => {
     const bookmark = { kind: 'Pod', metadata: { resourceVersion: '12', creationTimestamp: null } };
     assert.deepEqual(parseWatchLine(line('BOOKMARK', bookmark)), { kind: 'bookmark', resourceVersion: '12' });
   });
 
-  it('reads what the server says when it can go on no longer', () => {
+  it('parses an error event', () => {
     assert.deepEqual(parseWatchLine(line('ERROR', aStatus(410, 'Expired', 'too old'))), {
       kind: 'ended',
       how: { kind: 'gone', message: 'too old' },
@@ -30,7 +30,7 @@ describe('parseWatchLine', () => {
     });
   });
 
-  it('ends on what makes no sense, and never throws', () => {
+  it('ends the watch on invalid input, and never throws', () => {
     const event = fc.oneof(
       fc.string(),
       fc.json(),
