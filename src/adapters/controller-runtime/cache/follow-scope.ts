@@ -5,26 +5,26 @@ import { failureText } from '../../kube/outcome.ts';
 import type { ResourceType } from '../../kube/resource-type.ts';
 import { type Change, keyOfObject, type ObjectStore } from './object-store.ts';
 
-/** How often the API server is asked, and how long it is waited for. */
+/** The intervals, timeouts and limits for lists and watches. */
 export type FollowPace = {
-  /** Objects in a page; halved after each list that fails, down to one. */
+  /** The number of objects per page. It is halved after each failed list, down to one. */
   readonly pageLimit: number;
-  /** The server ends a watch after this time and up to half as much again. */
+  /** The server closes a watch after 1 to 1.5 times this duration. */
   readonly watchMs: number;
-  /** A watch that sends nothing for so long is taken for dead. */
+  /** A watch that sends nothing for this long is considered dead. */
   readonly silenceMsMax: number;
-  /** A watch that breaks sooner than this, without an event, counts as a failure. */
+  /** A watch that ends sooner than this, without an event, counts as a failure. */
   readonly usefulWatchMs: number;
-  /** After this time, give or take a tenth, everything is listed again, whatever the watches reported. */
+  /** Everything is listed again after this time, ±10%, regardless of what the watches reported. */
   readonly relistMs: number;
   readonly backOff: BackOffRule;
-  /** The longest wait that a `Retry-After` of the server is followed for. */
+  /** The longest `Retry-After` delay from the server that is honored. */
   readonly retryAfterMsMax: number;
 };
 
-/** What happened while following, for metrics and logs. */
+/** A notification from the list and watch loop, for metrics and logs. */
 export type FollowNews =
-  /** `corrections`: changes that a later list found and no watch had reported. */
+  /** `corrections` counts the changes that a relist found and that no watch had reported. */
   | {
       readonly kind: 'listed';
       readonly objects: number;
@@ -40,17 +40,17 @@ export type FollowNews =
   /** A handler threw, or the object could not be stored. Other objects are not affected. */
   | { readonly kind: 'stumbled'; readonly key: string; readonly error: unknown };
 
-type FollowParts<T> = {
+type ListWatchOptions<T> = {
   readonly reader: ObjectReader;
   readonly type: ResourceType;
   readonly scope: ObjectScope;
   readonly store: ObjectStore<T>;
-  readonly pace: FollowPace;
+  readonly timing: FollowPace;
   readonly onChange: (change: Change<T>) => void;
-  readonly onNews: (news: FollowNews) => void;
-  /** The API server said something. */
-  readonly onHeard: () => void;
-  /** The store holds everything of a complete list. */
+  readonly onNotification: (notification: FollowNews) => void;
+  /** Called whenever the API server sends something. */
+  readonly onResponse: () => void;
+  /** Called when the store contains the result of a complete list. */
   readonly onSynced: () => void;
   readonly nowMs: () => number;
   readonly random: () => number;
@@ -58,46 +58,42 @@ type FollowParts<T> = {
 };
 
 /**
- * Keeps a store in step with the API server until `signal` fires; no error ends it. It lists, then watches from where
- * the list or the last watch ended. It lists again when the server no longer has that version, when an event cannot
- * be read, when watches keep failing, and from time to time in any case.
+ * Keeps a store in sync with the API server until `signal` fires. No error stops it. It lists, and then watches from
+ * the resourceVersion at which the list or the last watch ended. It lists again when the server no longer has that
+ * version, when an event cannot be parsed, when watches keep failing, and periodically.
  */
-export async function followScope<T>(parts: FollowParts<T>, signal: AbortSignal): Promise<void> {
-  const follower = new Follower(parts, signal);
+export async function followScope<T>(options: ListWatchOptions<T>, signal: AbortSignal): Promise<void> {
+  const watcher = new ListWatcher(options, signal);
   while (!signal.aborted) {
-    const resourceVersion = await follower.list();
+    const resourceVersion = await watcher.list();
     if (resourceVersion !== undefined) {
-      await follower.watchFrom(resourceVersion);
+      await watcher.watchFrom(resourceVersion);
     }
   }
 }
 
-/**
- * After so many failures in a row the version to go on from may itself be the cause, so everything is listed again.
- */
+/** After this many consecutive failures, the resourceVersion itself may be the cause, so everything is listed again. */
 const WATCH_FAILURES_MAX = 3;
 
-/** The server starts counting when it accepts the request, and it rounds. */
-const WATCH_OVERTIME_MS = 10_000;
+/** A margin for the watch timeout, which the server rounds and starts only when it accepts the request. */
+const WATCH_MARGIN_MS = 10_000;
 
-class Follower<T> {
-  readonly #parts: FollowParts<T>;
+class ListWatcher<T> {
+  readonly #options: ListWatchOptions<T>;
   readonly #signal: AbortSignal;
   #pageLimit: number;
   #failures = 0;
   #isListed = false;
 
-  constructor(parts: FollowParts<T>, signal: AbortSignal) {
-    this.#parts = parts;
+  constructor(options: ListWatchOptions<T>, signal: AbortSignal) {
+    this.#options = options;
     this.#signal = signal;
-    this.#pageLimit = parts.pace.pageLimit;
+    this.#pageLimit = options.timing.pageLimit;
   }
 
-  /**
-   * Lists everything. Returns the list's resourceVersion, or undefined after a failure and the wait that follows it.
-   */
+  /** Lists everything and returns the list's resourceVersion. After a failure, backs off and returns undefined. */
   async list(): Promise<string | undefined> {
-    const { reader, type, scope, store, pace, nowMs } = this.#parts;
+    const { reader, type, scope, store, timing, nowMs } = this.#options;
     const startedMs = nowMs();
     const keys = new Set<string>();
     let corrections = 0;
@@ -109,40 +105,40 @@ class Follower<T> {
         return undefined;
       }
       if (page.kind !== 'done') {
-        // The page may have been too large or too slow; one object at a time always fits.
+        // The page may have been too large or too slow. A page of one object always fits.
         this.#pageLimit = Math.max(1, Math.floor(this.#pageLimit / 2));
         await this.#fail('list', page);
         return undefined;
       }
-      this.#parts.onHeard();
+      this.#options.onResponse();
       for (const object of page.value.items) {
         keys.add(keyOfObject(object));
         corrections += this.#put(object);
       }
       continueToken = page.value.continueToken;
       if (continueToken === undefined) {
-        corrections += this.#tell(store.dropAllBut(keys));
-        this.#pageLimit = pace.pageLimit;
-        this.#noteListed(keys.size, corrections, startedMs);
+        corrections += this.#notify(store.dropAllBut(keys));
+        this.#pageLimit = timing.pageLimit;
+        this.#reportListed(keys.size, corrections, startedMs);
         return page.value.resourceVersion;
       }
     }
   }
 
-  /** Watches until it is time for a list. */
+  /** Watches until a relist is needed. */
   async watchFrom(resourceVersion: string): Promise<void> {
-    const { pace, nowMs, random } = this.#parts;
-    const relistAtMs = nowMs() + pace.relistMs * (0.9 + 0.2 * random());
-    const point = { resourceVersion };
+    const { timing, nowMs, random } = this.#options;
+    const relistAtMs = nowMs() + timing.relistMs * (0.9 + 0.2 * random());
+    const position = { resourceVersion };
     let failures = 0;
     while (!this.#signal.aborted && nowMs() < relistAtMs) {
       const startedMs = nowMs();
-      const watchMs = Math.min(relistAtMs - startedMs, pace.watchMs * (1 + random() / 2));
-      const { how, heard } = await this.#watch(point, watchMs);
+      const watchMs = Math.min(relistAtMs - startedMs, timing.watchMs * (1 + random() / 2));
+      const { how, hasProgress } = await this.#watch(position, watchMs);
       if (this.#signal.aborted) {
         return;
       }
-      if (heard || nowMs() - startedMs >= pace.usefulWatchMs) {
+      if (hasProgress || nowMs() - startedMs >= timing.usefulWatchMs) {
         this.#failures = 0;
         failures = 0;
         if (how.kind === 'closed') {
@@ -151,81 +147,81 @@ class Follower<T> {
       }
       failures += 1;
       await this.#fail('watch', how);
-      const isPointGood = how.kind === 'closed' || how.kind === 'unknown';
-      if (!isPointGood || failures >= WATCH_FAILURES_MAX) {
+      const isPositionValid = how.kind === 'closed' || how.kind === 'unknown';
+      if (!isPositionValid || failures >= WATCH_FAILURES_MAX) {
         return;
       }
     }
   }
 
   async #watch(
-    point: { resourceVersion: string },
+    position: { resourceVersion: string },
     watchMs: number,
-  ): Promise<{ how: WatchEnd; heard: boolean }> {
-    const { reader, type, scope, store, pace, onHeard, nowMs } = this.#parts;
-    // A server that forgets to end the watch must not put off the next list for ever.
-    const untilMs = nowMs() + watchMs + WATCH_OVERTIME_MS;
+  ): Promise<{ how: WatchEnd; hasProgress: boolean }> {
+    const { reader, type, scope, store, timing, onResponse, nowMs } = this.#options;
+    // A server that fails to close the watch must not delay the next list indefinitely.
+    const untilMs = nowMs() + watchMs + WATCH_MARGIN_MS;
     const timeoutSeconds = Math.max(1, Math.ceil(watchMs / 1_000));
-    const query = { ...scope, ...point, timeoutSeconds, silenceMsMax: pace.silenceMsMax };
-    let heard = false;
+    const query = { ...scope, ...position, timeoutSeconds, silenceMsMax: timing.silenceMsMax };
+    let hasProgress = false;
     for await (const event of reader.watch(type, query, this.#signal)) {
       if (event.kind === 'ended') {
-        return { how: event.how, heard };
+        return { how: event.how, hasProgress };
       }
-      onHeard();
+      onResponse();
       if (nowMs() > untilMs) {
-        return { how: { kind: 'closed' }, heard: true };
+        return { how: { kind: 'closed' }, hasProgress: true };
       }
       if (event.kind === 'bookmark') {
-        point.resourceVersion = event.resourceVersion;
-        heard = true;
+        position.resourceVersion = event.resourceVersion;
+        hasProgress = true;
       } else if (event.kind !== 'opened') {
         if (event.kind === 'deleted') {
-          this.#tell(store.drop(event.object));
+          this.#notify(store.drop(event.object));
         } else {
           this.#put(event.object);
         }
-        point.resourceVersion = event.object.metadata.resourceVersion;
-        heard = true;
+        position.resourceVersion = event.object.metadata.resourceVersion;
+        hasProgress = true;
       }
     }
-    return { how: { kind: 'closed' }, heard };
+    return { how: { kind: 'closed' }, hasProgress };
   }
 
   #put(object: LiveObject): number {
     try {
-      return this.#tell(this.#parts.store.put(object));
+      return this.#notify(this.#options.store.put(object));
     } catch (error) {
-      this.#parts.onNews({ kind: 'stumbled', key: keyOfObject(object), error });
+      this.#options.onNotification({ kind: 'stumbled', key: keyOfObject(object), error });
       return 0;
     }
   }
 
-  #tell(changes: readonly Change<T>[]): number {
+  #notify(changes: readonly Change<T>[]): number {
     for (const change of changes) {
       try {
-        this.#parts.onChange(change);
+        this.#options.onChange(change);
       } catch (error) {
-        this.#parts.onNews({ kind: 'stumbled', key: change.key, error });
+        this.#options.onNotification({ kind: 'stumbled', key: change.key, error });
       }
     }
     return changes.length;
   }
 
-  #noteListed(objects: number, found: number, startedMs: number): void {
+  #reportListed(objects: number, found: number, startedMs: number): void {
     const corrections = this.#isListed ? found : 0;
     this.#isListed = true;
-    this.#parts.onSynced();
-    const durationMs = this.#parts.nowMs() - startedMs;
-    this.#parts.onNews({ kind: 'listed', objects, corrections, durationMs });
+    this.#options.onSynced();
+    const durationMs = this.#options.nowMs() - startedMs;
+    this.#options.onNotification({ kind: 'listed', objects, corrections, durationMs });
   }
 
   async #fail(during: 'list' | 'watch', how: WatchEnd): Promise<void> {
-    const { pace, random, pause, onNews } = this.#parts;
+    const { timing, random, pause, onNotification } = this.#options;
     this.#failures += 1;
-    const asked = 'retryAfterMs' in how ? Math.min(how.retryAfterMs ?? 0, pace.retryAfterMsMax) : 0;
-    const retryInMs = Math.max(asked, backOffDelayMs(pace.backOff, this.#failures, random));
-    onNews({ kind: 'failed', during, why: whyOf(how), retryInMs });
+    const retryAfterMs = 'retryAfterMs' in how ? Math.min(how.retryAfterMs ?? 0, timing.retryAfterMsMax) : 0;
+    const retryInMs = Math.max(retryAfterMs, backOffDelayMs(timing.backOff, this.#failures, random));
+    onNotification({ kind: 'failed', during, why: whyOf(how), retryInMs });
     await pause(retryInMs, this.#signal);
   }
 }
@@ -233,7 +229,7 @@ class Follower<T> {
 function whyOf(how: WatchEnd): string {
   switch (how.kind) {
     case 'closed':
-      return 'the watch ended at once';
+      return 'the watch closed immediately';
     case 'unreadable':
       return how.why;
     default:

@@ -1,57 +1,57 @@
 import type { LiveObject } from '../../kube/kube-object.ts';
 
-/** An object as it was last seen, reduced to the part that its reader needs. */
+/** The last seen version of an object, reduced to the fields that its consumer needs. */
 export type Kept<T> = {
-  /** `namespace/name`, or the name alone for cluster-wide objects. */
+  /** `namespace/name`, or only the name for cluster-scoped objects. */
   readonly key: string;
   readonly uid: string;
   readonly resourceVersion: string;
   readonly value: T;
 };
 
-/** What happened to an object. One that was deleted and made anew is `removed` and then `added`. */
+/** A change to an object. An object that was deleted and re-created is reported as `removed` and then `added`. */
 export type Change<T> =
   | { readonly kind: 'added'; readonly key: string; readonly now: Kept<T> }
   | { readonly kind: 'changed'; readonly key: string; readonly now: Kept<T>; readonly old: Kept<T> }
   | { readonly kind: 'removed'; readonly key: string; readonly old: Kept<T> };
 
-/** The key of an object in stores and queues. */
+/** Returns the key of an object in stores and queues. */
 export function keyOf(namespace: string | undefined, name: string): string {
   return namespace === undefined ? name : `${namespace}/${name}`;
 }
 
-/** Objects by key. Each write returns what changed by it; an object that is known already changes nothing. */
+/** Stores objects by key. Each write returns the changes that it caused. Writing a known version causes none. */
 export class ObjectStore<T> {
-  readonly #keep: (object: LiveObject) => T;
-  readonly #kept = new Map<string, Kept<T>>();
+  readonly #transform: (object: LiveObject) => T;
+  readonly #objects = new Map<string, Kept<T>>();
 
-  /** `keep` reduces an object to the part that is worth its memory. */
-  constructor(keep: (object: LiveObject) => T) {
-    this.#keep = keep;
+  /** `transform` reduces an object to the fields that are worth caching. */
+  constructor(transform: (object: LiveObject) => T) {
+    this.#transform = transform;
   }
 
   get(key: string): Kept<T> | undefined {
-    return this.#kept.get(key);
+    return this.#objects.get(key);
   }
 
   values(): Iterable<Kept<T>> {
-    return this.#kept.values();
+    return this.#objects.values();
   }
 
   get size(): number {
-    return this.#kept.size;
+    return this.#objects.size;
   }
 
-  /** The object exists and looks like this. */
+  /** Adds or updates the object. */
   put(object: LiveObject): readonly Change<T>[] {
     const key = keyOfObject(object);
     const { uid, resourceVersion } = object.metadata;
-    const old = this.#kept.get(key);
+    const old = this.#objects.get(key);
     if (old?.uid === uid && old.resourceVersion === resourceVersion) {
       return [];
     }
-    const now: Kept<T> = { key, uid, resourceVersion, value: this.#keep(object) };
-    this.#kept.set(key, now);
+    const now: Kept<T> = { key, uid, resourceVersion, value: this.#transform(object) };
+    this.#objects.set(key, now);
     if (old === undefined) {
       return [{ kind: 'added', key, now }];
     }
@@ -63,21 +63,21 @@ export class ObjectStore<T> {
         ];
   }
 
-  /** The object with this UID is gone; another one of the same name stays. */
+  /** Removes the object with this UID. Another object with the same name is not removed. */
   drop(object: LiveObject): readonly Change<T>[] {
     const key = keyOfObject(object);
-    const old = this.#kept.get(key);
+    const old = this.#objects.get(key);
     return old?.uid === object.metadata.uid ? this.#remove(old) : [];
   }
 
-  /** Only objects with these keys exist. */
+  /** Removes every object whose key is not in `keys`. */
   dropAllBut(keys: ReadonlySet<string>): readonly Change<T>[] {
-    const gone = [...this.#kept.values()].filter(({ key }) => !keys.has(key));
+    const gone = [...this.#objects.values()].filter(({ key }) => !keys.has(key));
     return gone.flatMap((old) => this.#remove(old));
   }
 
   #remove(old: Kept<T>): readonly Change<T>[] {
-    this.#kept.delete(old.key);
+    this.#objects.delete(old.key);
     return [{ kind: 'removed', key: old.key, old }];
   }
 }

@@ -9,42 +9,41 @@ import { type Change, type Kept, keyOf, ObjectStore } from './object-store.ts';
 type ReflectorOptions<T> = {
   readonly reader: ObjectReader;
   readonly type: ResourceType;
-  /** One watch for each of these; unless given, one for all namespaces. */
+  /** Each namespace gets its own watch. By default, one watch covers all namespaces. */
   readonly namespaces?: readonly string[] | undefined;
   readonly labelSelector?: string | undefined;
-  /** Reduces an object to the part that is worth its memory. */
+  /** Reduces an object to the fields that are worth caching. */
   readonly keep: (object: LiveObject) => T;
-  /** Called after the store has changed, in the order of the changes of each namespace. */
+  /** Called after the store has changed. The changes within a namespace are reported in order. */
   readonly onChange: (change: Change<T>) => void;
-  readonly onNews?: (news: FollowNews) => void;
+  readonly onNews?: (notification: FollowNews) => void;
   readonly clock: Clock;
   readonly random: () => number;
-  readonly pace?: FollowPace;
+  readonly timing?: FollowPace;
 };
 
-/** A copy in memory of all objects of one type, as the API server last reported them. */
+/** An in-memory copy of all objects of one type, as the API server last reported them. */
 export type Reflector<T> = {
-  /** Follows until `signal` fires; never rejects. */
+  /** Lists and watches until `signal` fires. Never rejects. */
   run(signal: AbortSignal): Promise<void>;
   get(namespace: string | undefined, name: string): Kept<T> | undefined;
   all(): readonly Kept<T>[];
-  /** Whether everything was listed once. Before that, an object that is not in the store may still exist. */
+  /** Returns whether the initial list is complete. Until then, an object that is not in the store may still exist. */
   isSynced(): boolean;
-  /** Resolves when it is synced or `signal` fires. */
+  /** Resolves when the initial list is complete or `signal` fires. */
   whenSynced(signal: AbortSignal): Promise<void>;
   /**
-   * When the API server last sent anything about this type; the oldest time where there are several namespaces.
-   * Undefined: never.
+   * Returns when the API server last sent anything about this type, or undefined if it never did. With several
+   * namespaces, this is the oldest such time.
    */
-  lastHeardMs(): number | undefined;
+  lastResponseMs(): number | undefined;
 };
 
 /**
- * Watches take 5 to 7.5 minutes (client-go's informers: 5 to 10), and everything is listed every 20 minutes. The API
- * server (1.34) sends a bookmark about once a minute, so after three minutes without one the connection is opened
- * anew.
+ * Watches last 5 to 7.5 minutes (client-go's informers: 5 to 10), and everything is relisted every 20 minutes. The API
+ * server (1.34) sends a bookmark about once a minute, so the watch is reopened after three minutes without one.
  */
-const REFLECTOR_PACE: FollowPace = {
+const DEFAULT_TIMING: FollowPace = {
   pageLimit: 250,
   watchMs: 300_000,
   silenceMsMax: 180_000,
@@ -54,48 +53,48 @@ const REFLECTOR_PACE: FollowPace = {
   retryAfterMsMax: 60_000,
 };
 
-/** A reflector that survives every error and misses no removal; `followScope` explains how. */
+/** Creates a reflector that recovers from every error and misses no deletion. See `listAndWatch`. */
 export function createReflector<T>(options: ReflectorOptions<T>): Reflector<T> {
   const { namespaces } = options;
-  const parts = (namespaces ?? [undefined]).map((namespace) => createPart(options, namespace));
-  const byNamespace = new Map(parts.map((part) => [part.namespace, part]));
-  const partOf = (namespace: string | undefined): Part<T> | undefined =>
+  const partitions = (namespaces ?? [undefined]).map((namespace) => createPartition(options, namespace));
+  const byNamespace = new Map(partitions.map((partition) => [partition.namespace, partition]));
+  const partitionOf = (namespace: string | undefined): Partition<T> | undefined =>
     byNamespace.get(namespaces === undefined ? undefined : namespace);
-  const synced = Promise.all(parts.map((part) => part.synced));
+  const synced = Promise.all(partitions.map((partition) => partition.synced));
   return {
     run: async (signal) => {
-      await Promise.all(parts.map((part) => part.run(signal)));
+      await Promise.all(partitions.map((partition) => partition.run(signal)));
     },
-    get: (namespace, name) => partOf(namespace)?.store.get(keyOf(namespace, name)),
-    all: () => parts.flatMap((part) => [...part.store.values()]),
-    isSynced: () => parts.every((part) => part.isSynced()),
-    whenSynced: (signal) => untilEither(synced, signal),
-    lastHeardMs: () => oldestOf(parts.map((part) => part.lastHeardMs())),
+    get: (namespace, name) => partitionOf(namespace)?.store.get(keyOf(namespace, name)),
+    all: () => partitions.flatMap((partition) => [...partition.store.values()]),
+    isSynced: () => partitions.every((partition) => partition.isSynced()),
+    whenSynced: (signal) => waitUnlessAborted(synced, signal),
+    lastResponseMs: () => oldestOf(partitions.map((partition) => partition.lastResponseMs())),
   };
 }
 
-/** What one list and its watches cover: one namespace, or all. */
-type Part<T> = {
+/** The state of one list and watch loop, which covers one namespace or all of them. */
+type Partition<T> = {
   readonly namespace: string | undefined;
   readonly store: ObjectStore<T>;
   readonly run: (signal: AbortSignal) => Promise<void>;
   readonly synced: Promise<void>;
   readonly isSynced: () => boolean;
-  readonly lastHeardMs: () => number | undefined;
+  readonly lastResponseMs: () => number | undefined;
 };
 
-function createPart<T>(options: ReflectorOptions<T>, namespace: string | undefined): Part<T> {
-  const { clock, pace = REFLECTOR_PACE, onNews = () => {}, labelSelector } = options;
+function createPartition<T>(options: ReflectorOptions<T>, namespace: string | undefined): Partition<T> {
+  const { clock, timing = DEFAULT_TIMING, onNews = () => {}, labelSelector } = options;
   const store = new ObjectStore(options.keep);
   const synced = Promise.withResolvers<void>();
   let isSynced = false;
-  let lastHeardMs: number | undefined;
+  let lastResponseMs: number | undefined;
   return {
     namespace,
     store,
     synced: synced.promise,
     isSynced: () => isSynced,
-    lastHeardMs: () => lastHeardMs,
+    lastResponseMs: () => lastResponseMs,
     run: (signal) =>
       followScope(
         {
@@ -103,11 +102,11 @@ function createPart<T>(options: ReflectorOptions<T>, namespace: string | undefin
           type: options.type,
           scope: { namespace, labelSelector },
           store,
-          pace,
+          timing,
           onChange: options.onChange,
-          onNews,
-          onHeard: () => {
-            lastHeardMs = clock.nowMs();
+          onNotification: onNews,
+          onResponse: () => {
+            lastResponseMs = clock.nowMs();
           },
           onSynced: () => {
             isSynced = true;
@@ -123,11 +122,11 @@ function createPart<T>(options: ReflectorOptions<T>, namespace: string | undefin
 }
 
 function oldestOf(times: readonly (number | undefined)[]): number | undefined {
-  const heard = times.filter((time) => time !== undefined);
-  return heard.length === times.length && heard.length > 0 ? Math.min(...heard) : undefined;
+  const defined = times.filter((time) => time !== undefined);
+  return defined.length === times.length && defined.length > 0 ? Math.min(...defined) : undefined;
 }
 
-async function untilEither(done: Promise<unknown>, signal: AbortSignal): Promise<void> {
+async function waitUnlessAborted(done: Promise<unknown>, signal: AbortSignal): Promise<void> {
   const stopped = Promise.withResolvers<void>();
   const stop = (): void => stopped.resolve();
   signal.addEventListener('abort', stop, { once: true });

@@ -1,14 +1,14 @@
 import { type LeaseElectionOptions, runLeaseElection, type Term } from './lease-election.ts';
 
-/** Work is told to stop when the Lease is lost, and ends once the calls under way have ended. */
-const WORK_ENDS_MS = 15_000;
+/** How long the work may take to stop after the Lease is lost. It stops once its in-flight calls have returned. */
+const STOP_TIMEOUT_MS = 15_000;
 
-/** `stuck`: the work went on after the Lease was lost, and only ending the process stops it. */
+/** `stuck` means that the work continued after the Lease was lost, and only exiting the process stops it. */
 export type LeadingEnd = 'stopped' | 'stuck';
 
 /**
- * Leads, and stands for election again whenever the Lease is lost, for instance when the API server restarts. If the
- * process ended instead, its kubelet would restart it later and later. What `lead` throws is thrown on.
+ * Runs `lead` while this process is the leader, and rejoins the election whenever the Lease is lost, for example when
+ * the API server restarts. Exiting instead would cause a growing restart backoff. Errors from `lead` are rethrown.
  */
 export async function leadWhenElected(
   options: LeaseElectionOptions,
@@ -28,20 +28,20 @@ export async function leadWhenElected(
     if (end === 'stopped') {
       return 'stopped';
     }
-    if (!(await endsInTime(work, options))) {
+    if (!(await stopsInTime(work, options))) {
       return 'stuck';
     }
   }
 }
 
-/** An error now comes from calls that were cut off. */
-async function endsInTime(work: Promise<void>, { pause }: LeaseElectionOptions): Promise<boolean> {
+/** Returns whether the work stops in time. Errors are ignored, because they come from canceled calls. */
+async function stopsInTime(work: Promise<void>, { pause }: LeaseElectionOptions): Promise<boolean> {
   const waiting = new AbortController();
   const ended = work.then(
     () => true,
     () => true,
   );
-  const isOver = await Promise.race([ended, pause(WORK_ENDS_MS, waiting.signal).then(() => false)]);
+  const isOver = await Promise.race([ended, pause(STOP_TIMEOUT_MS, waiting.signal).then(() => false)]);
   waiting.abort();
   return isOver;
 }

@@ -1,20 +1,20 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import { type Attempt, LeaseLock, type LeaseLockOptions } from './lease-lock.ts';
 
-/** The defaults of client-go (0.35), which every Kubernetes component uses, except for the renewals. */
+/** Except for the renew period, the defaults are those of client-go (0.35), which every Kubernetes component uses. */
 type ElectionTimes = {
-  /** Another process may take a Lease that has not changed for so long. */
+  /** Another process may take a Lease that has not changed for this long. */
   readonly leaseDurationMs: number;
   /**
-   * A leader that could not renew for so long stops. Shorter than the Lease, so that it has stopped before another
-   * can lead.
+   * A leader stops if it cannot renew for this long. This is shorter than the lease duration, so that the leader stops
+   * before another process can lead.
    */
   readonly renewDeadlineMs: number;
-  /** Between two attempts after one that failed. */
+  /** The delay after a failed attempt. */
   readonly retryPeriodMs: number;
   /**
-   * Between two renewals. client-go renews in each retry period, which would be most of the requests of a quiet
-   * operator.
+   * The interval between renewals. client-go renews every retry period, which would cause most of an idle operator's
+   * requests.
    */
   readonly renewPeriodMs: number;
 };
@@ -26,7 +26,7 @@ const ELECTION_TIMES: ElectionTimes = {
   renewPeriodMs: 5_000,
 };
 
-/** Changes of the leader, and attempts that failed. */
+/** A notification about a leader change or a failed attempt. */
 export type ElectionNews =
   | { readonly kind: 'leading' }
   | { readonly kind: 'following'; readonly holder: string }
@@ -36,24 +36,27 @@ export type ElectionNews =
 export type LeaseElectionOptions = Omit<LeaseLockOptions, 'durationMs' | 'clock'> & {
   readonly clock: Clock;
   readonly random: () => number;
-  /** Resolves after `ms` of `clock`, or when the signal fires. */
+  /** Resolves after `ms` have passed on `clock`, or when the signal fires. */
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly times?: ElectionTimes;
-  readonly onNews?: (news: ElectionNews) => void;
+  readonly onNews?: (notification: ElectionNews) => void;
 };
 
-/** The time during which this process leads. */
+/** The period during which this process is the leader. */
 export type Term = {
-  /** Fires when the Lease is lost or the process is to stop: all work must stop at once. */
+  /** Fires when the Lease is lost or the process shuts down. All work must then stop immediately. */
   readonly signal: AbortSignal;
 };
 
-/** How an election ended. After `lost` the process must not go on working: another may lead already. */
+/**
+ * How an election ended. After `lost`, the process must stop working, because another process may already be the
+ * leader.
+ */
 export type ElectionEnd = 'stopped' | 'lost';
 
 /**
- * Waits for the Lease, leads, renews, and gives the Lease back when `signal` fires and `lead` has returned. If `lead`
- * returns by itself, the election ends too; what it throws is thrown on.
+ * Acquires the Lease, runs `lead` while renewing the Lease, and releases the Lease once `signal` has fired and `lead`
+ * has returned. The election also ends if `lead` returns on its own. Errors from `lead` are rethrown.
  */
 export async function runLeaseElection(
   options: LeaseElectionOptions,
@@ -65,26 +68,28 @@ export async function runLeaseElection(
   return heldUntilMs === undefined ? 'stopped' : election.lead(lead, heldUntilMs, signal);
 }
 
-/** A candidate waits up to this much longer than the retry period (client-go's `JitterFactor`). */
+/** A candidate adds up to this multiple of the retry period to its wait (client-go's `JitterFactor`). */
 const JITTER = 1.2;
-/** If giving the Lease back takes longer than this, it is left to expire. */
+/** If releasing the Lease takes longer than this, the Lease is left to expire. */
 const RELEASE_MS = 2_000;
 
 class Election {
   readonly #options: LeaseElectionOptions;
   readonly #times: ElectionTimes;
   readonly #lock: LeaseLock;
-  readonly #tell: (news: ElectionNews) => void;
-  #holderTold: string | undefined;
+  readonly #notify: (notification: ElectionNews) => void;
+  #reportedHolder: string | undefined;
 
   constructor(options: LeaseElectionOptions) {
     this.#options = options;
     this.#times = options.times ?? ELECTION_TIMES;
     this.#lock = new LeaseLock({ ...options, durationMs: this.#times.leaseDurationMs });
-    this.#tell = options.onNews ?? (() => {});
+    this.#notify = options.onNews ?? (() => {});
   }
 
-  /** Until when the Lease is certainly ours; undefined when `signal` fired first. */
+  /**
+   * Returns the time until which this process is guaranteed to hold the Lease, or undefined if `signal` fired first.
+   */
   async acquire(signal: AbortSignal): Promise<number | undefined> {
     const { clock, random, pause } = this.#options;
     const { renewDeadlineMs, retryPeriodMs } = this.#times;
@@ -92,10 +97,10 @@ class Election {
       const startedMs = clock.nowMs();
       const attempt = await this.#attempt(renewDeadlineMs / 2, signal);
       if (attempt.kind === 'held') {
-        // Counted from before the request, since others count from after it was carried out.
+        // Counted from before the request, because other candidates count from after it was applied.
         return startedMs + renewDeadlineMs;
       }
-      this.#tellOf(attempt, signal);
+      this.#notifyAttempt(attempt, signal);
       await pause(retryPeriodMs * (1 + JITTER * random()), signal);
     }
     return undefined;
@@ -109,11 +114,11 @@ class Election {
     const over = new AbortController();
     const held = { untilMs: firstHeldUntilMs };
     const termSignal = AbortSignal.any([signal, over.signal]);
-    this.#tell({ kind: 'leading' });
+    this.#notify({ kind: 'leading' });
     const work = (
       signal.aborted ? Promise.resolve() : Promise.resolve({ signal: termSignal }).then(lead)
     ).finally(() => over.abort());
-    // It is awaited below. Until then an error must not count as a rejection that nobody handles.
+    // The work is awaited below. Until then, an error must not count as an unhandled rejection.
     work.catch(() => undefined);
     const end = await this.#renew(held, termSignal);
     if (end === 'lost') {
@@ -137,38 +142,38 @@ class Election {
       const attempt: Attempt =
         leftMs > 0
           ? await this.#attempt(Math.min(leftMs, renewDeadlineMs / 2), signal)
-          : { kind: 'failed', why: 'not renewed in time' };
+          : { kind: 'failed', why: 'the Lease was not renewed before the deadline' };
       if (attempt.kind === 'held') {
         held.untilMs = startedMs + renewDeadlineMs;
         periodMs = renewPeriodMs;
       } else if (signal.aborted) {
         return 'stopped';
       } else if (attempt.kind === 'held-by-another' || clock.nowMs() >= held.untilMs) {
-        this.#tell({ kind: 'lost', why: whyOf(attempt) });
+        this.#notify({ kind: 'lost', why: whyOf(attempt) });
         return 'lost';
       } else {
-        this.#tellOf(attempt, signal);
+        this.#notifyAttempt(attempt, signal);
         periodMs = retryPeriodMs;
       }
     }
   }
 
   /**
-   * An attempt that ends at the deadline even if its request does not. It gets half of the renew deadline (as in
-   * client-go's `NewFromKubeconfig`), so that after one hanging connection there is time for another.
+   * Makes one attempt, which ends at the deadline even if its request hangs. An attempt gets half of the renew deadline
+   * (as in client-go's `NewFromKubeconfig`), so that there is time for another after one hanging connection.
    */
   async #attempt(deadlineMs: number, signal: AbortSignal): Promise<Attempt> {
     const done = new AbortController();
     const bounded = AbortSignal.any([signal, done.signal]);
     const deadline = this.#options.pause(deadlineMs, bounded).then((): Attempt => {
-      return { kind: 'failed', why: 'the API server did not answer before the deadline' };
+      return { kind: 'failed', why: 'the API server did not respond before the deadline' };
     });
     const attempt = await Promise.race([this.#lock.hold(bounded), deadline]);
     done.abort();
     return attempt;
   }
 
-  /** Waits for the work to end while nobody else can lead, then gives the Lease back. */
+  /** Waits for the work to stop for as long as no other process can become the leader, and then releases the Lease. */
   async #finish(work: Promise<void>, held: { readonly untilMs: number }): Promise<ElectionEnd> {
     const { clock, pause } = this.#options;
     const waiting = new AbortController();
@@ -190,14 +195,14 @@ class Election {
     return 'stopped';
   }
 
-  #tellOf(attempt: Exclude<Attempt, { kind: 'held' }>, signal: AbortSignal): void {
+  #notifyAttempt(attempt: Exclude<Attempt, { kind: 'held' }>, signal: AbortSignal): void {
     if (attempt.kind === 'failed') {
       if (!signal.aborted) {
-        this.#tell({ kind: 'attempt-failed', why: attempt.why });
+        this.#notify({ kind: 'attempt-failed', why: attempt.why });
       }
-    } else if (attempt.holder !== this.#holderTold) {
-      this.#holderTold = attempt.holder;
-      this.#tell({ kind: 'following', holder: attempt.holder });
+    } else if (attempt.holder !== this.#reportedHolder) {
+      this.#reportedHolder = attempt.holder;
+      this.#notify({ kind: 'following', holder: attempt.holder });
     }
   }
 }

@@ -9,13 +9,13 @@ export type LeaseLockOptions = {
   readonly leases: RecordKeeper;
   readonly namespace: string;
   readonly name: string;
-  /** Different for every process, including an earlier process of the same Pod. */
+  /** Must be unique to each process, even among successive processes in the same Pod. */
   readonly identity: string;
   readonly durationMs: number;
   readonly clock: Clock;
 };
 
-/** How an attempt to take or to renew the Lease went. */
+/** The result of an attempt to acquire or renew the Lease. */
 export type Attempt =
   | { readonly kind: 'held' }
   | { readonly kind: 'held-by-another'; readonly holder: string }
@@ -23,9 +23,10 @@ export type Attempt =
   | { readonly kind: 'failed'; readonly why: string };
 
 /**
- * One Lease as a lock, by the rules of client-go (0.35, leaderelection.go `tryAcquireOrRenew`). Another holder's
- * Lease may be taken once it has not changed for its duration, counted by our own clock from when *we saw* it change.
- * Writes carry the version that was read, so that only one of several writers succeeds.
+ * Uses one Lease as a lock, following the rules of client-go (0.35, leaderelection.go `tryAcquireOrRenew`). A Lease of
+ * another holder may be taken once it has not changed for its duration. That time is measured on the local clock, from
+ * when this process last saw a change. Writes include the resourceVersion that was read, so that only one of several
+ * writers succeeds.
  */
 export class LeaseLock {
   readonly #options: LeaseLockOptions;
@@ -35,34 +36,41 @@ export class LeaseLock {
     this.#options = options;
   }
 
-  /** The holder as last seen; undefined before anything was seen, empty if there is none. */
+  /** Returns the last seen holder. It is empty if the Lease has no holder, and undefined if no Lease has been seen. */
   holder(): string | undefined {
     return this.#seen?.record.holder;
   }
 
-  /** Takes the Lease if it is free or has expired; renews it if it is ours. */
+  /** Acquires the Lease if it is free or has expired, or renews it if this process holds it. */
   async hold(signal: AbortSignal): Promise<Attempt> {
-    if (this.#isOurs() && this.#isFresh() && (await this.#write(this.#ours(), signal)).kind === 'held') {
+    if (
+      this.#isHolder() &&
+      this.#isFresh() &&
+      (await this.#write(this.#ownRecord(), signal)).kind === 'held'
+    ) {
       return { kind: 'held' };
     }
-    const failure = await this.#look(signal);
+    const failure = await this.#refresh(signal);
     if (failure !== undefined) {
       return failure;
     }
     const holder = this.holder() ?? '';
-    return holder !== '' && !this.#isOurs() && this.#isFresh()
+    return holder !== '' && !this.#isHolder() && this.#isFresh()
       ? { kind: 'held-by-another', holder }
-      : this.#write(this.#ours(), signal);
+      : this.#write(this.#ownRecord(), signal);
   }
 
-  /** Gives the Lease back so that others need not wait. Does nothing if it is no longer ours or cannot be read. */
+  /**
+   * Releases the Lease so that other candidates need not wait. Does nothing if the Lease has another holder or cannot
+   * be read.
+   */
   async release(signal: AbortSignal): Promise<void> {
-    if ((await this.#look(signal)) === undefined && this.#isOurs()) {
-      await this.#write({ ...this.#ours(), holder: '', durationSeconds: 1 }, signal);
+    if ((await this.#refresh(signal)) === undefined && this.#isHolder()) {
+      await this.#write({ ...this.#ownRecord(), holder: '', durationSeconds: 1 }, signal);
     }
   }
 
-  #isOurs(): boolean {
+  #isHolder(): boolean {
     return this.#seen?.record.holder === this.#options.identity;
   }
 
@@ -73,11 +81,11 @@ export class LeaseLock {
     );
   }
 
-  #ours(): LeaseRecord {
+  #ownRecord(): LeaseRecord {
     const { identity, durationMs, clock } = this.#options;
     const now = microTime(clock.timestamp());
     const last = this.#seen?.record;
-    const isOurs = this.#isOurs();
+    const isOurs = this.#isHolder();
     return {
       holder: identity,
       durationSeconds: durationMs / 1_000,
@@ -87,15 +95,15 @@ export class LeaseLock {
     };
   }
 
-  /** Reads the Lease; returns why that failed, or undefined. */
-  async #look(signal: AbortSignal): Promise<Attempt | undefined> {
+  /** Reads the Lease. Returns the failure, or undefined on success. */
+  async #refresh(signal: AbortSignal): Promise<Attempt | undefined> {
     const { leases, namespace, name } = this.#options;
     const read = await leases.read(LEASE, { namespace, name }, signal);
     if (read.kind === 'not-found') {
       this.#seen = undefined;
       return undefined;
     }
-    return read.kind === 'done' ? this.#see(read.value) : { kind: 'failed', why: failureText(read) };
+    return read.kind === 'done' ? this.#observe(read.value) : { kind: 'failed', why: failureText(read) };
   }
 
   async #write(record: LeaseRecord, signal: AbortSignal): Promise<Attempt> {
@@ -109,16 +117,17 @@ export class LeaseLock {
     if (written.kind !== 'done') {
       return { kind: 'failed', why: failureText(written) };
     }
-    return this.#see(written.value) ?? { kind: 'held' };
+    return this.#observe(written.value) ?? { kind: 'held' };
   }
 
   /**
-   * Any change of the record starts the wait anew, whatever times are in it; reading the same record again does not.
+   * Records the Lease. Any change to its record restarts the wait, regardless of the timestamps in it. Reading the same
+   * record again does not.
    */
-  #see(lease: LiveObject): Attempt | undefined {
+  #observe(lease: LiveObject): Attempt | undefined {
     const record = readLease(lease);
     if (record === undefined) {
-      return { kind: 'failed', why: `the Lease ${this.#options.name} cannot be read` };
+      return { kind: 'failed', why: `the Lease ${this.#options.name} has an invalid spec` };
     }
     const last = this.#seen;
     const isSame = last !== undefined && JSON.stringify(last.record) === JSON.stringify(record);

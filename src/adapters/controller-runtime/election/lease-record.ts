@@ -1,18 +1,18 @@
 import * as v from 'valibot';
 import type { KubeObject, LiveObject } from '../../kube/kube-object.ts';
 
-/** What a Lease says of who leads. Its times are for people; no rule compares them with a clock. */
+/** The leader information in a Lease. Its timestamps are informational, and are never compared with a clock. */
 export type LeaseRecord = {
   /** Empty when released. */
   readonly holder: string;
-  /** How long others wait after the last change that they saw. */
+  /** How long other candidates wait after the last change that they saw. */
   readonly durationSeconds: number;
   readonly acquireTime: string;
   readonly renewTime: string;
   readonly transitions: number;
 };
 
-/** Reads a Lease; undefined if its fields are not those of a Lease. */
+/** Parses a Lease. Returns undefined if its spec is invalid. */
 export function readLease(lease: LiveObject): LeaseRecord | undefined {
   const parsed = v.safeParse(specSchema, lease['spec'] ?? {});
   if (!parsed.success) {
@@ -28,7 +28,10 @@ export function readLease(lease: LiveObject): LeaseRecord | undefined {
   };
 }
 
-/** The Lease with this record. Other fields of `previous` stay, and its version is a precondition of the write. */
+/**
+ * Builds the Lease with this record. Other fields of `previous` are preserved, and its resourceVersion is a
+ * precondition of the write.
+ */
 export function writeLease(
   name: { readonly namespace: string; readonly name: string },
   record: LeaseRecord,
@@ -49,7 +52,7 @@ export function writeLease(
   };
 }
 
-/** The API server reads MicroTime with exactly six digits after the point (meta/v1 RFC3339Micro). */
+/** Formats a MicroTime, for which the API server requires exactly six fractional digits (meta/v1 RFC3339Micro). */
 export function microTime(timestamp: string): string {
   return timestamp.replace(/\.(\d{3})Z$/, '.$1000Z');
 }

@@ -12,36 +12,36 @@ export type EventSubject = {
   readonly uid: string;
 };
 
-/** What happened, in words for people. */
+/** The human-readable content of an Event. */
 export type EventNote = {
   readonly type: 'Normal' | 'Warning';
   /** One word, such as `ScalingHeld`. */
   readonly reason: string;
-  /** A sentence: what was seen and what is done about it. */
+  /** A sentence that says what happened and what is being done about it. */
   readonly message: string;
 };
 
-/** How often it happened, and when; times in RFC 3339. */
+/** How often and when the Event occurred. Times are in RFC 3339 format. */
 type EventCount = { readonly count: number; readonly first: string; readonly last: string };
 
-/** The program that reports the Event, and which process of it. */
+/** The component that reports the Event, and its process. */
 export type EventSource = { readonly component: string; readonly instance: string };
 
-/** The core/v1 Event. It is in the subject's namespace, or in `default` if the subject has none. */
+/** Builds a core/v1 Event in the subject's namespace, or in `default` if the subject has none. */
 export function writeEvent(
   name: string,
   subject: EventSubject,
-  note: EventNote,
+  details: EventNote,
   { count, first, last }: EventCount,
   source: EventSource,
 ): KubeObject {
   return {
     metadata: { name, namespace: eventNamespace(subject) },
     involvedObject: subject,
-    type: note.type,
-    reason: note.reason,
-    message: note.message.slice(0, MESSAGE_CHARS_MAX),
-    // `kubectl describe` shows the old field, and dashboards select by the new ones.
+    type: details.type,
+    reason: details.reason,
+    message: details.message.slice(0, MESSAGE_CHARS_MAX),
+    // `kubectl describe` shows the legacy field, and dashboards filter by the new fields.
     source: { component: source.component },
     reportingComponent: source.component,
     reportingInstance: source.instance.slice(0, INSTANCE_CHARS_MAX),
@@ -51,18 +51,17 @@ export function writeEvent(
   };
 }
 
-/** The namespace of this subject's Events. */
 function eventNamespace(subject: EventSubject): string {
   return subject.namespace ?? 'default';
 }
 
-/** A unique name: the subject's, followed by `suffix`. */
+/** Returns a unique Event name: the subject's name followed by `suffix`. */
 export function eventName(subject: EventSubject, suffix: string): string {
   return `${subject.name.slice(0, NAME_CHARS_MAX)}.${suffix}`;
 }
 
-/** Limits of events.k8s.io/v1, through which the same Events can be read. */
+/** The limits of events.k8s.io/v1, through which the same Events can be read. */
 const MESSAGE_CHARS_MAX = 1_024;
 const INSTANCE_CHARS_MAX = 128;
-/** A name has up to 253 characters; the rest is for the suffix. */
+/** A name can have 253 characters. The remainder is reserved for the suffix. */
 const NAME_CHARS_MAX = 230;

@@ -18,41 +18,41 @@ type EventRecorderOptions = {
   readonly source: EventSource;
   readonly clock: Clock;
   readonly random: () => number;
-  readonly onNews?: (news: RecorderNews) => void;
+  readonly onNews?: (notification: RecorderNews) => void;
   readonly rules?: RecorderRules;
 };
 
-/** What became of Events, for metrics. */
+/** A notification about the outcome of an Event, for metrics. */
 export type RecorderNews =
   | { readonly kind: 'written' }
-  /** Counted but not written now: there were too many about this object, or too many are waiting. */
+  /** The Event was counted but not written, because its object is rate-limited or the queue is full. */
   | { readonly kind: 'withheld'; readonly why: 'too-many' | 'no-room' }
   | { readonly kind: 'lost'; readonly why: string };
 
 export type RecorderRules = {
-  /** The same Event within this time is counted, not written again. */
+  /** A repetition within this time increments the count of the existing Event instead of creating a new Event. */
   readonly windowMs: number;
-  /** Limits the writes about one object. */
+  /** The rate limit for each object. */
   readonly bucket: BucketRule;
-  /** Events that wait to be written. */
+  /** The maximum number of Events that wait to be written. */
   readonly pendingMax: number;
-  /** Events remembered for counting. */
+  /** The maximum number of Events that are cached to count repetitions. */
   readonly tallyMax: number;
   readonly backOff: BackOffRule;
 };
 
 /** Writes Events in the background. An Event that cannot be written never fails its caller. */
 export type EventRecorder = {
-  /** Never throws, and returns at once. */
-  record(subject: EventSubject, note: EventNote): void;
-  /** Writes what was recorded until `signal` fires, and what is still waiting then for one second more. */
+  /** Queues an Event and returns immediately. Never throws. */
+  record(subject: EventSubject, details: EventNote): void;
+  /** Writes queued Events until `signal` fires, and then flushes the queue for up to one more second. */
   run(signal: AbortSignal): Promise<void>;
 };
 
 /**
- * client-go counts repetitions over 10 minutes, and allows an object 25 Events and then one every 5 minutes. Our
- * Events tell each step of a growing cluster, so a few more are allowed. There is room for everything that a thousand
- * clusters report when they are created at once: some 6,000 Events of half a kilobyte.
+ * client-go counts repetitions over 10 minutes, and allows each object a burst of 25 Events and then one every 5
+ * minutes. quorate reports each step of a scale-up, so it allows a few more. The queue holds everything that a thousand
+ * clusters report when they are created at once: about 6,000 Events of half a kilobyte.
  */
 export const RECORDER_RULES: RecorderRules = {
   windowMs: 600_000,
@@ -62,15 +62,15 @@ export const RECORDER_RULES: RecorderRules = {
   backOff: { baseMs: 500, capMs: 10_000 },
 };
 
-/** After this many attempts an Event is given up; if it happens again, it is tried again. */
+/** An Event is dropped after this many attempts. If it occurs again, it is retried. */
 const ATTEMPTS_MAX = 4;
-/** For Events that are still waiting when the process is told to stop. */
-const LAST_WORDS_MS = 1_000;
+/** How long queued Events are still written after shutdown begins. */
+const FLUSH_TIMEOUT_MS = 1_000;
 
-/** One Event about one object, and how often it happened. */
+/** One Event about one object, and how often it occurred. */
 type Tally = {
   readonly subject: EventSubject;
-  readonly note: EventNote;
+  readonly details: EventNote;
   readonly name: string;
   readonly first: string;
   last: string;
@@ -79,7 +79,7 @@ type Tally = {
   isWritten: boolean;
 };
 
-/** A recorder; nothing is written before `run`. */
+/** Creates a recorder. Nothing is written until `run` is called. */
 export function createEventRecorder(options: EventRecorderOptions): EventRecorder {
   return new TallyingRecorder(options);
 }
@@ -87,7 +87,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
 class TallyingRecorder implements EventRecorder {
   readonly #options: EventRecorderOptions;
   readonly #rules: RecorderRules;
-  /** The least recently used first. */
+  /** Ordered from least to most recently used. */
   readonly #tallies = new Map<string, Tally>();
   readonly #buckets = new Map<string, Bucket>();
   readonly #pending = new Set<Tally>();
@@ -98,18 +98,18 @@ class TallyingRecorder implements EventRecorder {
     this.#rules = options.rules ?? RECORDER_RULES;
   }
 
-  record(subject: EventSubject, note: EventNote): void {
-    const tally = this.#count(subject, note);
+  record(subject: EventSubject, details: EventNote): void {
+    const tally = this.#count(subject, details);
     if (this.#pending.has(tally)) {
       return;
     }
     if (this.#pending.size >= this.#rules.pendingMax) {
-      this.#tell({ kind: 'withheld', why: 'no-room' });
+      this.#notify({ kind: 'withheld', why: 'no-room' });
       return;
     }
     const bucket = takeToken(this.#rules.bucket, this.#buckets.get(subject.uid), this.#options.clock.nowMs());
     if (bucket === undefined) {
-      this.#tell({ kind: 'withheld', why: 'too-many' });
+      this.#notify({ kind: 'withheld', why: 'too-many' });
       return;
     }
     putLast(this.#buckets, subject.uid, bucket, this.#rules.tallyMax);
@@ -121,7 +121,7 @@ class TallyingRecorder implements EventRecorder {
     const end = new AbortController();
     const onAbort = (): void => {
       this.#wake();
-      setTimeout(() => end.abort(), LAST_WORDS_MS).unref();
+      setTimeout(() => end.abort(), FLUSH_TIMEOUT_MS).unref();
     };
     signal.addEventListener('abort', onAbort, { once: true });
     if (signal.aborted) {
@@ -138,9 +138,9 @@ class TallyingRecorder implements EventRecorder {
     }
   }
 
-  #count(subject: EventSubject, note: EventNote): Tally {
+  #count(subject: EventSubject, details: EventNote): Tally {
     const { clock, random } = this.#options;
-    const key = JSON.stringify([subject.uid, note.type, note.reason, note.message]);
+    const key = JSON.stringify([subject.uid, details.type, details.reason, details.message]);
     const last = clock.timestamp();
     const lastAtMs = clock.nowMs();
     const known = this.#tallies.get(key);
@@ -150,7 +150,7 @@ class TallyingRecorder implements EventRecorder {
       ? known
       : {
           subject,
-          note,
+          details,
           name: eventName(subject, suffix),
           first: last,
           last,
@@ -168,24 +168,24 @@ class TallyingRecorder implements EventRecorder {
   async #write(tally: Tally, signal: AbortSignal): Promise<void> {
     const { random } = this.#options;
     for (let attempt = 1; !signal.aborted; attempt++) {
-      const why = await this.#attempt(tally, signal);
-      if (why === undefined) {
-        this.#tell({ kind: 'written' });
+      const failure = await this.#attempt(tally, signal);
+      if (failure === undefined) {
+        this.#notify({ kind: 'written' });
         return;
       }
-      if (why.isFinal || attempt === ATTEMPTS_MAX) {
-        this.#tell({ kind: 'lost', why: why.text });
+      if (failure.isFinal || attempt === ATTEMPTS_MAX) {
+        this.#notify({ kind: 'lost', why: failure.text });
         return;
       }
       await pause(backOffDelayMs(this.#rules.backOff, attempt, random), signal);
     }
   }
 
-  /** Undefined when it is written. */
+  /** Makes one attempt to write the Event. Returns undefined on success. */
   async #attempt(tally: Tally, signal: AbortSignal): Promise<WriteFailure | undefined> {
     const { events, source } = this.#options;
-    const event = writeEvent(tally.name, tally.subject, tally.note, tally, source);
-    // An Event lives for an hour. Updating one that has expired creates it again (`AllowCreateOnUpdate`).
+    const event = writeEvent(tally.name, tally.subject, tally.details, tally, source);
+    // An Event expires after an hour. Updating an expired Event re-creates it (`AllowCreateOnUpdate`).
     const written = tally.isWritten
       ? await events.update(EVENT, event, signal)
       : await events.create(EVENT, event, signal);
@@ -194,7 +194,7 @@ class TallyingRecorder implements EventRecorder {
         tally.isWritten = true;
         return undefined;
       case 'conflict':
-        // An earlier attempt was carried out although no answer came back.
+        // An earlier attempt succeeded, although its response was lost.
         tally.isWritten = true;
         return { isFinal: false, text: failureText(written) };
       case 'unknown':
@@ -215,14 +215,14 @@ class TallyingRecorder implements EventRecorder {
     this.#wake = () => {};
   }
 
-  #tell(news: RecorderNews): void {
-    this.#options.onNews?.(news);
+  #notify(notification: RecorderNews): void {
+    this.#options.onNews?.(notification);
   }
 }
 
 type WriteFailure = { readonly isFinal: boolean; readonly text: string };
 
-/** Puts the entry last, and removes the first ones if there are too many. */
+/** Moves the entry to the end of the map, and evicts the oldest entries if there are too many. */
 function putLast<T>(map: Map<string, T>, key: string, value: T, sizeMax: number): void {
   map.delete(key);
   map.set(key, value);

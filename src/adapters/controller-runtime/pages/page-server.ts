@@ -1,47 +1,54 @@
-/** Small pages over HTTP, such as `/healthz`, `/readyz` and `/metrics`. */
+/** Serves simple HTTP endpoints, such as `/healthz`, `/readyz` and `/metrics`. */
 import type { RequestListener, Server } from 'node:http';
 import { createBoundedServer, type Patience } from '../../../runtime/bounded-server.ts';
 import { type ListenAddress, listenAt } from '../../../runtime/listen-address.ts';
 
 export type Page = { readonly status: number; readonly body: string; readonly contentType: string };
 
-/** The page of each path. One that throws answers 500 with the reason. */
+/** The handler for each path. If a handler throws, the response is a 500 with the error message. */
 export type Pages = Readonly<Record<string, () => Promise<Page>>>;
 
 /** Probes and Prometheus need one connection each. */
-const ROOM = { connections: 64, perAddress: 32 } as const;
+const CONNECTION_LIMITS = { connections: 64, perAddress: 32 } as const;
 
-/** Serves `pages` at `address` until the server is closed; rejects when the address is in use. */
-export async function servePages(pages: Pages, address: ListenAddress, patience?: Patience): Promise<Server> {
+/** Serves `endpoints` at `address` until the server is closed. Rejects if the address is in use. */
+export async function servePages(
+  endpoints: Pages,
+  address: ListenAddress,
+  timeouts?: Patience,
+): Promise<Server> {
   const listener: RequestListener = (request, response) => {
     request.resume();
     const path = URL.parse(request.url ?? '/', 'http://operator')?.pathname ?? '/';
-    void pageAt(pages, request.method ?? 'GET', path).then((page) => {
-      response.writeHead(page.status, { 'content-type': page.contentType, 'cache-control': 'no-store' });
-      response.end(page.body);
+    void handleRequest(endpoints, request.method ?? 'GET', path).then((endpoint) => {
+      response.writeHead(endpoint.status, {
+        'content-type': endpoint.contentType,
+        'cache-control': 'no-store',
+      });
+      response.end(endpoint.body);
     });
   };
-  const server = createBoundedServer(ROOM, listener, patience);
+  const server = createBoundedServer(CONNECTION_LIMITS, listener, timeouts);
   await listenAt(server, address);
   return server;
 }
 
-async function pageAt(pages: Pages, method: string, path: string): Promise<Page> {
-  const page = Object.hasOwn(pages, path) ? pages[path] : undefined;
-  if (page === undefined) {
-    return plain(404, `no such page: ${path}; there are ${Object.keys(pages).join(', ')}\n`);
+async function handleRequest(endpoints: Pages, method: string, path: string): Promise<Page> {
+  const endpoint = Object.hasOwn(endpoints, path) ? endpoints[path] : undefined;
+  if (endpoint === undefined) {
+    return plain(404, `not found: ${path}; available endpoints: ${Object.keys(endpoints).join(', ')}\n`);
   }
   if (method !== 'GET' && method !== 'HEAD') {
-    return plain(405, 'GET only\n');
+    return plain(405, 'method not allowed; use GET\n');
   }
   try {
-    return await page();
+    return await endpoint();
   } catch (error) {
     return plain(500, `${error instanceof Error ? error.message : String(error)}\n`);
   }
 }
 
-/** A page of plain text. */
+/** Builds a plain text response. */
 export function plain(status: number, body: string): Page {
   return { status, body, contentType: 'text/plain; charset=utf-8' };
 }

@@ -1,19 +1,19 @@
 import { type BackOffRule, backOffDelayMs } from '../../../runtime/back-off.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 
-/** What came of working on a key. */
+/** The result of processing a key. */
 export type WorkResult =
   /** Nothing more to do until the key is added again. */
   | { readonly kind: 'done' }
-  /** Worked on again after this time, if it is not added sooner. */
+  /** Process the key again after this time, unless it is added sooner. */
   | { readonly kind: 'again'; readonly afterMs: number }
-  /** It failed, with a known cause. It is tried again, after a longer wait for each failure in a row. */
+  /** The work failed with a known cause. It is retried with a backoff that grows with each consecutive failure. */
   | { readonly kind: 'failed'; readonly why: string };
 
-/** What happens in the queue, for metrics and logs. */
+/** A notification from the queue, for metrics and logs. */
 export type QueueNews =
   | { readonly kind: 'started'; readonly key: string; readonly waitedMs: number }
-  /** `retryInMs` after a failure; `error` is what was thrown, or why it failed. */
+  /** After a failure, `retryInMs` is set, and `error` is the thrown value or the cause. */
   | {
       readonly kind: 'finished';
       readonly key: string;
@@ -22,66 +22,63 @@ export type QueueNews =
       readonly error?: unknown;
       readonly retryInMs?: number;
     }
-  /** It takes too long. It was told to stop, and its worker goes on with other keys. */
+  /** The work timed out and was canceled. Its worker continues with other keys. */
   | { readonly kind: 'overdue'; readonly key: string }
-  /** There is no room for another key. */
+  /** The key was dropped because the queue is full. */
   | { readonly kind: 'dropped'; readonly key: string };
 
 export type WorkQueueOptions = {
-  /**
-   * Never called for a key that is still being worked on. `signal` fires when the queue closes or the work takes too
-   * long.
-   */
+  /** Never called concurrently for the same key. `signal` fires when the queue closes or the work times out. */
   readonly work: (key: string, signal: AbortSignal) => Promise<WorkResult>;
-  /** Keys worked on at once. */
+  /** The number of keys that are processed concurrently. */
   readonly workers: number;
   readonly clock: Clock;
   readonly random: () => number;
-  readonly onNews?: (news: QueueNews) => void;
+  readonly onNews?: (notification: QueueNews) => void;
   readonly backOff?: BackOffRule;
-  /** After this time the work is told to stop, and its worker takes other keys. */
+  /** After this time, the work is canceled and its worker takes other keys. */
   readonly workMsMax?: number;
-  /** Keys that wait, for a worker or for their time. */
+  /** The maximum number of keys that wait for a worker or for a delay. */
   readonly keysMax?: number;
 };
 
 export type WorkQueue = {
   /**
-   * Adds a key to be worked on as soon as a worker is free. A key that is waiting already is not added twice. False:
-   * no room.
+   * Adds a key to be processed as soon as a worker is free. A waiting key is not added twice. Returns false if the
+   * queue is full or closed.
    */
   add(key: string): boolean;
-  /** The same after some time. The earliest time counts, and work that begins before it replaces it. */
+  /** Adds a key after a delay. The earliest requested time wins, and processing the key sooner cancels the delay. */
   addAfter(key: string, afterMs: number): boolean;
-  /** Keys that wait for a worker. */
+  /** Returns the number of keys that wait for a worker. */
   depth(): number;
-  /** Works until `signal` fires and the work under way has ended. */
+  /** Processes keys until `signal` fires and all work in progress has finished. */
   run(signal: AbortSignal): Promise<void>;
 };
 
-/** The first retry comes almost at once; a cluster that keeps failing is tried every half minute. */
+/** The first retry is almost immediate. A cluster that keeps failing is retried every 30 seconds. */
 const BACK_OFF: BackOffRule = { baseMs: 200, capMs: 30_000 };
-/** Work on a key makes a few calls of up to 15 s each and normally takes a fraction of a second. */
+/** Processing a key takes a few calls of up to 15 s each, and normally finishes in a fraction of a second. */
 const WORK_MS_MAX = 120_000;
-/** Many times the clusters that one operator serves: a guard against bugs. */
+/** A guard against bugs: far more than the number of clusters that one operator manages. */
 const KEYS_MAX = 20_000;
-/** setTimeout fires at once for longer delays (2^31 ms). */
+/** Delays are capped because setTimeout fires immediately for delays of 2^31 ms or more. */
 const DELAY_MS_MAX = 86_400_000;
 
-/** Keys to be worked on, each by one worker at a time. */
+/** Creates a queue in which each key is processed by only one worker at a time. */
 export function createWorkQueue(options: WorkQueueOptions): WorkQueue {
   return new KeyedQueue(options);
 }
 
 class KeyedQueue implements WorkQueue {
   readonly #options: WorkQueueOptions;
-  readonly #onNews: (news: QueueNews) => void;
-  /** Keys that wait for a worker, in the order of arrival, and since when. */
+  readonly #notify: (notification: QueueNews) => void;
+  /** The keys that wait for a worker, in order of arrival, with their arrival times. */
   readonly #ready = new Map<string, number>();
   readonly #delayed = new Map<string, Delay>();
   readonly #active = new Map<string, Run>();
   readonly #drained = Promise.withResolvers<void>();
-  /** Failures in a row. */
+  /** The number of consecutive failures for each key. */
   readonly #failures = new Map<string, number>();
   readonly #closing = new AbortController();
   #isRunning = false;
@@ -89,7 +86,7 @@ class KeyedQueue implements WorkQueue {
 
   constructor(options: WorkQueueOptions) {
     this.#options = options;
-    this.#onNews = options.onNews ?? (() => {});
+    this.#notify = options.onNews ?? (() => {});
   }
 
   add(key: string): boolean {
@@ -103,7 +100,7 @@ class KeyedQueue implements WorkQueue {
       return true;
     }
     if (!this.#ready.has(key)) {
-      if (!this.#hasRoom(key)) {
+      if (!this.#hasCapacity(key)) {
         return false;
       }
       this.#ready.set(key, this.#options.clock.nowMs());
@@ -123,7 +120,7 @@ class KeyedQueue implements WorkQueue {
       return true;
     }
     this.#cancelDelay(key);
-    if (!this.#hasRoom(key)) {
+    if (!this.#hasCapacity(key)) {
       return false;
     }
     const timer = setTimeout(() => this.add(key), Math.min(afterMs, DELAY_MS_MAX));
@@ -154,15 +151,15 @@ class KeyedQueue implements WorkQueue {
     }
     this.#ready.clear();
     this.#closing.abort();
-    this.#noteDrained();
+    this.#checkDrained();
   }
 
-  #hasRoom(key: string): boolean {
-    const hasRoom = this.#ready.size + this.#delayed.size < (this.#options.keysMax ?? KEYS_MAX);
-    if (!hasRoom) {
-      this.#onNews({ kind: 'dropped', key });
+  #hasCapacity(key: string): boolean {
+    const hasCapacity = this.#ready.size + this.#delayed.size < (this.#options.keysMax ?? KEYS_MAX);
+    if (!hasCapacity) {
+      this.#notify({ kind: 'dropped', key });
     }
-    return hasRoom;
+    return hasCapacity;
   }
 
   #cancelDelay(key: string): void {
@@ -187,11 +184,11 @@ class KeyedQueue implements WorkQueue {
     const overdue = new AbortController();
     this.#active.set(key, run);
     this.#busyWorkers += 1;
-    this.#onNews({ kind: 'started', key, waitedMs: startedMs - sinceMs });
+    this.#notify({ kind: 'started', key, waitedMs: startedMs - sinceMs });
     const timer = setTimeout(() => {
       run.isOverdue = true;
       this.#busyWorkers -= 1;
-      this.#onNews({ kind: 'overdue', key });
+      this.#notify({ kind: 'overdue', key });
       overdue.abort();
       this.#dispatch();
     }, workMsMax).unref();
@@ -199,16 +196,16 @@ class KeyedQueue implements WorkQueue {
     clearTimeout(timer);
     this.#busyWorkers -= run.isOverdue ? 0 : 1;
     this.#active.delete(key);
-    this.#noteDrained();
+    this.#checkDrained();
     const durationMs = clock.nowMs() - startedMs;
-    this.#onNews({ kind: 'finished', key, durationMs, ...this.#takeResult(key, result) });
+    this.#notify({ kind: 'finished', key, durationMs, ...this.#takeResult(key, result) });
     if (run.isDirty) {
       this.add(key);
     }
     this.#dispatch();
   }
 
-  #noteDrained(): void {
+  #checkDrained(): void {
     if (this.#closing.signal.aborted && this.#active.size === 0) {
       this.#drained.resolve();
     }
@@ -222,7 +219,7 @@ class KeyedQueue implements WorkQueue {
     }
   }
 
-  #takeResult(key: string, result: WorkResult | Thrown): FinishedNews {
+  #takeResult(key: string, result: WorkResult | Thrown): FinishedFields {
     if (result.kind === 'done' || result.kind === 'again') {
       this.#failures.delete(key);
       if (result.kind === 'again') {
@@ -242,4 +239,4 @@ type Delay = { readonly dueMs: number; readonly timer: NodeJS.Timeout };
 /** One run of the work for one key. */
 type Run = { isDirty: boolean; isOverdue: boolean };
 type Thrown = { readonly kind: 'thrown'; readonly error: unknown };
-type FinishedNews = Pick<Extract<QueueNews, { kind: 'finished' }>, 'result' | 'error' | 'retryInMs'>;
+type FinishedFields = Pick<Extract<QueueNews, { kind: 'finished' }>, 'result' | 'error' | 'retryInMs'>;

@@ -20,7 +20,7 @@ import {
   type Visit,
 } from '../../../support/scripted-api-server.ts';
 
-/** Patient in everything, and quick to retry. */
+/** Long timeouts and quick retries. */
 export const TEST_PACE: FollowPace = {
   pageLimit: 8,
   watchMs: 60_000,
@@ -31,37 +31,37 @@ export const TEST_PACE: FollowPace = {
   retryAfterMsMax: 5,
 };
 
-/** A reflector of ConfigMaps at work against a scripted server, and what it told. */
+/** A running ConfigMap reflector, the scripted server that it talks to, and what the reflector reported. */
 export type FollowedServer = {
   readonly server: ScriptedApiServer;
   readonly reflector: Reflector<string>;
-  /** Such as `added ns/a 1`; taken away by the asking. */
-  readonly told: () => readonly string[];
-  readonly news: readonly FollowNews[];
+  /** Returns and clears the reported changes, such as `added ns/a 1`. */
+  readonly changes: () => readonly string[];
+  readonly notifications: readonly FollowNews[];
   readonly stop: AbortController;
   readonly ended: Promise<void>;
-  /** Answers the list that comes next, and opens the watch after it. */
+  /** Responds to the next list request, and opens the watch that follows it. */
   readonly listed: (items: readonly KubeObject[], resourceVersion: number) => Promise<Visit>;
-  /** The watch that comes next, opened. */
+  /** Opens and returns the next watch. */
   readonly watched: () => Promise<Visit>;
-  /** Waits until the reflector was told this version. */
+  /** Waits until the reflector has cached this version. */
   readonly seen: (name: string, resourceVersion: number | undefined) => Promise<void>;
 };
 
 export type FollowedOptions = {
-  readonly pace?: Partial<FollowPace>;
+  readonly timing?: Partial<FollowPace>;
   readonly namespaces?: readonly string[];
   readonly labelSelector?: string;
   readonly onChange?: (change: Change<string>) => void;
 };
 
-/** Starts both; they end with the test. */
+/** Starts the server and the reflector. Both stop when the test ends. */
 export async function followServer(t: TestContext, options: FollowedOptions = {}): Promise<FollowedServer> {
   const server = await serveScriptedApi(t);
   const transport = createHttpTransport(server.credentials);
-  const told: string[] = [];
-  const news: FollowNews[] = [];
-  let onTold: () => void = () => {};
+  const changes: string[] = [];
+  const notifications: FollowNews[] = [];
+  let onReported: () => void = () => {};
   const reflector = createReflector<string>({
     reader: createHttpObjectApi({ transport, fieldManager: 'quorate' }),
     type: { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps' },
@@ -69,14 +69,14 @@ export async function followServer(t: TestContext, options: FollowedOptions = {}
     labelSelector: options.labelSelector,
     keep: (object) => object.metadata.resourceVersion,
     onChange: (change) => {
-      told.push(textOf(change));
-      onTold();
+      changes.push(textOf(change));
+      onReported();
       options.onChange?.(change);
     },
-    onNews: (each) => news.push(each),
+    onNews: (each) => notifications.push(each),
     clock: systemClock,
     random: () => 0.5,
-    pace: { ...TEST_PACE, ...options.pace },
+    timing: { ...TEST_PACE, ...options.timing },
   });
   const stop = new AbortController();
   const ended = reflector.run(stop.signal);
@@ -87,29 +87,29 @@ export async function followServer(t: TestContext, options: FollowedOptions = {}
   });
   const watched = async (): Promise<Visit> => {
     const visit = await server.next();
-    assert.equal(visit.query.get('watch'), 'true', `a watch, not ${visit.path}?${visit.query}`);
+    assert.equal(visit.query.get('watch'), 'true', `expected a watch, but got ${visit.path}?${visit.query}`);
     visit.beginWatch();
     return visit;
   };
   return {
     server,
     reflector,
-    told: () => told.splice(0),
-    news,
+    changes: () => changes.splice(0),
+    notifications,
     stop,
     ended,
     watched,
     listed: async (items, resourceVersion) => {
       const visit = await server.next();
-      assert.equal(visit.query.get('watch'), null, `a list, not ${visit.path}?${visit.query}`);
+      assert.equal(visit.query.get('watch'), null, `expected a list, but got ${visit.path}?${visit.query}`);
       visit.answer(200, aPage(items, resourceVersion));
       return watched();
     },
     seen: async (name, resourceVersion) => {
-      const wanted = resourceVersion === undefined ? undefined : String(resourceVersion);
-      while (reflector.get('ns', name)?.value !== wanted) {
+      const expected = resourceVersion === undefined ? undefined : String(resourceVersion);
+      while (reflector.get('ns', name)?.value !== expected) {
         await new Promise<void>((resolve) => {
-          onTold = resolve;
+          onReported = resolve;
         });
       }
     },

@@ -17,8 +17,8 @@ function live(name: string, resourceVersion: number, uid?: string): LiveObject {
 
 const versionOf = (object: LiveObject): string => object.metadata.resourceVersion;
 
-/** A change in a few words, such as `changed ns/a 1→2`. */
-function told(change: Change<string>): string {
+/** Summarizes a change, such as `changed ns/a 1→2`. */
+function summaryOf(change: Change<string>): string {
   switch (change.kind) {
     case 'added':
       return `added ${change.key} ${change.now.value}`;
@@ -30,15 +30,15 @@ function told(change: Change<string>): string {
 }
 
 describe('ObjectStore', () => {
-  it('tells what is new, what changed, and what is gone with how it last was', () => {
+  it('reports additions, changes, and removals with the last known state', () => {
     const store = new ObjectStore(versionOf);
-    assert.deepEqual(store.put(live('a', 1)).map(told), ['added ns/a 1']);
-    assert.deepEqual(store.put(live('a', 2)).map(told), ['changed ns/a 1→2']);
-    assert.deepEqual(store.drop(live('a', 3)).map(told), ['removed ns/a 2']);
+    assert.deepEqual(store.put(live('a', 1)).map(summaryOf), ['added ns/a 1']);
+    assert.deepEqual(store.put(live('a', 2)).map(summaryOf), ['changed ns/a 1→2']);
+    assert.deepEqual(store.drop(live('a', 3)).map(summaryOf), ['removed ns/a 2']);
     assert.equal(store.get('ns/a'), undefined);
   });
 
-  it('tells nothing of what is known already', () => {
+  it('reports nothing for a state that it already has', () => {
     const store = new ObjectStore(versionOf);
     store.put(live('a', 1));
     assert.deepEqual(store.put(live('a', 1)), []);
@@ -46,22 +46,22 @@ describe('ObjectStore', () => {
     assert.deepEqual(store.drop(live('b', 1)), []);
   });
 
-  it('tells of an object made anew under its old name that the old one is gone', () => {
+  it('reports a re-created object as removed and then added', () => {
     const store = new ObjectStore(versionOf);
     store.put(live('a', 1, 'old'));
-    assert.deepEqual(store.put(live('a', 5, 'new')).map(told), ['removed ns/a 1', 'added ns/a 5']);
-    assert.deepEqual(store.drop(live('a', 6, 'old')), [], 'the removal of the old one comes too late');
+    assert.deepEqual(store.put(live('a', 5, 'new')).map(summaryOf), ['removed ns/a 1', 'added ns/a 5']);
+    assert.deepEqual(store.drop(live('a', 6, 'old')), [], 'a late deletion of the old object is ignored');
     assert.equal(store.get('ns/a')?.uid, 'new');
   });
 
-  it('keeps no more of an object than it is told to', () => {
+  it('caches only what the transform returns', () => {
     const store = new ObjectStore((object) => object.metadata.labels ?? {});
     store.put(live('a', 1));
-    const kept = { key: 'ns/a', uid: 'uid-a', resourceVersion: '1', value: {} };
-    assert.deepEqual([...store.values()], [kept]);
+    const cached = { key: 'ns/a', uid: 'uid-a', resourceVersion: '1', value: {} };
+    assert.deepEqual([...store.values()], [cached]);
   });
 
-  it('keeps what it had of an object that cannot be kept', () => {
+  it('keeps the previous version if the transform throws', () => {
     const store = new ObjectStore((object) => {
       assert.notEqual(versionOf(object), '2');
       return versionOf(object);
@@ -71,7 +71,7 @@ describe('ObjectStore', () => {
     assert.equal(store.get('ns/a')?.value, '1');
   });
 
-  it('ends as the server has it, and its changes add up to that', () => {
+  it('matches the server after any lists, and so do its reported changes', () => {
     const object = fc.record({
       name: fc.constantFrom('a', 'b', 'c'),
       uid: fc.constantFrom('u', 'v'),

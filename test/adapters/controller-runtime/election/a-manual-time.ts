@@ -1,15 +1,15 @@
 import { setImmediate as settled } from 'node:timers/promises';
 import { type Clock, systemClock } from '../../../../src/runtime/clock.ts';
 
-/** A clock with pauses that end only when it is moved. */
+/** A clock whose pauses end only when the test advances it. */
 export type ManualTime = Clock & {
-  /** Moves on, stopping at every pause that ends on the way, and lets everybody act. */
+  /** Advances the clock. It stops at the end of each pause on the way, and lets pending callbacks run. */
   readonly advance: (ms: number) => Promise<void>;
 };
 
 type Pause = { readonly dueMs: number; readonly end: () => void };
 
-/** A time that stands at `startMs`. */
+/** Creates a clock that starts at `startMs`. */
 export function aManualTime(startMs = 1_000_000): ManualTime {
   let nowMs = startMs;
   const pauses = new Set<Pause>();

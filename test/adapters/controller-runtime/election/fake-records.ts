@@ -2,24 +2,24 @@ import { isLiveObject, type KubeObject, type LiveObject } from '../../../../src/
 import type { RecordKeeper } from '../../../../src/adapters/kube/object-api.ts';
 import type { Failure, Outcome } from '../../../../src/adapters/kube/outcome.ts';
 
-/** How a fake answers. */
+/** How the fake responds. */
 export type FakeMode =
-  | 'well'
+  | 'healthy'
   /** Every call hangs until its signal fires. */
-  | 'silent'
-  /** Every call fails with this, and nothing is done. */
+  | 'hanging'
+  /** Every call fails with this failure, and nothing is applied. */
   | Failure
-  /** It is done, and no answer comes. */
-  | 'done-unheard'
-  | 'done-unheard-once';
+  /** The call is applied, but its response is lost. */
+  | 'lost-response'
+  | 'lost-response-once';
 
-/** Records in memory, by name, as the API server keeps them; see the contract in `kube-client.test.ts`. */
+/** An in-memory `RecordClient` that behaves like the API server. `kube-client.test.ts` runs the same contract. */
 export type FakeRecords = RecordKeeper & {
   mode: FakeMode;
   /** Every call, such as `update ns/name`. */
   readonly calls: string[];
   readonly get: (name: string) => LiveObject | undefined;
-  /** As `kubectl delete` and `kubectl edit` do it. */
+  /** Replaces or deletes an object directly, like `kubectl edit` or `kubectl delete`. */
   readonly put: (name: string, object: LiveObject | undefined) => void;
 };
 
@@ -44,17 +44,17 @@ export function fakeRecords(): FakeRecords {
   ): Promise<Outcome<LiveObject>> => {
     fake.calls.push(`${what} ${name}`);
     const { mode } = fake;
-    if (mode === 'well') {
+    if (mode === 'healthy') {
       return act();
     }
-    if (mode === 'done-unheard-once') {
-      fake.mode = 'well';
+    if (mode === 'lost-response-once') {
+      fake.mode = 'healthy';
     }
-    if (mode === 'done-unheard' || mode === 'done-unheard-once') {
+    if (mode === 'lost-response' || mode === 'lost-response-once') {
       act();
       return { kind: 'unknown', why: 'connection reset' };
     }
-    if (mode === 'silent') {
+    if (mode === 'hanging') {
       await new Promise<void>((resolve) => {
         signal.addEventListener('abort', () => resolve(), { once: true });
       });
@@ -63,7 +63,7 @@ export function fakeRecords(): FakeRecords {
     return mode;
   };
   const fake: FakeRecords = {
-    mode: 'well',
+    mode: 'healthy',
     calls: [],
     get: (name) => objects.get(name),
     put: (name, object) => {
@@ -91,7 +91,7 @@ export function fakeRecords(): FakeRecords {
       return call('update', name, signal, () => {
         const current = objects.get(name);
         if (current === undefined) {
-          // Leases and Events may be created by writing them (registry strategies, `AllowCreateOnUpdate`).
+          // An update can create a Lease or an Event (registry strategies, `AllowCreateOnUpdate`).
           return resourceVersion === undefined ? store(name, object, `uid-${version + 1}`) : notFound(name);
         }
         return resourceVersion !== undefined && resourceVersion !== current.metadata.resourceVersion

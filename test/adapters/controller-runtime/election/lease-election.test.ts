@@ -1,84 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import {
-  type ElectionEnd,
-  type ElectionNews,
-  runLeaseElection,
-  type Term,
-} from '../../../../src/adapters/controller-runtime/election/lease-election.ts';
 import { readLease } from '../../../../src/adapters/controller-runtime/election/lease-record.ts';
 import { aManualTime, type ManualTime } from './a-manual-time.ts';
+import { aCandidate, NAME } from './candidate-fixture.ts';
 import { type FakeMode, type FakeRecords, fakeRecords } from './fake-records.ts';
-
-const NAME = 'quorate-operator';
-
-/** A process that runs for leader. */
-type Candidate = {
-  readonly news: ElectionNews[];
-  readonly term: () => Term | undefined;
-  readonly stop: AbortController;
-  /** Ends the work of a leader by itself. */
-  readonly endWork: (error?: Error) => void;
-  readonly end: Promise<ElectionEnd>;
-  readonly ended: () => ElectionEnd | undefined;
-};
-
-type CandidateOptions = {
-  readonly random?: number;
-  /** Whether the work ends when its signal fires, as it should. */
-  readonly isObedient?: boolean;
-};
-
-function aCandidate(
-  t: TestContext,
-  identity: string,
-  leases: FakeRecords,
-  time: ManualTime,
-  options: CandidateOptions = {},
-): Candidate {
-  const news: ElectionNews[] = [];
-  const stop = new AbortController();
-  const work = Promise.withResolvers<void>();
-  let term: Term | undefined;
-  let ended: ElectionEnd | undefined;
-  const { random = 0, isObedient = true } = options;
-  const end = runLeaseElection(
-    {
-      leases,
-      namespace: 'system',
-      name: NAME,
-      identity,
-      clock: time,
-      random: () => random,
-      pause: time.pause,
-      onNews: (each) => news.push(each),
-    },
-    (begun) => {
-      term = begun;
-      if (isObedient) {
-        begun.signal.addEventListener('abort', () => work.resolve());
-      }
-      return work.promise;
-    },
-    stop.signal,
-  ).then((how) => {
-    ended = how;
-    return how;
-  });
-  end.catch(() => {});
-  t.after(() => {
-    work.resolve();
-    stop.abort();
-  });
-  return {
-    news,
-    stop,
-    end,
-    term: () => term,
-    ended: () => ended,
-    endWork: (error) => (error === undefined ? work.resolve() : work.reject(error)),
-  };
-}
 
 function recordOf(leases: FakeRecords) {
   const lease = leases.get(NAME);
@@ -86,65 +11,65 @@ function recordOf(leases: FakeRecords) {
 }
 
 describe('a lease election', () => {
-  it('makes the first one leader, who renews every five seconds', async (t) => {
+  it('elects the first candidate, which renews every five seconds', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time);
     await time.advance(0);
-    assert.deepEqual(a.news, [{ kind: 'leading' }]);
+    assert.deepEqual(a.notifications, [{ kind: 'leading' }]);
     assert.equal(a.term()?.signal.aborted, false);
     const first = recordOf(leases);
     assert.partialDeepStrictEqual(first, { holder: 'a', durationSeconds: 15, transitions: 0 });
     assert.match(first?.renewTime ?? '', /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/);
     leases.calls.length = 0;
     await time.advance(10_000);
-    assert.deepEqual(leases.calls, Array(2).fill(`update ${NAME}`), 'no reads while all is well');
+    assert.deepEqual(leases.calls, Array(2).fill(`update ${NAME}`), 'no reads while renewals succeed');
     assert.equal(recordOf(leases)?.acquireTime, first?.acquireTime);
   });
 
-  it('keeps the others waiting while the leader renews', async (t) => {
+  it('keeps other candidates waiting while the leader renews', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time);
     await time.advance(0);
     const b = aCandidate(t, 'b', leases, time);
     await time.advance(120_000);
     assert.equal(b.term(), undefined);
-    assert.deepEqual(b.news, [{ kind: 'following', holder: 'a' }]);
+    assert.deepEqual(b.notifications, [{ kind: 'following', holder: 'a' }]);
     assert.equal(a.term()?.signal.aborted, false);
   });
 
-  it('hands over at once when the leader stops: work first, then the Lease', async (t) => {
+  it('releases the Lease as soon as the work has stopped at shutdown', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time, { isObedient: false });
     await time.advance(0);
     const b = aCandidate(t, 'b', leases, time);
     await time.advance(0);
     a.stop.abort();
-    assert.equal(a.term()?.signal.aborted, true, 'the work is told at once');
+    assert.equal(a.term()?.signal.aborted, true, 'the work is canceled immediately');
     await time.advance(1);
-    assert.equal(recordOf(leases)?.holder, 'a', 'it is not over yet');
+    assert.equal(recordOf(leases)?.holder, 'a', 'the work has not stopped yet');
     a.endWork();
     await time.advance(0);
     assert.equal(await a.end, 'stopped');
     assert.partialDeepStrictEqual(recordOf(leases), { holder: '', durationSeconds: 1 });
     await time.advance(2_000);
-    assert.deepEqual(b.news.at(-1), { kind: 'leading' });
+    assert.deepEqual(b.notifications.at(-1), { kind: 'leading' });
     assert.equal(recordOf(leases)?.transitions, 1);
   });
 
-  it('does not hand over while the work goes on in spite of being told', async (t) => {
+  it('does not release the Lease while the work ignores its signal', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time, { isObedient: false });
     await time.advance(0);
     a.stop.abort();
     await time.advance(10_000);
     assert.equal(a.ended(), 'stopped');
-    assert.equal(recordOf(leases)?.holder, 'a', 'the Lease runs out by itself');
+    assert.equal(recordOf(leases)?.holder, 'a', 'the Lease is left to expire');
   });
 
-  it('hands over a dead leader’s Lease when it has not changed for its duration by our own clock', async (t) => {
+  it('takes over a dead leader’s Lease once it has been unchanged for its duration on the local clock', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
-    await aliveOnce(t, leases, time);
-    // However wrong the dead one's clock was, its times mean nothing.
+    await leaveDeadLeader(t, leases, time);
+    // The dead leader's timestamps are ignored, even if its clock was wrong.
     const lease = leases.get(NAME);
     assert.ok(lease !== undefined);
     const spec = { ...Object(lease['spec']), renewTime: '2099-01-01T00:00:00.000000Z' };
@@ -156,7 +81,7 @@ describe('a lease election', () => {
     assert.equal(b.term()?.signal.aborted, false);
   });
 
-  it('ends when the work ends by itself, and hands on what it throws', async (t) => {
+  it('ends when the work fails, and rethrows the error', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time);
     await time.advance(0);
@@ -165,7 +90,7 @@ describe('a lease election', () => {
     assert.equal(recordOf(leases)?.holder, '');
   });
 
-  it('does not begin when it was told to stop before', async (t) => {
+  it('does not start the work if it was already stopped', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time);
     a.stop.abort();
@@ -175,45 +100,47 @@ describe('a lease election', () => {
   });
 });
 
-describe('a leader in trouble', () => {
-  it('stops working ten seconds after its last renewal when nobody answers, before others may lead', async (t) => {
+describe('a leader with API server problems', () => {
+  it('stops ten seconds after its last renewal if the API server does not respond, before another can lead', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time);
     await time.advance(1_999);
-    leases.mode = 'silent';
+    leases.mode = 'hanging';
     await time.advance(8_000);
     assert.equal(a.term()?.signal.aborted, false);
     await time.advance(1);
     assert.equal(a.term()?.signal.aborted, true);
     assert.equal(await a.end, 'lost');
-    assert.equal(a.news.at(-1)?.kind, 'lost');
+    assert.equal(a.notifications.at(-1)?.kind, 'lost');
   });
 
-  it('goes on when the API server comes back in time', async (t) => {
+  it('keeps leading if the API server recovers in time', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time);
     await time.advance(0);
     leases.mode = { kind: 'unknown', why: 'connection refused' };
     await time.advance(7_900);
-    leases.mode = 'well';
+    leases.mode = 'healthy';
     await time.advance(60_000);
     assert.equal(a.term()?.signal.aborted, false);
-    assert.ok(a.news.some((each) => each.kind === 'attempt-failed' && each.why === 'connection refused'));
+    assert.ok(
+      a.notifications.some((each) => each.kind === 'attempt-failed' && each.why === 'connection refused'),
+    );
   });
 
-  it('goes on when its write was done and no answer came', async (t) => {
+  it('keeps leading if its write was applied but the response was lost', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time);
     await time.advance(0);
-    leases.mode = 'done-unheard';
+    leases.mode = 'lost-response';
     await time.advance(3_000);
-    leases.mode = 'well';
+    leases.mode = 'healthy';
     await time.advance(30_000);
     assert.equal(a.term()?.signal.aborted, false);
     assert.equal(recordOf(leases)?.transitions, 0);
   });
 
-  it('stops at once when it sees that another leads', async (t) => {
+  it('stops immediately when it sees another holder', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time);
     await time.advance(0);
@@ -226,7 +153,7 @@ describe('a leader in trouble', () => {
     assert.equal(recordOf(leases)?.holder, 'b');
   });
 
-  it('keeps a Lease that somebody edited or deleted meanwhile', async (t) => {
+  it('keeps holding a Lease that was edited or deleted externally', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time);
     await time.advance(0);
@@ -254,11 +181,14 @@ describe('two candidates', () => {
     for (let seed = 1; seed <= 20; seed++) {
       terms += await contend(t, generator(seed));
     }
-    assert.ok(terms > 20, 'leaders lost the Lease and others took it');
+    assert.ok(terms > 20, 'leadership changed during the test');
   });
 });
 
-/** Two candidates under a random API server; how many elections ended. Fails if both ever lead. */
+/**
+ * Runs two candidates against a randomly failing API server, and returns how many elections ended. Fails if both lead
+ * at once.
+ */
 async function contend(t: TestContext, random: () => number): Promise<number> {
   const [leases, time] = [fakeRecords(), aManualTime()];
   const candidates = [aCandidate(t, 'a', leases, time), aCandidate(t, 'b', leases, time, { random: 0.9 })];
@@ -280,27 +210,27 @@ async function contend(t: TestContext, random: () => number): Promise<number> {
 
 function aMode(dice: number): FakeMode {
   if (dice < 0.6) {
-    return 'well';
+    return 'healthy';
   }
   if (dice < 0.75) {
-    return 'silent';
+    return 'hanging';
   }
-  return dice < 0.9 ? 'done-unheard' : { kind: 'unknown', why: 'connection refused' };
+  return dice < 0.9 ? 'lost-response' : { kind: 'unknown', why: 'connection refused' };
 }
 
-/** A process that took the Lease and died. */
-async function aliveOnce(t: TestContext, leases: FakeRecords, time: ManualTime): Promise<void> {
+/** Simulates a process that acquired the Lease and then died. */
+async function leaveDeadLeader(t: TestContext, leases: FakeRecords, time: ManualTime): Promise<void> {
   const dead = aCandidate(t, 'dead', leases, time);
   await time.advance(0);
   leases.mode = { kind: 'unknown', why: 'dead' };
   dead.stop.abort();
   await time.advance(0);
   assert.equal(await dead.end, 'stopped');
-  leases.mode = 'well';
+  leases.mode = 'healthy';
   assert.equal(recordOf(leases)?.holder, 'dead');
 }
 
-/** mulberry32: a small generator of numbers in [0, 1) that the seed determines. */
+/** A small seeded generator of numbers in [0, 1) (mulberry32). */
 function generator(seed: number): () => number {
   let state = seed;
   return () => {

@@ -3,23 +3,23 @@ import { it, type TestContext } from 'node:test';
 import type { RecordKeeper } from '../../../../src/adapters/kube/object-api.ts';
 import { LEASE } from '../../../../src/adapters/kube/resource-type.ts';
 
-/** A keeper of Leases, and a namespace in which nobody else keeps any. */
+/** A client for Leases, and a namespace that contains no other Leases. */
 export type KeeperUnderTest = { readonly records: RecordKeeper; readonly namespace: string };
 
-/** What a leader election relies on, asked of the real API server and of the fake that stands in for it. */
+/** Defines the tests for what leader election relies on. Both the real API server and the fake must pass them. */
 export function itKeepsRecords(open: (t: TestContext) => Promise<KeeperUnderTest>): void {
   const lease = (namespace: string, holder: string, metadata: object = {}) => ({
     metadata: { name: 'a', namespace, ...metadata },
     spec: { holderIdentity: holder, leaseDurationSeconds: 15, renewTime: '2025-01-01T00:00:00.000000Z' },
   });
 
-  it('says that a record is not there', async (t) => {
+  it('returns not-found for a missing record', async (t) => {
     const { records, namespace } = await open(t);
     const read = await records.read(LEASE, { namespace, name: 'a' }, t.signal);
     assert.equal(read.kind, 'not-found');
   });
 
-  it('makes nothing anew of a version that is gone', async (t) => {
+  it('does not re-create a deleted record from an update with a resourceVersion', async (t) => {
     const { records, namespace } = await open(t);
     const gone = { uid: 'c5f2a3f6-0000-4000-8000-000000000000', resourceVersion: '1' };
     const updated = await records.update(LEASE, lease(namespace, 'x', gone), t.signal);
@@ -28,7 +28,7 @@ export function itKeepsRecords(open: (t: TestContext) => Promise<KeeperUnderTest
     assert.equal(read.kind, 'not-found');
   });
 
-  it('makes anew what is gone where no version is meant', async (t) => {
+  it('creates a missing record from an update without a resourceVersion', async (t) => {
     const { records, namespace } = await open(t);
     const updated = await records.update(LEASE, lease(namespace, 'x'), t.signal);
     assert.equal(updated.kind, 'done');
@@ -45,7 +45,7 @@ export function itKeepsRecords(open: (t: TestContext) => Promise<KeeperUnderTest
     assert.deepEqual(read.kind === 'done' && read.value['spec'], created.value['spec']);
   });
 
-  it('replaces a record only if it is still the one that was read', async (t) => {
+  it('replaces a record only at its current resourceVersion', async (t) => {
     const { records, namespace } = await open(t);
     const created = await records.create(LEASE, lease(namespace, 'x'), t.signal);
     assert.ok(created.kind === 'done');

@@ -24,22 +24,22 @@ const SUBJECT: EventSubject = {
 };
 const HELD: EventNote = { type: 'Warning', reason: 'ScalingHeld', message: 'main-1 is unhealthy' };
 
-type Bench = {
+type Fixture = {
   readonly recorder: EventRecorder;
   readonly events: FakeRecords;
   readonly clock: ManualClock;
-  readonly news: readonly RecorderNews[];
+  readonly notifications: readonly RecorderNews[];
   readonly stop: AbortController;
   readonly ended: Promise<void>;
-  /** The Events as they are now. */
+  /** Returns the stored Events. */
   readonly written: () => readonly { readonly reason: unknown; readonly count: unknown }[];
-  /** Waits until so many writes came to an end, well or not. */
+  /** Waits until `count` writes have finished, successfully or not. */
   readonly ends: (count: number) => Promise<void>;
 };
 
-function aBench(t: TestContext, rules: Partial<RecorderRules> = {}): Bench {
+function aFixture(t: TestContext, rules: Partial<RecorderRules> = {}): Fixture {
   const [events, clock, stop] = [fakeRecords(), aManualClock(), new AbortController()];
-  const news: RecorderNews[] = [];
+  const notifications: RecorderNews[] = [];
   let draws = 0;
   const recorder = createEventRecorder({
     events,
@@ -49,13 +49,13 @@ function aBench(t: TestContext, rules: Partial<RecorderRules> = {}): Bench {
       draws += 1;
       return draws / 1_000;
     },
-    onNews: (each) => news.push(each),
+    onNews: (each) => notifications.push(each),
     rules: { ...RECORDER_RULES, backOff: { baseMs: 1, capMs: 2 }, ...rules },
   });
   const ended = recorder.run(stop.signal);
   t.after(async () => {
     stop.abort();
-    events.mode = 'well';
+    events.mode = 'healthy';
     await ended;
   });
   const names = (): string[] => [...new Set(events.calls.map((call) => call.split(' ')[1] ?? ''))];
@@ -63,7 +63,7 @@ function aBench(t: TestContext, rules: Partial<RecorderRules> = {}): Bench {
     recorder,
     events,
     clock,
-    news,
+    notifications,
     stop,
     ended,
     written: () =>
@@ -72,18 +72,18 @@ function aBench(t: TestContext, rules: Partial<RecorderRules> = {}): Bench {
         return event === undefined ? [] : [{ reason: event['reason'], count: event['count'] }];
       }),
     ends: async (count) => {
-      while (news.filter((each) => each.kind !== 'withheld').length < count) {
+      while (notifications.filter((each) => each.kind !== 'withheld').length < count) {
         await settled();
       }
     },
   };
 }
 
-const note = (reason: string): EventNote => ({ type: 'Normal', reason, message: 'so it is' });
+const eventOf = (reason: string): EventNote => ({ type: 'Normal', reason, message: 'something happened' });
 
 describe('the event recorder', () => {
-  it('writes what kubectl describe shows of an object', async (t) => {
-    const { recorder, events, ends, clock } = aBench(t);
+  it('writes the fields that kubectl describe shows', async (t) => {
+    const { recorder, events, ends, clock } = aFixture(t);
     recorder.record(SUBJECT, HELD);
     await ends(1);
     const name = events.calls[0]?.split(' ')[1] ?? '';
@@ -102,8 +102,8 @@ describe('the event recorder', () => {
     });
   });
 
-  it('counts a repetition in the same Event while it is young', async (t) => {
-    const { recorder, events, ends, clock, written } = aBench(t);
+  it('counts a repetition within the window in the same Event', async (t) => {
+    const { recorder, events, ends, clock, written } = aFixture(t);
     recorder.record(SUBJECT, HELD);
     await ends(1);
     clock.advance(500_000);
@@ -115,7 +115,7 @@ describe('the event recorder', () => {
 
     clock.advance(600_000);
     recorder.record(SUBJECT, HELD);
-    recorder.record(SUBJECT, note('Scaled'));
+    recorder.record(SUBJECT, eventOf('Scaled'));
     recorder.record({ ...SUBJECT, uid: 'another' }, HELD);
     await ends(5);
     assert.deepEqual(
@@ -124,8 +124,8 @@ describe('the event recorder', () => {
     );
   });
 
-  it('writes once for many that come before it gets to it', async (t) => {
-    const { recorder, events, ends, written } = aBench(t);
+  it('coalesces queued repetitions into one write', async (t) => {
+    const { recorder, events, ends, written } = aFixture(t);
     for (let time = 0; time < 50; time++) {
       recorder.record(SUBJECT, HELD);
     }
@@ -134,8 +134,8 @@ describe('the event recorder', () => {
     assert.equal(events.calls.length, 1);
   });
 
-  it('cuts what Kubernetes would refuse as too long', async (t) => {
-    const { recorder, events, ends } = aBench(t);
+  it('truncates names and messages that Kubernetes would reject as too long', async (t) => {
+    const { recorder, events, ends } = aFixture(t);
     recorder.record({ ...SUBJECT, name: 'n'.repeat(253) }, { ...HELD, message: 'm'.repeat(5_000) });
     await ends(1);
     const name = events.calls[0]?.split(' ')[1] ?? '';
@@ -143,47 +143,47 @@ describe('the event recorder', () => {
     assert.equal(String(events.get(name)?.['message']).length, 1_024);
   });
 
-  it('puts Events of what is cluster-wide into the namespace default', async (t) => {
-    const { recorder, events, ends } = aBench(t);
+  it('writes Events about cluster-scoped objects to the default namespace', async (t) => {
+    const { recorder, events, ends } = aFixture(t);
     recorder.record({ ...SUBJECT, namespace: undefined }, HELD);
     await ends(1);
     assert.equal(events.get(events.calls[0]?.split(' ')[1] ?? '')?.metadata.namespace, 'default');
   });
 });
 
-describe('the event recorder in trouble', () => {
-  it('lets one object flood nobody, and still counts', async (t) => {
-    const { recorder, events, ends, clock, news, written } = aBench(t, {
+describe('event recorder limits and failures', () => {
+  it('rate-limits each object, and still counts the skipped Events', async (t) => {
+    const { recorder, events, ends, clock, notifications, written } = aFixture(t, {
       bucket: { tokens: 3, refillMs: 1_000 },
     });
     for (const reason of ['A', 'B', 'C', 'D', 'D']) {
-      recorder.record(SUBJECT, note(reason));
+      recorder.record(SUBJECT, eventOf(reason));
     }
     recorder.record({ ...SUBJECT, uid: 'another' }, HELD);
     await ends(4);
     assert.equal(events.calls.length, 4);
     assert.deepEqual(
-      news.filter((each) => each.kind === 'withheld'),
+      notifications.filter((each) => each.kind === 'withheld'),
       Array(2).fill({ kind: 'withheld', why: 'too-many' }),
     );
     clock.advance(1_000);
-    recorder.record(SUBJECT, note('D'));
+    recorder.record(SUBJECT, eventOf('D'));
     await ends(5);
     assert.deepEqual(written().at(-1), { reason: 'D', count: 3 });
   });
 
-  it('has room for so many and no more', (t) => {
-    const { recorder, news } = aBench(t, { pendingMax: 2 });
+  it('limits the number of queued Events', (t) => {
+    const { recorder, notifications } = aFixture(t, { pendingMax: 2 });
     for (const reason of ['A', 'B', 'C']) {
-      recorder.record(SUBJECT, note(reason));
+      recorder.record(SUBJECT, eventOf(reason));
     }
-    assert.deepEqual(news, [{ kind: 'withheld', why: 'no-room' }]);
+    assert.deepEqual(notifications, [{ kind: 'withheld', why: 'no-room' }]);
   });
 
-  it('remembers so many and no more', async (t) => {
-    const { recorder, ends, written } = aBench(t, { tallyMax: 2 });
+  it('limits the number of cached Events', async (t) => {
+    const { recorder, ends, written } = aFixture(t, { tallyMax: 2 });
     for (const reason of ['A', 'B', 'C', 'A']) {
-      recorder.record(SUBJECT, note(reason));
+      recorder.record(SUBJECT, eventOf(reason));
       await settled();
     }
     await ends(4);
@@ -193,9 +193,9 @@ describe('the event recorder in trouble', () => {
     );
   });
 
-  it('tries again when nobody answers, and finds out that it was written', async (t) => {
-    const { recorder, events, ends, written } = aBench(t);
-    events.mode = 'done-unheard-once';
+  it('retries after a lost response, without creating a duplicate', async (t) => {
+    const { recorder, events, ends, written } = aFixture(t);
+    events.mode = 'lost-response-once';
     recorder.record(SUBJECT, HELD);
     await ends(1);
     assert.deepEqual(
@@ -205,28 +205,28 @@ describe('the event recorder in trouble', () => {
     assert.deepEqual(written(), [{ reason: 'ScalingHeld', count: 1 }]);
   });
 
-  it('gives up one Event after a few attempts, or at once when it is refused, and goes on', async (t) => {
-    const { recorder, events, ends, news, written } = aBench(t);
+  it('drops an Event after a few attempts, or immediately if it is rejected, and continues', async (t) => {
+    const { recorder, events, ends, notifications, written } = aFixture(t);
     events.mode = { kind: 'unknown', why: 'connection refused' };
-    recorder.record(SUBJECT, note('A'));
+    recorder.record(SUBJECT, eventOf('A'));
     await ends(1);
     assert.equal(events.calls.length, 4);
     events.mode = { kind: 'refused', status: 403, reason: 'Forbidden', message: 'being terminated' };
-    recorder.record(SUBJECT, note('B'));
+    recorder.record(SUBJECT, eventOf('B'));
     await ends(2);
     assert.equal(events.calls.length, 5);
-    assert.deepEqual(news, [
+    assert.deepEqual(notifications, [
       { kind: 'lost', why: 'connection refused' },
       { kind: 'lost', why: 'being terminated (403 Forbidden)' },
     ]);
-    events.mode = 'well';
-    recorder.record(SUBJECT, note('A'));
+    events.mode = 'healthy';
+    recorder.record(SUBJECT, eventOf('A'));
     await ends(3);
     assert.deepEqual(written(), [{ reason: 'A', count: 2 }]);
   });
 
-  it('writes anew an Event that lived its hour', async (t) => {
-    const { recorder, events, ends, written } = aBench(t);
+  it('re-creates an Event that has expired', async (t) => {
+    const { recorder, events, ends, written } = aFixture(t);
     recorder.record(SUBJECT, HELD);
     await ends(1);
     events.put(events.calls[0]?.split(' ')[1] ?? '', undefined);
@@ -235,18 +235,18 @@ describe('the event recorder in trouble', () => {
     assert.deepEqual(written(), [{ reason: 'ScalingHeld', count: 2 }]);
   });
 
-  it('writes its last words when it is told to stop, for a second', async (t) => {
-    const { recorder, events, stop, ended, written } = aBench(t);
+  it('flushes queued Events for up to a second at shutdown', async (t) => {
+    const { recorder, events, stop, ended, written } = aFixture(t);
     recorder.record(SUBJECT, HELD);
     stop.abort();
     await ended;
     assert.deepEqual(written(), [{ reason: 'ScalingHeld', count: 1 }]);
 
-    const silent = aBench(t);
-    silent.events.mode = 'silent';
-    silent.recorder.record(SUBJECT, HELD);
-    silent.stop.abort();
-    await silent.ended;
+    const hanging = aFixture(t);
+    hanging.events.mode = 'hanging';
+    hanging.recorder.record(SUBJECT, HELD);
+    hanging.stop.abort();
+    await hanging.ended;
     assert.equal(events.calls.length, 1);
   });
 });

@@ -6,7 +6,7 @@ import fc from '../../../support/fast-check.ts';
 const RULE = { tokens: 3, refillMs: 100 };
 
 describe('takeToken', () => {
-  it('lets through a burst and then one for each refill', () => {
+  it('allows a burst, and then one request for each refill', () => {
     let bucket: Bucket | undefined;
     const taken = [0, 0, 0, 0, 50, 100, 150, 200].map((nowMs) => {
       const next = takeToken(RULE, bucket, nowMs);
@@ -16,12 +16,12 @@ describe('takeToken', () => {
     assert.deepEqual(taken, [true, true, true, false, false, true, false, true]);
   });
 
-  it('never holds more than a full bucket, however long it was left alone', () => {
+  it('never exceeds its capacity, however long it was idle', () => {
     const bucket = takeToken(RULE, { tokens: 0, atMs: 0 }, 1_000_000);
     assert.deepEqual(bucket, { tokens: 2, atMs: 1_000_000 });
   });
 
-  it('never lets through more than a burst and what flowed in', () => {
+  it('never allows more than the burst plus the refilled tokens', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(200), { maxLength: 100 }), (steps) => {
         let nowMs = 0;

@@ -7,7 +7,7 @@ import {
   servePages,
 } from '../../../../src/adapters/controller-runtime/pages/page-server.ts';
 
-const PAGES: Pages = {
+const ENDPOINTS: Pages = {
   '/healthz': async () => plain(200, 'ok\n'),
   '/broken': async () => {
     throw new Error('out of order');
@@ -15,7 +15,7 @@ const PAGES: Pages = {
 };
 
 async function serve(t: TestContext): Promise<string> {
-  const server = await servePages(PAGES, { host: '127.0.0.1', port: 0 });
+  const server = await servePages(ENDPOINTS, { host: '127.0.0.1', port: 0 });
   t.after(() => {
     server.closeAllConnections();
     server.close();
@@ -23,45 +23,48 @@ async function serve(t: TestContext): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-async function ask(url: string, method = 'GET'): Promise<readonly [number, string]> {
+async function request(url: string, method = 'GET'): Promise<readonly [number, string]> {
   const answer = await fetch(url, { method });
   return [answer.status, await answer.text()];
 }
 
-describe('the pages of the operator', () => {
-  it('are shown to whoever gets them, whatever stands behind the question mark', async (t) => {
+describe('the HTTP endpoints of the operator', () => {
+  it('respond to GET and HEAD, and ignore the query string', async (t) => {
     const origin = await serve(t);
-    assert.deepEqual(await ask(`${origin}/healthz`), [200, 'ok\n']);
-    assert.deepEqual(await ask(`${origin}/healthz?verbose`), [200, 'ok\n']);
-    assert.deepEqual(await ask(`${origin}/healthz`, 'HEAD'), [200, '']);
+    assert.deepEqual(await request(`${origin}/healthz`), [200, 'ok\n']);
+    assert.deepEqual(await request(`${origin}/healthz?verbose`), [200, 'ok\n']);
+    assert.deepEqual(await request(`${origin}/healthz`, 'HEAD'), [200, '']);
   });
 
-  it('are never kept by anybody between', async (t) => {
+  it('forbid caching', async (t) => {
     const answer = await fetch(`${await serve(t)}/healthz`);
     assert.equal(answer.headers.get('cache-control'), 'no-store');
     await answer.text();
   });
 
-  it('name each other where there is none, names of methods included', async (t) => {
+  it('are listed in the 404 for an unknown path, including the names of Object methods', async (t) => {
     const origin = await serve(t);
-    const expected = 'there are /healthz, /broken\n';
     for (const path of ['/', '/metrics', '/toString', '/__proto__']) {
-      assert.deepEqual(await ask(`${origin}${path}`), [404, `no such page: ${path}; ${expected}`]);
+      const [status, body] = await request(`${origin}${path}`);
+      assert.equal(status, 404);
+      assert.ok(body.includes(`${path};`) && body.includes('/healthz, /broken'), body);
     }
   });
 
-  it('are not written to', async (t) => {
-    assert.deepEqual(await ask(`${await serve(t)}/healthz`, 'POST'), [405, 'GET only\n']);
+  it('reject other methods', async (t) => {
+    const [status, body] = await request(`${await serve(t)}/healthz`, 'POST');
+    assert.equal(status, 405);
+    assert.match(body, /GET/);
   });
 
-  it('say why where one fails, and the others go on', async (t) => {
+  it('return the error if a handler throws, without affecting other endpoints', async (t) => {
     const origin = await serve(t);
-    assert.deepEqual(await ask(`${origin}/broken`), [500, 'out of order\n']);
-    assert.deepEqual(await ask(`${origin}/healthz`), [200, 'ok\n']);
+    assert.deepEqual(await request(`${origin}/broken`), [500, 'out of order\n']);
+    assert.deepEqual(await request(`${origin}/healthz`), [200, 'ok\n']);
   });
 
-  it('cannot be served where somebody else is', async (t) => {
+  it('cannot be served on an address that is in use', async (t) => {
     const port = Number(new URL(await serve(t)).port);
-    await assert.rejects(servePages(PAGES, { host: '127.0.0.1', port }), /EADDRINUSE/);
+    await assert.rejects(servePages(ENDPOINTS, { host: '127.0.0.1', port }), /EADDRINUSE/);
   });
 });

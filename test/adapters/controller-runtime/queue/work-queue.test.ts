@@ -17,29 +17,29 @@ type Run = {
   readonly fail: (error: Error) => void;
 };
 
-type Bench = {
+type Fixture = {
   readonly queue: WorkQueue;
-  /** The run that began next; waits for one. */
+  /** Waits for the next run to start, and returns it. */
   readonly begun: () => Promise<Run>;
-  /** Keys of the runs that began and were not asked for. */
-  readonly unasked: () => readonly string[];
-  readonly news: readonly QueueNews[];
+  /** Returns the keys of the runs that have started but that the test has not taken yet. */
+  readonly untakenKeys: () => readonly string[];
+  readonly notifications: readonly QueueNews[];
   readonly stop: AbortController;
   readonly ended: Promise<void>;
 };
 
 const DONE: WorkResult = { kind: 'done' };
 
-function aBench(t: TestContext, options: Partial<WorkQueueOptions> = {}): Bench {
+function aFixture(t: TestContext, options: Partial<WorkQueueOptions> = {}): Fixture {
   const untaken: Run[] = [];
   const takers: ((run: Run) => void)[] = [];
-  const news: QueueNews[] = [];
+  const notifications: QueueNews[] = [];
   const queue = createWorkQueue({
     workers: 2,
     clock: systemClock,
     random: () => 0.5,
     backOff: { baseMs: 4, capMs: 16 },
-    onNews: (each) => news.push(each),
+    onNews: (each) => notifications.push(each),
     work: (key, signal) => {
       const result = Promise.withResolvers<WorkResult>();
       const run: Run = { key, signal, end: (how = DONE) => result.resolve(how), fail: result.reject };
@@ -58,10 +58,10 @@ function aBench(t: TestContext, options: Partial<WorkQueueOptions> = {}): Bench 
   t.after(() => stop.abort());
   return {
     queue,
-    news,
+    notifications,
     stop,
     ended,
-    unasked: () => untaken.map(({ key }) => key),
+    untakenKeys: () => untaken.map(({ key }) => key),
     begun: () => {
       const run = untaken.shift();
       return run === undefined ? new Promise((resolve) => takers.push(resolve)) : Promise.resolve(run);
@@ -70,12 +70,12 @@ function aBench(t: TestContext, options: Partial<WorkQueueOptions> = {}): Bench 
 }
 
 describe('a work queue', () => {
-  it('works on keys in the order of arrival, each once, as many at a time as there are workers', async (t) => {
-    const { queue, begun, unasked } = aBench(t);
+  it('processes keys in order of arrival, without duplicates, with one key per worker', async (t) => {
+    const { queue, begun, untakenKeys } = aFixture(t);
     for (const key of ['a', 'b', 'c', 'd', 'c', 'd']) {
       queue.add(key);
     }
-    assert.deepEqual(unasked(), ['a', 'b']);
+    assert.deepEqual(untakenKeys(), ['a', 'b']);
     assert.equal(queue.depth(), 2);
     (await begun()).end();
     (await begun()).end();
@@ -83,13 +83,13 @@ describe('a work queue', () => {
     assert.deepEqual([third.key, fourth.key, queue.depth()], ['c', 'd', 0]);
   });
 
-  it('never works on a key twice at once, and once more if it was added meanwhile', async (t) => {
-    const { queue, begun, unasked } = aBench(t);
+  it('never processes a key concurrently, and processes it once more if it was added meanwhile', async (t) => {
+    const { queue, begun, untakenKeys } = aFixture(t);
     queue.add('a');
     const first = await begun();
     queue.add('a');
     queue.add('a');
-    assert.deepEqual(unasked(), []);
+    assert.deepEqual(untakenKeys(), []);
     first.end();
     const second = await begun();
     second.end();
@@ -97,7 +97,7 @@ describe('a work queue', () => {
     assert.equal((await begun()).key, 'b', 'no third run');
   });
 
-  it('begins when it is run, with what was added before', async (t) => {
+  it('starts on run, with the keys that were added before', async (t) => {
     const keys: string[] = [];
     const { promise, resolve } = Promise.withResolvers<void>();
     const queue = createWorkQueue({
@@ -119,8 +119,8 @@ describe('a work queue', () => {
     assert.deepEqual(keys, ['a']);
   });
 
-  it('closes when told: work is told to stop and waited for, nothing new begins', async (t) => {
-    const { queue, begun, unasked, stop, ended } = aBench(t, { workers: 1 });
+  it('on shutdown, cancels and awaits the running work, and starts nothing new', async (t) => {
+    const { queue, begun, untakenKeys, stop, ended } = aFixture(t, { workers: 1 });
     queue.add('a');
     queue.add('b');
     queue.addAfter('c', 1);
@@ -135,14 +135,14 @@ describe('a work queue', () => {
     assert.equal(isOver, false);
     run.end({ kind: 'again', afterMs: 1 });
     await over;
-    assert.deepEqual(unasked(), []);
+    assert.deepEqual(untakenKeys(), []);
     assert.deepEqual([queue.add('d'), queue.addAfter('e', 1), queue.depth()], [false, false, 0]);
   });
 });
 
 describe('a work queue’s delays', () => {
-  it('come to the earliest time asked for, and to one run', async (t) => {
-    const { queue, begun, unasked } = aBench(t);
+  it('result in one run, at the earliest requested time', async (t) => {
+    const { queue, begun, untakenKeys } = aFixture(t);
     queue.addAfter('a', 3_600_000);
     queue.addAfter('a', 1);
     queue.addAfter('a', 3_600_000);
@@ -150,39 +150,39 @@ describe('a work queue’s delays', () => {
     run.end();
     queue.add('b');
     await begun();
-    assert.deepEqual(unasked(), []);
+    assert.deepEqual(untakenKeys(), []);
   });
 
-  it('are satisfied by a run that begins before', async (t) => {
-    const { queue, begun, unasked } = aBench(t);
+  it('are canceled by an earlier run', async (t) => {
+    const { queue, begun, untakenKeys } = aFixture(t);
     queue.addAfter('a', 5);
     queue.add('a');
     (await begun()).end();
     queue.addAfter('b', 10);
     assert.equal((await begun()).key, 'b');
-    assert.deepEqual(unasked(), []);
+    assert.deepEqual(untakenKeys(), []);
   });
 
-  it('may be asked for by the work itself', async (t) => {
-    const { queue, begun } = aBench(t);
+  it('can be requested by the work itself', async (t) => {
+    const { queue, begun } = aFixture(t);
     queue.add('a');
     (await begun()).end({ kind: 'again', afterMs: 1 });
     assert.equal((await begun()).key, 'a');
   });
 
-  it('of nothing are no delays', async (t) => {
-    const { queue, unasked } = aBench(t);
+  it('of zero add the key immediately', async (t) => {
+    const { queue, untakenKeys } = aFixture(t);
     queue.addAfter('a', 0);
-    assert.deepEqual(unasked(), ['a']);
+    assert.deepEqual(untakenKeys(), ['a']);
   });
 });
 
-describe('a work queue in trouble', () => {
-  const retries = (news: readonly QueueNews[]) =>
-    news.flatMap((each) => (each.kind === 'finished' ? [each.retryInMs] : []));
+describe('work queue failures and limits', () => {
+  const retries = (notifications: readonly QueueNews[]) =>
+    notifications.flatMap((each) => (each.kind === 'finished' ? [each.retryInMs] : []));
 
-  it('tries again what failed or threw, later each time in a row', async (t) => {
-    const { queue, begun, news } = aBench(t);
+  it('retries work that failed or threw, with a growing backoff', async (t) => {
+    const { queue, begun, notifications } = aFixture(t);
     queue.add('a');
     (await begun()).fail(new Error('a bug'));
     (await begun()).end({ kind: 'failed', why: 'no quorum' });
@@ -192,57 +192,57 @@ describe('a work queue in trouble', () => {
     queue.add('a');
     (await begun()).fail(new Error('a bug'));
     await begun();
-    assert.deepEqual(retries(news), [3, 6, 12, 12, undefined, 3]);
-    const failed = news.filter((each) => each.kind === 'finished' && each.result === 'failed');
+    assert.deepEqual(retries(notifications), [3, 6, 12, 12, undefined, 3]);
+    const failed = notifications.filter((each) => each.kind === 'finished' && each.result === 'failed');
     assert.partialDeepStrictEqual(failed, [{ key: 'a', error: 'no quorum' }]);
   });
 
-  it('does not let a key that fails hold up another', async (t) => {
-    const { queue, begun } = aBench(t, { workers: 1, backOff: { baseMs: 3_600_000, capMs: 3_600_000 } });
+  it('does not let a failing key block other keys', async (t) => {
+    const { queue, begun } = aFixture(t, { workers: 1, backOff: { baseMs: 3_600_000, capMs: 3_600_000 } });
     queue.add('a');
     queue.add('b');
     (await begun()).fail(new Error('a bug'));
     assert.equal((await begun()).key, 'b');
   });
 
-  it('gives the worker of a key that takes too long to others, and still never works on it twice', async (t) => {
-    const { queue, begun, news, unasked } = aBench(t, { workers: 1, workMsMax: 20 });
+  it('frees the worker of a key that times out, and still never processes that key concurrently', async (t) => {
+    const { queue, begun, notifications, untakenKeys } = aFixture(t, { workers: 1, workMsMax: 20 });
     queue.add('stuck');
     const stuck = await begun();
     queue.add('b');
     const other = await begun();
     assert.equal(other.key, 'b');
     assert.equal(stuck.signal.aborted, true);
-    assert.ok(news.some((each) => each.kind === 'overdue' && each.key === 'stuck'));
+    assert.ok(notifications.some((each) => each.kind === 'overdue' && each.key === 'stuck'));
     queue.add('stuck');
     other.end();
     queue.add('c');
     assert.equal((await begun()).key, 'c');
-    assert.deepEqual(unasked(), []);
+    assert.deepEqual(untakenKeys(), []);
     stuck.end();
     assert.equal(queue.depth(), 0);
   });
 
-  it('takes no more keys than it has room for, and says so', async (t) => {
-    const { queue, news } = aBench(t, { workers: 1, keysMax: 2 });
+  it('drops and reports keys beyond its capacity', async (t) => {
+    const { queue, notifications } = aFixture(t, { workers: 1, keysMax: 2 });
     const added = [queue.add('a'), queue.add('b'), queue.addAfter('c', 3_600_000), queue.add('d')];
     assert.deepEqual(added, [true, true, true, false]);
     assert.deepEqual(
-      news.filter((each) => each.kind === 'dropped'),
+      notifications.filter((each) => each.kind === 'dropped'),
       [{ kind: 'dropped', key: 'd' }],
     );
-    assert.equal(queue.add('c'), true, 'one that waits already has its place');
+    assert.equal(queue.add('c'), true, 'a key that is already waiting needs no capacity');
   });
 
-  it('measures waiting and working', async (t) => {
-    const { queue, begun, news } = aBench(t, { workers: 1 });
+  it('measures the wait time and the work duration', async (t) => {
+    const { queue, begun, notifications } = aFixture(t, { workers: 1 });
     queue.add('a');
     queue.add('b');
     (await begun()).end();
     await begun();
-    const waited = news.flatMap((each) => (each.kind === 'started' ? [each.waitedMs] : []));
+    const waited = notifications.flatMap((each) => (each.kind === 'started' ? [each.waitedMs] : []));
     assert.ok(waited.length === 2 && waited.every((ms) => ms >= 0));
-    const [finished] = news.filter((each) => each.kind === 'finished');
+    const [finished] = notifications.filter((each) => each.kind === 'finished');
     assert.ok(finished !== undefined && finished.durationMs >= 0);
   });
 });
