@@ -1,13 +1,13 @@
-/** What is known of a certificate. */
+/** Types that describe certificates. */
 
-/** A certificate and its private key, both PEM. The key is PKCS #8. */
+/** A certificate and its private key, both in PEM format. The key is PKCS #8. */
 export type KeyPair = { readonly certificate: string; readonly key: string };
 
 export type Usage = 'server' | 'client';
 
-/** What a certificate may be used for. */
+/** The subject, usages and lifetime of a certificate to issue. */
 export type LeafRequest = {
-  /** At most 64 characters (X.520). With etcd's authentication it is the name of a user. */
+  /** At most 64 characters (X.520). With etcd authentication, this is the user name. */
   readonly commonName: string;
   readonly dnsNames: readonly string[];
   readonly ipAddresses: readonly string[];
@@ -21,10 +21,10 @@ export type CertificateFacts = {
   readonly dnsNames: readonly string[];
   readonly ipAddresses: readonly string[];
   readonly usages: readonly Usage[];
-  /** Whether it may sign others (basic constraints). */
+  /** Whether it may sign other certificates (basic constraints). */
   readonly isCa: boolean;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
-  /** SHA-256 of the certificate's DER, as lower-case hex. */
+  /** The SHA-256 of the certificate's DER encoding, in lowercase hex. */
   readonly fingerprint: string;
 };

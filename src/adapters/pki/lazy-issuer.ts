@@ -1,6 +1,6 @@
 import type { KeyPair, LeafRequest } from './certificate.ts';
 
-/** Issues certificates. The library is loaded with the first one, since most operators never issue any. */
+/** Issues certificates. The library is loaded on first use, because most operators never issue any. */
 export const lazyIssuer = {
   ca: async (commonName: string, nowMs: number, lifeMs: number): Promise<KeyPair> => {
     const { issueCa } = await import('./x509-issuer.ts');

@@ -2,24 +2,24 @@ import { canonicalAddress } from '../../runtime/ip-address.ts';
 import type { CertificateFacts, LeafRequest } from './certificate.ts';
 import { renewalMs } from './validity.ts';
 
-/** The facts that a plan needs of a stored certificate. */
+/** The facts about a stored certificate that are needed to plan its renewal. */
 export type StoredLeaf = {
   readonly facts: CertificateFacts;
-  /** Whether the stored key belongs to it. */
+  /** Whether the stored key matches the certificate. */
   readonly hasItsKey: boolean;
-  /** Whether the current CA has signed it. */
+  /** Whether the current CA signed the certificate. */
   readonly isCurrent: boolean;
-  /** Whether the stored CAs are the ones to trust. */
+  /** Whether the stored trust bundle is up to date. */
   readonly hasTrust: boolean;
 };
 
 export type LeafView = {
   readonly nowMs: number;
-  /** Null: there is none. `unreadable`: what is stored is not a certificate with its key. */
+  /** Null if nothing is stored. `unreadable` if the stored data is not a certificate with its key. */
   readonly stored: StoredLeaf | 'unreadable' | null;
   readonly request: LeafRequest;
   readonly isRotated: boolean;
-  /** How long a certificate is used; undefined for two thirds of its lifetime. */
+  /** How long a certificate is used. Undefined means two thirds of its lifetime. */
   readonly periodMs: number | undefined;
 };
 
@@ -28,12 +28,12 @@ export type LeafStep =
       readonly kind: 'issue';
       readonly why: 'Missing' | 'Unreadable' | 'NamesChanged' | 'NewAuthority' | 'Expiring' | 'Expired';
     }
-  /** Keeps the certificate, and stores other trusted CAs with it. */
+  /** Keep the certificate, and update the trust bundle that is stored with it. */
   | { readonly kind: 'store-trust' }
-  /** `againAtMs`: when to look again if nothing changes. */
+  /** Nothing to do. `againAtMs` is when to check again if nothing changes. */
   | { readonly kind: 'rest'; readonly againAtMs: number };
 
-/** Whether a certificate has to be issued again. */
+/** Decides whether a certificate must be reissued. */
 export function planLeaf({ nowMs, stored, request, isRotated, periodMs }: LeafView): LeafStep {
   if (stored === null) {
     return { kind: 'issue', why: 'Missing' };
@@ -45,11 +45,11 @@ export function planLeaf({ nowMs, stored, request, isRotated, periodMs }: LeafVi
   if (!stored.isCurrent) {
     return { kind: 'issue', why: 'NewAuthority' };
   }
-  if (!isFor(facts, request)) {
+  if (!matchesRequest(facts, request)) {
     return { kind: 'issue', why: 'NamesChanged' };
   }
   if (nowMs >= facts.notAfterMs) {
-    // Even if rotation is off: an expired certificate is of no use.
+    // An expired certificate is useless, so it is reissued even if rotation is disabled.
     return { kind: 'issue', why: 'Expired' };
   }
   const renewAtMs = isRotated ? renewalOf(facts, periodMs) : facts.notAfterMs;
@@ -63,17 +63,17 @@ function renewalOf(facts: CertificateFacts, periodMs: number | undefined): numbe
   return periodMs === undefined ? renewalMs(facts) : Math.min(facts.notBeforeMs + periodMs, renewalMs(facts));
 }
 
-function isFor(facts: CertificateFacts, request: LeafRequest): boolean {
+function matchesRequest(facts: CertificateFacts, request: LeafRequest): boolean {
   return (
     facts.commonName === request.commonName &&
-    isSame(facts.dnsNames, request.dnsNames) &&
-    // An address can be written in more than one way.
-    isSame(facts.ipAddresses.map(canonicalAddress), request.ipAddresses.map(canonicalAddress)) &&
-    isSame(facts.usages, request.usages)
+    isSameSet(facts.dnsNames, request.dnsNames) &&
+    // The same IP address can be written in more than one way.
+    isSameSet(facts.ipAddresses.map(canonicalAddress), request.ipAddresses.map(canonicalAddress)) &&
+    isSameSet(facts.usages, request.usages)
   );
 }
 
-function isSame(some: readonly string[], others: readonly string[]): boolean {
+function isSameSet(some: readonly string[], others: readonly string[]): boolean {
   const seen = new Set(some);
   return seen.size === new Set(others).size && others.every((other) => seen.has(other));
 }

@@ -2,29 +2,32 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { CertificateFacts, Usage } from './certificate.ts';
 import { isValidAt } from './validity.ts';
 
-/** RFC 5280, §4.2.1.12. */
+/** The extended key usage OIDs (RFC 5280, §4.2.1.12). */
 const USAGES: ReadonlyMap<string, Usage> = new Map([
   ['1.3.6.1.5.5.7.3.1', 'server'],
   ['1.3.6.1.5.5.7.3.2', 'client'],
 ]);
 
 const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
-/** A bundle holds an old and a new CA, a chain three or four certificates. */
+/** A bundle contains an old and a new CA, and a chain has three or four certificates. */
 const CERTIFICATES_MAX = 16;
 
-/** The first certificate in `pem`; undefined if there is none that can be read. */
+/** Parses the first certificate in `pem`. Returns undefined if there is no valid certificate. */
 export function readCertificate(pem: string): CertificateFacts | undefined {
   const certificate = parse(pem);
   return certificate === undefined ? undefined : factsOf(certificate);
 }
 
-/** The certificates in `pem`, each as a PEM of its own, without those that cannot be read. */
+/** Returns each certificate in `pem` as a separate PEM string, skipping those that cannot be parsed. */
 export function certificatesIn(pem: string): readonly string[] {
   const found = (pem.match(PEM_CERTIFICATE) ?? []).slice(0, CERTIFICATES_MAX);
   return found.filter((each) => parse(each) !== undefined).map((each) => `${each}\n`);
 }
 
-/** The certificates in `pem` that are valid at that time. etcd takes none over a CA that has expired (Go, crypto/x509). */
+/**
+ * Returns the certificates in `pem` that are valid at `nowMs`. etcd rejects any chain with an expired CA (Go,
+ * crypto/x509).
+ */
 export function validCertificatesIn(pem: string, nowMs: number): string {
   return certificatesIn(pem)
     .filter((each) => {
@@ -34,7 +37,7 @@ export function validCertificatesIn(pem: string, nowMs: number): string {
     .join('');
 }
 
-/** Whether `key` is the private key of the first certificate in `pem`. */
+/** Returns whether `key` is the private key of the first certificate in `pem`. */
 export function isKeyOf(pem: string, key: string): boolean {
   try {
     return parse(pem)?.checkPrivateKey(createPrivateKey(key)) ?? false;
@@ -43,7 +46,7 @@ export function isKeyOf(pem: string, key: string): boolean {
   }
 }
 
-/** Whether one of the CAs in `bundle` has signed the first certificate in `pem`. */
+/** Returns whether one of the CAs in `bundle` signed the first certificate in `pem`. */
 export function isSignedBy(pem: string, bundle: string): boolean {
   const certificate = parse(pem);
   return (
@@ -56,14 +59,14 @@ export function isSignedBy(pem: string, bundle: string): boolean {
 }
 
 /**
- * Whether etcd takes the first certificate in `chain` for one of the CAs in `bundle`, perhaps through the others in
- * `chain`. As Go has it (crypto/x509), whatever is in `bundle` is trusted, also an intermediate CA whose root nobody
- * has, and a certificate that has signed itself.
+ * Returns whether the first certificate in `chain` chains to a CA in `bundle`, possibly through the other certificates
+ * in `chain`. As in etcd (Go, crypto/x509), everything in `bundle` is trusted, including an intermediate CA without its
+ * root and a self-signed certificate.
  */
 export function leadsTo(chain: string, bundle: string): boolean {
   const [first = '', ...others] = certificatesIn(chain);
   const trusted = certificatesIn(bundle);
-  // It grows while it is gone through.
+  // The array grows during the iteration.
   const reached = [first];
   for (const certificate of reached) {
     if (isSignedBy(certificate, bundle)) {
@@ -71,12 +74,12 @@ export function leadsTo(chain: string, bundle: string): boolean {
     }
     reached.push(...others.filter((each) => !reached.includes(each) && isSignedBy(certificate, each)));
   }
-  return trusted.includes(first) && hasSignedItself(first);
+  return trusted.includes(first) && isSelfSigned(first);
 }
 
-function hasSignedItself(pem: string): boolean {
+function isSelfSigned(pem: string): boolean {
   const certificate = parse(pem);
-  // Node's `checkIssued` would ask for the right to sign others.
+  // Node's `checkIssued` would require the certificate to be allowed to sign others.
   return certificate?.issuer === certificate?.subject && certificate?.verify(certificate.publicKey) === true;
 }
 
@@ -90,12 +93,12 @@ function parse(pem: string): X509Certificate | undefined {
 
 function factsOf(certificate: X509Certificate): CertificateFacts {
   const names = (certificate.subjectAltName ?? '').split(', ');
-  const under = (prefix: string): readonly string[] =>
+  const withPrefix = (prefix: string): readonly string[] =>
     names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length));
   return {
     commonName: /^CN=(.*)$/m.exec(certificate.subject)?.[1] ?? '',
-    dnsNames: under('DNS:'),
-    ipAddresses: under('IP Address:'),
+    dnsNames: withPrefix('DNS:'),
+    ipAddresses: withPrefix('IP Address:'),
     usages: (certificate.keyUsage ?? []).flatMap((oid) => USAGES.get(oid) ?? []),
     isCa: certificate.ca,
     notBeforeMs: certificate.validFromDate.getTime(),

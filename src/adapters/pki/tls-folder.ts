@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { certificatesIn, isKeyOf } from './read-certificate.ts';
 
-/** The files of a mounted Secret, all of the same version. */
+/** The files of a mounted Secret, all from the same version of the Secret. */
 export type MountedTls = TlsMaterial & {
-  /** SHA-256 of the certificate's file, as hex. */
+  /** The SHA-256 of the certificate file, in hex. */
   readonly certificateDigest: string;
-  /** SHA-256 of the CAs' file, as hex. */
+  /** The SHA-256 of the CA file, in hex. */
   readonly caDigest: string;
 };
 
@@ -16,26 +16,26 @@ export type TlsReading =
   | { readonly kind: 'read'; readonly material: MountedTls }
   | { readonly kind: 'unreadable'; readonly why: string };
 
-/** Names of the files, as in Secrets of type kubernetes.io/tls and as cert-manager writes them. */
+/** The file names that Secrets of type kubernetes.io/tls and cert-manager use. */
 export const TLS_FILES = { certificate: 'tls.crt', key: 'tls.key', ca: 'ca.crt' } as const;
 
-/** A chain and a key have a few KiB, a bundle of CAs a few more. */
+/** A chain and a key take a few KiB, and a CA bundle a few more. */
 const FILE_BYTES_MAX = 256 * 1024;
-/** The kubelet (1.34) replaces all files of a volume at once by switching this link. */
+/** The kubelet (1.34) replaces all files of a volume atomically by switching this symlink. */
 const SWAPPED_LINK = '..data';
 
-/** Reads the current files of the Secret that is mounted at `folder`. Never throws. */
-export async function readTlsFolder(folder: string, signal: AbortSignal): Promise<TlsReading> {
+/** Reads the current files of the Secret that is mounted at `directory`. Never throws. */
+export async function readTlsFolder(directory: string, signal: AbortSignal): Promise<TlsReading> {
   try {
-    const place = await realpath(join(folder, SWAPPED_LINK)).catch(() => folder);
-    // One after another, so that it is always the same one that is said to be missing.
-    const certificate = await readBounded(join(place, TLS_FILES.certificate), signal);
-    const key = await readBounded(join(place, TLS_FILES.key), signal);
-    const ca = await readBounded(join(place, TLS_FILES.ca), signal);
+    const resolved = await realpath(join(directory, SWAPPED_LINK)).catch(() => directory);
+    // Read sequentially, so that the error always names the same missing file.
+    const certificate = await readBounded(join(resolved, TLS_FILES.certificate), signal);
+    const key = await readBounded(join(resolved, TLS_FILES.key), signal);
+    const ca = await readBounded(join(resolved, TLS_FILES.ca), signal);
     const why = whyUnusable(certificate, key, ca);
     return why === undefined
       ? { kind: 'read', material: materialOf(certificate, key, ca) }
-      : { kind: 'unreadable', why: `${folder}: ${why}` };
+      : { kind: 'unreadable', why: `${directory}: ${why}` };
   } catch (error) {
     return { kind: 'unreadable', why: error instanceof Error ? error.message : String(error) };
   }
@@ -43,12 +43,12 @@ export async function readTlsFolder(folder: string, signal: AbortSignal): Promis
 
 function whyUnusable(certificate: string, key: string, ca: string): string | undefined {
   if (certificatesIn(certificate).length === 0) {
-    return `${TLS_FILES.certificate} holds no certificate`;
+    return `${TLS_FILES.certificate} contains no certificate`;
   }
   if (!isKeyOf(certificate, key)) {
-    return `${TLS_FILES.key} is not the key of ${TLS_FILES.certificate}`;
+    return `${TLS_FILES.key} does not match ${TLS_FILES.certificate}`;
   }
-  return certificatesIn(ca).length === 0 ? `${TLS_FILES.ca} holds no certificate` : undefined;
+  return certificatesIn(ca).length === 0 ? `${TLS_FILES.ca} contains no certificate` : undefined;
 }
 
 function materialOf(certificate: string, key: string, ca: string): MountedTls {
@@ -68,7 +68,7 @@ function digestOf(text: string): string {
 async function readBounded(path: string, signal: AbortSignal): Promise<string> {
   const { size } = await stat(path);
   if (size > FILE_BYTES_MAX) {
-    throw new Error(`${path} is ${size} bytes long; ${FILE_BYTES_MAX} are read at most`);
+    throw new Error(`${path} has ${size} bytes, which exceeds the limit of ${FILE_BYTES_MAX}`);
   }
   return readFile(path, { encoding: 'utf8', signal });
 }

@@ -5,14 +5,14 @@ type TlsWatchOptions = {
   readonly nowMs: () => number;
   /** Called when the files have changed. */
   readonly onChange: (material: MountedTls) => void;
-  /** Called when the files cannot be used; the last ones stay in use. */
+  /** Called when the files cannot be used. The last valid files stay in use. */
   readonly onUnreadable: (why: string) => void;
 };
 
-/** The files are read at most this often. A kubelet takes up to two minutes to update them. */
-const LOOK_MS = 2_000;
+/** The files are read at most this often. The kubelet takes up to two minutes to update them. */
+const REFRESH_MS = 2_000;
 
-/** A mounted Secret. Its files are read again when they are asked for and the last reading is old. */
+/** Caches the files of a mounted Secret, and reads them again on demand once the cache is stale. */
 export class TlsWatch {
   readonly #options: TlsWatchOptions;
   #last: { readonly reading: TlsReading; readonly atMs: number } | undefined;
@@ -22,15 +22,15 @@ export class TlsWatch {
     this.#options = options;
   }
 
-  /** The files in use; undefined until some could be used. */
+  /** The files in use. Undefined until valid files have been read. */
   get material(): MountedTls | undefined {
     return this.#material;
   }
 
-  /** Reads the files, unless that was done a moment ago, and returns the ones in use. */
+  /** Reads the files, unless they were read very recently, and returns the files in use. */
   async look(signal: AbortSignal): Promise<MountedTls | undefined> {
     const { folder, nowMs } = this.#options;
-    if (this.#last === undefined || nowMs() - this.#last.atMs >= LOOK_MS) {
+    if (this.#last === undefined || nowMs() - this.#last.atMs >= REFRESH_MS) {
       this.#take(await readTlsFolder(folder, signal), nowMs());
     }
     return this.#material;
@@ -47,7 +47,7 @@ export class TlsWatch {
     }
     const { material } = reading;
     const known = this.#material;
-    // The same object as long as the files are the same, since connections are kept by it.
+    // Keep the same object while the files are unchanged, because connections are pooled by its identity.
     if (known?.certificateDigest !== material.certificateDigest || known.caDigest !== material.caDigest) {
       this.#material = material;
       this.#options.onChange(material);

@@ -3,17 +3,17 @@ import type { CertificateFacts } from './certificate.ts';
 
 type Validity = Pick<CertificateFacts, 'notBeforeMs' | 'notAfterMs'>;
 
-/** Whether a certificate is valid at that time, both ends included, as etcd has it (Go, crypto/x509). */
+/** Returns whether a certificate is valid at `nowMs`. Both bounds are inclusive, as in etcd (Go, crypto/x509). */
 export function isValidAt({ notBeforeMs, notAfterMs }: Validity, nowMs: number): boolean {
   return nowMs >= notBeforeMs && nowMs <= notAfterMs;
 }
 
-/** Such as `from 2026-05-01T12:00:00Z to 2026-07-30T12:00:00Z`. */
+/** Formats the validity period, such as `from 2026-05-01T12:00:00Z to 2026-07-30T12:00:00Z`. */
 export function validityText({ notBeforeMs, notAfterMs }: Validity): string {
   return `from ${timestampOf(notBeforeMs)} to ${timestampOf(notAfterMs)}`;
 }
 
-/** When to replace a certificate: after two thirds of its lifetime, so that a third is left if renewals fail. */
+/** Returns when to renew a certificate: after two thirds of its lifetime, so that a third is left if renewals fail. */
 export function renewalMs({ notBeforeMs, notAfterMs }: Validity): number {
   return notBeforeMs + (notAfterMs - notBeforeMs) * LIFE_SHARE;
 }

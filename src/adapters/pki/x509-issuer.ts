@@ -1,4 +1,4 @@
-/** Issues certificates. Loaded only when it is needed, since the library takes 10 MB. */
+/** Issues certificates. This file is loaded only on demand, because the library needs 10 MB. */
 import 'reflect-metadata';
 import { createPrivateKey, type KeyObject, webcrypto } from 'node:crypto';
 import {
@@ -20,9 +20,9 @@ import type { KeyPair, LeafRequest, Usage } from './certificate.ts';
 
 /** Fast, and supported by etcd, Node and OpenSSL. */
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
-/** The clocks of nodes differ a little, and a certificate must be valid on all of them at once. */
+/** Node clocks differ slightly, and a certificate must be valid on all nodes immediately. */
 const BACKDATED_MS = 5 * 60_000;
-/** RFC 5280 allows 20 octets, and calls for 64 random bits at least (CA/Browser Forum). */
+/** RFC 5280 allows up to 20 octets, and the CA/Browser Forum requires at least 64 random bits. */
 const SERIAL_BYTES = 16;
 
 const USAGES: Readonly<Record<Usage, ExtendedKeyUsage>> = {
@@ -30,7 +30,7 @@ const USAGES: Readonly<Record<Usage, ExtendedKeyUsage>> = {
   client: ExtendedKeyUsage.clientAuth,
 };
 
-/** A self-signed CA that may sign certificates, but no other CAs. */
+/** Issues a self-signed CA that may sign leaf certificates, but not other CAs. */
 export async function issueCa(commonName: string, nowMs: number, lifeMs: number): Promise<KeyPair> {
   const keys = await newKeys();
   const certificate = await X509CertificateGenerator.createSelfSigned(
@@ -51,7 +51,7 @@ export async function issueCa(commonName: string, nowMs: number, lifeMs: number)
   return { certificate: pemOf(certificate), key: await pemOfKey(keys.privateKey) };
 }
 
-/** A certificate that is signed by `ca` and does not outlive it. @throws Error if the CA cannot be read */
+/** Issues a certificate that is signed by `ca` and does not outlive it. @throws Error if the CA cannot be parsed */
 export async function issueLeaf(ca: KeyPair, request: LeafRequest, nowMs: number): Promise<KeyPair> {
   const signer = new X509Certificate(ca.certificate);
   const { signingKey, signingAlgorithm } = await signerOf(ca.key);
@@ -99,17 +99,17 @@ function newKeys(): Promise<webcrypto.CryptoKeyPair> {
 
 type Algorithm = { readonly name: string; readonly hash?: string; readonly namedCurve?: string };
 
-/**
- * The curves by their names in OpenSSL, with the parameters of WebCrypto and the hash of the same strength (RFC 5758,
- * §3.2).
- */
+/** Maps OpenSSL curve names to WebCrypto parameters, each with the hash of the same strength (RFC 5758, §3.2). */
 const CURVES: Readonly<Record<string, Algorithm>> = {
   prime256v1: ALGORITHM,
   secp384r1: { name: 'ECDSA', namedCurve: 'P-384', hash: 'SHA-384' },
   secp521r1: { name: 'ECDSA', namedCurve: 'P-521', hash: 'SHA-512' },
 };
 
-/** A given CA may have another type of key than ours. @throws Error if it cannot sign */
+/**
+ * Imports the key of a CA. A user-provided CA may have another key type than the operator's. @throws Error if the key
+ * cannot sign
+ */
 async function signerOf(pem: string): Promise<{
   readonly signingKey: webcrypto.CryptoKey;
   readonly signingAlgorithm: Algorithm;
@@ -131,17 +131,17 @@ function algorithmOf({ asymmetricKeyType, asymmetricKeyDetails }: KeyObject): Al
     default:
       if (curve === undefined) {
         throw new Error(
-          `a CA with a key of type ${asymmetricKeyType ?? 'unknown'} cannot sign here; take RSA, Ed25519, or ECDSA on P-256, P-384 or P-521`,
+          `cannot sign with a CA key of type ${asymmetricKeyType ?? 'unknown'}; use RSA, Ed25519, or ECDSA with P-256, P-384 or P-521`,
         );
       }
       return curve;
   }
 }
 
-/** Certificates have times in whole seconds. */
+/** Returns the validity period, rounded down because certificates store whole seconds. */
 function validity(nowMs: number, lifeMs: number): { notBefore: Date; notAfter: Date } {
-  const wholeMs = Math.floor(nowMs / 1_000) * 1_000;
-  return { notBefore: new Date(wholeMs - BACKDATED_MS), notAfter: new Date(wholeMs + lifeMs) };
+  const roundedMs = Math.floor(nowMs / 1_000) * 1_000;
+  return { notBefore: new Date(roundedMs - BACKDATED_MS), notAfter: new Date(roundedMs + lifeMs) };
 }
 
 function newSerial(): string {

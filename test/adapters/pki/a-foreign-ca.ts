@@ -1,4 +1,6 @@
-/** CAs as other people make them: with keys of other kinds, signed by one above them, or none at all. */
+/**
+ * Third-party CAs for tests: CAs with other key types, intermediate CAs, and self-signed certificates that are not CAs.
+ */
 import 'reflect-metadata';
 import { webcrypto } from 'node:crypto';
 import {
@@ -29,15 +31,15 @@ const ALGORITHMS = {
   Ed25519: { name: 'Ed25519' },
 } as const;
 
-/** One that signs itself, or, where `above` is given, is signed by that. */
+/** Issues a CA that is signed by `parent`, or self-signed if there is no parent. */
 export async function aForeignCa(
   name: string,
   kind: KeyKind,
   nowMs: number,
-  above?: ForeignCa,
+  parent?: ForeignCa,
 ): Promise<ForeignCa> {
   const keys = await newKeys(kind);
-  const signer = above ?? { keys, kind, certificate: undefined };
+  const signer = parent ?? { keys, kind, certificate: undefined };
   const certificate = await X509CertificateGenerator.create(
     {
       subject: [{ CN: [name] }],
@@ -64,7 +66,7 @@ async function pemOfKey({ privateKey }: webcrypto.CryptoKeyPair): Promise<string
   return `${PemConverter.encode(await webcrypto.subtle.exportKey('pkcs8', privateKey), 'PRIVATE KEY')}\n`;
 }
 
-/** No CA: a certificate that has signed itself, as cert-manager's issuer `selfSigned` makes it. */
+/** Issues a self-signed certificate that is not a CA, like cert-manager's `selfSigned` issuer. */
 export async function aSelfSigned(ipAddresses: readonly string[], nowMs: number): Promise<KeyPair> {
   const keys = await newKeys('P-256');
   const certificate = await X509CertificateGenerator.createSelfSigned(
@@ -88,7 +90,7 @@ export async function aSelfSigned(ipAddresses: readonly string[], nowMs: number)
 async function newKeys(kind: KeyKind): Promise<webcrypto.CryptoKeyPair> {
   const keys = await webcrypto.subtle.generateKey(ALGORITHMS[kind], true, ['sign', 'verify']);
   if (!('privateKey' in keys)) {
-    throw new Error(`no pair of keys of kind ${kind}`);
+    throw new Error(`failed to generate a key pair of type ${kind}`);
   }
   return keys;
 }

@@ -1,4 +1,4 @@
-/** Whatever lies in the folder of a Secret is read, or refused by name; it is never taken for another key. */
+/** Fuzzes the files of a mounted Secret. They are either read correctly or rejected, and never yield another key. */
 import assert from 'node:assert/strict';
 import { createPublicKey, X509Certificate } from 'node:crypto';
 import { before, describe, it } from 'node:test';
@@ -15,24 +15,26 @@ import fc from '../../support/fast-check.ts';
 import { aMountedSecret, tlsFilesOf } from '../../support/mounted-secret.ts';
 
 const DAY_MS = 86_400_000;
-/** Each run of them writes three files. */
-const FOLDER_RUNS = 150;
+/** Each run writes three files. */
+const DIRECTORY_RUNS = 150;
 
 let ca: KeyPair;
 let leaf: KeyPair;
 before(async () => {
   ca = await issueCa('ca', Date.now(), DAY_MS);
-  const wanted = {
+  const request = {
     commonName: 'root',
     dnsNames: ['demo-0'],
     ipAddresses: [],
     usages: ['server', 'client'],
     lifeMs: DAY_MS,
   } as const;
-  leaf = await issueLeaf(ca, wanted, Date.now());
+  leaf = await issueLeaf(ca, request, Date.now());
 });
 
-/** What a PEM may be mistaken for: its own frame around anything, much of it, or nothing of it. */
+/**
+ * Text that is not valid PEM: arbitrary strings, PEM markers around arbitrary data, and repeated or unclosed markers.
+ */
 const anyPem = fc.oneof(
   fc.string(),
   fc.string({ unit: 'binary', maxLength: 200 }),
@@ -56,7 +58,7 @@ function damaged(text: string, { at, drop, put }: Damage): string {
 }
 
 describe('a PEM', () => {
-  it('of whatever bytes is no certificate, has no key and is signed by nobody', () => {
+  it('with arbitrary content is not a certificate, matches no key and has no signer', () => {
     fc.assert(
       fc.property(anyPem, anyPem, (text, other) => {
         assert.equal(readCertificate(text), undefined);
@@ -70,7 +72,7 @@ describe('a PEM', () => {
     );
   });
 
-  it('of a certificate that was tampered with is not signed by its CA any more', () => {
+  it('of a tampered certificate is no longer signed by its CA', () => {
     fc.assert(
       fc.property(aDamage, (damage) => {
         const text = damaged(leaf.certificate, damage);
@@ -83,18 +85,18 @@ describe('a PEM', () => {
   });
 });
 
-describe('the folder of a Secret', () => {
-  it('with a file that is damaged is refused in words that hold nothing of the key, or is as it was', async (t) => {
+describe('the directory of a mounted Secret', () => {
+  it('with a damaged file is either rejected without leaking the key, or yields the original key', async (t) => {
     const secret = await aMountedSecret(t);
-    const whole = tlsFilesOf(leaf, ca.certificate);
+    const intact = tlsFilesOf(leaf, ca.certificate);
     const ownKey = publicKeyOf(leaf.certificate);
     await fc.assert(
       fc.asyncProperty(
-        fc.constantFrom(...Object.keys(whole)),
+        fc.constantFrom(...Object.keys(intact)),
         fc.oneof(aDamage, anyPem),
         async (file, harm) => {
-          const text = typeof harm === 'string' ? harm : damaged(whole[file] ?? '', harm);
-          await secret.put({ ...whole, [file]: text });
+          const text = typeof harm === 'string' ? harm : damaged(intact[file] ?? '', harm);
+          await secret.put({ ...intact, [file]: text });
           const reading = await readTlsFolder(secret.folder, t.signal);
           if (reading.kind === 'unreadable') {
             assert.ok(!secretsOf(leaf.key).some((line) => reading.why.includes(line)));
@@ -106,15 +108,15 @@ describe('the folder of a Secret', () => {
           assert.ok(certificatesIn(ca).length > 0);
         },
       ),
-      { numRuns: FOLDER_RUNS },
+      { numRuns: DIRECTORY_RUNS },
     );
   });
 
-  it('without one of its files is refused with the name of the file', async (t) => {
-    const whole = tlsFilesOf(leaf, ca.certificate);
-    for (const file of Object.keys(whole)) {
+  it('with a missing file is rejected with the name of that file', async (t) => {
+    const intact = tlsFilesOf(leaf, ca.certificate);
+    for (const file of Object.keys(intact)) {
       const secret = await aMountedSecret(t);
-      const { [file]: _missing, ...rest } = whole;
+      const { [file]: _missing, ...rest } = intact;
       await secret.put(rest);
       const reading = await readTlsFolder(secret.folder, t.signal);
       assert.ok(reading.kind === 'unreadable' && reading.why.includes(file));
@@ -126,7 +128,7 @@ function publicKeyOf(certificate: string): string {
   return String(new X509Certificate(certificate).publicKey.export({ type: 'spki', format: 'pem' }));
 }
 
-/** The lines of a key that are worth hiding. */
+/** Returns the lines of a key that must not be leaked. */
 function secretsOf(pem: string): readonly string[] {
   return pem.split('\n').filter((line) => line.length > 8 && !line.startsWith('-----'));
 }

@@ -40,23 +40,23 @@ function whyOf(fields: Partial<LeafView>): string {
   return step.kind === 'issue' ? step.why : step.kind;
 }
 
-describe('the plan of a certificate', () => {
-  it('rests until two thirds of its life are over, and says until when', () => {
+describe('planLeaf', () => {
+  it('does nothing until two thirds of the lifetime have passed, and returns that time', () => {
     assert.deepEqual(plan(), { kind: 'rest', againAtMs: NOW_MS + 60 * DAY_MS });
     assert.equal(whyOf({ nowMs: NOW_MS + 60 * DAY_MS }), 'Expiring');
   });
 
-  it('renews it as often as it is asked to, and never later than it would by itself', () => {
+  it('renews after the rotation period, but no later than after two thirds of the lifetime', () => {
     assert.equal(whyOf({ periodMs: 7 * DAY_MS, nowMs: NOW_MS + 7 * DAY_MS }), 'Expiring');
     assert.equal(whyOf({ periodMs: 365 * DAY_MS, nowMs: NOW_MS + 60 * DAY_MS }), 'Expiring');
   });
 
-  it('lets it expire where rotation is off, and issues another one then', () => {
+  it('renews only on expiry if rotation is disabled', () => {
     assert.equal(whyOf({ isRotated: false, nowMs: NOW_MS + 89 * DAY_MS }), 'rest');
     assert.equal(whyOf({ isRotated: false, nowMs: NOW_MS + 90 * DAY_MS }), 'Expired');
   });
 
-  it('takes an address for the same however it is written, and for another one where it is', () => {
+  it('compares IP addresses regardless of their notation', () => {
     const { facts } = stored();
     const written = ['127.0.0.1', '2001:DB8:0:0:0:0:0:7', '0:0:0:0:0:FFFF:C0A8:1'];
     const held = stored({ facts: { ...facts, ipAddresses: written } });
@@ -68,21 +68,21 @@ describe('the plan of a certificate', () => {
     assert.equal(whyOf({ stored: held, request: other }), 'NamesChanged');
   });
 
-  it('issues what is missing, unreadable, without its key, or of a CA that signs no more', () => {
+  it('reissues a certificate that is missing, unreadable, without its key, or from an old CA', () => {
     assert.equal(whyOf({ stored: null }), 'Missing');
     assert.equal(whyOf({ stored: 'unreadable' }), 'Unreadable');
     assert.equal(whyOf({ stored: stored({ hasItsKey: false }) }), 'Unreadable');
     assert.equal(whyOf({ stored: stored({ isCurrent: false }) }), 'NewAuthority');
   });
 
-  it('issues another one for other names or usages, and none for another order of them', () => {
+  it('reissues for other names or usages, but not for another order', () => {
     assert.equal(whyOf({ request: { ...REQUEST, dnsNames: ['a', 'b', 'c'] } }), 'NamesChanged');
     assert.equal(whyOf({ request: { ...REQUEST, dnsNames: ['a'] } }), 'NamesChanged');
     assert.equal(whyOf({ request: { ...REQUEST, usages: ['server'] } }), 'NamesChanged');
     assert.equal(whyOf({ request: { ...REQUEST, dnsNames: ['b', 'a'] } }), 'rest');
   });
 
-  it('stores the new CAs beside a certificate that stays', () => {
+  it('updates only the trust bundle if the certificate is still current', () => {
     assert.equal(whyOf({ stored: stored({ hasTrust: false }) }), 'store-trust');
   });
 });

@@ -16,22 +16,28 @@ const REQUEST = {
 } as const;
 
 describe('a certificate', () => {
-  it('leads to whatever is trusted, over those between that it brings along', async () => {
+  it('chains to any trusted certificate, through the intermediates in its chain', async () => {
     const root = await aForeignCa('root', 'P-256', NOW_MS);
-    const between = await aForeignCa('between', 'P-256', NOW_MS, root);
-    const { certificate } = await issueLeaf(between, REQUEST, NOW_MS);
-    assert.ok(leadsTo(certificate + between.certificate, root.certificate), 'with the certificate');
-    assert.ok(leadsTo(certificate, between.certificate + root.certificate), 'with the CAs');
-    assert.ok(leadsTo(certificate, between.certificate), 'to one whose root nobody has');
-    assert.ok(!leadsTo(certificate, root.certificate), 'nobody brings it');
+    const intermediate = await aForeignCa('between', 'P-256', NOW_MS, root);
+    const { certificate } = await issueLeaf(intermediate, REQUEST, NOW_MS);
+    assert.ok(leadsTo(certificate + intermediate.certificate, root.certificate), 'intermediate in the chain');
+    assert.ok(
+      leadsTo(certificate, intermediate.certificate + root.certificate),
+      'intermediate in the bundle',
+    );
+    assert.ok(leadsTo(certificate, intermediate.certificate), 'intermediate without its root');
+    assert.ok(!leadsTo(certificate, root.certificate), 'missing intermediate');
     const stranger = await aForeignCa('root', 'P-256', NOW_MS);
-    assert.ok(!leadsTo(certificate + between.certificate, stranger.certificate), 'of the same name');
+    assert.ok(
+      !leadsTo(certificate + intermediate.certificate, stranger.certificate),
+      'another root with the same name',
+    );
     assert.ok(!leadsTo('', root.certificate) && !leadsTo(certificate, ''));
-    assert.ok(leadsTo(root.certificate, root.certificate), 'to itself where it has signed itself');
+    assert.ok(leadsTo(root.certificate, root.certificate), 'self-signed certificate');
     assert.ok(!leadsTo(certificate, certificate));
   });
 
-  it('is good on both ends of its time', () => {
+  it('is valid at both bounds of its validity period', () => {
     const validity = { notBeforeMs: NOW_MS, notAfterMs: NOW_MS + DAY_MS };
     assert.deepEqual(
       [NOW_MS - 1, NOW_MS, NOW_MS + DAY_MS, NOW_MS + DAY_MS + 1].map((ms) => isValidAt(validity, ms)),

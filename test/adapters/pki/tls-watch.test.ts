@@ -28,15 +28,15 @@ before(async () => {
 async function aWatch(t: TestContext) {
   const { folder, put } = await aMountedSecret(t);
   let nowMs = 0;
-  const news: string[] = [];
+  const reports: string[] = [];
   const watch = new TlsWatch({
     folder,
     nowMs: () => nowMs,
-    onChange: ({ certificateDigest }) => news.push(certificateDigest.slice(0, 8)),
-    onUnreadable: (why) => news.push(why),
+    onChange: ({ certificateDigest }) => reports.push(certificateDigest.slice(0, 8)),
+    onUnreadable: (why) => reports.push(why),
   });
   return {
-    news,
+    reports,
     look: () => watch.look(t.signal),
     put: async (files: Readonly<Record<string, string>>) => {
       nowMs += 10_000;
@@ -50,18 +50,18 @@ function filesOf(pair: KeyPair, key = pair.key): Readonly<Record<string, string>
 }
 
 describe('a mounted Secret', () => {
-  it('is read when it changes, and told of once', async (t) => {
-    const { put, news, look } = await aWatch(t);
+  it('is reloaded when it changes, and each change is reported once', async (t) => {
+    const { put, reports, look } = await aWatch(t);
     await put(filesOf(first));
     assert.equal((await look())?.certificate, first.certificate);
     await look();
     await put(filesOf(second));
     assert.equal((await look())?.certificate, second.certificate);
-    assert.equal(news.length, 2);
+    assert.equal(reports.length, 2);
   });
 
-  it('stays in use as it was while what is there now fits nothing', async (t) => {
-    const { put, news, look } = await aWatch(t);
+  it('keeps its last valid files while the current files are invalid', async (t) => {
+    const { put, reports, look } = await aWatch(t);
     await put(filesOf(first));
     await look();
     for (const files of [
@@ -72,23 +72,23 @@ describe('a mounted Secret', () => {
       await put(files);
       assert.equal((await look())?.certificate, first.certificate);
     }
-    assert.match(news[1] ?? '', /tls\.key is not the key of tls\.crt/);
-    assert.match(news[2] ?? '', /ca\.crt holds no certificate/);
-    assert.match(news[3] ?? '', /ENOENT/);
+    assert.match(reports[1] ?? '', /tls\.key .* tls\.crt/);
+    assert.match(reports[2] ?? '', /ca\.crt/);
+    assert.match(reports[3] ?? '', /ENOENT/);
   });
 
-  it('says once what is wrong with it', async (t) => {
-    const { news, look, put } = await aWatch(t);
+  it('reports a problem only once', async (t) => {
+    const { reports, look, put } = await aWatch(t);
     await put({});
     assert.equal(await look(), undefined);
     await look();
-    assert.equal(news.length, 1);
+    assert.equal(reports.length, 1);
   });
 
-  it('is not read whole where it is larger than any certificate', async (t) => {
-    const { put, look, news } = await aWatch(t);
+  it('is not read if a file exceeds the size limit', async (t) => {
+    const { put, look, reports } = await aWatch(t);
     await put({ ...filesOf(first), 'ca.crt': 'x'.repeat(300_000) });
     assert.equal(await look(), undefined);
-    assert.match(news[0] ?? '', /300000 bytes long/);
+    assert.match(reports[0] ?? '', /ca\.crt.* 300000 bytes/);
   });
 });

@@ -29,7 +29,7 @@ describe('a CA', () => {
     other = await issueCa('etcd-ca-1', NOW_MS, 3650 * DAY_MS);
   });
 
-  it('signs leaves and no other CA', () => {
+  it('is a self-signed CA with a matching key', () => {
     const certificate = new X509Certificate(ca.certificate);
     assert.equal(certificate.ca, true);
     assert.ok(certificate.verify(certificate.publicKey));
@@ -37,7 +37,7 @@ describe('a CA', () => {
     assert.ok(isKeyOf(ca.certificate, ca.key));
   });
 
-  it('gives a leaf every name, address and usage that is asked for', async () => {
+  it('issues a leaf with every requested name, address and usage', async () => {
     const leaf = await issueLeaf(ca, REQUEST, NOW_MS);
     const facts = readCertificate(leaf.certificate);
     assert.ok(facts !== undefined);
@@ -49,13 +49,13 @@ describe('a CA', () => {
     assert.ok(isKeyOf(leaf.certificate, leaf.key));
   });
 
-  it('gives a leaf that is good at once where a clock is five minutes behind', async () => {
+  it('backdates a leaf by five minutes to allow for clock skew', async () => {
     const leaf = await issueLeaf(ca, REQUEST, NOW_MS);
     assert.equal(readCertificate(leaf.certificate)?.notBeforeMs, NOW_MS - 5 * 60_000);
   });
 
   for (const kind of ['RSA', 'P-256', 'P-384', 'P-521', 'Ed25519'] as const) {
-    it(`that others made with a key of kind ${kind} signs, too`, async () => {
+    it(`from a third party can sign with a key of type ${kind}`, async () => {
       const foreign = await aForeignCa('foreign', kind, NOW_MS);
       const leaf = await issueLeaf(foreign, REQUEST, NOW_MS);
       assert.ok(isSignedBy(leaf.certificate, foreign.certificate));
@@ -63,18 +63,18 @@ describe('a CA', () => {
     });
   }
 
-  it('is outlived by nothing that it signs', async () => {
+  it('issues no certificate that outlives it', async () => {
     const leaf = await issueLeaf(ca, { ...REQUEST, lifeMs: 9_999 * DAY_MS }, NOW_MS);
     assert.equal(readCertificate(leaf.certificate)?.notAfterMs, NOW_MS + 3650 * DAY_MS);
   });
 
-  it('never gives two certificates one serial number', async () => {
+  it('gives each certificate a unique serial number', async () => {
     const leaves = await Promise.all([1, 2, 3].map(() => issueLeaf(ca, REQUEST, NOW_MS)));
     const serials = leaves.map(({ certificate }) => new X509Certificate(certificate).serialNumber);
     assert.equal(new Set(serials).size, 3);
   });
 
-  it('is told apart from another one of its name, also in a bundle of both', async () => {
+  it('is distinguished from another CA with the same name, even in a bundle of both', async () => {
     const leaf = await issueLeaf(ca, REQUEST, NOW_MS);
     assert.ok(isSignedBy(leaf.certificate, ca.certificate));
     assert.ok(!isSignedBy(leaf.certificate, other.certificate));
@@ -82,8 +82,8 @@ describe('a CA', () => {
   });
 });
 
-describe('what is read of certificates', () => {
-  it('is nothing where there is none', () => {
+describe('certificate parsing', () => {
+  it('finds nothing in text without a valid certificate', () => {
     assert.equal(readCertificate(''), undefined);
     assert.equal(
       readCertificate('-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n'),
@@ -92,7 +92,7 @@ describe('what is read of certificates', () => {
     assert.deepEqual(certificatesIn('ca.crt: none'), []);
   });
 
-  it('is every certificate of a bundle, whatever stands between them', async () => {
+  it('finds every certificate in a bundle, and ignores the text between them', async () => {
     const [one, two] = [await issueCa('a', NOW_MS, DAY_MS), await issueCa('b', NOW_MS, DAY_MS)];
     const bundle = `# first\n${one.certificate}\n# second\n${two.certificate}`;
     assert.deepEqual(
@@ -101,7 +101,7 @@ describe('what is read of certificates', () => {
     );
   });
 
-  it('knows a key that is not the certificate’s', async () => {
+  it('detects a key that does not match the certificate', async () => {
     const [one, two] = [await issueCa('a', NOW_MS, DAY_MS), await issueCa('b', NOW_MS, DAY_MS)];
     assert.ok(!isKeyOf(one.certificate, two.key));
     assert.ok(!isKeyOf(one.certificate, 'no key'));
