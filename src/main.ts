@@ -1,6 +1,6 @@
-/** The product: what runs in Pods. What people play with on their machine starts at `playground/main.ts`. */
+/** The entry point for everything that runs in Pods. The playground's entry point is `playground/main.ts`. */
 import { agentCommand } from './agent/command.ts';
 import { operatorCommand } from './operator/command.ts';
 import { runCommandLine } from './runtime/cli/command-line.ts';
 
-runCommandLine('An etcd that organises itself on Kubernetes.', [agentCommand(), operatorCommand()]);
+runCommandLine('Self-organizing etcd for Kubernetes.', [agentCommand(), operatorCommand()]);

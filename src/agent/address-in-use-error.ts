@@ -1,13 +1,13 @@
 import { errorText } from '../runtime/error-text.ts';
 
-/** The agent cannot listen at `place`, an address with its port. The message says what to do. */
+/** The agent cannot listen on `address` (host and port). The message includes the remedy. */
 export class AddressInUseError extends Error {
   override readonly name = 'AddressInUseError';
   readonly code = 'ADDRESS_IN_USE';
 
-  constructor(place: string, cause: unknown) {
+  constructor(address: string, cause: unknown) {
     super(
-      `the agent cannot listen on ${place} (${errorText(cause)}); end the program that does, or set QUORATE_AGENT_PORT or QUORATE_LISTEN_ADDRESS`,
+      `the agent cannot listen on ${address} (${errorText(cause)}); stop the program that uses this address, or set QUORATE_AGENT_PORT or QUORATE_LISTEN_ADDRESS`,
       { cause },
     );
   }

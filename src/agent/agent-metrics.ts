@@ -4,45 +4,48 @@ import { type Decision, STAGES } from '../model/decision.ts';
 import { describeProcess } from '../runtime/process-metrics.ts';
 import { MEMBER_CHANGES, type TimedChange } from './change-timer.ts';
 
-/** What a client may ask of etcd; both need a quorum. */
+/** The kinds of client request that the agent measures. Both need a quorum. */
 type ClientRequest = 'read' | 'write';
 
 type CertificateStatus = NonNullable<AgentStatus['certificates']>[number];
 
-/** What an agent measures of itself. Labels come from closed lists only. */
+/** The agent's own metrics. Every label has a fixed set of values. */
 export type AgentMetrics = {
   readonly registry: Registry;
   readonly membershipCalls: Counter<'call' | 'outcome'>;
   readonly apiCalls: Counter<'method' | 'answered'>;
-  /** Notes how long the etcd beside the agent took; undefined where no answer came in time. */
+  /** Records the latency of the local etcd. `durationMs` is undefined if the request failed or timed out. */
   noteRequest(request: ClientRequest, durationMs: number | undefined): void;
   noteChange(timed: TimedChange): void;
-  /** Counts a change of decision, and shows its stage: 1 for it, 0 for the others. */
+  /** Counts a change of decision, and sets the stage gauge to 1 for its stage and 0 for all others. */
   noteDecision(decision: Decision): void;
-  /** Shows until when the certificates in the Pod are good, as they are read at each scrape. */
+  /** Exports the time until each certificate in the Pod expires. `certificates` is called on every scrape. */
   showCertificates(certificates: () => readonly CertificateStatus[]): void;
 };
 
 const REQUESTS: readonly ClientRequest[] = ['read', 'write'];
-/** From an idle network and a good disk to the deadlines of the questions. */
+/** The buckets range from the latency of an idle network and a fast disk up to the request deadlines. */
 const REQUEST_BUCKETS_SECONDS = [0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1];
-/** A member that lost nothing is back in a second; one that receives a large database takes minutes. */
+/** A member with intact data is back in a second; a member that receives a large database takes minutes. */
 const CHANGE_BUCKETS_SECONDS = [0.5, 2, 10, 60, 300, 1_800];
 
-/** Metrics in a registry of their own, so that two agents in one process never meet. `nowMs` is of the wall clock. */
+/**
+ * Creates the metrics in a separate registry, so that two agents in one process do not conflict. `nowMs` returns
+ * wall-clock time.
+ */
 export function createAgentMetrics(nowMs: () => number = Date.now): AgentMetrics {
   const registry = new Registry();
   const registers = [registry];
   const stage = new Gauge({
     name: 'quorate_agent_stage',
-    help: 'How far this member has come; 1 for the current stage.',
+    help: 'Lifecycle stage of this member: 1 for the current stage, 0 for all others.',
     labelNames: ['stage'],
     registers,
   });
   describeProcess(registers);
   new Gauge({
     name: 'nodejs_heap_size_used_bytes',
-    help: 'Heap of this process in use, in bytes.',
+    help: 'Heap memory in use by this process, in bytes.',
     registers,
     collect() {
       this.set(process.memoryUsage().heapUsed);
@@ -50,13 +53,13 @@ export function createAgentMetrics(nowMs: () => number = Date.now): AgentMetrics
   });
   const decisions = new Counter({
     name: 'quorate_agent_decisions_total',
-    help: 'Changes of decision, by decision and reason.',
+    help: 'Number of times the agent changed its decision, by decision and reason.',
     labelNames: ['decision', 'reason'],
     registers,
   });
   return {
     registry,
-    ...timings(registers),
+    ...createTimingMetrics(registers),
     membershipCalls: new Counter({
       name: 'quorate_agent_membership_calls_total',
       help: 'Membership calls made to etcd, by call and outcome.',
@@ -65,14 +68,14 @@ export function createAgentMetrics(nowMs: () => number = Date.now): AgentMetrics
     }),
     apiCalls: new Counter({
       name: 'quorate_agent_api_calls_total',
-      help: 'Calls made to the Kubernetes API; constant while the member is settled.',
+      help: 'Calls made to the Kubernetes API. Does not increase while the member is in a steady state.',
       labelNames: ['method', 'answered'],
       registers,
     }),
     showCertificates: (certificates) => {
       new Gauge({
         name: 'quorate_certificate_expiry_seconds',
-        help: 'Seconds until a certificate in the Pod expires; negative once it has.',
+        help: 'Seconds until a certificate in the Pod expires. Negative if it has expired.',
         labelNames: ['side'],
         registers,
         collect() {
@@ -92,23 +95,23 @@ export function createAgentMetrics(nowMs: () => number = Date.now): AgentMetrics
   };
 }
 
-function timings(registers: Registry[]): Pick<AgentMetrics, 'noteRequest' | 'noteChange'> {
+function createTimingMetrics(registers: Registry[]): Pick<AgentMetrics, 'noteRequest' | 'noteChange'> {
   const requests = new Histogram({
     name: 'quorate_agent_request_duration_seconds',
-    help: 'How long the etcd beside this agent took for a linearizable read, and for a write, as clients see it.',
+    help: 'Latency of linearizable reads and of writes on the local etcd, as a client sees it.',
     labelNames: ['request'],
     buckets: REQUEST_BUCKETS_SECONDS,
     registers,
   });
   const unanswered = new Counter({
     name: 'quorate_agent_requests_unanswered_total',
-    help: 'Such reads and writes that failed or took too long.',
+    help: 'Linearizable reads and writes on the local etcd that failed or timed out.',
     labelNames: ['request'],
     registers,
   });
   const changes = new Histogram({
     name: 'quorate_agent_change_duration_seconds',
-    help: 'How long this member took to form the cluster, to join, to be repaired, to come back, or to leave.',
+    help: 'Time this member took to form the cluster, join, be repaired, resume or leave.',
     labelNames: ['change'],
     buckets: CHANGE_BUCKETS_SECONDS,
     registers,

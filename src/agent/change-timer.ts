@@ -1,17 +1,20 @@
 import type { Decision } from '../model/decision.ts';
 
-/** How a member became a voter that serves, or stopped to be one; label of a metric. */
+/** The ways in which a member becomes, or stops being, a serving voter. Used as a metric label. */
 export const MEMBER_CHANGES = ['form', 'join', 'repair', 'resume', 'leave'] as const;
 type MemberChange = (typeof MEMBER_CHANGES)[number];
 
 export type TimedChange = { readonly change: MemberChange; readonly durationMs: number };
 
-/** Times how long this member takes to serve, from the first decision that says it does not. */
+/** Measures the time from the first decision in which this member is not serving until it serves. */
 export class ChangeTimer {
   #sinceMs: number | undefined;
   #change: MemberChange = 'resume';
 
-  /** To be told every decision; `nowMs` is of a clock that never jumps. Answers when the member serves again. */
+  /**
+   * Must be called with every decision; `nowMs` is monotonic time. Returns the measurement when the member serves
+   * again.
+   */
   note(decision: Decision, nowMs: number): TimedChange | undefined {
     if (decision.stage !== 'serving' && decision.stage !== 'out') {
       this.#sinceMs ??= nowMs;
@@ -28,7 +31,7 @@ export class ChangeTimer {
   }
 }
 
-/** To join after data or a registration was given up is a repair. */
+/** Classifies the change. A join counts as a repair if the member first discarded its data or its registration. */
 function changeAfter(before: MemberChange, { kind }: Decision): MemberChange {
   switch (kind) {
     case 'set-data-aside':

@@ -2,38 +2,45 @@ import { Command } from 'commander';
 import { EXIT } from '../runtime/cli/exit-code.ts';
 import { errorText } from '../runtime/error-text.ts';
 
-/** What ends by itself once all is closed does so within 1 s: gRPC clients that were connecting (etcd3 1.1). */
-const END_MS_MAX = 3_000;
+/**
+ * After everything is closed, the process exits within 1 s. The slowest part is gRPC clients that were still connecting
+ * (etcd3 1.1).
+ */
+const EXIT_MS_MAX = 3_000;
 
-/** `quorate agent`: configured by the environment alone, as a container is. */
+/** Creates the `quorate agent` command. It runs in a container, so it is configured only by environment variables. */
 export function agentCommand(): Command {
   return new Command('agent')
-    .description('run the agent beside one etcd (configured by QUORATE_* variables)')
+    .description(
+      'run the agent as the sidecar of an etcd member (configured by QUORATE_* environment variables)',
+    )
     .action(async () => {
       process.exitCode = await runAgentCommand();
-      endAtLast();
+      scheduleForcedExit();
     });
 }
 
 /**
- * Ends a process that does not end although all is closed, and says what holds it. A Pod that has to be
- * killed costs its member the rest of the grace period, in which its successor cannot start.
+ * Forces the process to exit if it is still running after shutdown, and prints what kept it alive. Otherwise the
+ * kubelet would wait out the grace period, during which the replacement Pod cannot start.
  */
-function endAtLast(): void {
-  const end = (): void => {
-    const holders = process.getActiveResourcesInfo().join(', ');
-    process.stderr.write(`quorate agent: ended by force, since something was left open: ${holders}\n`);
+function scheduleForcedExit(): void {
+  const forceExit = (): void => {
+    const openResources = process.getActiveResourcesInfo().join(', ');
+    process.stderr.write(
+      `quorate agent: forcing exit because these resources are still open: ${openResources}\n`,
+    );
     process.exit();
   };
-  setTimeout(end, END_MS_MAX).unref();
+  setTimeout(forceExit, EXIT_MS_MAX).unref();
 }
 
 async function runAgentCommand(): Promise<number> {
   const [{ readAgentConfig }, { runAgent }] = await Promise.all([import('./config.ts'), import('./main.ts')]);
-  const finding = readAgentConfig(process.env);
-  if (!finding.ok) {
+  const result = readAgentConfig(process.env);
+  if (!result.ok) {
     process.stderr.write(
-      finding.problems.map((problem) => `quorate agent: CONFIG_INVALID: ${problem}\n`).join(''),
+      result.problems.map((problem) => `quorate agent: CONFIG_INVALID: ${problem}\n`).join(''),
     );
     return EXIT.usage;
   }
@@ -42,13 +49,13 @@ async function runAgentCommand(): Promise<number> {
     process.once(name, () => stop.abort());
   }
   try {
-    await runAgent(finding.config, stop.signal);
+    await runAgent(result.config, stop.signal);
     return EXIT.ok;
   } catch (error) {
     process.stderr.write(`quorate agent: ${errorText(error)}\n`);
     return EXIT.failure;
   } finally {
-    // What was started before the failure, the gate above all, would keep the process alive.
+    // Anything that started before the failure, especially the gate, would keep the process alive.
     stop.abort();
   }
 }

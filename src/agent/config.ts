@@ -1,6 +1,6 @@
 /**
- * The agent's configuration: environment in, one frozen record out, or every problem at once. In a Pod
- * the operator sets the variables; on a laptop the local cluster does.
+ * Parses the agent's environment variables into a frozen configuration, or reports all problems at once. In a Pod, the
+ * operator sets the variables; in the playground, the local cluster does.
  */
 import * as v from 'valibot';
 import { type NameServer, parseServers } from '../adapters/dns/resolv-conf.ts';
@@ -16,26 +16,26 @@ export type AgentConfig = {
   readonly names: ClusterNames;
   readonly ordinal: number;
   readonly podUid: string;
-  /** metadata.uid of the cluster this Pod is made for; undefined where nobody said. */
+  /** The metadata.uid of the cluster that this Pod was created for, if it was provided. */
   readonly clusterUid: string | undefined;
   /** See `Self`. */
   readonly formCommand: string | undefined;
-  /** The addresses of this Pod, to one of which its name must resolve. The first is its own in all else. */
+  /** The addresses of this Pod. Its DNS name must resolve to one of them. The first is used for everything else. */
   readonly podAddresses: PodAddresses;
-  /** Where agent and etcd listen; the Pod's first address unless said otherwise. */
+  /** The address that the agent and etcd listen on. Defaults to the Pod's first address. */
   readonly listenAddress: string;
   readonly metricsPort: number;
   readonly agentPort: number;
-  /** Of the agent's own metrics; `metricsPort` is etcd's. */
+  /** The port for the agent's own metrics. `metricsPort` is for etcd's metrics. */
   readonly agentMetricsPort: number;
   readonly tls: TlsSettings;
   readonly volume: string;
-  /** What the volume was asked to be; undefined where its file system tells. */
+  /** The requested size of the volume. If undefined, the size of its file system is used. */
   readonly volumeBytes: number | undefined;
   readonly gate: string;
   readonly etcdVersion: EtcdVersion;
   readonly etcdOptions: EtcdOptions;
-  /** Undefined: those of /etc/resolv.conf. */
+  /** If undefined, the servers in /etc/resolv.conf are used. */
   readonly dnsServers: readonly NameServer[] | undefined;
   readonly apiUrl: string;
   readonly apiTokenFile: string | undefined;
@@ -44,35 +44,39 @@ export type AgentConfig = {
   readonly graceSeconds: number;
   /** See `Self`. */
   readonly canStopEtcd: boolean;
-  /** How long the container runtime takes to notice that a process has ended, in ms; 0 where there is none. */
+  /** How long the container runtime takes to notice that a process has exited, in ms. 0 if there is no runtime. */
   readonly runtimeLagMs: number;
   readonly logLevel: LogLevel;
 };
 
-/** A configuration, or one sentence per problem: the variable, its value, the remedy. */
-type ConfigFinding =
+/** A configuration, or one sentence per problem that names the variable, its value and the remedy. */
+type ConfigResult =
   | { readonly ok: true; readonly config: AgentConfig }
   | { readonly ok: false; readonly problems: readonly string[] };
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-const PORT_WANTED = 'must be a port number from 1 to 65535';
+const PORT_REQUIREMENT = 'must be a port number from 1 to 65535';
 const port = v.pipe(
   v.string(),
-  v.regex(/^[0-9]{1,5}$/, PORT_WANTED),
+  v.regex(/^[0-9]{1,5}$/, PORT_REQUIREMENT),
   v.transform(Number),
-  v.minValue(1, PORT_WANTED),
-  v.maxValue(65_535, PORT_WANTED),
+  v.minValue(1, PORT_REQUIREMENT),
+  v.maxValue(65_535, PORT_REQUIREMENT),
 );
-const SECONDS_WANTED = 'must be a whole number of seconds, at least 1';
+const SECONDS_REQUIREMENT = 'must be a whole number of seconds, at least 1';
 const seconds = v.pipe(
   v.string(),
-  v.regex(/^[0-9]{1,5}$/, SECONDS_WANTED),
+  v.regex(/^[0-9]{1,5}$/, SECONDS_REQUIREMENT),
   v.transform(Number),
-  v.minValue(1, SECONDS_WANTED),
+  v.minValue(1, SECONDS_REQUIREMENT),
 );
-const MILLISECONDS_WANTED = 'must be a whole number of milliseconds from 0 to 9999';
-const milliseconds = v.pipe(v.string(), v.regex(/^[0-9]{1,4}$/, MILLISECONDS_WANTED), v.transform(Number));
+const MILLISECONDS_REQUIREMENT = 'must be a whole number of milliseconds from 0 to 9999';
+const milliseconds = v.pipe(
+  v.string(),
+  v.regex(/^[0-9]{1,4}$/, MILLISECONDS_REQUIREMENT),
+  v.transform(Number),
+);
 const bytes = v.pipe(
   v.string(),
   v.regex(/^[1-9][0-9]{0,15}$/, 'must be a whole number of bytes'),
@@ -113,35 +117,35 @@ const environmentSchema = v.object({
   QUORATE_API_CA_FILE: v.optional(required),
   QUORATE_STOP_ETCD: v.optional(v.picklist(['true', 'false'], 'must be true or false'), 'false'),
   QUORATE_GRACE_SECONDS: v.optional(seconds, '30'),
-  // On a busy node of two cores, 100 ms to 200 ms.
+  // Measured on a busy two-core node: 100 ms to 200 ms.
   QUORATE_RUNTIME_LAG_MS: v.optional(milliseconds, '500'),
   QUORATE_LOG_LEVEL: v.optional(v.picklist(LOG_LEVELS, `must be one of ${LOG_LEVELS.join(', ')}`), 'info'),
 });
 
 type Variables = v.InferOutput<typeof environmentSchema>;
 
-/** Reads the agent's configuration out of `environment`. */
-export function readAgentConfig(environment: Environment): ConfigFinding {
+/** Reads the agent's configuration from `environment`. */
+export function readAgentConfig(environment: Environment): ConfigResult {
   const problems: string[] = [];
   const report = (problem: string): void => void problems.push(problem);
   const parsed = v.safeParse(environmentSchema, environment, { abortPipeEarly: true });
   for (const issue of parsed.issues ?? []) {
-    report(describe(issue, environment));
+    report(describeIssue(issue, environment));
   }
-  const derived = derive(environment, report);
+  const derived = deriveSettings(environment, report);
   for (const problem of missingFolders(environment)) {
     report(problem);
   }
   return parsed.success && derived !== undefined && problems.length === 0
-    ? { ok: true, config: Object.freeze(assemble(parsed.output, derived)) }
+    ? { ok: true, config: Object.freeze(assembleConfig(parsed.output, derived)) }
     : { ok: false, problems };
 }
 
-/** What takes more than one variable, or more than a pattern, to read. */
+/** Settings that depend on several variables, or need more than a pattern to parse. */
 type Derived = Pick<AgentConfig, 'ordinal' | 'etcdVersion' | 'etcdOptions' | 'dnsServers' | 'apiUrl'>;
 
-/** Reads on where single variables are wrong already, so that every problem is reported at once. */
-function derive(environment: Environment, report: Report): Derived | undefined {
+/** Parses the derived settings even if some variables are invalid, so that all problems are reported at once. */
+function deriveSettings(environment: Environment, report: Report): Derived | undefined {
   const ordinal = readOrdinal(environment, report);
   const etcdVersion = readVersion(environment, report);
   const etcdOptions = readOptions(environment, etcdVersion, report);
@@ -149,7 +153,7 @@ function derive(environment: Environment, report: Report): Derived | undefined {
   const apiUrl = environment['QUORATE_API_URL'] ?? inClusterUrl(environment);
   if (apiUrl === undefined) {
     report(
-      'QUORATE_API_URL is not set and this is no Pod (KUBERNETES_SERVICE_HOST is not set); set it to the API server.',
+      'QUORATE_API_URL is not set, and the agent is not running in a Pod (KUBERNETES_SERVICE_HOST is not set); set QUORATE_API_URL to the URL of the API server.',
     );
   }
   return ordinal === undefined ||
@@ -162,7 +166,7 @@ function derive(environment: Environment, report: Report): Derived | undefined {
 
 type Report = (problem: string) => void;
 
-function assemble(variables: Variables, derived: Derived): AgentConfig {
+function assembleConfig(variables: Variables, derived: Derived): AgentConfig {
   return {
     ...derived,
     names: namesOf(variables),
@@ -202,7 +206,7 @@ function namesOf(variables: Variables): ClusterNames {
   };
 }
 
-/** Undefined, and nothing more to report, where a name is missing. */
+/** Returns undefined without a report if the cluster or Pod name is missing; the schema reports that. */
 function readOrdinal(environment: Environment, report: Report): number | undefined {
   const { QUORATE_CLUSTER: cluster = '', QUORATE_POD_NAME: podName = '' } = environment;
   if (cluster === '' || podName === '') {
@@ -223,7 +227,7 @@ function readVersion(environment: Environment, report: Report): EtcdVersion | un
   }
   if (text !== '') {
     const supported = SUPPORTED_MINORS.map((minor) => `3.${minor}`).join(', ');
-    report(`QUORATE_ETCD_VERSION is "${text}"; etcd ${supported} are supported, such as 3.6.16.`);
+    report(`QUORATE_ETCD_VERSION is "${text}"; it must be a release of etcd ${supported}, such as 3.6.16.`);
   }
   return undefined;
 }
@@ -245,7 +249,7 @@ function readOptions(
     return options;
   }
   for (const problem of options.invalid) {
-    report(`QUORATE_ETCD_OPTIONS is refused: ${problem}.`);
+    report(`QUORATE_ETCD_OPTIONS is invalid: ${problem}.`);
   }
   return undefined;
 }
@@ -269,7 +273,7 @@ function readServers(environment: Environment, report: Report): readonly NameSer
   return servers;
 }
 
-/** Every Pod is told where the API server is (Kubernetes, "Accessing the API from a Pod"). */
+/** Returns the API server URL from the variables that Kubernetes sets in every Pod ("Accessing the API from a Pod"). */
 function inClusterUrl(environment: Environment): string | undefined {
   const host = environment['KUBERNETES_SERVICE_HOST'];
   const apiPort = environment['KUBERNETES_SERVICE_PORT'] ?? '443';
@@ -279,9 +283,9 @@ function inClusterUrl(environment: Environment): string | undefined {
   return `https://${urlHostOf(host)}:${apiPort}`;
 }
 
-function describe(issue: v.BaseIssue<unknown>, environment: Environment): string {
+function describeIssue(issue: v.BaseIssue<unknown>, environment: Environment): string {
   const name = v.getDotPath(issue) ?? 'environment';
   const value = environment[name];
-  const wanted = issue.type === 'optional' || value === undefined ? 'must be set' : issue.message;
-  return value === undefined ? `${name} ${wanted}.` : `${name} is "${value}"; it ${wanted}.`;
+  const requirement = issue.type === 'optional' || value === undefined ? 'must be set' : issue.message;
+  return value === undefined ? `${name} ${requirement}.` : `${name} is "${value}"; it ${requirement}.`;
 }

@@ -1,4 +1,4 @@
-/** Puts the loop and the preStop hook of an agent together: the same on a node and in the simulator. */
+/** Assembles the agent's control loop and preStop hook. Production and the simulator share this code. */
 
 import type { EtcdGate } from '../adapters/etcd/etcd-gate.ts';
 import type { Decision } from '../model/decision.ts';
@@ -26,7 +26,7 @@ import type { Ports } from './open-ports.ts';
 import type { MemberCertificates } from './tls/member-certificates.ts';
 import type { Waker } from './waker.ts';
 
-/** Everything through which the two reach the world. */
+/** All external dependencies of the loop and the hook. */
 export type LoopPorts = Omit<Ports, 'close'> & {
   readonly clock: Clock;
   readonly logger: Log;
@@ -36,24 +36,27 @@ export type LoopPorts = Omit<Ports, 'close'> & {
   readonly gate: EtcdGate;
   readonly certificates: Pick<MemberCertificates, 'look' | 'noteStarted'>;
   readonly waker: Waker;
-  /** The first port etcd has to listen on that somebody else has; undefined when all are free. */
+  /** Returns the first of etcd's ports that another process is using, or undefined if all are free. */
   readonly takenPort: () => Promise<string | undefined>;
-  /** Called with every decision; `sinceMs` is when it was first taken. */
+  /** Called with every decision. `sinceMs` is when the decision was first made. */
   readonly onDecision: (view: MemberView, decision: Decision, sinceMs: number) => void;
 };
 
 export type Loop = {
-  /** Turns until the agent's signal fires. */
+  /** Runs the loop until the agent's signal aborts. */
   readonly run: () => Promise<void>;
   /** The preStop hook. */
   readonly hook: SingleFlight<Awaited<ReturnType<typeof leave>>>;
   /** Makes the loop read the formation record. The operator requests this when a restore needs etcd stopped. */
   readonly recheck: () => void;
-  /** Whether clients may be sent to etcd. It is asked anew: what the loop saw last may be of the process before. */
-  readonly hasStarted: (asked: AbortSignal) => Promise<boolean>;
+  /**
+   * Returns whether clients may be sent to etcd. Queries etcd each time, because the last view may be of the previous
+   * process.
+   */
+  readonly hasStarted: (requestSignal: AbortSignal) => Promise<boolean>;
 };
 
-/** Who the agent of `config` is. */
+/** Returns the identity of the agent that `config` describes. */
 export function selfOf({ names, ordinal, podUid, etcdVersion, etcdOptions, canStopEtcd }: AgentConfig): Self {
   const quotaBytes = etcdOptions.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT;
   const comparesHashes = etcdOptions.corruptionChecks !== 'AfterCompaction';
@@ -68,7 +71,7 @@ export function selfOf({ names, ordinal, podUid, etcdVersion, etcdOptions, canSt
   };
 }
 
-/** The loop of the agent of `config`, which ends with `signal`. `rules` are the shipped ones but in the simulator. */
+/** Creates the agent's loop, which stops when `signal` aborts. Only the simulator overrides `rules`. */
 export function createLoop(
   config: AgentConfig,
   ports: LoopPorts,
@@ -81,7 +84,7 @@ export function createLoop(
   const etcd = new LocalEtcdProbe({ ...ports, clientUrl });
   const hashes = new HashComparison({ ...ports, onEnd: () => waker.wake() });
   const membershipCalls = createMembershipCalls(logger, metrics, clock);
-  const whoAndWhere = {
+  const addressing = {
     names,
     ordinal,
     agentPort,
@@ -91,7 +94,7 @@ export function createLoop(
   };
   const parts = {
     ...ports,
-    ...whoAndWhere,
+    ...addressing,
     rules,
     config,
     etcd,
@@ -103,10 +106,10 @@ export function createLoop(
   const noteRemoved = removalNote(volume, () => observer.noteVolumeTouched(), signal);
   const graceMs = config.graceSeconds * 1_000;
   const hook = singleFlight(async () => {
-    const askedAtMs = clock.nowMs();
+    const calledAtMs = clock.nowMs();
     const verdict = await leave({ ...parts, noteRemoved, graceMs }, signal);
     if (verdict.kind === 'leave') {
-      metrics.noteChange({ change: 'leave', durationMs: clock.nowMs() - askedAtMs });
+      metrics.noteChange({ change: 'leave', durationMs: clock.nowMs() - calledAtMs });
     }
     return waitForEnd(parts, verdict, signal);
   });
@@ -114,7 +117,7 @@ export function createLoop(
   const cycle = new Cycle({
     ...parts,
     observer,
-    perform: (view, decision, turn) => perform(parts, view, decision, turn),
+    perform: (view, decision, iterationSignal) => perform(parts, view, decision, iterationSignal),
     onDecision: (view, decision, sinceMs) => {
       gate.expectSoon(view.etcd.kind !== 'running');
       const timed = timer.note(decision, view.nowMs);
@@ -126,7 +129,7 @@ export function createLoop(
     onGateAnswered: () => etcd.noteAnswered(),
     isLeaving: hook.isRunning,
   });
-  const hasStarted = async (asked: AbortSignal): Promise<boolean> =>
-    mayTakeClients(await ports.maintenance.status(clientUrl, asked), cycle.isDefragDue);
+  const hasStarted = async (requestSignal: AbortSignal): Promise<boolean> =>
+    mayTakeClients(await ports.maintenance.status(clientUrl, requestSignal), cycle.isDefragDue);
   return { run: () => cycle.run(signal), hook, hasStarted, recheck: () => observer.requestRecheck() };
 }

@@ -25,19 +25,19 @@ type CycleDeps = {
   readonly perform: (view: MemberView, decision: Decision, signal: AbortSignal) => Promise<Performed>;
   readonly onDecision: (view: MemberView, decision: Decision, sinceMs: number) => void;
   readonly onGateAnswered: () => void;
-  /** True while the preStop hook works: then nothing is done here but looking, and letting etcd start again. */
+  /** True while the preStop hook runs. During that time the loop only observes, and lets etcd restart. */
   readonly isLeaving: () => boolean;
 };
 
 /**
- * A failed action is tried again this long after it began, at the earliest: a full disk does not empty in a
- * tick. A change that raft dropped has taken that long already, and is looked into at once.
+ * The minimum time between the start of a failed action and its retry: a full disk does not clear instantly. A change
+ * that raft dropped has already taken this long, so the loop continues immediately.
  */
 const FAILED_PAUSE_MS = 1_000;
 
 /**
- * The agent's one loop: look, decide, do at most one thing, look again. Everything else in the process
- * only wakes it.
+ * The agent's only control loop: observe, decide, perform at most one action, repeat. The rest of the process can only
+ * wake the loop.
  */
 export class Cycle {
   readonly #deps: CycleDeps;
@@ -51,59 +51,59 @@ export class Cycle {
     this.#history = emptyHistory(deps.clock.nowMs());
   }
 
-  /** Whether etcd, which may answer already, is yet to be defragmented for this start. */
+  /** Whether the defragmentation for this start is still pending. etcd may already be responding. */
   get isDefragDue(): boolean {
     return this.#history.startDefrag !== null;
   }
 
-  /** Turns until `signal` fires. */
+  /** Runs the loop until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const pauseMs = await this.#turnSafely(signal);
+      const pauseMs = await this.#runIterationSafely(signal);
       if (pauseMs > 0) {
         await this.#deps.waker.sleep(pauseMs, signal);
       }
     }
   }
 
-  /** A bug in one turn must not end the process that holds the gate. */
-  async #turnSafely(signal: AbortSignal): Promise<number> {
+  /** Runs one iteration and catches its errors. A bug must not terminate the process that holds the gate. */
+  async #runIterationSafely(signal: AbortSignal): Promise<number> {
     try {
-      return await this.#turn(signal);
+      return await this.#runIteration(signal);
     } catch (error) {
       if (!signal.aborted) {
-        this.#deps.logger.error({ err: error }, `the turn failed: ${errorText(error)}`);
+        this.#deps.logger.error({ err: error }, `control loop iteration failed: ${errorText(error)}`);
       }
       return FAILED_PAUSE_MS;
     }
   }
 
-  /** One turn; returns how long to pause before the next. */
-  async #turn(signal: AbortSignal): Promise<number> {
+  /** Runs one iteration, and returns how long to pause before the next. */
+  async #runIteration(signal: AbortSignal): Promise<number> {
     const { rules, observer, hashes, isLeaving } = this.#deps;
     const confirming = this.#toConfirm !== undefined;
-    // What was seen before the hook ended may be what it has changed.
+    // The hook may change state that was observed before the hook finished.
     const wasLeaving = isLeaving();
     const history = { ...this.#history, hashCheck: hashes.check };
     const view = await observer.observe(history, confirming, signal);
     if (signal.aborted) {
-      // What was looked at while stopping was cut short, and would only mislead who reads the log.
+      // Shutdown interrupted the observation, so logging a decision based on it would be misleading.
       return 0;
     }
     const decision = rules.decide(view);
     this.#history = rules.remember(view, decision);
     const course = rules.courseOf(decision, this.#toConfirm);
     this.#toConfirm = course.kind === 'confirm' ? decision : undefined;
-    this.#note(view, tellFailure(decision, this.#failing, view.nowMs));
+    this.#publishDecision(view, tellFailure(decision, this.#failing, view.nowMs));
     if (isLeaving() || !isComparisonOfUse(view)) {
       hashes.abandon();
     }
     if (course.kind === 'confirm') {
       return 0;
     }
-    // A member that leaves needs its etcd for that, and may have to wait for it.
-    const isHeld = (wasLeaving || isLeaving()) && decision.kind !== 'resume';
-    if (course.kind === 'rest' || isHeld) {
+    // A leaving member needs a running etcd, and may have to wait for it to start.
+    const isPausedByHook = (wasLeaving || isLeaving()) && decision.kind !== 'resume';
+    if (course.kind === 'rest' || isPausedByHook) {
       return paceOf(decision, view.nowMs - (this.#current?.sinceMs ?? view.nowMs));
     }
     return this.#act(view, decision, signal);
@@ -112,34 +112,36 @@ export class Cycle {
   async #act(view: MemberView, decision: Decision, signal: AbortSignal): Promise<number> {
     const { logger, observer, clock, perform } = this.#deps;
     const startedMs = clock.nowMs();
-    const performed = await perform(view, decision, signal);
+    const result = await perform(view, decision, signal);
     observer.noteVolumeTouched();
-    this.#failing = failureAfter(this.#failing, decision, performed, clock.nowMs());
-    switch (performed.kind) {
+    this.#failing = failureAfter(this.#failing, decision, result, clock.nowMs());
+    switch (result.kind) {
       case 'done':
         return 0;
       case 'answered-gate':
         this.#deps.onGateAnswered();
         return 0;
       case 'refused':
-        return pauseAfterRefusal(performed.refusal);
+        return pauseAfterRefusal(result.refusal);
       case 'outdated':
         logger.warn(
-          { decision: decision.kind, reason: decision.reason, ageMs: performed.ageMs },
-          `${decision.kind} was not done: the agent stood still for ${Math.round(performed.ageMs / 1_000)} s after it had looked, and looks again`,
+          { decision: decision.kind, reason: decision.reason, ageMs: result.ageMs },
+          `skipped ${decision.kind}: the agent stalled for ${Math.round(result.ageMs / 1_000)} s after observing the cluster; observing again`,
         );
         return 0;
       case 'failed':
         logger.warn(
           { decision: decision.kind, reason: decision.reason },
-          `${decision.kind} failed: ${performed.why}`,
+          `${decision.kind} failed: ${result.why}`,
         );
         return Math.max(0, FAILED_PAUSE_MS - (clock.nowMs() - startedMs));
     }
   }
 
-  /** A change of decision is news; a repetition is not, though its sentence may count something that moves. */
-  #note(view: MemberView, decision: Decision): void {
+  /**
+   * Publishes the decision. Logs and counts it only if it changed; a changing number in its message is not a change.
+   */
+  #publishDecision(view: MemberView, decision: Decision): void {
     const { logger, metrics, onDecision } = this.#deps;
     const before = this.#current?.decision;
     if (before === undefined || !isSameDecision(before, decision)) {

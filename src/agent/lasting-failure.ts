@@ -1,30 +1,30 @@
 import { type Decision, isSameDecision } from '../model/decision.ts';
 import type { Performed } from './act/action-result.ts';
 
-/** What is tried again and again in vain, and since when. */
+/** An action that fails on every retry, and the time of its first failure. */
 export type LastingFailure = {
   readonly decision: Decision;
   readonly sinceMs: number;
   readonly failure: Extract<Performed, { kind: 'failed' }>;
 };
 
-/** One conflict, or an API server that restarts, passes within this and is no news. */
-const TOLD_AFTER_MS = 5_000;
+/** A single conflict or an API server restart clears within this time, and is not worth reporting. */
+const REPORT_AFTER_MS = 5_000;
 
-/** What keeps failing after `decision` was carried out with the outcome `performed`; undefined when nothing does. */
+/** Returns the persistent failure after `decision` was applied with `result`, or undefined if nothing is failing. */
 export function failureAfter(
   before: LastingFailure | undefined,
   decision: Decision,
-  performed: Performed,
+  result: Performed,
   nowMs: number,
 ): LastingFailure | undefined {
-  switch (performed.kind) {
+  switch (result.kind) {
     case 'done':
     case 'answered-gate':
       return undefined;
     case 'failed': {
       const isSame = before !== undefined && isSameDecision(before.decision, decision);
-      return { decision, sinceMs: isSame ? before.sinceMs : nowMs, failure: performed };
+      return { decision, sinceMs: isSame ? before.sinceMs : nowMs, failure: result };
     }
     default:
       return before;
@@ -32,8 +32,8 @@ export function failureAfter(
 }
 
 /**
- * The decision as people are told of it: with why it does not come about, once that has lasted. What is carried out
- * stays the decision itself, whose reason goes into notes on the volume.
+ * Returns the decision as it is reported to users: once a failure has persisted, the message includes its cause. The
+ * agent still applies the original decision, whose reason is recorded on the volume.
  */
 export function tellFailure(
   decision: Decision,
@@ -44,7 +44,11 @@ export function tellFailure(
     return decision;
   }
   const { why, reason = decision.reason } = failing.failure;
-  return nowMs - failing.sinceMs < TOLD_AFTER_MS
+  return nowMs - failing.sinceMs < REPORT_AFTER_MS
     ? decision
-    : { ...decision, reason, message: `${decision.message} That keeps failing: ${why.replace(/\.$/, '')}.` };
+    : {
+        ...decision,
+        reason,
+        message: `${decision.message} This action keeps failing: ${why.replace(/\.$/, '')}.`,
+      };
 }

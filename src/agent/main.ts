@@ -1,4 +1,4 @@
-/** Wires one agent out of its configuration and runs it until it is told to stop. */
+/** Builds an agent from its configuration, and runs it until shutdown. */
 
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -25,19 +25,22 @@ import { openPorts, type Ports } from './open-ports.ts';
 import { MemberCertificates } from './tls/member-certificates.ts';
 import { Waker } from './waker.ts';
 
-/** Runs the agent until `signal` fires. Rejects when it cannot start: a port in use, a gate that cannot be. */
+/**
+ * Runs the agent until `signal` aborts. Rejects if the agent cannot start, for example if a port is in use or the gate
+ * cannot be created.
+ */
 export async function runAgent(config: AgentConfig, signal: AbortSignal): Promise<void> {
   const clock = systemClock;
   const { names, ordinal, listenAddress, metricsPort, agentPort } = config;
   const logger = createLogger(config.logLevel, { cluster: names.cluster, ordinal });
   const metrics = createAgentMetrics(() => Date.parse(clock.timestamp()));
   const waker = new Waker(clock);
-  const certificates = certificatesOf(config, logger, () => waker.wake());
+  const certificates = createCertificates(config, logger, () => waker.wake());
   metrics.showCertificates(() => certificates.status());
   const ports = await openPorts(config, clock, metrics, certificates, signal);
   const gate = await openGate(config, () => waker.wake(), logger, signal);
   const board = new StatusBoard(selfOf(config), clock, () => certificates.status());
-  const takenPorts = [names.clientPort, names.peerPort, metricsPort];
+  const etcdPorts = [names.clientPort, names.peerPort, metricsPort];
   const writes = new WriteProbe({
     ...ports,
     clock,
@@ -55,26 +58,26 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
       waker,
       certificates,
       gate,
-      takenPort: () => takenPort(listenAddress, takenPorts),
+      takenPort: () => takenPort(listenAddress, etcdPorts),
       onDecision: (view, decision, sinceMs) => {
         board.show(view, decision, sinceMs);
         const place = placeForRecovery(view, decision);
         heldData.offer(place && join(config.volume, place));
         void writes.note(view, decision, signal);
-        void pages.refresh();
+        void listeners.refresh();
       },
     },
     signal,
   );
   const parts = { ...ports, ...loop, config, logger, certificates, board, heldData, signal };
-  const pages = pagesOf({ ...parts, registry: metrics.registry, leave: loop.hook.run });
-  for (const sentence of unreadSettings(config.etcdVersion, { ...config.etcdOptions, ...config.tls })) {
-    logger.warn(sentence);
+  const listeners = createListeners({ ...parts, registry: metrics.registry, leave: loop.hook.run });
+  for (const warning of unreadSettings(config.etcdVersion, { ...config.etcdOptions, ...config.tls })) {
+    logger.warn(warning);
   }
-  await pages.listen();
+  await listeners.listen();
   logger.info({ port: agentPort, volume: config.volume, gate: config.gate }, 'agent started');
   await loop.run();
-  pages.close();
+  listeners.close();
   await ports.close();
 }
 
@@ -85,8 +88,8 @@ async function openGate(
   signal: AbortSignal,
 ): Promise<NamedPipeGate> {
   await mkdir(dirname(config.gate), { recursive: true }).catch((cause: unknown) => {
-    const seen = `the directory of the gate ${config.gate} cannot be made (${errorText(cause)})`;
-    throw new GateUnusableError(seen, 'set QUORATE_GATE to a path the agent may write to', cause);
+    const problem = `failed to create the directory for the gate ${config.gate} (${errorText(cause)})`;
+    throw new GateUnusableError(problem, 'set QUORATE_GATE to a path that the agent can write to', cause);
   });
   const gate = new NamedPipeGate({
     path: config.gate,
@@ -99,7 +102,7 @@ async function openGate(
   return gate;
 }
 
-type PagesParts = Pick<
+type ListenerDeps = Pick<
   StatusServerDeps,
   'board' | 'registry' | 'logger' | 'signal' | 'leave' | 'hasStarted' | 'recheck' | 'heldData'
 > &
@@ -108,7 +111,7 @@ type PagesParts = Pick<
     readonly certificates: MemberCertificates;
   };
 
-function pagesOf(parts: PagesParts): Pages {
+function createListeners(parts: ListenerDeps): Pages {
   const { config, members, peers, addresses, certificates } = parts;
   const { names, ordinal, tls } = config;
   const schemes = tls.folders.peer === undefined ? [names.peerScheme] : SCHEMES;
@@ -117,12 +120,14 @@ function pagesOf(parts: PagesParts): Pages {
     ...parts,
     ...config,
     identity: () => certificates.materialOf('agent'),
-    isReady: (asked) => readinessOf(parts.board.status, members, clientUrlOf(names, ordinal), asked),
-    canReach: (other, asked) => canReach(reach, parts.board.status.etcd.clusterId, other, asked),
+    isReady: (requestSignal) =>
+      readinessOf(parts.board.status, members, clientUrlOf(names, ordinal), requestSignal),
+    canReach: (other, requestSignal) =>
+      canReach(reach, parts.board.status.etcd.clusterId, other, requestSignal),
   });
 }
 
-function certificatesOf(config: AgentConfig, logger: Logger, onChange: () => void): MemberCertificates {
+function createCertificates(config: AgentConfig, logger: Logger, onChange: () => void): MemberCertificates {
   return new MemberCertificates({
     settings: config.tls,
     notePath: join(dirname(config.gate), 'started.json'),

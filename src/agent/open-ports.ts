@@ -1,4 +1,4 @@
-/** Opens everything through which an agent reaches the world; the only place that names the adapters. */
+/** Creates all of the agent's connections to external systems. This is the only module that names the adapters. */
 
 import { readFile } from 'node:fs/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -32,7 +32,7 @@ import { type AddressBook, createAddressBook, type KnownName } from './observe/a
 import { type AgentHttp, createAgentHttp } from './observe/agent-http.ts';
 import type { MemberCertificates } from './tls/member-certificates.ts';
 
-/** Each costs a handshake, which takes more of the processor than all the requests of a look. */
+/** Each connection needs a handshake, which uses more CPU than all the requests of one observation. */
 const API_CONNECTIONS_MAX = 2;
 
 export type Ports = {
@@ -51,7 +51,7 @@ export type Ports = {
   readonly close: () => Promise<void>;
 };
 
-/** The ports of one agent; sockets they open end with `signal`. */
+/** Creates the adapters of one agent. Their sockets close when `signal` aborts. */
 export async function openPorts(
   config: AgentConfig,
   clock: Clock,
@@ -59,7 +59,7 @@ export async function openPorts(
   certificates: MemberCertificates,
   signal: AbortSignal,
 ): Promise<Ports> {
-  const dialled = holdDialledSockets();
+  const sockets = holdDialledSockets();
   const servers: readonly NameServer[] =
     config.dnsServers ?? parseResolvConf(await readFile('/etc/resolv.conf', 'utf8').catch(() => ''));
   const [ownAddress] = config.podAddresses;
@@ -76,22 +76,25 @@ export async function openPorts(
   });
   const apiHttp = createHttpClient({ connectionsMax: API_CONNECTIONS_MAX });
   const ownUrl = clientUrlOf(config.names, config.ordinal);
-  const clients = createEtcd3Clients(whereaboutsBy(resolver, own, ownUrl), () => certificates.towardsEtcd);
+  const clients = createEtcd3Clients(
+    createUrlResolver(resolver, own, ownUrl),
+    () => certificates.towardsEtcd,
+  );
   const peers = createPeerHttp(peerHttp);
   const metricsUrl = `http://${urlHostOf(ownAddress)}:${config.metricsPort}`;
   const volume = createFileVolumeStore(config.volume, clock, config.volumeBytes);
   return {
     agents: createAgentHttp(http),
-    api: openApi(config, clock, countingCalls(apiHttp, metrics)),
+    api: openApi(config, clock, withCallCounter(apiHttp, metrics)),
     resolver,
     addresses,
-    members: timingReads(createEtcd3MemberApi(clients), ownUrl, clock, metrics),
+    members: withReadLatency(createEtcd3MemberApi(clients), ownUrl, clock, metrics),
     maintenance: createEtcd3MaintenanceApi(clients),
     peers,
     boot: createBootStatusApi(peerHttp, peers, metricsUrl, peerUrlOf(config.names, config.ordinal)),
     etcdPace: createEtcdPaceApi(peerHttp, metricsUrl),
     volume,
-    fetchRestored: (source, given) =>
+    fetchRestored: (source, fetchSignal) =>
       fetchRestored(
         source,
         {
@@ -99,12 +102,12 @@ export async function openPorts(
           identity: certificates.materialOf('agent'),
           whyNoRoom: async (bytes) => whyNoRoom(await volume.measure(), bytes, config),
         },
-        given,
+        fetchSignal,
       ),
     stopEtcd: () => stopEtcd(config.gate),
     close: async () => {
-      dialled.end();
-      // gRPC hears of it now: a client that still connects when it is closed lingers for a second.
+      sockets.end();
+      // Let gRPC notice the closed sockets first. A client that is closed while connecting lingers for a second.
       await nextTurn();
       clients.close();
       await Promise.all([http.close(), peerHttp.close(), apiHttp.close()]);
@@ -112,8 +115,8 @@ export async function openPorts(
   };
 }
 
-/** Where members are dialled: at the address that our resolver finds; the etcd beside the agent needs none (F58). */
-function whereaboutsBy(resolver: Resolver, own: KnownName, ownUrl: string): Whereabouts {
+/** Returns a function that resolves a member's URL with quorate's resolver. The local etcd needs no lookup (F58). */
+function createUrlResolver(resolver: Resolver, own: KnownName, ownUrl: string): Whereabouts {
   return async (clientUrl, signal) =>
     clientUrl === ownUrl
       ? clientUrl.replace(own.host, urlHostOf(own.address))
@@ -136,7 +139,7 @@ function openApi(config: AgentConfig, clock: Clock, http: HttpClient): ClusterAp
   });
 }
 
-function countingCalls(http: HttpClient, metrics: AgentMetrics): HttpClient {
+function withCallCounter(http: HttpClient, metrics: AgentMetrics): HttpClient {
   return {
     ...http,
     send: async (request, signal) => {
@@ -147,8 +150,11 @@ function countingCalls(http: HttpClient, metrics: AgentMetrics): HttpClient {
   };
 }
 
-/** Every look of a settled member asks its own etcd for a list that a quorum has confirmed: a read as any client's. */
-function timingReads(members: MemberApi, ownUrl: string, clock: Clock, metrics: AgentMetrics): MemberApi {
+/**
+ * Measures read latency. Every observation of a settled member lists the members linearizably through the local etcd,
+ * which is the same kind of read that clients make.
+ */
+function withReadLatency(members: MemberApi, ownUrl: string, clock: Clock, metrics: AgentMetrics): MemberApi {
   return {
     ...members,
     listMembers: async (clientUrl, linearizable, signal) => {

@@ -1,18 +1,18 @@
 import type { Refusal } from '../adapters/etcd/member-api.ts';
 import type { Decision } from '../model/decision.ts';
 
-/** A settled member looks once a second, so that its status is never older than that. */
+/** A settled member observes once a second, so that its status is at most one second old. */
 const SETTLED_MS = 1_000;
-/** While things move, the next look follows closely: joins take tenths of a second in all. */
-const MOVING_MS = 20;
-/** A wait that lasts is looked at less and less often. */
+/** During changes, observe frequently: a complete join takes only tenths of a second. */
+const CHANGING_MS = 20;
+/** The longer a wait lasts, the less often the agent observes. */
 const WAITING_MS_MAX = 250;
 const LONG_WAITING_MS = 1_000;
 const LONG_WAIT_AFTER_MS = 10_000;
 const ENDLESS_WAITING_MS = 2_000;
 const ENDLESS_WAIT_AFTER_MS = 120_000;
 
-/** How long to pause before the next look, in ms, when `decision` has stood for `sinceMs`. */
+/** Returns the pause before the next observation, in ms, if `decision` has been unchanged for `sinceMs`. */
 export function paceOf(decision: Decision, sinceMs: number): number {
   if (decision.kind === 'settled') {
     return SETTLED_MS;
@@ -21,7 +21,7 @@ export function paceOf(decision: Decision, sinceMs: number): number {
     return SETTLED_MS;
   }
   if (decision.stage === 'starting') {
-    return Math.min(WAITING_MS_MAX, MOVING_MS + sinceMs / 8);
+    return Math.min(WAITING_MS_MAX, CHANGING_MS + sinceMs / 8);
   }
   if (sinceMs >= ENDLESS_WAIT_AFTER_MS) {
     return ENDLESS_WAITING_MS;
@@ -29,20 +29,24 @@ export function paceOf(decision: Decision, sinceMs: number): number {
   if (sinceMs >= LONG_WAIT_AFTER_MS) {
     return LONG_WAITING_MS;
   }
-  return Math.min(WAITING_MS_MAX, MOVING_MS + sinceMs / 8);
+  return Math.min(WAITING_MS_MAX, CHANGING_MS + sinceMs / 8);
 }
 
-/** A learner that just started is in sync within a few tens of ms. */
+/** A learner that has just started catches up within a few tens of milliseconds. */
 const NOT_READY_MS = 40;
-/** An ID removed and added again within one second is the same ID, which etcd buries (measured). */
+/**
+ * A member that is removed and added again within one second gets the same ID, which etcd has tombstoned (measured).
+ */
 const TOMBSTONE_MS = 400;
-/** etcd refuses to add or remove until its connections are 5 s old. */
+/** etcd rejects adding or removing a member until its peer connections are 5 s old. */
 const REFUSED_MS = 500;
 
-/** What was asked for is so already, and this member's own etcd learns of it within a few tens of ms. */
+/** The requested change is already in effect, and the local etcd learns about it within a few tens of milliseconds. */
 const APPLIED_MS = 20;
 
-/** How long to pause after etcd refused, in ms; never 0, so that no refusal is asked for in a tight loop. */
+/**
+ * Returns the pause after etcd rejected a request, in ms. Never returns 0, so that retries cannot form a tight loop.
+ */
 export function pauseAfterRefusal(refusal: Refusal): number {
   switch (refusal) {
     case 'learner-not-ready':

@@ -1,31 +1,31 @@
 import { stoppable } from '../runtime/abort.ts';
 import type { Clock } from '../runtime/clock.ts';
 
-/** Lets events end the loop's pause early. They never act themselves: the loop keeps its own order. */
+/** Lets events end the loop's pause early. Events never act directly, so the loop controls the order of actions. */
 export class Waker {
   readonly #clock: Pick<Clock, 'pause'>;
   #end: (() => void) | undefined;
-  #rung = false;
+  #isWakePending = false;
 
   constructor(clock: Pick<Clock, 'pause'>) {
     this.#clock = clock;
   }
 
-  /** Ends the current pause, or the next one if the loop is at work. */
+  /** Ends the current pause, or the next pause if the loop is busy. */
   wake(): void {
-    this.#rung = true;
+    this.#isWakePending = true;
     this.#end?.();
   }
 
-  /** Pauses for `ms`, until somebody wakes, or until `signal` fires. */
+  /** Pauses for `ms`, until `wake` is called, or until `signal` aborts. */
   async sleep(ms: number, signal: AbortSignal): Promise<void> {
-    if (!this.#rung) {
+    if (!this.#isWakePending) {
       await stoppable(signal, (scope, stop) => {
         this.#end = () => stop();
         return this.#clock.pause(ms, scope);
       });
       this.#end = undefined;
     }
-    this.#rung = false;
+    this.#isWakePending = false;
   }
 }

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { ChangeTimer, type TimedChange } from '../../src/agent/change-timer.ts';
 import type { Decision, Stage } from '../../src/model/decision.ts';
 
-/** What is timed of decisions that are a second apart, such as `seed starting`. */
+/** Returns the measurements for decisions that are one second apart, each written like `seed starting`. */
 function timedOf(...decisions: readonly `${Decision['kind']} ${Stage}`[]): readonly TimedChange[] {
   const timer = new ChangeTimer();
   return decisions.flatMap((text, second) => {
@@ -13,7 +13,7 @@ function timedOf(...decisions: readonly `${Decision['kind']} ${Stage}`[]): reado
 }
 
 describe('the time until a member serves', () => {
-  it('is that of forming, joining or coming back, from the first decision on', () => {
+  it('is measured from the first decision of forming, joining or resuming', () => {
     assert.deepEqual(timedOf('wait gated', 'seed gated', 'wait starting', 'settled serving'), [
       { change: 'form', durationMs: 3_000 },
     ]);
@@ -26,14 +26,14 @@ describe('the time until a member serves', () => {
     ]);
   });
 
-  it('is that of a repair where data or a registration was given up first', () => {
+  it('counts as a repair if data or a registration was discarded first', () => {
     assert.deepEqual(
       timedOf('set-data-aside gated', 'join-as-learner joining', 'start-joined registered', 'wait serving'),
       [{ change: 'repair', durationMs: 3_000 }],
     );
   });
 
-  it('ends without a figure where the member is not wanted any more, and begins anew after that', () => {
+  it('is not reported if the member is no longer needed, and restarts afterwards', () => {
     assert.deepEqual(
       timedOf('wait gated', 'stay-out out', 'join-as-learner joining', 'settled serving', 'wait gated'),
       [{ change: 'join', durationMs: 1_000 }],

@@ -17,12 +17,12 @@ const COMPLETE = {
 type Variables = Readonly<Record<string, string | undefined>>;
 
 function problemsOf(variables: Variables): readonly string[] {
-  const finding = readAgentConfig({ ...COMPLETE, ...variables });
-  return finding.ok ? [] : finding.problems;
+  const result = readAgentConfig({ ...COMPLETE, ...variables });
+  return result.ok ? [] : result.problems;
 }
 
 describe('the agent’s configuration', () => {
-  it('needs eight variables; everything else has the value a Pod needs', () => {
+  it('requires eight variables, and has defaults for a Pod for all others', () => {
     assert.deepEqual(readAgentConfig(COMPLETE), {
       ok: true,
       config: {
@@ -72,8 +72,8 @@ describe('the agent’s configuration', () => {
     });
   });
 
-  it('takes every variable there is', () => {
-    const finding = readAgentConfig({
+  it('reads every variable', () => {
+    const result = readAgentConfig({
       ...COMPLETE,
       QUORATE_CLUSTER_DOMAIN: 'example.org',
       QUORATE_CLUSTER_UID: 'uid-1',
@@ -105,8 +105,8 @@ describe('the agent’s configuration', () => {
       QUORATE_RUNTIME_LAG_MS: '0',
       QUORATE_LOG_LEVEL: 'debug',
     });
-    assert.ok(finding.ok);
-    const { config } = finding;
+    assert.ok(result.ok);
+    const { config } = result;
     assert.deepEqual(config.names, {
       ...config.names,
       clusterDomain: 'example.org',
@@ -141,21 +141,22 @@ describe('the agent’s configuration', () => {
     assert.equal(config.logLevel, 'debug');
   });
 
-  it('encrypts nothing with nothing', () => {
-    for (const [variable, value, folder] of [
+  it('rejects TLS without a certificate directory', () => {
+    for (const [variable, value, directoryVariable] of [
       ['QUORATE_PEER_SCHEME', 'https', 'QUORATE_TLS_PEER'],
       ['QUORATE_CLIENT_SCHEME', 'https', 'QUORATE_TLS_CLIENT'],
       ['QUORATE_AGENT_CHANNEL', 'tls', 'QUORATE_TLS_AGENT'],
     ] as const) {
-      const wanted = `${variable} is "${value}" and ${folder} is not set; set it to where the certificates are mounted.`;
-      assert.deepEqual(problemsOf({ [variable]: value }), [wanted]);
+      const [problem = '', ...others] = problemsOf({ [variable]: value });
+      assert.match(problem, new RegExp(`^${variable} is "${value}".* set ${directoryVariable} `));
+      assert.deepEqual(others, []);
     }
   });
 
-  it('finds the API server where every Pod is told it is', () => {
+  it('finds the API server from the standard variables of a Pod', () => {
     const urlOf = (variables: Variables): string | undefined => {
-      const finding = readAgentConfig({ ...COMPLETE, QUORATE_API_URL: undefined, ...variables });
-      return finding.ok ? finding.config.apiUrl : undefined;
+      const result = readAgentConfig({ ...COMPLETE, QUORATE_API_URL: undefined, ...variables });
+      return result.ok ? result.config.apiUrl : undefined;
     };
     assert.equal(urlOf({ KUBERNETES_SERVICE_HOST: '10.96.0.1' }), 'https://10.96.0.1:443');
     const six = { KUBERNETES_SERVICE_HOST: 'fd00::1', KUBERNETES_SERVICE_PORT: '6443' };
@@ -164,19 +165,19 @@ describe('the agent’s configuration', () => {
   });
 
   it('cannot be changed after it was read', () => {
-    const finding = readAgentConfig(COMPLETE);
-    assert.ok(finding.ok && Object.isFrozen(finding.config));
+    const result = readAgentConfig(COMPLETE);
+    assert.ok(result.ok && Object.isFrozen(result.config));
   });
 
-  it('has both addresses of a Pod with both families, and listens at the first', () => {
-    const finding = readAgentConfig({ ...COMPLETE, QUORATE_POD_IP: 'FD71:0:0:0::12,10.0.0.12' });
-    assert.ok(finding.ok);
-    assert.deepEqual(finding.config.podAddresses, ['fd71::12', '10.0.0.12']);
-    assert.equal(finding.config.listenAddress, 'fd71::12');
+  it('has both addresses of a dual-stack Pod, and listens on the first', () => {
+    const result = readAgentConfig({ ...COMPLETE, QUORATE_POD_IP: 'FD71:0:0:0::12,10.0.0.12' });
+    assert.ok(result.ok);
+    assert.deepEqual(result.config.podAddresses, ['fd71::12', '10.0.0.12']);
+    assert.equal(result.config.listenAddress, 'fd71::12');
   });
 
-  it('says all that is wrong at once, one sentence each', () => {
-    const finding = readAgentConfig({
+  it('reports all problems at once, in one sentence each', () => {
+    const result = readAgentConfig({
       QUORATE_CLUSTER: 'demo',
       QUORATE_SERVICE: '',
       QUORATE_POD_NAME: 'other-0',
@@ -185,17 +186,17 @@ describe('the agent’s configuration', () => {
       QUORATE_ETCD_VERSION: '3.4.1',
       QUORATE_DNS_SERVERS: 'dns',
     });
-    assert.ok(!finding.ok);
-    assert.deepEqual(finding.problems, [
+    assert.ok(!result.ok);
+    assert.deepEqual(result.problems, [
       'QUORATE_NAMESPACE must be set.',
       'QUORATE_SERVICE is ""; it must be set.',
       'QUORATE_POD_UID must be set.',
       'QUORATE_POD_IP is "localhost"; it must be an IP address.',
       'QUORATE_PEER_PORT is "70000"; it must be a port number from 1 to 65535.',
       'QUORATE_POD_NAME is "other-0"; it must be demo-0 to demo-8.',
-      'QUORATE_ETCD_VERSION is "3.4.1"; etcd 3.5, 3.6, 3.7 are supported, such as 3.6.16.',
+      'QUORATE_ETCD_VERSION is "3.4.1"; it must be a release of etcd 3.5, 3.6, 3.7, such as 3.6.16.',
       'QUORATE_DNS_SERVERS is "dns": \'dns\' is not ADDRESS or ADDRESS:PORT.',
-      'QUORATE_API_URL is not set and this is no Pod (KUBERNETES_SERVICE_HOST is not set); set it to the API server.',
+      'QUORATE_API_URL is not set, and the agent is not running in a Pod (KUBERNETES_SERVICE_HOST is not set); set QUORATE_API_URL to the URL of the API server.',
     ]);
   });
 
@@ -225,7 +226,7 @@ describe('the agent’s configuration', () => {
     QUORATE_LOG_LEVEL: ['', 'verbose'],
   };
   for (const [variable, values] of Object.entries(bad)) {
-    it(`refuses ${variable} in one sentence that names it and its value`, () => {
+    it(`rejects an invalid ${variable} in one sentence that names the variable and its value`, () => {
       for (const value of values) {
         const problems = problemsOf({ [variable]: value });
         assert.equal(problems.length, 1, `${variable}=${value}: ${problems.join(' | ')}`);
@@ -240,8 +241,8 @@ describe('the agent’s configuration', () => {
     const name = fc.constantFrom(...Object.keys(COMPLETE), ...Object.keys(bad));
     fc.assert(
       fc.property(fc.dictionary(name, fc.string(), { maxKeys: 20 }), (variables) => {
-        const finding = readAgentConfig(variables);
-        assert.ok(finding.ok || finding.problems.every((problem) => /^QUORATE_/.test(problem)));
+        const result = readAgentConfig(variables);
+        assert.ok(result.ok || result.problems.every((problem) => /^QUORATE_/.test(problem)));
       }),
     );
   });

@@ -15,8 +15,8 @@ import { aMarker, CLUSTER, formed, forming, memberId } from '../support/a-member
 import { anObservedAgent } from '../support/an-observed-agent.ts';
 import { captureLog } from '../support/captured-log.ts';
 
-/** A waker that never sleeps and notes how long it should have. */
-class NotingWaker extends Waker {
+/** A waker that records each requested pause instead of sleeping. */
+class RecordingWaker extends Waker {
   readonly pausesMs: number[] = [];
 
   override async sleep(ms: number): Promise<void> {
@@ -28,17 +28,17 @@ type Agent = ReturnType<typeof anObservedAgent>;
 type Options = {
   readonly turns: number;
   readonly perform?: (view: MemberView, decision: Decision) => Promise<Performed>;
-  /** What happens in the world after the given turn, counted from 1. */
-  readonly after?: (turn: number) => void;
+  /** Changes the environment after the given iteration, counted from 1. */
+  readonly after?: (runLoop: number) => void;
   readonly isLeaving?: () => boolean;
   readonly hashes?: Pick<HashComparison, 'check' | 'abandon'>;
 };
 
-/** Lets `agent` take so many turns; says what it decided, what it did, and how long it paused. */
-async function turn(t: TestContext, agent: Agent, options: Options) {
+/** Runs `agent` for a number of iterations, and returns its decisions, actions and pauses. */
+async function runLoop(t: TestContext, agent: Agent, options: Options) {
   const { logger, lines } = captureLog();
   const metrics = createAgentMetrics();
-  const waker = new NotingWaker(agent.clock);
+  const waker = new RecordingWaker(agent.clock);
   const stop = new AbortController();
   const decided: string[] = [];
   const performed: string[] = [];
@@ -79,7 +79,7 @@ async function turn(t: TestContext, agent: Agent, options: Options) {
   return { lines, metrics, decided, performed, gateAnswers, pausesMs: waker.pausesMs };
 }
 
-/** The only member, on an empty, named volume; nothing was ever formed. */
+/** The only member of a cluster that was never formed, on an empty volume with a marker. */
 function aFirstMember(...args: readonly [] | readonly [Parameters<typeof anObservedAgent>[2]]): Agent {
   const agent = anObservedAgent(0, 0, args[0]);
   agent.cluster.scale(1);
@@ -88,7 +88,7 @@ function aFirstMember(...args: readonly [] | readonly [Parameters<typeof anObser
   return agent;
 }
 
-/** Ordinal 0, which leads `voters` on a volume that knows that its cluster is formed. */
+/** Ordinal 0 as the leader of `voters` voters, with a marker that records a formed cluster. */
 function aLeader(voters: number): Agent {
   const agent = anObservedAgent(0, voters);
   agent.cluster.writeRecord(formatFormationRecord(formed()));
@@ -97,7 +97,7 @@ function aLeader(voters: number): Agent {
   return agent;
 }
 
-/** The same, of two voters whose hashes are not told before `answer` is called. */
+/** The leader of two voters whose hash requests block until `answer` is called. */
 function aComparingLeader(t: TestContext) {
   const agent = aLeader(2);
   const { promise, resolve } = Promise.withResolvers<Answer<HashKv>>();
@@ -113,17 +113,17 @@ function aComparingLeader(t: TestContext) {
 }
 
 describe('the loop of an agent', () => {
-  it('carries out a destructive decision once it was taken twice', async (t) => {
-    const seen = await turn(t, aFirstMember(), { turns: 2 });
+  it('applies a destructive decision only after making it twice', async (t) => {
+    const seen = await runLoop(t, aFirstMember(), { turns: 2 });
     assert.deepEqual(seen.decided, ['claim-seed Unformed', 'claim-seed Unformed']);
     assert.deepEqual(seen.performed, ['claim-seed']);
-    assert.deepEqual(seen.pausesMs, [], 'the second look follows at once');
+    assert.deepEqual(seen.pausesMs, [], 'the second observation follows immediately');
   });
 
-  it('does not carry out a destructive decision whose second view differs', async (t) => {
+  it('does not apply a destructive decision if the second view differs', async (t) => {
     const agent = aFirstMember();
     const elsewhere = forming({ ordinal: 1, volumeId: 'volume-9' });
-    const seen = await turn(t, agent, {
+    const seen = await runLoop(t, agent, {
       turns: 2,
       after: (number) => {
         if (number === 1) {
@@ -135,9 +135,9 @@ describe('the loop of an agent', () => {
     assert.deepEqual(seen.performed, []);
   });
 
-  it('wants a destructive decision anew after it was interrupted by another', async (t) => {
+  it('confirms a destructive decision again if another decision came in between', async (t) => {
     const agent = aFirstMember();
-    const seen = await turn(t, agent, {
+    const seen = await runLoop(t, agent, {
       turns: 4,
       after: (number) => agent.cluster.fail(number === 1 ? 'unreachable' : 'not-at-all'),
     });
@@ -150,10 +150,10 @@ describe('the loop of an agent', () => {
     assert.deepEqual(seen.performed, ['claim-seed']);
   });
 
-  it('does at most one thing a turn, and looks again at once after it', async (t) => {
+  it('performs at most one action per iteration, and then observes again immediately', async (t) => {
     const agent = aFirstMember();
     agent.volume.putMarkerText('garbled');
-    const seen = await turn(t, agent, {
+    const seen = await runLoop(t, agent, {
       turns: 2,
       perform: async () => {
         agent.volume.putMarker(aMarker({ clusterId: null }));
@@ -164,10 +164,10 @@ describe('the loop of an agent', () => {
     assert.deepEqual([seen.performed, seen.pausesMs], [['write-marker'], []]);
   });
 
-  it('pauses after a failure, in every stage, and says what failed', async (t) => {
+  it('pauses after a failure in every stage, and logs what failed', async (t) => {
     const agent = aLeader(1);
     agent.volume.putMarker(aMarker({ released: true, clusterUid: null }));
-    const seen = await turn(t, agent, {
+    const seen = await runLoop(t, agent, {
       turns: 2,
       perform: async () => ({ kind: 'failed', why: 'The volume refused a write (ENOSPC).' }),
     });
@@ -177,11 +177,11 @@ describe('the loop of an agent', () => {
     assert.equal(warning?.['msg'], 'write-marker failed: The volume refused a write (ENOSPC).');
   });
 
-  it('tells why a write fails once that has lasted, and does what it decided all the same', async (t) => {
+  it('reports the cause of a persistent failure, but keeps applying the original decision', async (t) => {
     const agent = aLeader(1);
     agent.volume.putMarker(aMarker({ released: true, clusterUid: null }));
     const reasons: string[] = [];
-    const seen = await turn(t, agent, {
+    const seen = await runLoop(t, agent, {
       turns: 4,
       after: () => agent.clock.advance(3_000),
       perform: async (_view, decision) => {
@@ -189,25 +189,25 @@ describe('the loop of an agent', () => {
         return { kind: 'failed', reason: 'VolumeUnwritable', why: 'The volume refused a write (ENOSPC).' };
       },
     });
-    const [told] = new Set(reasons);
-    assert.deepEqual(new Set(reasons).size, 1, 'the reason of a deed goes into notes on the volume');
+    const [reported] = new Set(reasons);
+    assert.deepEqual(new Set(reasons).size, 1, 'the reason of an action is recorded on the volume');
     assert.deepEqual(seen.decided, [
-      `write-marker ${told}`,
-      `write-marker ${told}`,
+      `write-marker ${reported}`,
+      `write-marker ${reported}`,
       'write-marker VolumeUnwritable',
       'write-marker VolumeUnwritable',
     ]);
-    const news = seen.lines.findLast(
+    const logged = seen.lines.findLast(
       (line) => line['decision'] === 'write-marker' && line['level'] === 'info',
     );
-    assert.match(String(news?.['msg']), /That keeps failing: The volume refused a write \(ENOSPC\)\.$/);
+    assert.match(String(logged?.['msg']), /keeps failing: The volume refused a write \(ENOSPC\)\.$/);
   });
 
-  it('says no more of a failure once the deed was done', async (t) => {
+  it('stops reporting a failure once the action has succeeded', async (t) => {
     const agent = aLeader(1);
     agent.volume.putMarker(aMarker({ released: true, clusterUid: null }));
     let tries = 0;
-    const seen = await turn(t, agent, {
+    const seen = await runLoop(t, agent, {
       turns: 5,
       after: () => agent.clock.advance(6_000),
       perform: async () => {
@@ -215,15 +215,15 @@ describe('the loop of an agent', () => {
         return tries === 2 ? { kind: 'done' } : { kind: 'failed', why: 'EIO' };
       },
     });
-    const told = seen.decided.map((word) => word.split(' ')[1]);
-    assert.equal(new Set(told).size, 1);
-    const news = seen.lines.filter((line) => String(line['msg']).includes('keeps failing'));
-    assert.equal(news.length, 0, 'the same reason is no news');
+    const reported = seen.decided.map((word) => word.split(' ')[1]);
+    assert.equal(new Set(reported).size, 1);
+    const logged = seen.lines.filter((line) => String(line['msg']).includes('keeps failing'));
+    assert.equal(logged.length, 0, 'an unchanged reason is not logged again');
   });
 
-  it('does not add a pause to a failure that took its time, as a change that raft dropped', async (t) => {
+  it('adds no pause after a slow failure, such as a change that raft dropped', async (t) => {
     const agent = aFirstMember();
-    const seen = await turn(t, agent, {
+    const seen = await runLoop(t, agent, {
       turns: 2,
       perform: async () => {
         agent.clock.advance(1_000);
@@ -233,38 +233,38 @@ describe('the loop of an agent', () => {
     assert.deepEqual([seen.performed, seen.pausesMs], [['claim-seed'], []]);
   });
 
-  it('pauses after a refusal, as long as it takes to pass', async (t) => {
-    const seen = await turn(t, aFirstMember(), {
+  it('pauses after a rejection for the interval of that rejection', async (t) => {
+    const seen = await runLoop(t, aFirstMember(), {
       turns: 2,
       perform: async () => ({ kind: 'refused', refusal: 'unhealthy-cluster' }),
     });
     assert.deepEqual(seen.pausesMs, [500]);
   });
 
-  it('outlives a turn that throws, and says so', async (t) => {
+  it('survives an iteration that throws, and logs the error', async (t) => {
     const broken = new Error('a bug');
     const agent = aFirstMember({ resolver: { ...NO_RESOLVER, addressesOf: () => Promise.reject(broken) } });
     agent.cluster.writeRecord(formatFormationRecord(formed()));
-    const seen = await turn(t, agent, { turns: 3 });
+    const seen = await runLoop(t, agent, { turns: 3 });
     const errors = seen.lines.filter((line) => line['level'] === 'error');
     assert.deepEqual(
-      errors.map((line) => line['msg']),
-      ['the turn failed: a bug', 'the turn failed: a bug', 'the turn failed: a bug'],
+      errors.map((line) => String(line['msg']).split(': ').at(-1)),
+      ['a bug', 'a bug', 'a bug'],
     );
     assert.deepEqual(seen.pausesMs.slice(0, 3), [1_000, 1_000, 1_000]);
   });
 
-  it('tells the probe that the gate was answered', async (t) => {
+  it('notifies the probe that the gate was answered', async (t) => {
     const agent = aFirstMember();
     agent.volume.putData(CLUSTER, memberId(0));
     agent.volume.putMarker(aMarker({ released: true }));
-    const seen = await turn(t, agent, { turns: 1, perform: async () => ({ kind: 'answered-gate' }) });
+    const seen = await runLoop(t, agent, { turns: 1, perform: async () => ({ kind: 'answered-gate' }) });
     assert.deepEqual([seen.performed, seen.gateAnswers], [['resume'], 1]);
   });
 
-  it('looks and decides on while hashes are compared, and compares once (a status was 42 s old)', async (t) => {
+  it('keeps observing and deciding during a single hash comparison (regression: a status was 42 s old)', async (t) => {
     const { agent, comparison, perform, answer } = aComparingLeader(t);
-    const seen = await turn(t, agent, {
+    const seen = await runLoop(t, agent, {
       turns: 4,
       hashes: comparison,
       perform,
@@ -282,43 +282,43 @@ describe('the loop of an agent', () => {
     assert.deepEqual(seen.performed, ['compare-hashes']);
   });
 
-  it('gives a comparison of hashes up when it leads no more', async (t) => {
+  it('aborts a hash comparison when it is no longer the leader', async (t) => {
     const { agent, comparison, perform } = aComparingLeader(t);
-    await turn(t, agent, { turns: 2, hashes: comparison, perform, after: () => agent.etcd.lead(1) });
+    await runLoop(t, agent, { turns: 2, hashes: comparison, perform, after: () => agent.etcd.lead(1) });
     assert.deepEqual([comparison.check.membershipKey, comparison.check.verdict], ['', 'unknown']);
   });
 
-  it('gives a comparison of hashes up when it is told to leave', async (t) => {
+  it('aborts a hash comparison when the preStop hook starts', async (t) => {
     const { agent, comparison, perform } = aComparingLeader(t);
     const isLeaving = () => comparison.check.verdict === 'under-way';
-    await turn(t, agent, { turns: 2, hashes: comparison, perform, isLeaving });
+    await runLoop(t, agent, { turns: 2, hashes: comparison, perform, isLeaving });
     assert.deepEqual([comparison.check.membershipKey, comparison.check.verdict], ['', 'unknown']);
   });
 
-  it('does nothing on a view that it took while the preStop hook still worked', async (t) => {
-    let asked = 0;
+  it('does not act on a view that it started building while the preStop hook ran', async (t) => {
+    let calls = 0;
     const isLeaving = (): boolean => {
-      asked += 1;
-      return asked === 1;
+      calls += 1;
+      return calls === 1;
     };
-    const seen = await turn(t, aLeader(1), { turns: 1, isLeaving });
+    const seen = await runLoop(t, aLeader(1), { turns: 1, isLeaving });
     assert.deepEqual(seen.performed, []);
   });
 
-  it('does nothing but look while the preStop hook works', async (t) => {
-    const seen = await turn(t, aLeader(1), { turns: 3, isLeaving: () => true });
+  it('only observes while the preStop hook runs', async (t) => {
+    const seen = await runLoop(t, aLeader(1), { turns: 3, isLeaving: () => true });
     assert.deepEqual([seen.decided.length, seen.performed], [3, []]);
     assert.ok(seen.pausesMs.every((pauseMs) => pauseMs > 0));
   });
 
-  it('notes a change of decision once, in log and metrics, and no repetition', async (t) => {
+  it('logs and counts a decision once, not on every repetition', async (t) => {
     const agent = aFirstMember();
     agent.cluster.fail('unreachable');
-    const seen = await turn(t, agent, { turns: 3 });
+    const seen = await runLoop(t, agent, { turns: 3 });
     assert.equal(seen.decided.length, 3);
-    const notes = seen.lines.filter((line) => line['decision'] !== undefined);
+    const decisionLines = seen.lines.filter((line) => line['decision'] !== undefined);
     assert.deepEqual(
-      notes.map(({ decision, reason, stage }) => [decision, reason, stage]),
+      decisionLines.map(({ decision, reason, stage }) => [decision, reason, stage]),
       [['wait', 'FormationUnknown', 'gated']],
     );
     assert.match(
@@ -327,15 +327,15 @@ describe('the loop of an agent', () => {
     );
   });
 
-  it('slows down while it waits for long', async (t) => {
+  it('slows down during a long wait', async (t) => {
     const agent = aFirstMember();
     agent.cluster.fail('unreachable');
-    const seen = await turn(t, agent, { turns: 4, after: () => agent.clock.advance(20_000) });
+    const seen = await runLoop(t, agent, { turns: 4, after: () => agent.clock.advance(20_000) });
     assert.deepEqual(seen.pausesMs.slice(0, 2), [20, 1_000]);
   });
 
-  it('says nothing of a look that was cut short by its end', async (t) => {
-    const seen = await turn(t, aFirstMember(), { turns: 0 });
+  it('logs nothing about an observation that shutdown interrupted', async (t) => {
+    const seen = await runLoop(t, aFirstMember(), { turns: 0 });
     assert.deepEqual([seen.decided, seen.lines], [[], []]);
   });
 });

@@ -13,7 +13,7 @@ import { responseTo, scriptedNameServer } from '../support/scripted-name-server.
 
 const NAME = 'demo-0.demo-peer.default.svc.cluster.local';
 
-it('an agent dials members where its own resolver finds them, and lets go of all when it closes', async (t) => {
+it('an agent dials members at the addresses from its own resolver, and closes all sockets on close', async (t) => {
   const nameServer = await scriptedNameServer(t, {
     udp: (query, send) =>
       send(responseTo(query, { answers: [{ type: 'A', name: NAME, ttl: 5, data: '127.0.0.1' }] })),
@@ -31,7 +31,7 @@ it('an agent dials members where its own resolver finds them, and lets go of all
     dnsServers: [nameServer],
   });
   const ports = await openPorts(config, systemClock, createAgentMetrics(), noCertificates(), t.signal);
-  // On a busy machine the first question may be given up before anybody has dialled.
+  // On a busy machine, the first request may time out before it connects.
   const ask = async (): Promise<string> => {
     const { kind } = await ports.maintenance.status(`http://${NAME}:${member.port}`, t.signal);
     return isAccepted ? kind : ask();

@@ -10,14 +10,14 @@ function waiting(stage: Stage): Decision {
   return { kind: 'wait', stage, reason: 'SeedTurn', message: 'Wait.' };
 }
 
-describe('the pace of the loop', () => {
-  it('is once a second for whoever serves', () => {
+describe('the polling interval of the loop', () => {
+  it('is one second for a serving member', () => {
     const settled: Decision = { ...waiting('serving'), kind: 'settled', reason: 'Serving' };
     assert.equal(paceOf(settled, 0), 1_000);
     assert.equal(paceOf(waiting('serving'), HOUR_MS), 1_000);
   });
 
-  it('is quick while things move and slows down as a wait lasts', () => {
+  it('is short during changes, and grows as a wait continues', () => {
     for (const stage of STAGES.filter((each) => each !== 'serving')) {
       const pauses = [0, 100, 1_000, 5_000, 15_000, 300_000].map((sinceMs) =>
         paceOf(waiting(stage), sinceMs),
@@ -31,7 +31,7 @@ describe('the pace of the loop', () => {
     }
   });
 
-  it('is never a tight loop and never a sleep', () => {
+  it('is always between 20 ms and 2 s', () => {
     for (const stage of STAGES) {
       for (const sinceMs of [0, 1, 1_000, HOUR_MS]) {
         const pauseMs = paceOf(waiting(stage), sinceMs);
@@ -41,15 +41,15 @@ describe('the pace of the loop', () => {
   });
 });
 
-describe('the pause after a refusal', () => {
-  it('is never 0 and never long, for any refusal there is', () => {
+describe('the pause after a rejection', () => {
+  it('is between 20 ms and 500 ms for every rejection', () => {
     for (const refusal of REFUSALS) {
       const pauseMs = pauseAfterRefusal(refusal);
       assert.ok(pauseMs >= 20 && pauseMs <= 500, `${refusal}: ${pauseMs}`);
     }
   });
 
-  it('is short for a learner that is nearly in sync, long for a door that is shut for 5 s', () => {
+  it('is shorter for a learner that is almost in sync than for etcd’s 5 s connection rule', () => {
     assert.ok(pauseAfterRefusal('learner-not-ready') < pauseAfterRefusal('unhealthy-cluster'));
   });
 });

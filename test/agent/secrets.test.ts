@@ -1,4 +1,4 @@
-/** Secrets that an agent is given show up nowhere: not in its log, its pages, or its complaints about them. */
+/** An agent's secrets must never appear in its log, its HTTP responses or its error messages. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -18,28 +18,28 @@ const ENTRY = join(import.meta.dirname, '..', '..', 'src', 'main.ts');
 const DAY_MS = 86_400_000;
 const TOKEN = 'eyJhbGciOiJub25lIn0.the-token-of-a-service-account';
 const PASSWORD = 'correct-horse-battery-staple';
-const PAGES = ['/livez', '/readyz', '/started', '/status', '/metrics', '/reach?ordinal=1', '/none'];
+const ENDPOINTS = ['/livez', '/readyz', '/started', '/status', '/metrics', '/reach?ordinal=1', '/none'];
 
 let ca: KeyPair;
 let own: KeyPair;
 let other: KeyPair;
 before(async () => {
   ca = await issueCa('ca', Date.now(), DAY_MS);
-  const wanted = {
+  const leafRequest = {
     commonName: 'root',
     dnsNames: ['demo-0'],
     ipAddresses: [],
     usages: ['server', 'client'],
     lifeMs: DAY_MS,
   } as const;
-  own = await issueLeaf(ca, wanted, Date.now());
-  other = await issueLeaf(ca, wanted, Date.now());
+  own = await issueLeaf(ca, leafRequest, Date.now());
+  other = await issueLeaf(ca, leafRequest, Date.now());
 });
 
-/** That which follows upon all it could ask. */
+/** Matches a decision that the agent made after querying the API. */
 const DECIDED = /"decision":"(?!wait","reason":"EtcdNotAsking)/;
 
-/** Every piece of them that could be told from noise. */
+/** Returns every fragment of the secrets that is long enough to be recognizable. */
 function needles(): readonly string[] {
   const keys = [ca, own, other].flatMap(({ key }) =>
     key.split('\n').filter((line) => line.length > 8 && !line.startsWith('-----')),
@@ -48,22 +48,25 @@ function needles(): readonly string[] {
   return [TOKEN, PASSWORD, 'PRIVATE KEY', ...keys];
 }
 
-type Given = {
+type Inputs = {
   readonly token?: string;
   readonly tls?: Readonly<Record<string, string>>;
-  /** How the API server answers. */
+  /** The API server's request handler. */
   readonly api?: RequestListener;
 };
 
-/** All that an agent with these secrets writes and shows, until it has decided something and is ended. */
-async function saidBy(t: TestContext, { token = TOKEN, tls, api = unauthorized }: Given): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'quorate-secrets-'));
+/** Runs an agent with these secrets until it has made a decision, and returns all its output and HTTP responses. */
+async function collectOutput(
+  t: TestContext,
+  { token = TOKEN, tls, api = unauthorized }: Inputs,
+): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), 'quorate-secrets-'));
   const addresses = await claimLoopbackAddresses();
   t.after(async () => {
     await addresses[Symbol.asyncDispose]();
-    await rm(folder, { recursive: true });
+    await rm(directory, { recursive: true });
   });
-  const tokenFile = join(folder, 'token');
+  const tokenFile = join(directory, 'token');
   await writeFile(tokenFile, token);
   const secret = await aMountedSecret(t);
   await secret.put(tls ?? tlsFilesOf(own, ca.certificate));
@@ -76,8 +79,8 @@ async function saidBy(t: TestContext, { token = TOKEN, tls, api = unauthorized }
     QUORATE_POD_IP: addresses.of(0),
     QUORATE_HOST_TEMPLATE: `${addresses.prefix}1{ordinal}`,
     QUORATE_ETCD_VERSION: '3.6.16',
-    QUORATE_VOLUME: folder,
-    QUORATE_GATE: join(folder, 'run', 'etcd.yaml'),
+    QUORATE_VOLUME: directory,
+    QUORATE_GATE: join(directory, 'run', 'etcd.yaml'),
     QUORATE_DNS_SERVERS: `${addresses.of(9)}:5353`,
     QUORATE_API_URL: await serveHttp(t, api),
     QUORATE_API_TOKEN_FILE: tokenFile,
@@ -101,28 +104,30 @@ async function runOf(t: TestContext, variables: Record<string, string>, origin: 
     killSignal: 'SIGKILL',
   });
   agent.on('error', () => {});
-  const complaints = text(agent.stderr);
+  const stderr = text(agent.stderr);
   const ended = once(agent, 'exit');
   let logged = '';
   let decided = false;
   for await (const chunk of agent.stdout.setEncoding('utf8')) {
     if (logged === '') {
-      asking(t, variables['QUORATE_GATE'] ?? '');
+      waitAtGate(t, variables['QUORATE_GATE'] ?? '');
     }
     logged += chunk;
     if (!decided && DECIDED.test(logged)) {
       decided = true;
-      const pages = await Promise.all(PAGES.map(async (page) => (await fetch(`${origin}${page}`)).text()));
-      logged += pages.join('\n');
+      const responses = await Promise.all(
+        ENDPOINTS.map(async (endpoint) => (await fetch(`${origin}${endpoint}`)).text()),
+      );
+      logged += responses.join('\n');
       agent.kill('SIGTERM');
     }
   }
   assert.deepEqual(await ended, [0, null]);
-  return logged + (await complaints);
+  return logged + (await stderr);
 }
 
-/** As etcd asks for its configuration: before that, an agent asks nobody anything. */
-function asking(t: TestContext, gate: string): void {
+/** Waits at the gate like etcd. Until that happens, the agent makes no requests. */
+function waitAtGate(t: TestContext, gate: string): void {
   const etcd = spawn('cat', [gate], { stdio: 'ignore' });
   t.after(() => {
     etcd.kill('SIGKILL');
@@ -136,50 +141,47 @@ const unauthorized: RequestListener = (_request, response) => {
   );
 };
 
-/** A server, or something between, that quotes what it was sent. */
-function quoting(status: number, bodyOf: (authorization: string) => string): RequestListener {
+/** Returns a handler for a server or proxy that echoes the Authorization header. */
+function echoing(status: number, bodyOf: (authorization: string) => string): RequestListener {
   return ({ headers }, response) => {
     response.writeHead(status, { 'content-type': 'application/json' });
     response.end(bodyOf(headers.authorization ?? 'none'));
   };
 }
 
-/** What it is given, and what it complains of. */
-const CASES: Readonly<Record<string, () => readonly [given: Given, complaint: RegExp]>> = {
-  'that are refused': () => [{}, /answered 401/],
-  'of which the token cannot be sent': () => [{ token: `${TOKEN}\u0001\u{1F511}` }, /Invalid character/],
-  'of which the token is quoted in a refusal': () => [
-    { api: quoting(400, (sent) => `bad request: ${sent}`) },
-    /answered 400/,
+/** The inputs of each case, and the error that the agent must report. */
+const CASES: Readonly<Record<string, () => readonly [inputs: Inputs, expectedError: RegExp]>> = {
+  'the token is rejected': () => [{}, /HTTP 401/],
+  'the token is not a valid header value': () => [{ token: `${TOKEN}\u0001\u{1F511}` }, /Invalid character/],
+  'the token is echoed in an error response': () => [
+    { api: echoing(400, (sent) => `bad request: ${sent}`) },
+    /HTTP 400/,
   ],
-  'of which the token is quoted in place of JSON': () => [{ api: quoting(200, (sent) => sent) }, /JSON/],
-  'of which the token is quoted in an object of another shape': () => [
-    { api: quoting(200, (sent) => JSON.stringify({ metadata: sent, spec: sent, data: sent })) },
-    /makes no sense \(metadata is no Object; data is no Object\)/,
+  'the token is echoed instead of JSON': () => [{ api: echoing(200, (sent) => sent) }, /JSON/],
+  'the token is echoed in an object of the wrong shape': () => [
+    { api: echoing(200, (sent) => JSON.stringify({ metadata: sent, spec: sent, data: sent })) },
+    /\(metadata: expected Object; data: expected Object\)/,
   ],
-  'of which the key is another one’s': () => [
+  'the key belongs to another certificate': () => [
     { tls: tlsFilesOf(own, ca.certificate, other.key) },
-    /tls\.key is not the key of tls\.crt/,
+    /tls\.key\b.*\btls\.crt/,
   ],
-  'of which key and certificate are mixed up': () => [
+  'the key and the certificate are swapped': () => [
     { tls: tlsFilesOf({ certificate: own.key, key: own.certificate }, ca.certificate) },
-    /tls\.crt holds no certificate/,
+    /tls\.crt .*no certificate/,
   ],
-  'of which the key lies among the CAs': () => [
-    { tls: tlsFilesOf(own, ca.key) },
-    /ca\.crt holds no certificate/,
-  ],
+  'the CA file contains a key': () => [{ tls: tlsFilesOf(own, ca.key) }, /ca\.crt .*no certificate/],
 };
 
-describe('an agent given secrets', { concurrency: 2 }, () => {
-  for (const [what, given] of Object.entries(CASES)) {
-    it(`${what} tells nothing of them`, async (t) => {
-      const [secrets, complaint] = given();
-      const said = await saidBy(t, secrets);
-      assert.match(said, complaint);
-      assert.match(said, /quorate_agent_stage/);
+describe('an agent with secrets', { concurrency: 2 }, () => {
+  for (const [what, inputs] of Object.entries(CASES)) {
+    it(`reveals none of them if ${what}`, async (t) => {
+      const [secrets, expectedError] = inputs();
+      const output = await collectOutput(t, secrets);
+      assert.match(output, expectedError);
+      assert.match(output, /quorate_agent_stage/);
       assert.deepEqual(
-        needles().filter((needle) => said.includes(needle)),
+        needles().filter((needle) => output.includes(needle)),
         [],
       );
     });

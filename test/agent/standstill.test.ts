@@ -1,4 +1,4 @@
-/** F66: a process that stood still between looking and acting looks again, whatever it was about to do. */
+/** F66: a process that stalls between observing and acting must observe again, whatever it was about to do. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { VolumeStore } from '../../src/adapters/volume/volume-store.ts';
@@ -17,11 +17,11 @@ import { anObservedAgent } from '../support/an-observed-agent.ts';
 import { captureLog } from '../support/captured-log.ts';
 import { noCertificates } from '../support/no-certificates.ts';
 
-const STANDSTILL_MS = 60_000;
+const STALL_MS = 60_000;
 
 type Agent = ReturnType<typeof anObservedAgent>;
 
-/** Lets `agent` turn until it has acted, or tried to; says what it decided and logged. */
+/** Runs `agent` until it has attempted an action, and returns its decisions and log lines. */
 async function untilItActs(t: TestContext, agent: Agent, volume: VolumeStore = agent.volume.store) {
   const { logger, lines } = captureLog();
   const metrics = createAgentMetrics();
@@ -58,22 +58,22 @@ async function untilItActs(t: TestContext, agent: Agent, volume: VolumeStore = a
   return { decided, lines };
 }
 
-/** After its look number `look`, the agent stands still for a minute, in which `happens` comes about. */
-function standingStillAfter(agent: Agent, look: number, happens: () => void): void {
+/** Stalls the agent for a minute after observation number `observation`, and calls `duringStall`. */
+function stallAfter(agent: Agent, observation: number, duringStall: () => void): void {
   const observe = agent.observer.observe.bind(agent.observer);
-  let looks = 0;
+  let observations = 0;
   agent.observer.observe = async (...args) => {
     const view = await observe(...args);
-    looks += 1;
-    if (looks === look) {
-      agent.clock.advance(STANDSTILL_MS);
-      happens();
+    observations += 1;
+    if (observations === observation) {
+      agent.clock.advance(STALL_MS);
+      duringStall();
     }
     return view;
   };
 }
 
-/** Ordinal 0, which is to seed and waits at the gate. */
+/** Ordinal 0, which is the designated seed and waits at the gate. */
 function aSeed(): Agent {
   const agent = anObservedAgent(0, 0);
   agent.gate.ask();
@@ -82,34 +82,34 @@ function aSeed(): Agent {
   return agent;
 }
 
-describe('an agent that stood still after it had looked', () => {
-  it('does not seed: the record may say Formed by now', async (t) => {
+describe('an agent that stalls after observing', () => {
+  it('does not seed, because the cluster may have formed in the meantime', async (t) => {
     const agent = aSeed();
-    standingStillAfter(agent, 1, () => agent.cluster.writeRecord(formatFormationRecord(formed())));
+    stallAfter(agent, 1, () => agent.cluster.writeRecord(formatFormationRecord(formed())));
     const { decided, lines } = await untilItActs(t, agent);
     assert.deepEqual([decided, agent.gate.documents], [['seed'], []]);
-    assert.match(String(lines.at(-1)?.['msg']), /^seed was not done: the agent stood still for 60 s/);
+    assert.match(String(lines.at(-1)?.['msg']), /\bseed\b.*stalled for 60 s/);
   });
 
-  it('does not seed when it was the volume that held it up', async (t) => {
+  it('does not seed if a slow volume caused the stall', async (t) => {
     const agent = aSeed();
     const { store } = agent.volume;
     const writeMarker: VolumeStore['writeMarker'] = (marker) => {
-      agent.clock.advance(STANDSTILL_MS);
+      agent.clock.advance(STALL_MS);
       return store.writeMarker(marker);
     };
     const { decided } = await untilItActs(t, agent, { ...store, writeMarker });
     assert.deepEqual([decided, agent.gate.documents], [['seed'], []]);
   });
 
-  it('does not set data aside: the quorum may be gone by now', async (t) => {
+  it('does not quarantine data, because quorum may have been lost in the meantime', async (t) => {
     const agent = anObservedAgent(2, 2);
     agent.gate.ask();
     agent.cluster.writeRecord(formatFormationRecord(formed()));
     agent.cluster.putPod('demo-2', 'pod-2', '127.80.0.12');
     agent.volume.putMarker(aMarker({ released: true }));
     agent.volume.putData(CLUSTER, memberId(2));
-    standingStillAfter(agent, 2, () => {
+    stallAfter(agent, 2, () => {
       agent.etcd.kill(0);
       agent.etcd.kill(1);
     });

@@ -1,6 +1,6 @@
 /**
- * What a client that is slow, large, or many can do to any of our listeners: nothing that lasts. Nothing here is
- * timed: each attack goes on until the listener ends it, or the test's own time is over.
+ * Slow clients, oversized requests and many connections must do no lasting harm to any listener. Nothing is timed: each
+ * misbehaving client continues until the listener disconnects it or the test times out.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -10,8 +10,8 @@ import { describe, it, type TestContext } from 'node:test';
 import type { Patience } from '../../src/runtime/bounded-server.ts';
 import { HTTP_LISTENERS, type HttpListener, type Opened } from './http-listeners.ts';
 
-/** Long enough for a good client on a loaded machine. */
-const LITTLE: Patience = { requestMs: 300, answerMs: 300, handshakeMs: 1_000, checkMs: 20 };
+/** Short timeouts that still suffice for a well-behaved client on a loaded machine. */
+const SHORT_TIMEOUTS: Patience = { requestMs: 300, answerMs: 300, handshakeMs: 1_000, checkMs: 20 };
 const DRIP_MS = 20;
 const OTHER_ADDRESS = '127.0.0.2';
 const THIRD_ADDRESS = '127.0.0.3';
@@ -19,79 +19,79 @@ const CHUNK = Buffer.alloc(64 * 1024, 'x');
 const TEST_TIMEOUT_MS = 60_000;
 
 for (const [name, listener] of Object.entries(HTTP_LISTENERS)) {
-  describe(`${name} hangs up on a client that`, { timeout: TEST_TIMEOUT_MS, concurrency: true }, () => {
-    const meets = (what: string, attack: (socket: Socket) => Promise<void>): void => {
+  describe(`${name} disconnects a client that`, { timeout: TEST_TIMEOUT_MS, concurrency: true }, () => {
+    const itDisconnects = (what: string, attack: (socket: Socket) => Promise<void>): void => {
       it(what, async (t) => {
-        const opened = await listener.open(t, LITTLE);
-        const socket = await entered(t, opened);
+        const opened = await listener.open(t, SHORT_TIMEOUTS);
+        const socket = await openClient(t, opened);
         await attack(socket);
-        await answersAGoodClient(opened, listener);
+        await assertServesValidClient(opened, listener);
       });
     };
 
-    meets('says nothing', (socket) => ended(socket));
+    itDisconnects('sends nothing', (socket) => waitForDisconnect(socket));
 
-    meets('stops in the middle of its headers', (socket) => {
+    itDisconnects('stops in the middle of its headers', (socket) => {
       socket.write(`GET ${listener.path} HTTP/1.1\r\nx-slow: `);
-      return ended(socket);
+      return waitForDisconnect(socket);
     });
 
-    meets('drips its headers, a byte now and then', async (socket) => {
+    itDisconnects('sends its headers one byte at a time', async (socket) => {
       socket.write(`GET ${listener.path} HTTP/1.1\r\nx-slow: `);
       const drip = setInterval(() => socket.write('x'), DRIP_MS);
-      await ended(socket);
+      await waitForDisconnect(socket);
       clearInterval(drip);
     });
 
-    meets('sends headers without end', async (socket) => {
+    itDisconnects('sends an endless header', async (socket) => {
       socket.write(`GET ${listener.path} HTTP/1.1\r\nx-large: `);
-      assert.match(await floodedWith(socket, CHUNK), /^(HTTP\/1\.1 431 |$)/);
+      assert.match(await floodAndRead(socket, CHUNK), /^(HTTP\/1\.1 431 |$)/);
     });
 
-    meets('sends one header after another', async (socket) => {
+    itDisconnects('sends too many headers', async (socket) => {
       socket.write(`GET ${listener.path} HTTP/1.1\r\n${'x-many: y\r\n'.repeat(3_000)}`);
       assert.match(await text(socket).catch(() => ''), /^(HTTP\/1\.1 431 |$)/);
     });
 
-    meets('sends a body without end', async (socket) => {
+    itDisconnects('sends an endless body', async (socket) => {
       socket.write(`PUT ${listener.path} HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\n`);
-      await floodedWith(
+      await floodAndRead(
         socket,
         Buffer.concat([Buffer.from(`${CHUNK.length.toString(16)}\r\n`), CHUNK, Buffer.from('\r\n')]),
       );
     });
 
-    meets('promises a body and never sends it', (socket) => {
+    itDisconnects('announces a body but never sends it', (socket) => {
       socket.write(`PUT ${listener.path} HTTP/1.1\r\nhost: x\r\ncontent-length: 1000\r\n\r\n{`);
-      return ended(socket);
+      return waitForDisconnect(socket);
     });
 
-    meets('asks on and on and takes no answer', async (socket) => {
+    itDisconnects('keeps sending requests without reading the responses', async (socket) => {
       socket.pause();
-      await poured(socket, Buffer.from(listener.goodRequest.repeat(100)));
+      await writeUntilClosed(socket, Buffer.from(listener.goodRequest.repeat(100)));
     });
 
-    meets('never asks again', (socket) => {
+    itDisconnects('stays idle after one request', (socket) => {
       socket.write(listener.goodRequest);
-      return ended(socket);
+      return waitForDisconnect(socket);
     });
 
-    meets('speaks another protocol', async (socket) => {
+    itDisconnects('speaks another protocol', async (socket) => {
       socket.write('\x16\x03\x01\x02\x00\x01\x00\r\n\r\n');
       assert.match(await text(socket).catch(() => ''), /^(HTTP\/1\.1 400 |$)/);
     });
   });
 
-  describe(`${name} has room`, { timeout: TEST_TIMEOUT_MS }, () => {
+  describe(`${name} has capacity`, { timeout: TEST_TIMEOUT_MS }, () => {
     it(`for ${listener.connectionsMax} clients, and for the next one when one of them leaves`, async (t) => {
       const opened = await listener.open(t);
       const { connectionsMax, perAddressMax = connectionsMax } = listener;
-      const many = await crowd(t, connectionsMax, (at) =>
+      const many = await openConnections(t, connectionsMax, (at) =>
         opened.connect(at < perAddressMax ? undefined : OTHER_ADDRESS),
       );
       await assertFull(opened, listener, many, THIRD_ADDRESS);
       many[0]?.destroy();
-      await answersAGoodClient(opened, listener);
+      await assertServesValidClient(opened, listener);
     });
   });
 }
@@ -99,28 +99,28 @@ for (const [name, listener] of Object.entries(HTTP_LISTENERS)) {
 for (const [name, listener] of Object.entries(HTTP_LISTENERS)) {
   const { perAddressMax } = listener;
   if (perAddressMax !== undefined) {
-    describe(`${name} keeps room`, { timeout: TEST_TIMEOUT_MS }, () => {
-      it('for others, though one address holds every connection it can get', async (t) => {
+    describe(`${name} reserves capacity`, { timeout: TEST_TIMEOUT_MS }, () => {
+      it('for other clients, even if one address opens as many connections as it can', async (t) => {
         const opened = await listener.open(t);
-        const many = await crowd(t, perAddressMax, () => opened.connect());
+        const many = await openConnections(t, perAddressMax, () => opened.connect());
         await assertFull(opened, listener, many, undefined);
-        await answersAGoodClient(opened, listener, OTHER_ADDRESS);
+        await assertServesValidClient(opened, listener, OTHER_ADDRESS);
       });
     });
   }
 }
 
-describe('the agent’s TLS port hangs up on a client that', { timeout: TEST_TIMEOUT_MS }, () => {
-  it('never shakes hands', async (t) => {
+describe('the agent’s TLS port disconnects a client that', { timeout: TEST_TIMEOUT_MS }, () => {
+  it('never starts the handshake', async (t) => {
     const listener = HTTP_LISTENERS['the agent’s TLS port'];
     assert.ok(listener !== undefined);
-    const opened = await listener.open(t, { ...LITTLE, handshakeMs: 300 });
-    await ended(opened.connect());
+    const opened = await listener.open(t, { ...SHORT_TIMEOUTS, handshakeMs: 300 });
+    await waitForDisconnect(opened.connect());
   });
 });
 
-/** So many connections, all of which are up. */
-async function crowd(
+/** Opens `size` connections, and waits until all are established. */
+async function openConnections(
   t: TestContext,
   size: number,
   connect: (at: number) => Socket,
@@ -135,7 +135,7 @@ async function crowd(
   return many;
 }
 
-/** The next one from that address gets no answer, and nobody loses a connection by it. */
+/** Asserts that the next client from that address gets no response, and that no existing connection is closed. */
 async function assertFull(
   opened: Opened,
   { goodRequest }: HttpListener,
@@ -148,8 +148,8 @@ async function assertFull(
   assert.ok(many.every((socket) => !socket.closed));
 }
 
-/** The next one may come before the listener has noticed that somebody left: it asks until it is answered. */
-async function answersAGoodClient(
+/** Retries a valid request until it succeeds, because the listener may not have noticed a disconnect yet. */
+async function assertServesValidClient(
   opened: Opened,
   { goodRequest }: HttpListener,
   from?: string,
@@ -167,7 +167,7 @@ async function answersAGoodClient(
   }
 }
 
-async function entered(t: TestContext, opened: Opened): Promise<Socket> {
+async function openClient(t: TestContext, opened: Opened): Promise<Socket> {
   const socket = await opened.enter();
   t.after(() => {
     socket.destroy();
@@ -175,28 +175,28 @@ async function entered(t: TestContext, opened: Opened): Promise<Socket> {
   return socket;
 }
 
-/** Once the other side has ended the connection, whatever it said before. */
-async function ended(socket: Socket): Promise<void> {
+/** Waits until the server closes the connection, and discards its output. */
+async function waitForDisconnect(socket: Socket): Promise<void> {
   socket.resume();
   await closeOf(socket);
 }
 
-/** However it comes about: a reset is an end, too. */
+/** Resolves when the socket closes for any reason, including a reset. */
 function closeOf(socket: Socket): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   socket.once('close', () => resolve());
   return socket.closed ? Promise.resolve() : promise;
 }
 
-/** Sends `piece` over and over until the other side ends the connection; what it has said. */
-async function floodedWith(socket: Socket, piece: Buffer): Promise<string> {
-  const said: Buffer[] = [];
-  socket.on('data', (chunk) => said.push(chunk));
-  await poured(socket, piece);
-  return Buffer.concat(said).toString();
+/** Sends `piece` repeatedly until the server closes the connection, and returns the server's output. */
+async function floodAndRead(socket: Socket, piece: Buffer): Promise<string> {
+  const received: Buffer[] = [];
+  socket.on('data', (chunk) => received.push(chunk));
+  await writeUntilClosed(socket, piece);
+  return Buffer.concat(received).toString();
 }
 
-async function poured(socket: Socket, piece: Buffer): Promise<void> {
+async function writeUntilClosed(socket: Socket, piece: Buffer): Promise<void> {
   const gone = closeOf(socket);
   while (!socket.closed && !socket.destroyed) {
     if (!socket.write(piece)) {

@@ -1,4 +1,4 @@
-/** Every HTTP listener of this project as it is opened in earnest, but with little patience. */
+/** Every HTTP listener of this project, opened as in production but with optional short timeouts. */
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import type { Server } from 'node:http';
@@ -26,21 +26,21 @@ import { aSelf } from '../support/a-member-view.ts';
 import { captureLog } from '../support/captured-log.ts';
 
 export type Opened = {
-  /** Connects as a client that may speak: under TLS, once both have shown who they are. */
+  /** Connects as an authorized client. With TLS, resolves after the mutual handshake. */
   readonly enter: (from?: string) => Promise<Socket>;
-  /** Connects, from an address of its own where one is given, and no more. */
+  /** Opens only a raw connection, optionally from the source address `from`. */
   readonly connect: (from?: string) => Socket;
 };
 
 export type HttpListener = {
   readonly connectionsMax: number;
-  /** As many of them as one address may have; all where it is left out. */
+  /** The connection limit for one address. Defaults to `connectionsMax`. */
   readonly perAddressMax?: number;
-  /** A whole request that is answered. */
+  /** A complete, valid request. */
   readonly goodRequest: string;
   /** A path that exists. */
   readonly path: string;
-  readonly open: (t: TestContext, patience?: Patience) => Promise<Opened>;
+  readonly open: (t: TestContext, timeouts?: Patience) => Promise<Opened>;
 };
 
 const HOST = '127.0.0.1';
@@ -50,28 +50,28 @@ export const HTTP_LISTENERS: Readonly<Record<string, HttpListener>> = {
   'the agent’s plain port': {
     connectionsMax: 128,
     perAddressMax: 64,
-    ...asking('/livez'),
-    open: async (t, patience) => opened(t, createStatusServer(agentDeps(t), 'all', patience)),
+    ...requestFor('/livez'),
+    open: async (t, timeouts) => opened(t, createStatusServer(agentDeps(t), 'all', timeouts)),
   },
   'the agent’s TLS port': {
     connectionsMax: 128,
     perAddressMax: 64,
-    ...asking('/metrics'),
+    ...requestFor('/metrics'),
     open: openSecurely,
   },
   'the operator’s port': {
     connectionsMax: 64,
     perAddressMax: 32,
-    ...asking('/healthz'),
-    open: async (t, patience) => {
-      const pages = { '/healthz': async () => plain(200, 'ok\n') };
-      return opened(t, await servePages(pages, { host: HOST, port: 0 }, patience));
+    ...requestFor('/healthz'),
+    open: async (t, timeouts) => {
+      const endpoints = { '/healthz': async () => plain(200, 'ok\n') };
+      return opened(t, await servePages(endpoints, { host: HOST, port: 0 }, timeouts));
     },
   },
-  'the API server’s stand-in': {
+  'the fake API server': {
     connectionsMax: 256,
-    ...asking('/api/v1/namespaces/default/pods'),
-    open: openStandIn,
+    ...requestFor('/api/v1/namespaces/default/pods'),
+    open: openFakeApiServer,
   },
   'the control socket': {
     connectionsMax: 32,
@@ -81,7 +81,7 @@ export const HTTP_LISTENERS: Readonly<Record<string, HttpListener>> = {
   },
 };
 
-function asking(path: string): Pick<HttpListener, 'goodRequest' | 'path'> {
+function requestFor(path: string): Pick<HttpListener, 'goodRequest' | 'path'> {
   return { path, goodRequest: `GET ${path} HTTP/1.1\r\nhost: x\r\n\r\n` };
 }
 
@@ -108,51 +108,51 @@ async function opened(t: TestContext, server: Server): Promise<Opened> {
     server.close();
     server.closeAllConnections();
   });
-  return enteredAt({ host: HOST, port: (server.address() as AddressInfo).port });
+  return connectorFor({ host: HOST, port: (server.address() as AddressInfo).port });
 }
 
-function enteredAt(where: { host: string; port: number } | { path: string }): Opened {
+function connectorFor(where: { host: string; port: number } | { path: string }): Opened {
   const open = (from?: string): Socket =>
     connect(from === undefined ? where : { ...where, localAddress: from }).on('error', () => undefined);
   return {
     connect: open,
     enter: async (from) => {
       const socket = open(from);
-      // A connection that is refused is one that has ended.
+      // A refused connection is treated as a closed connection.
       await once(socket, 'connect').catch(() => undefined);
       return socket;
     },
   };
 }
 
-async function openSecurely(t: TestContext, patience?: Patience): Promise<Opened> {
+async function openSecurely(t: TestContext, timeouts?: Patience): Promise<Opened> {
   const ca = await issueCa('ca', Date.now(), DAY_MS);
-  const wanted = {
+  const leafRequest = {
     commonName: 'root',
     dnsNames: ['agent'],
     ipAddresses: [],
     usages: ['server', 'client'],
     lifeMs: DAY_MS,
   } as const;
-  const { certificate, key } = await issueLeaf(ca, wanted, Date.now());
+  const { certificate, key } = await issueLeaf(ca, leafRequest, Date.now());
   const material = { certificate, key, ca: ca.certificate };
   const { connect: open } = await opened(
     t,
-    createSecureStatusServer(agentDeps(t), material, ['root'], patience),
+    createSecureStatusServer(agentDeps(t), material, ['root'], timeouts),
   );
   return {
     connect: open,
     enter: async (from) => {
-      const shown = { cert: certificate, key, ca: ca.certificate, servername: 'agent' };
-      const socket = connectSecurely({ ...shown, socket: open(from) }).on('error', () => undefined);
-      // A connection that is refused is one that has ended.
+      const tlsOptions = { cert: certificate, key, ca: ca.certificate, servername: 'agent' };
+      const socket = connectSecurely({ ...tlsOptions, socket: open(from) }).on('error', () => undefined);
+      // A refused connection is treated as a closed connection.
       await once(socket, 'secureConnect').catch(() => undefined);
       return socket;
     },
   };
 }
 
-async function openStandIn(t: TestContext, patience?: Patience): Promise<Opened> {
+async function openFakeApiServer(t: TestContext, timeouts?: Patience): Promise<Opened> {
   const state = createApiState({
     namespace: 'default',
     name: 'demo',
@@ -164,19 +164,19 @@ async function openStandIn(t: TestContext, patience?: Patience): Promise<Opened>
     store: createApiStore(state, () => undefined),
     address: HOST,
     port: 0,
-    ...(patience === undefined ? {} : { patience }),
+    ...(timeouts === undefined ? {} : { patience: timeouts }),
   });
   t.after(() => api.close());
-  return enteredAt({ host: HOST, port: Number(new URL(api.url).port) });
+  return connectorFor({ host: HOST, port: Number(new URL(api.url).port) });
 }
 
-async function openControl(t: TestContext, patience?: Patience): Promise<Opened> {
-  const folder = await mkdtemp(join(tmpdir(), 'control-'));
-  const path = join(folder, 'socket');
-  const server = await startControlServer(path, async () => ({}), patience);
+async function openControl(t: TestContext, timeouts?: Patience): Promise<Opened> {
+  const directory = await mkdtemp(join(tmpdir(), 'control-'));
+  const path = join(directory, 'socket');
+  const server = await startControlServer(path, async () => ({}), timeouts);
   t.after(async () => {
     server.close();
-    await rm(folder, { recursive: true });
+    await rm(directory, { recursive: true });
   });
-  return enteredAt({ path });
+  return connectorFor({ path });
 }

@@ -1,13 +1,16 @@
 import type { Refusal } from '../../adapters/etcd/member-api.ts';
 import type { Reason } from '../../model/reason.ts';
 
-/** What came of an action. `failed` needs a human or time; everything else shows in the next view. */
+/**
+ * The result of an action. `failed` needs time or manual intervention; the effect of any other result shows in the next
+ * view.
+ */
 export type Performed =
   | { readonly kind: 'done' }
   | { readonly kind: 'answered-gate' }
-  /** etcd refused for a reason that passes; asking again at once would be refused again. */
+  /** etcd rejected the request for a temporary reason. An immediate retry would be rejected too. */
   | { readonly kind: 'refused'; readonly refusal: Refusal }
-  /** The process stood still after it had looked, and did nothing. */
+  /** The process stalled after it built the view, so the action was skipped. */
   | { readonly kind: 'outdated'; readonly ageMs: number }
-  /** `reason` where the failure is one that people have to mend if it lasts. */
+  /** `reason` is set if a persistent failure of this kind needs manual intervention. */
   | { readonly kind: 'failed'; readonly why: string; readonly reason?: Reason };

@@ -8,12 +8,12 @@ import type { Fetched } from './fetch-restored.ts';
 
 export type ChangeVolumeDeps = {
   readonly volume: VolumeStore;
-  /** Puts the files of a restored cluster on the volume, whole or not at all. */
+  /** Downloads the files of a restored cluster to the volume. The download succeeds only if it is complete. */
   readonly fetchRestored: (source: RestoreSource, signal: AbortSignal) => Promise<Fetched>;
   readonly logger: Log;
 };
 
-type Change = DecisionOf<
+type VolumeDecision = DecisionOf<
   | 'write-marker'
   | 'set-data-aside'
   | 'take-in-data'
@@ -22,10 +22,13 @@ type Change = DecisionOf<
   | 'prune-quarantine'
 >;
 
-/** Carries out a decision about what lies on the volume. @throws {VolumeUnwritableError} */
+/**
+ * Applies a decision that changes the contents of the volume.
+ * @throws {VolumeUnwritableError}
+ */
 export async function changeVolume(
   deps: ChangeVolumeDeps,
-  decision: Change,
+  decision: VolumeDecision,
   signal: AbortSignal,
 ): Promise<Performed> {
   const { volume, logger } = deps;
@@ -35,28 +38,34 @@ export async function changeVolume(
       return { kind: 'done' };
     case 'set-data-aside': {
       const { reason, message, place, generation } = decision;
-      logger.warn({ place: await volume.setDataAside(reason, message, place, generation) }, 'data set aside');
+      logger.warn(
+        { place: await volume.setDataAside(reason, message, place, generation) },
+        'moved the data to quarantine',
+      );
       return { kind: 'done' };
     }
     case 'take-in-data':
       await volume.takeInData(decision.place);
-      logger.warn({ place: decision.place }, 'data of a plain etcd moved to data/');
+      logger.warn({ place: decision.place }, 'adopted the data of an unmanaged etcd by moving it to data/');
       return { kind: 'done' };
     case 'take-back-data':
       await volume.takeBackData(decision.place);
-      logger.warn({ place: decision.place }, 'data from before the restore moved back to data/');
+      logger.warn({ place: decision.place }, 'moved the pre-restore data back to data/');
       return { kind: 'done' };
     case 'take-restored-data':
-      return takeRestored(deps, decision.source, signal);
+      return installRestoredData(deps, decision.source, signal);
     case 'prune-quarantine':
-      logger.info({ pruned: await volume.pruneQuarantine(decision.keep) }, 'quarantine pruned');
+      logger.info(
+        { pruned: await volume.pruneQuarantine(decision.keep) },
+        'deleted old copies from quarantine',
+      );
       return { kind: 'done' };
     default:
       return assertNever(decision);
   }
 }
 
-async function takeRestored(
+async function installRestoredData(
   { fetchRestored, volume, logger }: ChangeVolumeDeps,
   source: RestoreSource,
   signal: AbortSignal,
@@ -66,6 +75,6 @@ async function takeRestored(
     return { kind: 'failed', reason: 'RestoreLacksRoom', why: fetched.why };
   }
   await volume.takeInData(fetched.place);
-  logger.warn({ generation: source.generation }, 'data of a backup taken');
+  logger.warn({ generation: source.generation }, 'installed the restored data');
   return { kind: 'done' };
 }

@@ -3,18 +3,18 @@ import { type FetchDataOptions, fetchData } from '../../adapters/transfer/fetch-
 import { FETCHED_PLACE } from '../../adapters/volume/plain-data.ts';
 import type { RestoreSource } from '../../model/restore-source.ts';
 
-/** `volume` is where it is mounted. */
+/** `volume` is the mount path of the volume. */
 type FetchOptions = FetchDataOptions & { readonly volume: string };
 
 export type Fetched =
-  /** All files are there as the list has them, and on the disk. */
+  /** All files match the file list and are flushed to disk. */
   | { readonly kind: 'fetched'; readonly place: string }
-  /** Nothing was written. */
+  /** The volume has too little free space. Nothing was written. */
   | { readonly kind: 'no-room'; readonly why: string };
 
 /**
- * Brings the finished files of a restored cluster onto the member's volume.
- * @throws Error where they cannot be had; the next call begins anew, with whatever is noted then
+ * Downloads the prepared files of a restored cluster to the member's volume.
+ * @throws Error if the download fails. The next call starts from the beginning, with the source recorded at that time.
  */
 export async function fetchRestored(
   source: RestoreSource,

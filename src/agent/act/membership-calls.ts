@@ -3,36 +3,36 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { Log } from '../../runtime/logger.ts';
 import type { AgentMetrics } from '../agent-metrics.ts';
 
-/** etcd's membership calls that an agent makes, in etcd's own words. */
+/** The etcd membership RPCs that an agent calls. */
 type MembershipCall = 'MemberAdd' | 'MemberPromote' | 'MemberRemove' | 'MemberUpdate' | 'MoveLeader';
 
-/** Counts and logs every membership call; there is no way around it. */
+/** Counts and logs membership calls. Every membership call must go through `count`. */
 export type MembershipCalls = {
   count(
     call: MembershipCall,
-    about: Readonly<Record<string, string>>,
-    make: () => Promise<ChangeOutcome>,
+    logFields: Readonly<Record<string, string>>,
+    send: () => Promise<ChangeOutcome>,
   ): Promise<ChangeOutcome>;
 };
 
-type CountsCalls = {
+type MembershipCallMetrics = {
   readonly membershipCalls: Pick<AgentMetrics['membershipCalls'], 'inc'>;
 };
 
-/** Each call is one log line, whatever came of it. */
+/** Creates a wrapper that logs one line for each call, whatever the outcome. */
 export function createMembershipCalls(
   logger: Log,
-  metrics: CountsCalls,
+  metrics: MembershipCallMetrics,
   clock: Pick<Clock, 'nowMs'>,
 ): MembershipCalls {
   return {
-    count: async (call, about, make) => {
+    count: async (call, logFields, send) => {
       const startedMs = clock.nowMs();
-      const outcome = await make();
+      const outcome = await send();
       const durationMs = Math.round(clock.nowMs() - startedMs);
       metrics.membershipCalls.inc({ call, outcome: outcome.kind });
       const level = outcome.kind === 'done' ? 'info' : 'warn';
-      logger[level]({ membershipCall: call, ...about, durationMs, outcome }, `${call} ${outcome.kind}`);
+      logger[level]({ membershipCall: call, ...logFields, durationMs, outcome }, `${call} ${outcome.kind}`);
       return outcome;
     },
   };

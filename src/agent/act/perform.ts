@@ -39,8 +39,8 @@ export type PerformDeps = ChangeVolumeDeps & {
 };
 
 /**
- * Carries out one decision: at most one call that changes anything. What became of a membership call is
- * not believed here either; the next view tells.
+ * Applies one decision, with at most one mutating call. The agent does not rely on the outcome of a membership call;
+ * the next view shows what actually happened.
  */
 export async function perform(
   deps: PerformDeps,
@@ -49,7 +49,7 @@ export async function perform(
   signal: AbortSignal,
 ): Promise<Performed> {
   try {
-    return outdated(deps, view) ?? (await carryOut(deps, view, decision, signal));
+    return checkOutdated(deps, view) ?? (await applyDecision(deps, view, decision, signal));
   } catch (error) {
     const why = errorText(error);
     return error instanceof VolumeUnwritableError
@@ -58,12 +58,12 @@ export async function perform(
   }
 }
 
-function outdated({ rules, clock }: PerformDeps, { askedAtMs }: MemberView): Performed | undefined {
+function checkOutdated({ rules, clock }: PerformDeps, { askedAtMs }: MemberView): Performed | undefined {
   const nowMs = clock.nowMs();
   return rules.isOutdated(askedAtMs, nowMs) ? { kind: 'outdated', ageMs: nowMs - askedAtMs } : undefined;
 }
 
-async function carryOut(
+async function applyDecision(
   deps: PerformDeps,
   view: MemberView,
   decision: Decision,
@@ -88,7 +88,7 @@ async function carryOut(
     case 'claim-seed':
     case 'block-formation':
     case 'seal':
-      return swapped(await deps.api.swapRecord(decision.record, decision.resourceVersion, signal));
+      return resultOfSwap(await deps.api.swapRecord(decision.record, decision.resourceVersion, signal));
     case 'resume':
     case 'seed':
     case 'start-joined':
@@ -101,20 +101,22 @@ async function carryOut(
     case 'hand-over':
       return changeMembership(deps, decision, signal);
     case 'compare-hashes':
-      // The voters changed, and who changed them may have had no answer, or died right after it.
+      // The voters changed. The agent that changed them may have received no response, or crashed right afterwards.
       await deps.members.flushChanges(clientUrlOf(config.names, config.ordinal), signal);
       deps.hashes.start(decision.membershipKey, decision.clientUrls, signal);
       return { kind: 'done' };
     case 'defragment':
-      return performedOf(
+      return resultOfAnswer(
         await unlessAsked(deps, signal, (scope) => deps.maintenance.defragment(decision.clientUrl, scope)),
       );
     case 'raise-space-alarm':
-      return performedOf(await deps.maintenance.raiseSpaceAlarm(ownUrlOf(config), decision.memberId, signal));
+      return resultOfAnswer(
+        await deps.maintenance.raiseSpaceAlarm(ownUrlOf(config), decision.memberId, signal),
+      );
     case 'disarm-space-alarm':
-      return performedOf(await deps.maintenance.disarmAlarms(ownUrlOf(config), 'NOSPACE', signal));
+      return resultOfAnswer(await deps.maintenance.disarmAlarms(ownUrlOf(config), 'NOSPACE', signal));
     case 'disarm-corrupt-alarm':
-      return performedOf(await deps.maintenance.disarmAlarms(ownUrlOf(config), 'CORRUPT', signal));
+      return resultOfAnswer(await deps.maintenance.disarmAlarms(ownUrlOf(config), 'CORRUPT', signal));
     default:
       return assertNever(decision);
   }
@@ -124,30 +126,33 @@ function ownUrlOf({ names, ordinal }: AgentConfig): string {
   return clientUrlOf(names, ordinal);
 }
 
-/** A swap without success is not made again at once: the API is in trouble, or somebody else was first. */
-function swapped(outcome: SwapOutcome): Performed {
+/**
+ * Reports an unsuccessful swap as a failure, so that it is not retried immediately: either the API has a problem, or
+ * another client wrote first.
+ */
+function resultOfSwap(outcome: SwapOutcome): Performed {
   switch (outcome.kind) {
     case 'written':
       return { kind: 'done' };
     case 'conflict':
-      return unwritten('somebody else changed it meanwhile');
+      return recordWriteFailure('another client changed it concurrently');
     case 'unknown':
-      return unwritten(outcome.why);
+      return recordWriteFailure(outcome.why);
   }
 }
 
-function unwritten(why: string): Performed {
+function recordWriteFailure(why: string): Performed {
   return {
     kind: 'failed',
     reason: 'FormationUnwritable',
-    why: `the formation record was not written: ${why}`,
+    why: `failed to write the formation record: ${why}`,
   };
 }
 
-type Start = DecisionOf<'resume'> | DecisionOf<'seed'> | DecisionOf<'start-joined'>;
+type StartDecision = DecisionOf<'resume'> | DecisionOf<'seed'> | DecisionOf<'start-joined'>;
 
-/** From just before the answer on, this volume counts as used: the member may have voted. */
-async function answerGate(deps: PerformDeps, view: MemberView, decision: Start): Promise<Performed> {
+/** Starts etcd by answering the gate. First marks the volume as used, because the member may vote from then on. */
+async function answerGate(deps: PerformDeps, view: MemberView, decision: StartDecision): Promise<Performed> {
   const { config } = deps;
   const marker = markerOf(view);
   const options = optionsFor(view, config);
@@ -155,13 +160,13 @@ async function answerGate(deps: PerformDeps, view: MemberView, decision: Start):
     options.quotaBackendBytes === config.etcdOptions.quotaBackendBytes
       ? undefined
       : options.quotaBackendBytes;
-  // An etcd older than what was noted may write what that note denies.
-  const isNoteWrong = (marker?.logCleanFor ?? 0) > config.etcdVersion.minor;
-  if (marker !== undefined && (!marker.released || isNoteWrong || marker.quotaBytes !== quotaBytes)) {
-    const { volumeId: _kept, logCleanFor, quotaBytes: _before, ...fields } = marker;
-    const note = logCleanFor === undefined || isNoteWrong ? {} : { logCleanFor };
+  // An etcd older than `logCleanFor` may write the old WAL entries that this field rules out.
+  const isLogCleanInvalid = (marker?.logCleanFor ?? 0) > config.etcdVersion.minor;
+  if (marker !== undefined && (!marker.released || isLogCleanInvalid || marker.quotaBytes !== quotaBytes)) {
+    const { volumeId: _volumeId, logCleanFor, quotaBytes: _before, ...fields } = marker;
+    const logClean = logCleanFor === undefined || isLogCleanInvalid ? {} : { logCleanFor };
     const quota = quotaBytes === undefined ? {} : { quotaBytes };
-    await deps.volume.writeMarker({ ...fields, ...note, ...quota, released: true });
+    await deps.volume.writeMarker({ ...fields, ...logClean, ...quota, released: true });
   }
   const document = renderConfig({
     names: config.names,
@@ -175,8 +180,8 @@ async function answerGate(deps: PerformDeps, view: MemberView, decision: Start):
     tls: etcdTlsOf(config.tls),
   });
   await deps.certificates.noteStarted();
-  // A full or slow disk may have held up the notes for long.
-  const tooLate = outdated(deps, view);
+  // A full or slow disk may have delayed the writes above for a long time.
+  const tooLate = checkOutdated(deps, view);
   if (tooLate !== undefined) {
     return tooLate;
   }
@@ -184,13 +189,13 @@ async function answerGate(deps: PerformDeps, view: MemberView, decision: Start):
   return answer.kind === 'answered' ? { kind: 'answered-gate' } : { kind: 'done' };
 }
 
-/** What the users want, as far as the volume can hold it. */
+/** Returns the user's etcd options, limited to what the volume can hold. */
 function optionsFor(view: MemberView, { etcdOptions, etcdVersion }: AgentConfig): EtcdOptions {
   const space = budgetedSpace(view);
   return space === undefined ? etcdOptions : optionsOn(space, etcdOptions, etcdVersion.minor);
 }
 
-function startOf(decision: Start): EtcdStart {
+function startOf(decision: StartDecision): EtcdStart {
   switch (decision.kind) {
     case 'resume':
       return {
@@ -212,7 +217,7 @@ function startOf(decision: Start): EtcdStart {
   }
 }
 
-type Change =
+type MembershipDecision =
   | DecisionOf<'join-as-learner'>
   | DecisionOf<'remove-lost-identity'>
   | DecisionOf<'promote-self'>
@@ -222,10 +227,10 @@ type Change =
 
 async function changeMembership(
   deps: PerformDeps,
-  decision: Change,
+  decision: MembershipDecision,
   signal: AbortSignal,
 ): Promise<Performed> {
-  const outcome = await callFor(deps, decision, signal);
+  const outcome = await sendMembershipCall(deps, decision, signal);
   switch (outcome.kind) {
     case 'done':
       return { kind: 'done' };
@@ -236,7 +241,11 @@ async function changeMembership(
   }
 }
 
-function callFor(deps: PerformDeps, decision: Change, signal: AbortSignal): Promise<ChangeOutcome> {
+function sendMembershipCall(
+  deps: PerformDeps,
+  decision: MembershipDecision,
+  signal: AbortSignal,
+): Promise<ChangeOutcome> {
   switch (decision.kind) {
     case 'join-as-learner': {
       const { peerUrl, voterUrl } = decision;
@@ -266,6 +275,6 @@ function callFor(deps: PerformDeps, decision: Change, signal: AbortSignal): Prom
   }
 }
 
-function performedOf(answer: Answer<void>): Performed {
+function resultOfAnswer(answer: Answer<void>): Performed {
   return answer.kind === 'answered' ? { kind: 'done' } : { kind: 'failed', why: answer.why };
 }

@@ -2,10 +2,9 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 
 /**
- * Kills the process that reads its configuration from `gate`. The kubelet then restarts the container, and etcd waits at
- * the gate. etcd survives SIGKILL without loss, whereas SIGTERM makes it wait for peers that are stopping too.
- *
- * @throws Error if the process is not visible or may not be signalled
+ * Kills the process that reads its configuration from `gate`. The kubelet then restarts the container, and etcd waits
+ * at the gate. etcd loses no data on SIGKILL, whereas SIGTERM makes it wait for peers that are also stopping.
+ * @throws Error if the process is not visible or the agent is not permitted to signal it
  */
 export async function stopEtcd(gate: string): Promise<void> {
   const own = await stat(gate);
@@ -22,6 +21,6 @@ export async function stopEtcd(gate: string): Promise<void> {
     }
   }
   throw new Error(
-    'the etcd process is not visible; the containers must share their process namespace and their user',
+    'the etcd process is not visible; the containers must share a process namespace and run as the same user',
   );
 }

@@ -10,29 +10,32 @@ import { AddressInUseError } from '../address-in-use-error.ts';
 import type { TlsSettings } from '../tls/tls-settings.ts';
 import { createSecureStatusServer, createStatusServer, type StatusServerDeps } from './status-server.ts';
 
-type PagesDeps = StatusServerDeps & {
+type AgentListenersDeps = StatusServerDeps & {
   readonly listenAddress: string;
   readonly agentPort: number;
   readonly agentMetricsPort: number;
   readonly tls: Pick<TlsSettings, 'channel' | 'port'>;
-  /** What is shown to siblings and operator; the same object until it changes. */
+  /** Returns the certificate presented to other agents and the operator. The object stays the same until it changes. */
   readonly identity: () => TlsMaterial | undefined;
 };
 
-/** Who may read the agent's pages: its siblings, who show etcd's name for whoever may do everything, and the operator. */
+/**
+ * The common names that may call the agent's endpoints: other agents, which use the name of etcd's superuser, and the
+ * operator.
+ */
 const AGENT_NAME = 'root';
 const OPERATOR_NAME = 'quorate-operator';
 
-/** The agent's pages on their ports: in plain text those that are for everybody, the rest as the channel is. */
+/** The agent's HTTP listeners. Public endpoints always use plain HTTP; the others use TLS if the agent channel does. */
 export class Pages {
-  readonly #deps: PagesDeps;
+  readonly #deps: AgentListenersDeps;
   readonly #plain: Server;
-  /** For whoever collects them, who may not reach the other pages. */
+  /** A separate listener for metrics scrapers, which may not have access to the other endpoints. */
   readonly #metrics: Server;
   #secure: SecureServer | undefined;
-  #shown: TlsMaterial | undefined;
+  #presented: TlsMaterial | undefined;
 
-  constructor(deps: PagesDeps) {
+  constructor(deps: AgentListenersDeps) {
     this.#deps = deps;
     const { channel } = deps.tls;
     const heldData = channel === 'plain' ? deps.heldData : undefined;
@@ -47,19 +50,19 @@ export class Pages {
     try {
       await this.#listen(this.#metrics, agentMetricsPort);
     } catch (error) {
-      // No member has to stay away for its figures.
-      logger.warn({ err: error }, `the metrics have no port of their own: ${errorText(error)}`);
+      // Metrics are optional, so this failure must not stop the member from starting.
+      logger.warn({ err: error }, `failed to listen on the dedicated metrics port: ${errorText(error)}`);
     }
   }
 
-  /** Shows what `identity` gives now; the port is opened with the first of it. Never throws. */
+  /** Presents the current `identity`, and opens the TLS port when the first certificate is available. Never throws. */
   async refresh(): Promise<void> {
     const { tls, identity, logger } = this.#deps;
     const material = tls.channel === 'plain' ? undefined : identity();
-    if (material === undefined || material === this.#shown) {
+    if (material === undefined || material === this.#presented) {
       return;
     }
-    this.#shown = material;
+    this.#presented = material;
     if (this.#secure !== undefined) {
       showTo(this.#secure, material);
       return;
@@ -68,7 +71,7 @@ export class Pages {
     try {
       await this.#listen(this.#secure, tls.port);
     } catch (error) {
-      logger.error({ err: error }, `the pages over TLS are not served: ${errorText(error)}`);
+      logger.error({ err: error }, `failed to serve the TLS endpoints: ${errorText(error)}`);
     }
   }
 

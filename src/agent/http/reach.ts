@@ -6,13 +6,13 @@ type ReachDeps = {
   readonly peers: Pick<PeerHttp, 'localMembers'>;
   readonly addresses: Pick<AddressBook, 'addressOf'>;
   readonly names: ClusterNames;
-  /** On the way to another scheme a member may be under either. */
+  /** During a change of scheme, a member may listen with either scheme. */
   readonly schemes: readonly Scheme[];
 };
 
 /**
- * Whether a dial from here reaches the etcd of `ordinal`. Its name may lead astray: to an etcd of another cluster than
- * `clusterId`, which is the own one (F35), or to another member of it (F34).
+ * Returns whether this Pod can connect to the etcd of `ordinal`. The DNS name may resolve to the wrong etcd: to a
+ * cluster other than this member's `clusterId` (F35), or to another member of this cluster (F34).
  */
 export async function canReach(
   { peers, addresses, names, schemes }: ReachDeps,
@@ -30,8 +30,8 @@ export async function canReach(
   }
   const listed = list.members.flatMap((member) => ordinalOfMember(names, member) ?? []);
   const others = listed.filter((other) => other !== ordinal);
-  const [own, ...taken] = await Promise.all(
+  const [targetAddress, ...otherAddresses] = await Promise.all(
     [ordinal, ...others].map((each) => addresses.addressOf(hostOf(names, each), signal)),
   );
-  return own !== undefined && !taken.includes(own);
+  return targetAddress !== undefined && !otherAddresses.includes(targetAddress);
 }

@@ -1,10 +1,13 @@
 import type { MemberApi } from '../../adapters/etcd/member-api.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
 
-/** Whether the member serves, and one clause that says why or why not. */
+/** Whether the member is ready, and a clause that explains why or why not. */
 type Readiness = { readonly ready: boolean; readonly why: string };
 
-/** Ready is a voter of a formed cluster through which a linearizable read works right now. */
+/**
+ * Checks readiness. A member is ready if it is a voter of a formed cluster and a linearizable read through it succeeds
+ * now.
+ */
 export async function readinessOf(
   status: AgentStatus,
   members: MemberApi,
@@ -17,6 +20,6 @@ export async function readinessOf(
   }
   const list = await members.listMembers(clientUrl, true, signal);
   return list.kind === 'answered'
-    ? { ready: true, why: 'voter; a linearizable read works' }
-    : { ready: false, why: `no linearizable read: ${list.why}` };
+    ? { ready: true, why: 'the member is a voter and a linearizable read succeeded' }
+    : { ready: false, why: `linearizable read failed: ${list.why}` };
 }

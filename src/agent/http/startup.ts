@@ -2,8 +2,8 @@ import type { Answer } from '../../adapters/etcd/member-api.ts';
 import { refusalIn } from '../../adapters/etcd/refusal.ts';
 
 /**
- * Whether clients may be sent to an etcd that gave this answer on its client port. One that refuses its agent serves, too:
- * somebody has turned authentication on by hand, and the agent can do nothing for it.
+ * Returns whether clients may be sent to an etcd that gave this response on its client port. An etcd that rejects its
+ * agent also counts as serving: a user enabled authentication manually, and the agent cannot change that.
  */
 export function mayTakeClients(answer: Answer<unknown>, isDefragDue: boolean): boolean {
   if (answer.kind === 'answered') {

@@ -14,64 +14,64 @@ import { isNoted } from '../decide/data/log-note.ts';
 import { roomIn } from '../decide/space/room.ts';
 import { markerOf, recordOf } from '../decide/startup/ownership.ts';
 
-/** Long-polls held at once; the operator and a few people, never a crowd. */
+/** The maximum number of concurrent long polls. Only the operator and a few users are expected. */
 const WAITERS_MAX = 32;
 
-/** The agent's latest status, and those who wait for the next one. */
+/** Holds the agent's latest status, and the long polls that wait for the next one. */
 export class StatusBoard {
   readonly #clock: Clock;
-  #seen: Seen;
-  /** Made when somebody wants it, and kept until something else is shown. */
+  #content: StatusContent;
+  /** Built on demand, and cached until the next update. */
   #status: AgentStatus | undefined;
   readonly #certificates: () => AgentStatus['certificates'];
   readonly #waiters = new Set<() => void>();
 
-  /** `certificates` says what lies in the Pod whenever a status is made. */
+  /** `certificates` is called for each new status, and returns the certificates mounted in the Pod. */
   constructor(self: Self, clock: Clock, certificates: () => AgentStatus['certificates'] = () => []) {
     this.#clock = clock;
     this.#certificates = certificates;
-    this.#seen = initialStatus(self, clock);
-    this.#status = { ...this.#seen, etag: '0' };
+    this.#content = initialStatus(self, clock);
+    this.#status = { ...this.#content, etag: '0' };
   }
 
   get status(): AgentStatus {
-    this.#status ??= { ...this.#seen, etag: etagOf(this.#seen) };
+    this.#status ??= { ...this.#content, etag: etagOf(this.#content) };
     return this.#status;
   }
 
-  /** Shows what was decided on `view`; `sinceMs` is when that decision was first taken. */
+  /** Publishes the decision made for `view`. `sinceMs` is when the decision was first made. */
   show(view: MemberView, decision: Decision, sinceMs: number): void {
     const etag = this.#waiters.size === 0 ? undefined : this.status.etag;
-    const before = { ...this.#seen, certificates: this.#certificates() };
-    this.#seen = statusOf(view, decision, sinceMs, before, this.#clock);
+    const before = { ...this.#content, certificates: this.#certificates() };
+    this.#content = statusOf(view, decision, sinceMs, before, this.#clock);
     this.#status = undefined;
     if (etag !== undefined && this.status.etag !== etag) {
-      for (const tell of this.#waiters) {
-        tell();
+      for (const notify of this.#waiters) {
+        notify();
       }
       this.#waiters.clear();
     }
   }
 
-  /** The status once it differs from the one with `etag`, or as it is after `waitMs`. */
+  /** Returns the status as soon as its ETag differs from `etag`, or the current status after `waitMs`. */
   async after(etag: string, waitMs: number, signal: AbortSignal): Promise<AgentStatus> {
     if (this.status.etag !== etag || this.#waiters.size >= WAITERS_MAX) {
       return this.status;
     }
     await stoppable(signal, async (scope, stop) => {
-      const tell = (): void => stop();
-      this.#waiters.add(tell);
+      const notify = (): void => stop();
+      this.#waiters.add(notify);
       await this.#clock.pause(waitMs, scope);
-      this.#waiters.delete(tell);
+      this.#waiters.delete(notify);
     });
     return this.status;
   }
 }
 
-/** A status without the name of its content. */
-type Seen = Omit<AgentStatus, 'etag'>;
+/** A status without its ETag. */
+type StatusContent = Omit<AgentStatus, 'etag'>;
 
-function initialStatus(self: Self, clock: Clock): Seen {
+function initialStatus(self: Self, clock: Clock): StatusContent {
   const now = clock.timestamp();
   return {
     observedAt: now,
@@ -101,12 +101,18 @@ function initialStatus(self: Self, clock: Clock): Seen {
   };
 }
 
-function statusOf(view: MemberView, decision: Decision, sinceMs: number, before: Seen, clock: Clock): Seen {
+function statusOf(
+  view: MemberView,
+  decision: Decision,
+  sinceMs: number,
+  before: StatusContent,
+  clock: Clock,
+): StatusContent {
   const { kind, reason, message, stage } = decision;
   const marker = markerOf(view);
   const same =
     before.decision.kind === kind && before.decision.reason === reason && before.decision.message === message;
-  const since = same ? before.decision.since : instantOf(sinceMs, clock);
+  const since = same ? before.decision.since : toTimestamp(sinceMs, clock);
   const record = recordOf(view);
   const {
     log: _log,
@@ -138,12 +144,12 @@ function statusOf(view: MemberView, decision: Decision, sinceMs: number, before:
   };
 }
 
-/** An instant of the monotonic clock, by the wall clock. */
-function instantOf(atMs: number, clock: Clock): string {
+/** Converts a monotonic time to a wall-clock timestamp. */
+function toTimestamp(atMs: number, clock: Clock): string {
   return new Date(Date.parse(clock.timestamp()) - (clock.nowMs() - atMs)).toISOString();
 }
 
-/** What several places hold cannot be told, but nothing it is not. */
+/** Returns whether the volume has data. A volume with data in several directories is unreadable, but not empty. */
 function holdsData(volume: Volume): boolean {
   return volume.kind === 'readable' ? volume.wal.kind !== 'none' : volume.holdsData === true;
 }
@@ -223,8 +229,11 @@ function roleOf(member: Member, leaderId: EtcdId | undefined): AgentStatusMember
   return member.id === leaderId ? 'Leader' : 'Voter';
 }
 
-/** Raft figures and sizes move all the time and would wake every waiter at each look. */
-function etagOf({ room: _room, diskPace: _diskPace, ...status }: Seen): string {
+/**
+ * Computes the ETag. Raft indexes and sizes are excluded: they change constantly, and would end every long poll on each
+ * observation.
+ */
+function etagOf({ room: _room, diskPace: _diskPace, ...status }: StatusContent): string {
   const { raftTerm, raftIndex, raftAppliedIndex, revision, dbSizeBytes, dbSizeInUseBytes, ...etcd } =
     status.etcd;
   const stable = JSON.stringify({ ...status, observedAt: '', etcd });

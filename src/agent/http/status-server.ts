@@ -19,115 +19,116 @@ export type StatusServerDeps = {
   readonly board: StatusBoard;
   readonly registry: Registry;
   readonly logger: Logger;
-  /** Whether a linearizable read through the etcd beside this agent works now. */
+  /** Checks whether a linearizable read through the local etcd succeeds now. */
   readonly isReady: (signal: AbortSignal) => Promise<{ readonly ready: boolean; readonly why: string }>;
-  /** Whether this member can dial the peer port of another ordinal. */
+  /** Checks whether this member can connect to the peer port of another ordinal. */
   readonly canReach: (ordinal: number, signal: AbortSignal) => Promise<boolean>;
-  /** Whether etcd serves its client port, and no defragmenting is due for its start. */
+  /** Checks whether etcd serves its client port and has no startup defragmentation pending. */
   readonly hasStarted: (signal: AbortSignal) => Promise<boolean>;
   /** Makes the agent read the formation record in its next cycle. */
   readonly recheck: () => void;
-  /** The preStop hook; calls while one is under way share its verdict. */
+  /** Runs the preStop hook. Concurrent calls share one verdict. */
   readonly leave: () => Promise<LeaveVerdict>;
-  /** Left out where it would go through the network as nothing else of the cluster does, in plain text. */
+  /** Omitted if the data would be sent in plain text while the rest of the cluster's traffic is encrypted. */
   readonly heldData?: Pick<HeldData, 'answer'> | undefined;
   readonly signal: AbortSignal;
 };
 
-/** On a laptop, eight siblings with four connections each have one address. */
-const ROOM = { connections: 128, perAddress: 64 } as const;
-/** A long-poll is held at most this long, whatever is asked for. */
+/** In the playground, eight other agents with four connections each share one address. */
+const CONNECTION_LIMITS = { connections: 128, perAddress: 64 } as const;
+/** The maximum duration of a long poll, whatever the client requests. */
 const WAIT_MS_MAX = 60_000;
 
 const DATA_PATH = '/data/';
 
-type PageSet = 'all' | 'probes' | 'metrics';
+type EndpointSet = 'all' | 'probes' | 'metrics';
 
 type Reply = { readonly status: number; readonly body: string; readonly contentType: string };
 type Route = (url: URL, signal: AbortSignal) => Promise<Reply>;
 
 /**
- * The agent's HTTP server: every page, or only those that probes and hooks ask for where others are for whoever shows
- * a certificate, or only the metrics.
- * - `/livez`: this process turns; never asks etcd, so that a sick etcd never costs its agent.
- * - `/readyz`: voter, formed, linearizable read; for people and dashboards, no probe uses it.
- * - `/started`: whether clients may be sent to etcd; its startup probe.
- * - `/status`: everything, as JSON; `?since=ETAG&wait=30s` waits for a change.
- * - `/reach?ordinal=N`: whether this member can dial that one.
+ * Creates the agent's plain HTTP server. It serves all endpoints, only the probes and hooks (if the others require a
+ * client certificate), or only the metrics.
+ *
+ * - `/livez`: the process is alive. Never queries etcd, so that an unhealthy etcd cannot get its agent restarted.
+ * - `/readyz`: voter of a formed cluster, and a linearizable read works. For users and dashboards, not probes.
+ * - `/started`: whether clients may be sent to etcd. This is the startup probe of the etcd container.
+ * - `/status`: the full status as JSON. `?since=ETAG&wait=30s` waits for a change.
+ * - `/reach?ordinal=N`: whether this member can connect to member N.
  * - `/recheck`: makes the agent read the formation record in its next cycle. It changes nothing else.
  * - `/leave`: the preStop hook of the etcd container.
- * - `/metrics`: Prometheus.
- * - `/data/list`, `/data/files/…`: the data directory, while a recovery has etcd wait.
+ * - `/metrics`: Prometheus metrics.
+ * - `/data/list`, `/data/files/…`: the data directory, while etcd is stopped for a recovery.
  */
 export function createStatusServer(
   deps: StatusServerDeps,
-  pages: PageSet = 'all',
-  patience?: Patience,
+  endpoints: EndpointSet = 'all',
+  timeouts?: Patience,
 ): Server {
-  return createBoundedServer(ROOM, listenerOf(deps, pages), patience);
+  return createBoundedServer(CONNECTION_LIMITS, listenerOf(deps, endpoints), timeouts);
 }
 
-/** Every page, for whoever shows a certificate of the agents' CA in one of `names`. */
+/** Serves all endpoints over TLS, to clients with a certificate from the agents' CA and a common name in `names`. */
 export function createSecureStatusServer(
   deps: StatusServerDeps,
   material: TlsMaterial,
   names: readonly string[],
-  patience?: Patience,
+  timeouts?: Patience,
 ): SecureServer {
   const listener = listenerOf(deps, 'all');
   const guarded: RequestListener = (request, response) => {
-    if (names.includes(nameShownBy(request))) {
+    if (names.includes(clientCommonNameOf(request))) {
       listener(request, response);
     } else {
       response.writeHead(403, { 'content-type': 'text/plain; charset=utf-8' });
-      response.end('this certificate is for something else\n');
+      response.end('the common name of this client certificate is not allowed to access the agent\n');
     }
   };
-  return createBoundedSecureServer(ROOM, material, guarded, patience);
+  return createBoundedSecureServer(CONNECTION_LIMITS, material, guarded, timeouts);
 }
 
-/** The common name in the certificate of who asks, which TLS has verified. */
-function nameShownBy({ socket }: IncomingMessage): string {
+/** Returns the common name of the client certificate, which TLS has already verified. */
+function clientCommonNameOf({ socket }: IncomingMessage): string {
   const subject = socket instanceof TLSSocket ? socket.getPeerCertificate().subject : undefined;
   return typeof subject?.CN === 'string' ? subject.CN : '';
 }
 
-function listenerOf(deps: StatusServerDeps, pages: PageSet): RequestListener {
-  const routes = routesOf(deps, pages);
+function listenerOf(deps: StatusServerDeps, endpoints: EndpointSet): RequestListener {
+  const routes = routesOf(deps, endpoints);
   return (request, response) => {
-    handle(deps, routes, request, response).catch((error: unknown) => {
+    handleRequest(deps, routes, request, response).catch((error: unknown) => {
       deps.logger.warn({ err: error, path: request.url }, `request failed: ${errorText(error)}`);
       response.destroy();
     });
   };
 }
 
-function routesOf(deps: StatusServerDeps, pages: PageSet): ReadonlyMap<string, Route> {
-  switch (pages) {
+function routesOf(deps: StatusServerDeps, endpoints: EndpointSet): ReadonlyMap<string, Route> {
+  switch (endpoints) {
     case 'all':
-      return new Map([...probesOf(deps), ...otherPagesOf(deps), ...metricsOf(deps)]);
+      return new Map([...probeRoutesOf(deps), ...protectedRoutesOf(deps), ...metricsRoutesOf(deps)]);
     case 'probes':
-      return probesOf(deps);
+      return probeRoutesOf(deps);
     case 'metrics':
-      return metricsOf(deps);
+      return metricsRoutesOf(deps);
   }
 }
 
-/** They say nothing that is worth hiding, and a kubelet has no certificate. */
-function probesOf(deps: StatusServerDeps): ReadonlyMap<string, Route> {
+/** Returns the probe and hook routes. They reveal nothing sensitive, and the kubelet has no client certificate. */
+function probeRoutesOf(deps: StatusServerDeps): ReadonlyMap<string, Route> {
   return new Map<string, Route>([
     ['/livez', async () => text(200, 'ok\n')],
     ['/readyz', async (_url, signal) => readiness(await deps.isReady(signal))],
     [
       '/started',
       async (_url, signal) =>
-        (await deps.hasStarted(signal)) ? text(200, 'ok\n') : text(503, 'etcd does not serve yet\n'),
+        (await deps.hasStarted(signal)) ? text(200, 'ok\n') : text(503, 'etcd is not serving yet\n'),
     ],
     ['/leave', async () => json(200, summaryOf(await deps.leave()))],
   ]);
 }
 
-function otherPagesOf(deps: StatusServerDeps): ReadonlyMap<string, Route> {
+function protectedRoutesOf(deps: StatusServerDeps): ReadonlyMap<string, Route> {
   return new Map<string, Route>([
     ['/status', async (url, signal) => status(deps, url, signal)],
     [
@@ -141,8 +142,10 @@ function otherPagesOf(deps: StatusServerDeps): ReadonlyMap<string, Route> {
   ]);
 }
 
-/** Counts, times and words from closed lists: no names, keys or values. */
-function metricsOf(deps: StatusServerDeps): ReadonlyMap<string, Route> {
+/**
+ * Returns the metrics route. Metrics contain only counts, durations and fixed label values: no names, keys or values.
+ */
+function metricsRoutesOf(deps: StatusServerDeps): ReadonlyMap<string, Route> {
   return new Map<string, Route>([
     [
       '/metrics',
@@ -155,15 +158,15 @@ function metricsOf(deps: StatusServerDeps): ReadonlyMap<string, Route> {
   ]);
 }
 
-async function handle(
+async function handleRequest(
   deps: StatusServerDeps,
   routes: ReadonlyMap<string, Route>,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
   request.resume();
-  const gone = new AbortController();
-  response.once('close', () => gone.abort());
+  const disconnected = new AbortController();
+  response.once('close', () => disconnected.abort());
   const url = URL.parse(request.url ?? '/', 'http://agent');
   if (url?.pathname.startsWith(DATA_PATH) === true && routes.has('/status') && deps.heldData !== undefined) {
     await deps.heldData.answer(url.pathname.slice(DATA_PATH.length - 1), response);
@@ -171,8 +174,13 @@ async function handle(
   }
   const reply =
     url === null
-      ? text(400, 'the request names no page\n')
-      : await replyTo(request, routes.get(url.pathname), url, AbortSignal.any([deps.signal, gone.signal]));
+      ? text(400, 'the request URL is invalid\n')
+      : await replyTo(
+          request,
+          routes.get(url.pathname),
+          url,
+          AbortSignal.any([deps.signal, disconnected.signal]),
+        );
   if (!response.destroyed) {
     response.writeHead(reply.status, { 'content-type': reply.contentType, 'cache-control': 'no-store' });
     response.end(reply.body);
@@ -186,10 +194,10 @@ async function replyTo(
   signal: AbortSignal,
 ): Promise<Reply> {
   if (route === undefined) {
-    return text(404, `no such page: ${url.pathname}\n`);
+    return text(404, `no such endpoint: ${url.pathname}\n`);
   }
   if (request.method !== 'GET' && !(request.method === 'POST' && url.pathname === '/leave')) {
-    return text(405, 'GET only\n');
+    return text(405, 'method not allowed; use GET\n');
   }
   return route(url, signal);
 }
@@ -202,16 +210,19 @@ async function status(deps: StatusServerDeps, url: URL, signal: AbortSignal): Pr
   const since = url.searchParams.get('since');
   const waitMs = waitMsOf(url.searchParams.get('wait') ?? '0s');
   if (waitMs === undefined) {
-    return text(400, `wait is "${url.searchParams.get('wait')}"; write seconds such as 30s\n`);
+    return text(
+      400,
+      `wait is "${url.searchParams.get('wait')}"; it must be a number of seconds, such as 30s\n`,
+    );
   }
   return json(200, since === null ? deps.board.status : await deps.board.after(since, waitMs, signal));
 }
 
 async function reach(deps: StatusServerDeps, url: URL, signal: AbortSignal): Promise<Reply> {
-  const given = url.searchParams.get('ordinal') ?? '';
-  const ordinal = Number(given);
-  if (!/^[0-9]$/.test(given) || ordinal > ORDINAL_MAX) {
-    return text(400, `ordinal is "${given}"; it must be 0 to ${ORDINAL_MAX}\n`);
+  const parameter = url.searchParams.get('ordinal') ?? '';
+  const ordinal = Number(parameter);
+  if (!/^[0-9]$/.test(parameter) || ordinal > ORDINAL_MAX) {
+    return text(400, `ordinal is "${parameter}"; it must be 0 to ${ORDINAL_MAX}\n`);
   }
   return json(200, { reachable: await deps.canReach(ordinal, signal) });
 }

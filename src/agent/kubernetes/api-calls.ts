@@ -1,16 +1,16 @@
-/** How the agent's requests reach the API server: with what it has to show now, and no faster than they are wanted. */
+/** Sends the agent's requests to the API server with the current credentials, and honors `Retry-After`. */
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { retryAfterMsOf } from '../../runtime/http-answer.ts';
 import type { HttpAnswer, HttpClient } from '../../runtime/http-client.ts';
 
-/** Who the agent is, and which CAs may say who the API server is; nothing where neither is asked for. */
+/** The agent's token and the CAs that verify the API server. Each is omitted if it is not configured. */
 export type ApiAccess = { readonly token?: string; readonly ca?: string };
 
 export type ApiCallsDeps = {
   readonly http: HttpClient;
   readonly clock: Pick<Clock, 'nowMs'>;
-  /** Read again for each call: kubelets renew the token every hour, and the CA when Kubernetes has another one. */
+  /** Called for every request: the kubelet renews the token every hour, and the CA when Kubernetes rotates it. */
   readonly readAccess: () => Promise<ApiAccess>;
 };
 
@@ -21,24 +21,24 @@ type CallApi = (
   body?: string,
 ) => Promise<HttpAnswer>;
 
-/** A healthy API server answers in milliseconds. The agent would rather look again than wait. */
+/** A healthy API server responds in milliseconds. Retrying on the next observation is better than waiting. */
 const API_TIMEOUT_MS = 1_500;
 const TOO_MANY_REQUESTS = 429;
-/** An API server says 1 s. Whatever else says more: a preStop hook has 15 s, and needs an answer in them. */
+/** The API server asks for 1 s. Longer delays are capped, because the preStop hook needs a response within its 15 s. */
 const RETRY_AFTER_MS_MAX = 5_000;
 
-/** Calls that never reject: whatever goes wrong counts like an API server that does not answer. */
+/** Returns a function that calls the API and never rejects. Every failure is treated as a missing response. */
 export function apiCalls({ http, clock, readAccess }: ApiCallsDeps): CallApi {
-  let quietUntilMs = Number.NEGATIVE_INFINITY;
+  let backoffUntilMs = Number.NEGATIVE_INFINITY;
   return async (method, url, signal, body) => {
-    if (clock.nowMs() < quietUntilMs) {
-      return { kind: 'unknown', why: 'it had too many requests, and wants none for a moment' };
+    if (clock.nowMs() < backoffUntilMs) {
+      return { kind: 'unknown', why: 'it reported too many requests, so the agent is backing off' };
     }
     let access: ApiAccess;
     try {
       access = await readAccess();
     } catch (error) {
-      return { kind: 'unknown', why: `its token or its CA cannot be read: ${errorText(error)}` };
+      return { kind: 'unknown', why: `the agent cannot read its token or CA file: ${errorText(error)}` };
     }
     const { token, ca } = access;
     const headers = {
@@ -56,8 +56,8 @@ export function apiCalls({ http, clock, readAccess }: ApiCallsDeps): CallApi {
     };
     const answer = await http.send(request, signal);
     if (answer.kind === 'answered' && answer.status === TOO_MANY_REQUESTS) {
-      const askedMs = retryAfterMsOf(answer.header('retry-after')) ?? 0;
-      quietUntilMs = clock.nowMs() + Math.min(askedMs, RETRY_AFTER_MS_MAX);
+      const retryAfterMs = retryAfterMsOf(answer.header('retry-after')) ?? 0;
+      backoffUntilMs = clock.nowMs() + Math.min(retryAfterMs, RETRY_AFTER_MS_MAX);
     }
     return answer;
   };

@@ -1,10 +1,10 @@
-/** What the agent asks of Kubernetes. It watches nothing, and once its member is settled it asks nothing. */
+/** The agent's interface to Kubernetes. The agent uses no watches, and makes no requests once its member is settled. */
 import type { DefragAtStart } from '../../model/defrag-start.ts';
 import type { FormationRecord, VersionedRecord } from '../../model/formation-record.ts';
 import type { Known } from '../../model/known.ts';
 import type { SiblingPod } from '../../model/sibling.ts';
 
-/** What the StatefulSet wants. */
+/** The desired state from the StatefulSet. */
 export type WantedSet = {
   readonly uid: string;
   readonly replicas: number;
@@ -13,14 +13,14 @@ export type WantedSet = {
 };
 
 /**
- * The result of a compare-and-swap. If it is `unknown`, the record may or may not have been written, unless `why` is
- * a refusal.
+ * The result of a compare-and-swap. If it is `unknown`, the record may or may not have been written, unless `why`
+ * reports a rejection.
  */
 export type SwapOutcome =
   | { readonly kind: 'written' | 'conflict' }
   | { readonly kind: 'unknown'; readonly why: string };
 
-/** Every answer may be missing, which never means that the object does not exist. */
+/** Any result may be unknown. An unknown result never means that the object does not exist. */
 export type ClusterApi = {
   readWantedSet(signal: AbortSignal): Promise<Known<WantedSet>>;
   readRecord(signal: AbortSignal): Promise<Known<VersionedRecord | 'absent'>>;

@@ -19,14 +19,14 @@ import { type ApiCallsDeps, apiCalls } from './api-calls.ts';
 import type { ClusterApi, SwapOutcome, WantedSet } from './cluster-api.ts';
 
 type HttpClusterApiOptions = ApiCallsDeps & {
-  /** Such as `https://10.96.0.1:443`. */
+  /** For example, `https://10.96.0.1:443`. */
   readonly apiUrl: string;
   readonly namespace: string;
   readonly statefulSet: string;
   readonly recordConfigMap: string;
 };
 
-const wantedSetSchema = v.object({
+const statefulSetSchema = v.object({
   metadata: v.object({
     uid: v.string(),
     deletionTimestamp: v.optional(v.string()),
@@ -53,7 +53,7 @@ const anyMapSchema = v.looseObject({
   metadata: v.looseObject({ resourceVersion: v.string() }),
   data: v.optional(v.record(v.string(), v.string()), {}),
 });
-/** etcd's container, as all our manifests call it. */
+/** The name of the etcd container in all quorate manifests. */
 const ETCD_CONTAINER = 'etcd';
 const containerSchema = v.object({
   name: v.string(),
@@ -76,21 +76,24 @@ const podSchema = v.object({
     v.object({
       phase: v.optional(v.string(), ''),
       podIP: v.optional(v.string(), ''),
-      // How containers ended is good to know, and no reason to know nothing of the Pod.
+      // Termination states are optional information. A parse failure here must not discard the rest of the Pod.
       containerStatuses: v.optional(v.fallback(v.array(containerSchema), []), []),
     }),
   ),
 });
 
-/** The answer of the API server for an object that does not exist (meta/v1 Status). */
+/** The API server's response for an object that does not exist (meta/v1 Status). */
 const notFoundSchema = v.object({ kind: v.literal('Status'), reason: v.literal('NotFound') });
 
-/** Why the API server or an admission plugin refuses a request (meta/v1 Status). */
-const refusalSchema = v.object({ kind: v.literal('Status'), message: v.pipe(v.string(), v.nonEmpty()) });
+/** The reason why the API server or an admission plugin rejected a request (meta/v1 Status). */
+const rejectionSchema = v.object({ kind: v.literal('Status'), message: v.pipe(v.string(), v.nonEmpty()) });
 /** Messages of admission webhooks can be of any length. */
-const REFUSAL_CHARS_MAX = 300;
+const REJECTION_CHARS_MAX = 300;
 
-/** The agent's calls over plain HTTP, since importing a whole Kubernetes client takes a second and 130 MB. */
+/**
+ * Implements `ClusterApi` with direct HTTP requests, because importing a full Kubernetes client takes a second and 130
+ * MB.
+ */
 export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi {
   const base = `${options.apiUrl}/api/v1/namespaces/${options.namespace}`;
   const setUrl = `${options.apiUrl}/apis/apps/v1/namespaces/${options.namespace}/statefulsets/${options.statefulSet}`;
@@ -98,9 +101,9 @@ export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi
   const call = apiCalls(options);
   const now = (): number => options.clock.nowMs();
   return {
-    readWantedSet: async (signal) => readWantedSet(await call('GET', setUrl, signal), now()),
-    readRecord: async (signal) => readRecord(await call('GET', recordUrl, signal), now()),
-    readPod: async (podName, signal) => readPod(await call('GET', `${base}/pods/${podName}`, signal), now()),
+    readWantedSet: async (signal) => parseStatefulSet(await call('GET', setUrl, signal), now()),
+    readRecord: async (signal) => parseRecord(await call('GET', recordUrl, signal), now()),
+    readPod: async (podName, signal) => parsePod(await call('GET', `${base}/pods/${podName}`, signal), now()),
     swapRecord: async (record, resourceVersion, signal) => {
       const current = parseAs(anyMapSchema, await call('GET', recordUrl, signal));
       if (!current.known) {
@@ -109,7 +112,7 @@ export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi
       if (current.value.metadata.resourceVersion !== resourceVersion) {
         return { kind: 'conflict' };
       }
-      // The whole object is sent back, so that labels and owner references stay as they are.
+      // Send the entire object back, so that labels and owner references are preserved.
       const { data } = current.value;
       const next = {
         ...current.value,
@@ -121,11 +124,11 @@ export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi
 }
 
 /**
- * A StatefulSet that is not found counts as unknown, not as size 0: data and members must never depend on its absence
- * (F84).
+ * Parses the StatefulSet. A missing StatefulSet counts as unknown, not as size 0: its absence must never affect data or
+ * membership (F84).
  */
-function readWantedSet(answer: HttpAnswer, nowMs: number): Known<WantedSet> {
-  const parsed = parseAs(wantedSetSchema, answer);
+function parseStatefulSet(answer: HttpAnswer, nowMs: number): Known<WantedSet> {
+  const parsed = parseAs(statefulSetSchema, answer);
   if (!parsed.known) {
     return parsed;
   }
@@ -140,7 +143,7 @@ function readWantedSet(answer: HttpAnswer, nowMs: number): Known<WantedSet> {
   return known(set, nowMs);
 }
 
-function readRecord(answer: HttpAnswer, nowMs: number): Known<VersionedRecord | 'absent'> {
+function parseRecord(answer: HttpAnswer, nowMs: number): Known<VersionedRecord | 'absent'> {
   if (isNotFound(answer)) {
     return known('absent', nowMs);
   }
@@ -155,25 +158,29 @@ function readRecord(answer: HttpAnswer, nowMs: number): Known<VersionedRecord | 
   }
   const record = parseFormationRecord(text);
   if ('invalid' in record) {
-    return unknown(`the formation record does not parse (${record.invalid})`);
+    return unknown(`the formation record cannot be parsed (${record.invalid})`);
   }
-  const note = data[RESTORE_KEY];
-  const restore = note === undefined ? undefined : parseRestoreSource(note);
+  const restoreText = data[RESTORE_KEY];
+  const restore = restoreText === undefined ? undefined : parseRestoreSource(restoreText);
   if (restore !== undefined && 'invalid' in restore) {
-    // Without it the seed would begin with nothing where a backup is wanted.
-    return unknown(`what to restore does not parse (${restore.invalid})`);
+    // Ignoring this entry would let the seed start empty instead of from the backup.
+    return unknown(
+      `the "${RESTORE_KEY}" entry in the formation ConfigMap cannot be parsed (${restore.invalid})`,
+    );
   }
   const returnText = data[RETURN_KEY];
   const dataReturn = returnText === undefined ? undefined : parseDataReturn(returnText);
   if (dataReturn !== undefined && 'invalid' in dataReturn) {
-    // Without it the members would put away the only data that counts.
-    return unknown(`whose data counts again does not parse (${dataReturn.invalid})`);
+    // Ignoring this entry would let the members quarantine the only valid data.
+    return unknown(
+      `the "${RETURN_KEY}" entry in the formation ConfigMap cannot be parsed (${dataReturn.invalid})`,
+    );
   }
   const holdText = data[HOLD_KEY];
   const hold = holdText === undefined ? undefined : parseHoldNote(holdText);
   if (hold !== undefined && 'invalid' in hold) {
-    // Without it etcd would write to what others read.
-    return unknown(`whether data is held does not parse (${hold.invalid})`);
+    // Ignoring this entry would let etcd write to data that is being read.
+    return unknown(`the "${HOLD_KEY}" entry in the formation ConfigMap cannot be parsed (${hold.invalid})`);
   }
   const formWithout = parseFormWithout(data[FORM_WITHOUT_KEY] ?? '');
   const { resourceVersion } = metadata;
@@ -191,7 +198,7 @@ function readRecord(answer: HttpAnswer, nowMs: number): Known<VersionedRecord | 
   );
 }
 
-function readPod(answer: HttpAnswer, nowMs: number): Known<SiblingPod> {
+function parsePod(answer: HttpAnswer, nowMs: number): Known<SiblingPod> {
   if (isNotFound(answer)) {
     return known({ kind: 'absent' }, nowMs);
   }
@@ -214,7 +221,7 @@ function readPod(answer: HttpAnswer, nowMs: number): Known<SiblingPod> {
   return known(pod, nowMs);
 }
 
-/** Only an answer of the API server itself proves absence: a proxy or a wrong address returns 404, too. */
+/** Returns whether the API server itself reported NotFound. A proxy or a wrong address can also return 404. */
 function isNotFound(answer: HttpAnswer): boolean {
   return answer.kind === 'answered' && answer.status === 404 && parseBody(notFoundSchema, answer.body).known;
 }
@@ -225,44 +232,49 @@ function swapOutcomeOf(answer: HttpAnswer): SwapOutcome {
   }
   return answer.kind === 'answered' && answer.status === 409
     ? { kind: 'conflict' }
-    : { kind: 'unknown', why: whyNot(answer) };
+    : { kind: 'unknown', why: describeFailure(answer) };
 }
 
-/** Why there is no result. If the API server explains it, its words are quoted, since people need them. */
-function whyNot(answer: HttpAnswer): string {
+/** Describes why a request failed. Quotes the API server's explanation, if there is one, because users need it. */
+function describeFailure(answer: HttpAnswer): string {
   switch (answer.kind) {
     case 'refused':
-      return 'the API server refuses connections';
+      return 'the API server is refusing connections';
     case 'answered': {
-      const said = parseBody(refusalSchema, answer.body);
-      const words = said.known ? `: ${said.value.message.slice(0, REFUSAL_CHARS_MAX)}` : '';
-      return `the API server answered ${answer.status}${words}`;
+      const rejection = parseBody(rejectionSchema, answer.body);
+      const detail = rejection.known ? `: ${rejection.value.message.slice(0, REJECTION_CHARS_MAX)}` : '';
+      return `the API server returned HTTP ${answer.status}${detail}`;
     }
     default:
-      return `the API server gave no answer (${answer.why})`;
+      return `the API server did not respond (${answer.why})`;
   }
 }
 
 function parseAs<S extends v.GenericSchema>(schema: S, answer: HttpAnswer): Known<v.InferOutput<S>> {
   return answer.kind === 'answered' && answer.status === 200
     ? parseBody(schema, answer.body)
-    : unknown(whyNot(answer));
+    : unknown(describeFailure(answer));
 }
 
 function parseBody<S extends v.GenericSchema>(schema: S, body: string): Known<v.InferOutput<S>> {
   const json = parseJson(body);
   if (json === undefined) {
-    return unknown("the API server's answer is not JSON");
+    return unknown("the API server's response is not JSON");
   }
   const parsed = v.safeParse(schema, json);
   return parsed.success
     ? known(parsed.output, 0)
-    : unknown(`the API server's answer makes no sense (${placesOf(parsed.issues)})`);
+    : unknown(`the API server's response has an unexpected format (${describeIssues(parsed.issues)})`);
 }
 
-/** Which fields have which type, without their values: a wrong answer may quote the token that was sent. */
-function placesOf(issues: readonly v.BaseIssue<unknown>[]): string {
+/**
+ * Lists the invalid fields and their expected types. Omits values, because a bad response may echo the request's token.
+ */
+function describeIssues(issues: readonly v.BaseIssue<unknown>[]): string {
   return issues
-    .map((issue) => `${v.getDotPath(issue) ?? 'the answer'} is no ${issue.expected ?? 'such value'}`)
+    .map(
+      (issue) =>
+        `${v.getDotPath(issue) ?? 'the response'}: expected ${issue.expected ?? 'a different value'}`,
+    )
     .join('; ');
 }

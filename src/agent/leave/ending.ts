@@ -4,24 +4,26 @@ import type { AgentConfig } from '../config.ts';
 import type { LeaveVerdict } from '../decide/leave/leave-verdict.ts';
 import type { LocalEtcdProbe } from '../observe/local-etcd-probe.ts';
 
-type EndingDeps = {
+type WaitForExitDeps = {
   readonly clock: Clock;
-  readonly etcd: Pick<LocalEtcdProbe, 'look'>;
+  readonly etcd: Pick<LocalEtcdProbe, 'observe'>;
   readonly config: Pick<AgentConfig, 'runtimeLagMs'>;
 };
 
-/** A removed etcd ends within 1 s of hearing of it (`stopWithDelay`, 3.5–3.7); whoever is later gets its SIGTERM. */
-const ENDS_MS_MAX = 3_000;
-const LOOK_AGAIN_MS = 50;
+/**
+ * A removed etcd exits within 1 s of learning about its removal (`stopWithDelay`, 3.5–3.7). A slower one gets SIGTERM.
+ */
+const EXIT_MS_MAX = 3_000;
+const POLL_MS = 50;
 
 /**
- * A removed member's etcd ends by itself, and a container must not be stopped in the moment in which it ends:
- * containerd's stop fails then (`ttrpc: closed`, seen with 1.6), and the kubelet, told of an error, leaves the
- * native sidecar running for the whole grace period (`KillContainerError`, seen with 1.34). The kubelet stops the
- * container when the hook has answered, so the hook answers once the runtime knows of the end.
+ * Waits until a removed member's etcd has exited and the container runtime has noticed, because the kubelet stops the
+ * container as soon as the hook returns. A removed etcd exits on its own, and stopping its container at the same
+ * instant makes containerd's stop fail (`ttrpc: closed`, seen with 1.6). After that error, the kubelet leaves the
+ * native sidecar running for the entire grace period (`KillContainerError`, seen with 1.34).
  */
 export async function waitForEnd(
-  deps: EndingDeps,
+  deps: WaitForExitDeps,
   verdict: LeaveVerdict,
   signal: AbortSignal,
 ): Promise<LeaveVerdict> {
@@ -30,9 +32,9 @@ export async function waitForEnd(
   if (!isRemoved || runtimeLagMs === 0) {
     return verdict;
   }
-  const untilMs = deps.clock.nowMs() + ENDS_MS_MAX;
-  while (isAlive(await deps.etcd.look(signal)) && deps.clock.nowMs() < untilMs && !signal.aborted) {
-    await deps.clock.pause(LOOK_AGAIN_MS, signal);
+  const untilMs = deps.clock.nowMs() + EXIT_MS_MAX;
+  while (isAlive(await deps.etcd.observe(signal)) && deps.clock.nowMs() < untilMs && !signal.aborted) {
+    await deps.clock.pause(POLL_MS, signal);
   }
   await deps.clock.pause(runtimeLagMs, signal);
   return verdict;

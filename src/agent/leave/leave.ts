@@ -31,18 +31,18 @@ export type LeaveDeps = VotersSurveyDeps & {
   readonly maintenance: MaintenanceApi;
   readonly membershipCalls: MembershipCalls;
   readonly volume: Pick<VolumeStore, 'read'>;
-  /** Called once a quorum has said that the member is gone for good. */
+  /** Called once a quorum has confirmed that the member is permanently removed. */
   readonly noteRemoved: (memberId: EtcdId) => Promise<void>;
   /** The Pod's termination grace period. */
   readonly graceMs: number;
 };
 
-/** Between two looks while a sibling leaves first or a quorum is missing. */
-const LOOK_AGAIN_MS = 20;
-const LOOK_AGAIN_MS_MAX = 100;
-const REFUSED_MS = 500;
+/** The polling interval while another member leaves first or there is no quorum. */
+const POLL_MS = 20;
+const POLL_MS_MAX = 100;
+const RETRY_AFTER_REJECTION_MS = 500;
 
-/** The preStop hook: leaves for good, hands over leadership, or stays, and says which. */
+/** Runs the preStop hook: removes the member permanently, transfers leadership, or stays. Returns the verdict. */
 export async function leave(deps: LeaveDeps, signal: AbortSignal): Promise<LeaveVerdict> {
   const budgetMs = leaveBudgetMs(deps.graceMs);
   return deps.clock.bounded(budgetMs, signal, (bounded) => leaveWithin(deps, budgetMs, bounded));
@@ -50,39 +50,45 @@ export async function leave(deps: LeaveDeps, signal: AbortSignal): Promise<Leave
 
 async function leaveWithin(deps: LeaveDeps, budgetMs: number, bounded: AbortSignal): Promise<LeaveVerdict> {
   const calledAtMs = deps.clock.nowMs();
-  let said = '';
+  let lastReport = '';
   const deadlineMs = calledAtMs + budgetMs;
-  let memory: Memory = { calledAtMs, deadlineMs, intent: UNASKED, handedOver: false, leavingSinceMs: null };
-  for (let pauseMs = LOOK_AGAIN_MS; ; pauseMs = Math.min(pauseMs * 2, LOOK_AGAIN_MS_MAX)) {
+  let state: HookState = {
+    calledAtMs,
+    deadlineMs,
+    intent: NOT_QUERIED,
+    handedOver: false,
+    leavingSinceMs: null,
+  };
+  for (let pauseMs = POLL_MS; ; pauseMs = Math.min(pauseMs * 2, POLL_MS_MAX)) {
     const askedAtMs = deps.clock.nowMs();
-    const view = await look(deps, memory, bounded);
-    memory = { ...memory, intent: view.intent };
+    const view = await buildLeaveView(deps, state, bounded);
+    state = { ...state, intent: view.intent };
     const verdict = deps.rules.decideLeave(view);
     if (deps.rules.isOutdated(askedAtMs, deps.clock.nowMs())) {
       deps.logger.warn(
         { verdict: verdict.kind },
-        'the agent stood still after it had looked, and looks again',
+        'the agent stalled after observing the cluster; observing again',
       );
       continue;
     }
     const report = `${verdict.kind}: ${verdict.message}`;
-    if (report !== said) {
+    if (report !== lastReport) {
       deps.logger.info({ verdict: verdict.kind, reason: verdict.reason }, verdict.message);
-      said = report;
+      lastReport = report;
     }
     switch (verdict.kind) {
       case 'stay':
         return verdict;
       case 'already-gone':
-        // Whoever removed it may have had no answer, and so not have cared for that.
+        // The caller that removed the member may have received no response, and so may not have flushed the change.
         await deps.members.flushChanges(verdict.leaderUrl, bounded);
-        await noteSafely(deps, verdict.memberId);
+        await tryRecordRemoval(deps, verdict.memberId);
         return verdict;
       case 'look-again':
         await deps.clock.pause(pauseMs, bounded);
         break;
       case 'move-leader': {
-        memory = { ...memory, handedOver: true };
+        state = { ...state, handedOver: true };
         const outcome = await deps.membershipCalls.count('MoveLeader', { target: verdict.target }, () =>
           deps.members.moveLeader(verdict.leaderUrl, verdict.target, bounded),
         );
@@ -93,62 +99,68 @@ async function leaveWithin(deps: LeaveDeps, budgetMs: number, bounded: AbortSign
       }
       case 'leave': {
         const { memberId } = verdict;
-        memory = { ...memory, leavingSinceMs: memory.leavingSinceMs ?? deps.clock.nowMs() };
+        state = { ...state, leavingSinceMs: state.leavingSinceMs ?? deps.clock.nowMs() };
         const outcome = await deps.membershipCalls.count('MemberRemove', { memberId }, () =>
           deps.members.remove(verdict.voterUrl, memberId, bounded),
         );
         if (outcome.kind === 'done') {
-          await noteSafely(deps, memberId);
+          await tryRecordRemoval(deps, memberId);
           return verdict;
         }
-        // etcd refuses until its connections are 5 s old; asking more often changes nothing.
-        await deps.clock.pause(outcome.kind === 'refused' ? REFUSED_MS : pauseMs, bounded);
+        // etcd rejects the removal until its peer connections are 5 s old, so retrying sooner does not help.
+        await deps.clock.pause(outcome.kind === 'refused' ? RETRY_AFTER_REJECTION_MS : pauseMs, bounded);
         break;
       }
     }
   }
 }
 
-/** What one call of the hook keeps between its looks. */
-type Memory = LeaveAsked & Pick<LeaveView, 'calledAtMs' | 'deadlineMs' | 'intent'>;
+/** The state that one call of the hook keeps between observations. */
+type HookState = LeaveAsked & Pick<LeaveView, 'calledAtMs' | 'deadlineMs' | 'intent'>;
 
-const UNASKED = unknown('the API was not asked');
+const NOT_QUERIED = unknown('the Kubernetes API was not queried');
 
-/** The member has left whether that can be noted or not; without the note the next start has to find it out. */
-async function noteSafely(deps: LeaveDeps, memberId: EtcdId): Promise<void> {
+/**
+ * Records the removal, and only logs a failure. The member is removed either way; without the record, the next start
+ * has to detect the removal.
+ */
+async function tryRecordRemoval(deps: LeaveDeps, memberId: EtcdId): Promise<void> {
   try {
     await deps.noteRemoved(memberId);
   } catch (error) {
-    deps.logger.warn({ err: error, memberId }, `the removal could not be noted: ${errorText(error)}`);
+    deps.logger.warn(
+      { err: error, memberId },
+      `failed to record the member's removal on the volume: ${errorText(error)}`,
+    );
   }
 }
 
-async function look(deps: LeaveDeps, memory: Memory, signal: AbortSignal): Promise<LeaveView> {
-  // At once, so that an API which is silent does not make what the voters say too old to act on.
-  const [intent, seen] = await Promise.all([
+async function buildLeaveView(deps: LeaveDeps, state: HookState, signal: AbortSignal): Promise<LeaveView> {
+  // Query both in parallel, so that an unresponsive API does not make the voters' responses too old to act on.
+  const [intent, observed] = await Promise.all([
     readIntent(deps, signal),
-    lookAtCluster(deps, memory.leavingSinceMs !== null, signal),
+    observeCluster(deps, state.leavingSinceMs !== null, signal),
   ]);
   return {
-    ...memory,
-    ...seen,
+    ...state,
+    ...observed,
     nowMs: deps.clock.nowMs(),
     self: deps.self,
-    intent: intent.known || !memory.intent.known ? intent : memory.intent,
+    intent: intent.known || !state.intent.known ? intent : state.intent,
   };
 }
 
-async function lookAtCluster(
+async function observeCluster(
   deps: LeaveDeps,
   isLeaving: boolean,
   signal: AbortSignal,
 ): Promise<Pick<LeaveView, 'etcd' | 'volume' | 'voters' | 'raftIndexes'>> {
-  const [etcd, volume] = await Promise.all([deps.etcd.look(signal), deps.volume.read(signal)]);
-  const voters = await askVoters(deps, etcd, volume, isLeaving, signal);
+  const [etcd, volume] = await Promise.all([deps.etcd.observe(signal), deps.volume.read(signal)]);
+  const voters = await queryVoters(deps, etcd, volume, isLeaving, signal);
   return { etcd, volume, voters, raftIndexes: await raftIndexesOf(deps, voters, signal) };
 }
 
-async function askVoters(
+async function queryVoters(
   deps: LeaveDeps,
   etcd: LocalEtcd,
   volume: Volume,
@@ -164,7 +176,7 @@ async function askVoters(
     : surveyVoters(deps, { ordinals, clusterId, contacts: true }, signal);
 }
 
-/** How far each voter has come, for choosing who leads next; those that do not answer are left out. */
+/** Returns each responding voter's raft index, which is used to choose the next leader. */
 async function raftIndexesOf(
   deps: LeaveDeps,
   voters: VotersReport,

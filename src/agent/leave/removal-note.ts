@@ -2,8 +2,8 @@ import type { VolumeStore } from '../../adapters/volume/volume-store.ts';
 import type { EtcdId } from '../../model/member.ts';
 
 /**
- * Notes on the volume that a member was removed from the cluster. To be called only once a quorum has said so:
- * the next start believes the note. `onWritten` is called after something was written.
+ * Returns a function that records in the volume marker that a member was removed from the cluster. Call it only after a
+ * quorum has confirmed the removal, because the next start trusts the marker. `onWritten` is called after a write.
  * @throws {VolumeUnwritableError}
  */
 export function removalNote(
@@ -16,7 +16,7 @@ export function removalNote(
     if (found.kind !== 'readable' || found.marker.kind !== 'present') {
       return;
     }
-    const { volumeId: _kept, ...fields } = found.marker.marker;
+    const { volumeId: _volumeId, ...fields } = found.marker.marker;
     await volume.writeMarker({ ...fields, removedMember: memberId });
     onWritten();
   };

@@ -1,7 +1,7 @@
-/** Calls made while one is under way share its outcome. */
+/** Concurrent calls to `run` share one result. */
 export type SingleFlight<T> = { readonly run: () => Promise<T>; readonly isRunning: () => boolean };
 
-/** At most one `start` at a time: kubelet may call a hook more than once. */
+/** Runs at most one `start` at a time. The kubelet may call a hook more than once. */
 export function singleFlight<T>(start: () => Promise<T>): SingleFlight<T> {
   let current: Promise<T> | undefined;
   return {

@@ -1,31 +1,35 @@
 import { isIPv6, type LookupFunction } from 'node:net';
 import type { Resolver } from '../../adapters/dns/resolver.ts';
 
-/** How names become addresses for everything this process dials: our resolver, never the system's. */
+/** Resolves host names for every connection that this process opens. Uses quorate's resolver, never the system's. */
 export type AddressBook = {
   /**
-   * The address of `host` as DNS has it now, for decisions: etcd asks anew, too, when it starts (F34).
-   * Undefined when it has none or that could not be known.
+   * Resolves `host` without the cache. Decisions need this, because etcd also does a fresh lookup when it starts (F34).
+   * Returns undefined if the host has no address or the lookup failed.
    */
   addressOf(host: string, signal: AbortSignal): Promise<string | undefined>;
-  /** The same in the form that Node's sockets take; knows the own name without asking. */
+  /** A lookup function for Node sockets. Resolves this Pod's own name without a DNS query. */
   readonly lookup: LookupFunction;
 };
 
-/** A name that is not asked for, because its address is known without. */
+/** A host name whose address is known without a DNS query. */
 export type KnownName = { readonly host: string; readonly address: string };
 
 /**
- * An address book over `resolver`; sockets it serves end with `signal`. The etcd beside the agent is
- * dialled by its address, so that it is found while there is no DNS (F58).
+ * Creates an address book that uses `resolver`. Socket lookups stop when `signal` aborts. The local etcd is dialed by
+ * address, so that it stays reachable during a DNS outage (F58).
  */
 export function createAddressBook(resolver: Resolver, own: KnownName, signal: AbortSignal): AddressBook {
-  const find = async (host: string, givenUp: AbortSignal, age?: 'fresh'): Promise<string | undefined> => {
-    const found = await resolver.addressesOf(host, givenUp, age);
+  const find = async (
+    host: string,
+    lookupSignal: AbortSignal,
+    age?: 'fresh',
+  ): Promise<string | undefined> => {
+    const found = await resolver.addressesOf(host, lookupSignal, age);
     return found.kind === 'found' ? found.addresses[0] : undefined;
   };
   return {
-    addressOf: (host, givenUp) => find(host, givenUp, 'fresh'),
+    addressOf: (host, lookupSignal) => find(host, lookupSignal, 'fresh'),
     lookup: (host, options, callback) => {
       if (host === own.host) {
         answerLookup(host, own.address, options.all === true, callback);

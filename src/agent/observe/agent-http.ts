@@ -3,10 +3,10 @@ import { type AgentStatus, parseAgentStatus } from '../../model/agent-status.ts'
 import type { HttpClient } from '../../runtime/http-client.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 
-/** Where an agent is asked, and who has to answer there under https. */
+/** An agent's origin, and the server name that its certificate must have if the origin uses https. */
 export type AgentAddress = { readonly origin: string; readonly serverName?: string };
 
-/** What siblings need of an agent's status. */
+/** The fields of an agent's status that other agents use. */
 export type AgentReportStatus = Pick<
   AgentStatus,
   'ordinal' | 'podUid' | 'volumeId' | 'hasData' | 'isEmpty' | 'room' | 'diskPace'
@@ -16,33 +16,33 @@ export type AgentReportStatus = Pick<
   readonly etcd: Pick<AgentStatus['etcd'], 'version'> & Partial<Pick<AgentStatus['etcd'], 'clusterId'>>;
 };
 
-/** What an agent says of itself; `late` when it gave no answer in time, which is no proof that it is not there. */
+/** An agent's response. `late` means that the request timed out, which does not prove that the agent is absent. */
 export type AgentReport =
   | { readonly kind: 'answers'; readonly status: AgentReportStatus }
   | { readonly kind: 'silent'; readonly late?: true };
 
-/** The agents in the other Pods, as far as siblings ask them. */
+/** A client for the agents in the other Pods. */
 export type AgentHttp = {
   status(address: AgentAddress, signal: AbortSignal): Promise<AgentReport>;
-  /** Whether the agent there can dial the peer port of `ordinal`. */
+  /** Checks whether the agent at `address` can connect to the peer port of `ordinal`. */
   canReach(address: AgentAddress, ordinal: number, signal: AbortSignal): Promise<boolean>;
 };
 
-/** An agent answers its status from memory; a sibling that takes longer counts as silent this time. */
+/** An agent serves its status from memory. A slower agent counts as not responding for this observation. */
 const STATUS_TIMEOUT_MS = 300;
-/** The sibling dials this member's peer port itself before it answers. */
+/** The other agent connects to this member's peer port before it responds. */
 const REACH_TIMEOUT_MS = 800;
 
 const reachSchema = v.object({ reachable: v.boolean() });
 
-/** The agents' pages over HTTP. */
+/** Creates an HTTP client for the endpoints of other agents. */
 export function createAgentHttp(http: HttpClient): AgentHttp {
   return {
     status: async ({ origin, ...name }, signal) => {
       const request = { url: `${origin}/status`, ...name, timeoutMs: STATUS_TIMEOUT_MS };
       const answer = await http.send(request, signal);
-      const isPage = answer.kind === 'answered' && answer.status === 200;
-      const status = isPage ? parseAgentStatus(parseJson(answer.body)) : undefined;
+      const isOk = answer.kind === 'answered' && answer.status === 200;
+      const status = isOk ? parseAgentStatus(parseJson(answer.body)) : undefined;
       if (status === undefined || 'invalid' in status) {
         return answer.kind === 'unknown' ? { kind: 'silent', late: true } : { kind: 'silent' };
       }

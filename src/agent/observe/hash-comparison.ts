@@ -6,55 +6,55 @@ import type { Clock } from '../../runtime/clock.ts';
 type HashComparisonDeps = {
   readonly maintenance: MaintenanceApi;
   readonly clock: Clock;
-  /** Called when a comparison has ended. */
+  /** Called when a comparison finishes. */
   readonly onEnd: () => void;
 };
 
 /**
- * Compares what voters hold, beside the loop: hashing may take minutes, and a voter that was cut off is waited
- * for as long, while the loop has to look and to say what it sees. At most one comparison is under way.
+ * Compares the voters' data hashes in the background, one comparison at a time. Hashing, or waiting for a partitioned
+ * voter, can take minutes, and the loop must keep observing and reporting during that time.
  */
 export class HashComparison {
   readonly #deps: HashComparisonDeps;
   #check: HashCheck;
-  #underWay: AbortController | undefined;
+  #running: AbortController | undefined;
 
   constructor(deps: HashComparisonDeps) {
     this.#deps = deps;
     this.#check = this.#checkOf('', 'unknown');
   }
 
-  /** What the latest comparison said, or that it is under way; a fact for the next view. */
+  /** The result of the latest comparison, or `under-way` while it runs. Used in the next view. */
   get check(): HashCheck {
     return this.#check;
   }
 
-  /** Begins to compare the voters under `clientUrls`, whom `membershipKey` names; one under way is given up. */
+  /** Starts comparing the voters at `clientUrls`, identified by `membershipKey`. Aborts any running comparison. */
   start(membershipKey: string, clientUrls: readonly string[], signal: AbortSignal): void {
-    this.#underWay?.abort();
+    this.#running?.abort();
     const comparing = new AbortController();
-    this.#underWay = comparing;
+    this.#running = comparing;
     this.#check = this.#checkOf(membershipKey, 'under-way');
-    const asking = AbortSignal.any([signal, comparing.signal]);
-    void compareTwice(this.#deps.maintenance, clientUrls, asking)
-      .catch((): HashFinding => ({ verdict: 'unknown' }))
-      .then((finding) => {
-        if (this.#underWay === comparing) {
-          this.#end(membershipKey, finding);
+    const comparisonSignal = AbortSignal.any([signal, comparing.signal]);
+    void compareTwice(this.#deps.maintenance, clientUrls, comparisonSignal)
+      .catch((): HashResult => ({ verdict: 'unknown' }))
+      .then((result) => {
+        if (this.#running === comparing) {
+          this.#end(membershipKey, result);
         }
       });
   }
 
-  /** Gives up a comparison that nobody needs any more, as if it had never begun. */
+  /** Aborts a comparison that is no longer needed, as if it had never started. */
   abandon(): void {
-    if (this.#underWay !== undefined) {
-      this.#underWay.abort();
+    if (this.#running !== undefined) {
+      this.#running.abort();
       this.#end('', { verdict: 'unknown' });
     }
   }
 
-  #end(membershipKey: string, { verdict, odd }: HashFinding): void {
-    this.#underWay = undefined;
+  #end(membershipKey: string, { verdict, odd }: HashResult): void {
+    this.#running = undefined;
     const check = this.#checkOf(membershipKey, verdict);
     this.#check = odd === undefined ? check : { ...check, odd };
     this.#deps.onEnd();
@@ -65,14 +65,14 @@ export class HashComparison {
   }
 }
 
-type HashFinding = Pick<HashCheck, 'odd'> & { readonly verdict: 'equal' | 'unequal' | 'unknown' };
+type HashResult = Pick<HashCheck, 'odd'> & { readonly verdict: 'equal' | 'unequal' | 'unknown' };
 
-/** Whoever differs may lose its data by that, so it has to differ twice. */
+/** Repeats the comparison if a member differs. That member may lose its data as a result, so it must differ twice. */
 async function compareTwice(
   maintenance: MaintenanceApi,
   clientUrls: readonly string[],
   signal: AbortSignal,
-): Promise<HashFinding> {
+): Promise<HashResult> {
   const first = await compareHashes(maintenance, clientUrls, signal);
   if (first.odd === undefined) {
     return first;
@@ -82,14 +82,14 @@ async function compareTwice(
 }
 
 /**
- * Compares what the voters under `clientUrls` hold, at one revision all of them have (F20): the lowest
- * of their latest. Voters compacted at different revisions cannot be compared and are `unknown`.
+ * Compares the hashes of the voters at `clientUrls` at a revision that all of them have: the lowest of their latest
+ * revisions (F20). Returns `unknown` if the voters were compacted at different revisions.
  */
 export async function compareHashes(
   maintenance: MaintenanceApi,
   clientUrls: readonly string[],
   signal: AbortSignal,
-): Promise<HashFinding> {
+): Promise<HashResult> {
   const latest = await Promise.all(clientUrls.map((url) => maintenance.revision(url, signal)));
   const revisions = latest.flatMap((answer) => (answer.kind === 'answered' ? [answer.value] : []));
   const lowest = revisions.toSorted((a, b) => Number(a - b))[0];
@@ -97,7 +97,7 @@ export async function compareHashes(
     return { verdict: 'unknown' };
   }
   const known: (HashKv & { readonly url: string })[] = [];
-  // One at a time: a member stands still while it hashes, and its clients need others to go to.
+  // Hash one member at a time: a member blocks while it hashes, and its clients need the other members.
   for (const url of clientUrls) {
     const answer = await maintenance.hashKv(url, lowest, signal);
     if (answer.kind !== 'answered') {

@@ -11,26 +11,26 @@ type LocalEtcdProbeDeps = {
   readonly maintenance: MaintenanceApi;
   readonly boot: BootStatusApi;
   readonly clock: Clock;
-  /** The client URL of the etcd beside this agent. */
+  /** The client URL of the local etcd. */
   readonly clientUrl: string;
-  /** The first port etcd has to listen on that somebody else has; undefined when all are free. */
+  /** Returns the first of etcd's ports that another process is using, or undefined if all are free. */
   readonly takenPort: () => Promise<string | undefined>;
 };
 
-type Asked = { readonly status: EtcdStatus | undefined; readonly boot: BootStatus | undefined };
+type ProbeResult = { readonly status: EtcdStatus | undefined; readonly boot: BootStatus | undefined };
 type AtGate = Extract<LocalEtcd, { kind: 'at-gate' }>;
 
 /**
- * A process that neither asks nor answers for this long after it was let start is gone. etcd defragments and hashes its
- * database before it opens its metrics port.
+ * A started process counts as gone if it neither waits at the gate nor responds for this long. etcd defragments and
+ * hashes its database before it opens its metrics port.
  */
 const STARTING_MS_MAX = STAND_STILL_SECONDS_MAX * 1_000;
-/** An etcd that serves answers within this, even on a busy machine. */
+/** A serving etcd responds within this time, even on a busy machine. */
 const STATUS_LATE_MS = 60;
-/** The metrics page is 160 KB, so it is not read at every look of a start. */
+/** The metrics response is 160 KB, so it is not fetched on every observation during startup. */
 const BOOT_STATUS_EVERY_MS = 50;
 
-/** Watches the process beside the agent: through the gate, and by asking it for its status. */
+/** Observes the local etcd process through the gate and through status requests. */
 export class LocalEtcdProbe {
   readonly #deps: LocalEtcdProbeDeps;
   #answeredAtMs: number | undefined;
@@ -38,14 +38,14 @@ export class LocalEtcdProbe {
   #failedStarts = 0;
   #served = false;
   #boot: { readonly status: BootStatus; readonly readAtMs: number } | undefined;
-  /** The last look saw a learner whose client port is still shut. */
-  #learnsUnserved = false;
+  /** Whether the last observation saw a learner whose client port was still closed. */
+  #wasLearnerNotServing = false;
 
   constructor(deps: LocalEtcdProbeDeps) {
     this.#deps = deps;
   }
 
-  /** To be called when the gate was answered: from now on silence means a start under way. */
+  /** Must be called after the gate is answered. From then on, an etcd that does not respond counts as starting. */
   noteAnswered(): void {
     this.#answeredAtMs = this.#deps.clock.nowMs();
     this.#runningSinceMs = undefined;
@@ -53,14 +53,14 @@ export class LocalEtcdProbe {
     this.#served = false;
   }
 
-  /** What the process does right now. */
-  async look(signal: AbortSignal): Promise<LocalEtcd> {
+  /** Returns the current state of the process. */
+  async observe(signal: AbortSignal): Promise<LocalEtcd> {
     const before = this.#atGate();
     if (before !== undefined) {
       return this.#withTakenPort(before);
     }
-    const { status, boot } = await this.#ask(signal);
-    // It may have died and asked anew while it was being asked.
+    const { status, boot } = await this.#query(signal);
+    // etcd may have exited and returned to the gate during the request.
     const after = this.#atGate();
     if (after !== undefined) {
       return this.#withTakenPort(after);
@@ -69,29 +69,31 @@ export class LocalEtcdProbe {
       this.#served = true;
       return this.#running(status);
     }
-    this.#learnsUnserved = boot?.kind === 'learner';
+    this.#wasLearnerNotServing = boot?.kind === 'learner';
     return boot?.kind === 'learner' ? this.#running(boot.status) : this.#notServing(boot);
   }
 
   /**
-   * Asks for the status, and beside it the metrics page once the status is late: a client port that is not
-   * open yet accepts and stays silent, and a learner must not lose half a second to that at every look.
+   * Requests the status, and also reads the metrics if the status is slow. A client port that is not serving yet
+   * accepts connections but does not respond, which would delay a learner by half a second on every observation.
    */
-  #ask(signal: AbortSignal): Promise<Asked> {
-    return stoppable(signal, (asking, stop) => this.#askUntilSure(signal, asking).finally(() => stop()));
+  #query(signal: AbortSignal): Promise<ProbeResult> {
+    return stoppable(signal, (querySignal, stop) =>
+      this.#queryUntilConclusive(signal, querySignal).finally(() => stop()),
+    );
   }
 
-  async #askUntilSure(signal: AbortSignal, asking: AbortSignal): Promise<Asked> {
+  async #queryUntilConclusive(signal: AbortSignal, querySignal: AbortSignal): Promise<ProbeResult> {
     const { maintenance, clientUrl, clock } = this.#deps;
-    const asked = maintenance.status(clientUrl, asking);
+    const statusRequest = maintenance.status(clientUrl, querySignal);
     for (;;) {
-      const answer = await Promise.race([asked, clock.pause(STATUS_LATE_MS, asking)]);
+      const answer = await Promise.race([statusRequest, clock.pause(STATUS_LATE_MS, querySignal)]);
       if (answer?.kind === 'answered') {
         return { status: answer.value, boot: undefined };
       }
       const boot = await this.#readBoot(signal);
-      // Once promoted it is news that it is no learner any more, whether its client port is open by now or not.
-      const isPromoted = this.#learnsUnserved && boot.kind === 'alive';
+      // Report a promotion immediately, even if the client port is not open yet.
+      const isPromoted = this.#wasLearnerNotServing && boot.kind === 'alive';
       if (answer !== undefined || boot.kind === 'learner' || isPromoted || signal.aborted) {
         return { status: undefined, boot };
       }
@@ -122,15 +124,15 @@ export class LocalEtcdProbe {
           alive: listens && boot.kind !== 'late',
           hasLeader: boot?.kind === 'alive' && boot.hasLeader,
         }
-      : this.#unseen();
+      : this.#notDetected();
   }
 
-  #unseen(): LocalEtcd {
+  #notDetected(): LocalEtcd {
     const gate = this.#deps.gate.state();
     return gate.kind === 'unusable' ? { kind: 'gate-unusable', why: gate.error.message } : { kind: 'absent' };
   }
 
-  /** The last metrics page, read again when it is old. */
+  /** Returns the cached boot status, and refreshes it from the metrics endpoint if it is stale. */
   async #readBoot(signal: AbortSignal): Promise<BootStatus> {
     const nowMs = this.#deps.clock.nowMs();
     if (this.#boot === undefined || nowMs - this.#boot.readAtMs >= BOOT_STATUS_EVERY_MS) {
@@ -139,13 +141,15 @@ export class LocalEtcdProbe {
     return this.#boot.status;
   }
 
-  /** A port that is taken fails every start, whatever is on the volume. */
+  /** Checks for a port conflict after a failed start. A port in use fails every start, whatever the volume contains. */
   async #withTakenPort(waiting: AtGate): Promise<AtGate> {
     const taken = waiting.failedStarts > 0 ? await this.#deps.takenPort() : undefined;
     return taken === undefined ? waiting : { ...waiting, takenPort: taken };
   }
 
-  /** A start that was answered and asks again without ever having served has failed. */
+  /**
+   * Returns the state of an etcd that waits at the gate. Counts a failed start if etcd came back without ever serving.
+   */
   #atGate(): AtGate | undefined {
     const gate = this.#deps.gate.state();
     if (gate.kind !== 'asked') {

@@ -8,75 +8,75 @@ import type { Clock } from '../../runtime/clock.ts';
 import { isLogToBeNoted } from '../decide/data/log-note.ts';
 import { isLogInQuestion } from '../decide/data/old-log.ts';
 
-type LogWatchDeps = {
+type WalMonitorDeps = {
   readonly volume: VolumeStore;
   readonly peers: PeerHttp;
   readonly clock: Clock;
 };
 
-/** A log that is not clean yet while etcd runs only gets so by a snapshot, which may take hours. */
-const READ_AGAIN_MS = 60_000;
+/** While etcd runs, only a snapshot clears old entries from the WAL, and the next snapshot may be hours away. */
+const REFRESH_MS = 60_000;
 
-type Finding = Pick<MemberView, 'log' | 'clusterMinor'>;
+type WalFacts = Pick<MemberView, 'log' | 'clusterMinor'>;
 
-/** What was found, and for which wait or run of etcd. */
-type Found = { readonly finding: Finding; readonly phase: string; readonly readAtMs: number };
+/** A cached result, and the phase of etcd (a specific wait at the gate, or a specific run) that it is valid for. */
+type CachedFacts = { readonly finding: WalFacts; readonly phase: string; readonly readAtMs: number };
 
-const NOTHING: Finding = { log: { kind: 'unread' }, clusterMinor: null };
+const UNREAD: WalFacts = { log: { kind: 'unread' }, clusterMinor: null };
 
-/** Reads the log where something depends on it, and no more often than it can have changed. */
+/** Scans the WAL if a decision depends on it, but no more often than the result can change. */
 export class LogWatch {
-  readonly #deps: LogWatchDeps;
-  #found: Found | undefined;
+  readonly #deps: WalMonitorDeps;
+  #cached: CachedFacts | undefined;
 
-  constructor(deps: LogWatchDeps) {
+  constructor(deps: WalMonitorDeps) {
     this.#deps = deps;
   }
 
-  /** What `decide` has to know of the log, given the local facts of `view`. */
-  async look(view: MemberView, confirming: boolean, signal: AbortSignal): Promise<Finding> {
+  /** Returns the facts about the WAL that `decide` needs, based on the local facts in `view`. */
+  async look(view: MemberView, confirming: boolean, signal: AbortSignal): Promise<WalFacts> {
     if (isLogInQuestion(view)) {
-      return this.#lookAtGate(view, confirming, signal);
+      return this.#observeAtGate(view, confirming, signal);
     }
     if (isLogToBeNoted(view)) {
-      return this.#lookWhileRunning(view, signal);
+      return this.#observeWhileRunning(view, signal);
     }
-    this.#found = undefined;
-    return NOTHING;
+    this.#cached = undefined;
+    return UNREAD;
   }
 
-  /** Nobody writes to the log until the gate is answered, so one reading lasts until something is confirmed. */
-  async #lookAtGate(view: MemberView, confirming: boolean, signal: AbortSignal): Promise<Finding> {
-    const before = confirming ? undefined : this.#foundOf(view);
-    return before?.finding ?? this.#note(view, await this.#read(view, signal), null);
+  /** Scans once, and again only to confirm a decision: nothing writes to the WAL until the gate is answered. */
+  async #observeAtGate(view: MemberView, confirming: boolean, signal: AbortSignal): Promise<WalFacts> {
+    const before = confirming ? undefined : this.#cachedFor(view);
+    return before?.finding ?? this.#store(view, await this.#read(view, signal), null);
   }
 
-  /** The log is read only once the cluster version is high enough: before, old entries may still come. */
-  async #lookWhileRunning(view: MemberView, signal: AbortSignal): Promise<Finding> {
+  /** Scans only after the cluster version is high enough. Until then, old-format entries may still be appended. */
+  async #observeWhileRunning(view: MemberView, signal: AbortSignal): Promise<WalFacts> {
     const { minor } = view.self.etcdVersion;
-    const before = this.#foundOf(view);
-    if (before !== undefined && this.#deps.clock.nowMs() - before.readAtMs < READ_AGAIN_MS) {
+    const before = this.#cachedFor(view);
+    if (before !== undefined && this.#deps.clock.nowMs() - before.readAtMs < REFRESH_MS) {
       return before.finding;
     }
     const { names, ordinal } = view.self;
     const version = await this.#deps.peers.clusterVersion(peerUrlOf(names, ordinal), signal);
     const clusterMinor = version?.minor ?? null;
     return clusterMinor === null || clusterMinor < minor
-      ? { ...NOTHING, clusterMinor }
-      : this.#note(view, await this.#read(view, signal), clusterMinor);
+      ? { ...UNREAD, clusterMinor }
+      : this.#store(view, await this.#read(view, signal), clusterMinor);
   }
 
-  #foundOf(view: MemberView): Found | undefined {
-    return this.#found?.phase === phaseOf(view.etcd) ? this.#found : undefined;
+  #cachedFor(view: MemberView): CachedFacts | undefined {
+    return this.#cached?.phase === phaseOf(view.etcd) ? this.#cached : undefined;
   }
 
   #read(view: MemberView, signal: AbortSignal): Promise<LogTail> {
     return this.#deps.volume.readLog(view.self.etcdVersion.minor, signal);
   }
 
-  #note(view: MemberView, log: LogTail, clusterMinor: number | null): Finding {
-    const finding = { log, clusterMinor };
-    this.#found = { finding, phase: phaseOf(view.etcd), readAtMs: this.#deps.clock.nowMs() };
-    return finding;
+  #store(view: MemberView, log: LogTail, clusterMinor: number | null): WalFacts {
+    const facts = { log, clusterMinor };
+    this.#cached = { finding: facts, phase: phaseOf(view.etcd), readAtMs: this.#deps.clock.nowMs() };
+    return facts;
   }
 }

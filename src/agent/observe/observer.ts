@@ -45,29 +45,29 @@ export type ObserverDeps = VotersSurveyDeps &
   };
 
 /**
- * The member's own data waits for nobody: peers that are up answer within this, and those that are not must not delay a
- * restart (F43, F84). A cold start on a busy machine takes 0.1 s for them (measured).
+ * The timeout for peers when a member restarts with its own data. Healthy peers respond within it, and unavailable
+ * peers must not delay the restart (F43, F84). Measured: 0.1 s for a cold start on a busy machine.
  */
-const BRIEF_MS = 300;
+const SHORT_TIMEOUT_MS = 300;
 /**
- * The API has longer, and time of its own: it may say that a restore replaces the data, and a member that has not heard
- * so starts for nothing. One that refuses answers at once; one that is silent costs each start this much.
+ * The API gets a separate, longer timeout: it may report that a restore is replacing the data, in which case starting
+ * etcd is pointless. A refused connection fails immediately; an unresponsive API delays each start by this long.
  */
-const BRIEF_API_MS = 1_500;
-/** Others are asked for no longer than this, whatever hangs: every single question is shorter. */
+const SHORT_API_TIMEOUT_MS = 1_500;
+/** The overall limit for the remote queries of one view. Each individual query has a shorter timeout. */
 const VIEW_MS_MAX = 3_000;
 
-const UNASKED: Known<never> = unknown('the API was not asked');
+const NOT_QUERIED: Known<never> = unknown('the Kubernetes API was not queried');
 
-/** Builds the dated view that `decide` reads, asking only what it wants. */
+/** Builds the timestamped view that `decide` reads, and makes only the queries that the decision needs. */
 export class Observer {
   readonly #deps: ObserverDeps;
   readonly #self: Self;
   readonly #logs: LogWatch;
   readonly #logEnds: LogEndWatch;
   readonly #pace: PaceWatch;
-  /** A formed record never changes again within a generation, so it is kept; nothing else is. */
-  #formed: Known<VersionedRecord> = UNASKED;
+  /** The cached formation record. Only a formed record is cached, because it never changes within a generation. */
+  #formed: Known<VersionedRecord> = NOT_QUERIED;
   #last: MemberView | undefined;
   #isRecheckRequested = false;
 
@@ -84,20 +84,23 @@ export class Observer {
     };
   }
 
-  /** Looks at everything that matters now. While `confirming`, nothing is taken from an earlier look. */
+  /** Observes everything that the next decision needs. If `confirming`, reuses nothing from earlier observations. */
   async observe(history: History, confirming: boolean, signal: AbortSignal): Promise<MemberView> {
     const { rules, clock } = this.#deps;
-    const local = await this.#lookInside(history, confirming, signal);
+    const local = await this.#observeLocal(history, confirming, signal);
     const { voters, logEnd } = this.#last ?? local;
     const needed = rules.wantsOf(
       { ...local, voters, ...(logEnd === undefined ? {} : { logEnd }) },
       confirming,
     );
-    const wants = this.#isRecheckRequested ? { ...needed, api: true } : needed;
+    const queries = this.#isRecheckRequested ? { ...needed, api: true } : needed;
     this.#isRecheckRequested = false;
-    const around = await clock.bounded(VIEW_MS_MAX, signal, (whole) => this.#lookAround(local, wants, whole));
-    // A slow disk takes longer for this than others are waited for. What they said is outdated then, and asked again.
-    const view = { ...around, ...(await this.#logEnds.look(around, signal)) };
+    const remote = await clock.bounded(VIEW_MS_MAX, signal, (viewSignal) =>
+      this.#observeRemote(local, queries, viewSignal),
+    );
+    // On a slow disk, this read can exceed the query timeout. The remote results are then outdated, and are queried
+    // again.
+    const view = { ...remote, ...(await this.#logEnds.look(remote, signal)) };
     this.#last = view;
     return view;
   }
@@ -107,9 +110,9 @@ export class Observer {
     this.#isRecheckRequested = true;
   }
 
-  /** What lies at hand; nobody but this agent changes it while etcd waits at the gate. */
-  async #lookInside(history: History, confirming: boolean, signal: AbortSignal): Promise<MemberView> {
-    const etcd = await this.#deps.etcd.look(signal);
+  /** Observes the local state. While etcd waits at the gate, only this agent changes that state. */
+  async #observeLocal(history: History, confirming: boolean, signal: AbortSignal): Promise<MemberView> {
+    const etcd = await this.#deps.etcd.observe(signal);
     const volume = await this.#readVolume(etcd, signal);
     const certificates = await this.#deps.certificates.look(signal);
     const bare = this.#localView(history, certificates, volume, etcd);
@@ -118,26 +121,26 @@ export class Observer {
     return { ...bare, ...log, ...pace, askedAtMs: this.#deps.clock.nowMs() };
   }
 
-  async #lookAround(local: MemberView, wants: Wants, whole: AbortSignal): Promise<MemberView> {
+  async #observeRemote(local: MemberView, queries: Wants, viewSignal: AbortSignal): Promise<MemberView> {
     const { clock } = this.#deps;
-    const ask = <T>(briefMs: number, questions: (scope: AbortSignal) => Promise<T>): Promise<T> =>
-      wants.brief ? clock.bounded(briefMs, whole, questions) : questions(whole);
-    const [intent, record] = wants.api
-      ? await ask(BRIEF_API_MS, (scope) =>
+    const query = <T>(shortTimeoutMs: number, run: (scope: AbortSignal) => Promise<T>): Promise<T> =>
+      queries.brief ? clock.bounded(shortTimeoutMs, viewSignal, run) : run(viewSignal);
+    const [intent, record] = queries.api
+      ? await query(SHORT_API_TIMEOUT_MS, (scope) =>
           Promise.all([readIntent(this.#deps, scope), this.#readRecord(scope)]),
         )
-      : [UNASKED, this.#formed];
+      : [NOT_QUERIED, this.#formed];
     const known = { ...local, intent, record, applied: this.#applied() };
-    return ask(BRIEF_MS, (scope) => this.#askOthers(known, wants, scope));
+    return query(SHORT_TIMEOUT_MS, (scope) => this.#queryOthers(known, queries, scope));
   }
 
-  async #askOthers(view: MemberView, wants: Wants, signal: AbortSignal): Promise<MemberView> {
+  async #queryOthers(view: MemberView, queries: Wants, signal: AbortSignal): Promise<MemberView> {
     const [voters, ownName] = await Promise.all([
-      this.#askVoters(view, wants, signal),
-      wants.ownName ? this.#readOwnName(signal) : ('unasked' as const),
+      this.#queryVoters(view, queries, signal),
+      queries.ownName ? this.#readOwnName(signal) : ('unasked' as const),
     ]);
-    const siblings = await this.#askSiblings(view, voters, wants, signal);
-    const voterStatuses = wants.voterStatuses
+    const siblings = await this.#querySiblings(view, voters, queries, signal);
+    const voterStatuses = queries.voterStatuses
       ? await statusesOfVoters(this.#deps, voters, signal)
       : view.voterStatuses;
     return { ...view, voters, ownName, siblings, voterStatuses, nowMs: this.#deps.clock.nowMs() };
@@ -159,7 +162,7 @@ export class Observer {
       etcd,
       log: { kind: 'unread' },
       clusterMinor: null,
-      intent: UNASKED,
+      intent: NOT_QUERIED,
       record: this.#formed,
       applied: this.#applied(),
       voters: { kind: 'unasked' },
@@ -174,7 +177,10 @@ export class Observer {
     return this.#formed.known ? this.#formed.value.applied : undefined;
   }
 
-  /** While etcd runs only this agent writes to the volume's top, so what it read last still holds. etcd fills it. */
+  /**
+   * Reads the volume. While etcd runs, only this agent writes to the volume's root, so the previous result is reused.
+   * Free space is measured again, because etcd consumes it.
+   */
   async #readVolume(etcd: LocalEtcd, signal: AbortSignal): Promise<Volume> {
     const before = this.#last;
     const unchanged = before?.etcd.kind === 'running' && etcd.kind === 'running' && !this.#volumeTouched;
@@ -189,7 +195,7 @@ export class Observer {
 
   #volumeTouched = false;
 
-  /** To be called after anything was written to the volume. */
+  /** Must be called after every write to the volume. */
   noteVolumeTouched(): void {
     this.#volumeTouched = true;
   }
@@ -202,20 +208,23 @@ export class Observer {
     return record;
   }
 
-  async #askVoters(view: MemberView, wants: Wants, signal: AbortSignal): Promise<VotersReport> {
-    if (wants.voters === 'none') {
+  async #queryVoters(view: MemberView, queries: Wants, signal: AbortSignal): Promise<VotersReport> {
+    if (queries.voters === 'none') {
       return { kind: 'unasked' };
     }
-    const clusterId = this.#believedClusterId(view);
-    if (clusterId === null && wants.voters === 'peers') {
+    const clusterId = this.#trustedClusterId(view);
+    if (clusterId === null && queries.voters === 'peers') {
       return { kind: 'unasked' };
     }
-    const ordinals = wants.voters === 'own' ? [view.self.ordinal] : ordinalsToAsk(view, this.#last?.voters);
-    return surveyVoters(this.#deps, { ordinals, clusterId, contacts: wants.contacts }, signal);
+    const ordinals = queries.voters === 'own' ? [view.self.ordinal] : ordinalsToAsk(view, this.#last?.voters);
+    return surveyVoters(this.#deps, { ordinals, clusterId, contacts: queries.contacts }, signal);
   }
 
-  /** Whose answers to believe: the recorded cluster's, else the one the volume's marker names. */
-  #believedClusterId(view: MemberView): EtcdId | null {
+  /**
+   * Returns the ID of the cluster whose responses are trusted: from the formation record, or else from the volume
+   * marker.
+   */
+  #trustedClusterId(view: MemberView): EtcdId | null {
     const record = recordOf(view);
     if (record?.phase === 'Formed') {
       return record.clusterId;
@@ -233,22 +242,22 @@ export class Observer {
     return found.addresses.some((address) => podAddresses.includes(address)) ? 'published' : 'elsewhere';
   }
 
-  async #askSiblings(
+  async #querySiblings(
     view: MemberView,
     voters: VotersReport,
-    wants: Wants,
+    queries: Wants,
     signal: AbortSignal,
   ): Promise<readonly Sibling[]> {
-    if (!wants.siblings && !wants.siblingPods) {
+    if (!queries.siblings && !queries.siblingPods) {
       return [];
     }
-    const wanted = view.intent.known ? view.intent.value.replicas : 0;
-    const ordinals = new Set(Array.from({ length: wanted }, (_, ordinal) => ordinal));
+    const desired = view.intent.known ? view.intent.value.replicas : 0;
+    const ordinals = new Set(Array.from({ length: desired }, (_, ordinal) => ordinal));
     for (const ordinal of listedOrdinals(voters, view.self)) {
       ordinals.add(ordinal);
     }
     ordinals.delete(view.self.ordinal);
-    const { siblings: agents, siblingPods: pods, reach } = wants;
+    const { siblings: agents, siblingPods: pods, reach } = queries;
     return surveySiblings(this.#deps, { ordinals: [...ordinals], pods, agents, reach }, signal);
   }
 }

@@ -2,22 +2,22 @@ import type { EtcdPace, EtcdPaceApi } from '../../adapters/etcd/etcd-pace.ts';
 import type { MemberView } from '../../model/member-view.ts';
 import type { Clock } from '../../runtime/clock.ts';
 
-type PaceWatchDeps = { readonly etcdPace: EtcdPaceApi; readonly clock: Clock };
+type PerformanceMonitorDeps = { readonly etcdPace: EtcdPaceApi; readonly clock: Clock };
 
-type Half = { readonly syncMs: number | undefined; readonly lateHeartbeats: number };
+type Sample = { readonly syncMs: number | undefined; readonly lateHeartbeats: number };
 
-/** Two such times in a row say how etcd keeps pace, so that one hiccup does not. */
-const HALF_MS = 10_000;
-/** Fewer writes say little, and hurt nobody. */
+/** The length of one sample. A measurement needs two consecutive samples, so that a single spike does not count. */
+const SAMPLE_MS = 10_000;
+/** With fewer syncs, the average is not meaningful and a slow disk does no harm. */
 const SYNCS_MIN = 5;
 
-/** Measures by what etcd has waited for its disk, and by the heartbeats that it sent late. */
+/** Measures etcd's performance from its WAL fsync latency and its late heartbeats. */
 export class PaceWatch {
-  readonly #deps: PaceWatchDeps;
+  readonly #deps: PerformanceMonitorDeps;
   #before: (EtcdPace & { readonly readAtMs: number }) | undefined;
-  #halves: readonly Half[] = [];
+  #samples: readonly Sample[] = [];
 
-  constructor(deps: PaceWatchDeps) {
+  constructor(deps: PerformanceMonitorDeps) {
     this.#deps = deps;
   }
 
@@ -26,42 +26,42 @@ export class PaceWatch {
     signal: AbortSignal,
   ): Promise<Pick<MemberView, 'diskPace' | 'lateHeartbeats'>> {
     const { etcdPace, clock } = this.#deps;
-    // On a sick node etcd misses answers, and that is where it has to be measured: what was read before is kept.
+    // On an unhealthy node, etcd misses responses. That is when the measurement matters, so keep the earlier readings.
     if (etcd.kind === 'unresponsive') {
       return {};
     }
-    // A learner has no say in who leads, and is not to be held up on its way.
+    // A learner does not affect leader election, and measuring must not delay its join.
     if (etcd.kind !== 'running' || etcd.status.isLearner) {
       this.#before = undefined;
-      this.#halves = [];
+      this.#samples = [];
       return {};
     }
     const nowMs = clock.nowMs();
-    if (this.#before === undefined || nowMs - this.#before.readAtMs >= HALF_MS) {
+    if (this.#before === undefined || nowMs - this.#before.readAtMs >= SAMPLE_MS) {
       const pace = await etcdPace.read(signal);
       if (pace === undefined) {
         return {};
       }
-      const half = halfBetween(this.#before, pace);
-      this.#halves = half === undefined ? [] : [...this.#halves.slice(-1), half];
+      const sample = sampleBetween(this.#before, pace);
+      this.#samples = sample === undefined ? [] : [...this.#samples.slice(-1), sample];
       this.#before = { ...pace, readAtMs: nowMs };
     }
-    return this.#halves.length < 2 ? {} : summaryOf(this.#halves);
+    return this.#samples.length < 2 ? {} : summaryOf(this.#samples);
   }
 }
 
-function summaryOf(halves: readonly Half[]): Pick<MemberView, 'diskPace' | 'lateHeartbeats'> {
-  const syncMs = halves.flatMap((half) => half.syncMs ?? []);
+function summaryOf(samples: readonly Sample[]): Pick<MemberView, 'diskPace' | 'lateHeartbeats'> {
+  const syncMs = samples.flatMap((sample) => sample.syncMs ?? []);
   return {
-    lateHeartbeats: Math.min(...halves.map((half) => half.lateHeartbeats)),
-    ...(syncMs.length === halves.length
+    lateHeartbeats: Math.min(...samples.map((sample) => sample.lateHeartbeats)),
+    ...(syncMs.length === samples.length
       ? { diskPace: { quickerMs: Math.min(...syncMs), slowerMs: Math.max(...syncMs) } }
       : {}),
   };
 }
 
-/** Undefined for the first reading, and where etcd was started in between. */
-function halfBetween(before: EtcdPace | undefined, after: EtcdPace): Half | undefined {
+/** Returns the sample between two readings, or undefined for the first reading and after an etcd restart. */
+function sampleBetween(before: EtcdPace | undefined, after: EtcdPace): Sample | undefined {
   if (before === undefined || after.syncs < before.syncs) {
     return undefined;
   }

@@ -11,7 +11,9 @@ type ReadIntentDeps = {
   readonly self: Self;
 };
 
-/** What Kubernetes wants of this member: the size of the StatefulSet, and whether its own Pod is to go. */
+/**
+ * Reads this member's desired state from Kubernetes: the size of the StatefulSet, and whether its Pod is being deleted.
+ */
 export async function readIntent(
   { api, clock, self }: ReadIntentDeps,
   signal: AbortSignal,
@@ -25,8 +27,8 @@ export async function readIntent(
   }
   const ownPod = pod.value.kind === 'absent' ? null : ownPodOf(pod.value);
   const { uid: statefulSetUid, replicas, deleting: statefulSetDeleting, defrag } = set.value;
-  const wish = defrag === undefined ? {} : { defrag };
-  return known({ statefulSetUid, replicas, statefulSetDeleting, ownPod, ...wish }, clock.nowMs());
+  const defragOptions = defrag === undefined ? {} : { defrag };
+  return known({ statefulSetUid, replicas, statefulSetDeleting, ownPod, ...defragOptions }, clock.nowMs());
 }
 
 function ownPodOf({

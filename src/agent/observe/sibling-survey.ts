@@ -24,30 +24,30 @@ export type SiblingQuestion = {
   readonly reach: boolean;
 };
 
-/** Asks the API and the agents about the other Pods of the set. */
+/** Queries the Kubernetes API and the other agents about the other Pods of the StatefulSet. */
 export async function surveySiblings(
   deps: SiblingSurveyDeps,
-  question: SiblingQuestion,
+  query: SiblingQuestion,
   signal: AbortSignal,
 ): Promise<readonly Sibling[]> {
-  return Promise.all(question.ordinals.map((ordinal) => surveySibling(deps, ordinal, question, signal)));
+  return Promise.all(query.ordinals.map((ordinal) => surveySibling(deps, ordinal, query, signal)));
 }
 
 async function surveySibling(
   deps: SiblingSurveyDeps,
   ordinal: number,
-  question: SiblingQuestion,
+  query: SiblingQuestion,
   signal: AbortSignal,
 ): Promise<Sibling> {
-  const pod: Known<SiblingPod> = question.pods
+  const pod: Known<SiblingPod> = query.pods
     ? await deps.api.readPod(memberNameOf(deps.names, ordinal), signal)
-    : unknown('the API was not asked');
-  if (!question.agents || (pod.known && pod.value.kind === 'absent')) {
+    : unknown('the Kubernetes API was not queried');
+  if (!query.agents || (pod.known && pod.value.kind === 'absent')) {
     return { ordinal, pod, agent: { kind: 'silent' } };
   }
   let agent: SiblingAgent = { kind: 'silent' };
   for (const address of addressesOf(deps, ordinal, pod)) {
-    agent = await askAgent(deps, address, { ordinal, pod }, question.reach, signal);
+    agent = await queryAgent(deps, address, { ordinal, pod }, query.reach, signal);
     if (agent.kind === 'answers') {
       break;
     }
@@ -55,7 +55,10 @@ async function surveySibling(
   return { ordinal, pod, agent };
 }
 
-/** The API knows a Pod's address before DNS does, and asking DNS too early caches its "no" (F7). */
+/**
+ * Returns the addresses to try. Prefers the Pod IP: the API has it before DNS does, and an early DNS query caches a
+ * negative response (F7).
+ */
 function addressesOf(
   deps: SiblingSurveyDeps,
   ordinal: number,
@@ -70,17 +73,17 @@ function addressesOf(
     case 'plain':
       return [plain];
     case 'either':
-      // A sibling that is there already answers nobody who shows nothing.
+      // An agent that has already switched to TLS rejects clients without a certificate.
       return [secure, plain];
     case 'tls':
       return [secure];
   }
 }
 
-async function askAgent(
+async function queryAgent(
   { agents, ordinal }: SiblingSurveyDeps,
   address: AgentAddress,
-  asked: Pick<Sibling, 'ordinal' | 'pod'>,
+  target: Pick<Sibling, 'ordinal' | 'pod'>,
   reach: boolean,
   signal: AbortSignal,
 ): Promise<SiblingAgent> {
@@ -90,15 +93,15 @@ async function askAgent(
   }
   const { decision, hasData, data, etcd, room, diskPace } = report.status;
   const runsCluster = etcdIdOfHex(etcd.clusterId ?? '');
-  const asks = reach && decision.stage === 'serving';
+  const checksReach = reach && decision.stage === 'serving';
   return {
     kind: 'answers',
     stage: decision.stage,
     decides: decision.kind,
     hasData,
-    isEmpty: isOf(report.status, asked) && saysEmpty(report.status),
+    isEmpty: isFromPod(report.status, target) && reportsEmpty(report.status),
     etcdVersion: etcd.version,
-    canReachMe: asks ? await agents.canReach(address, ordinal, signal) : 'unasked',
+    canReachMe: checksReach ? await agents.canReach(address, ordinal, signal) : 'unasked',
     ...(room === undefined ? {} : { room }),
     ...(diskPace === undefined ? {} : { diskPace }),
     ...(runsCluster === undefined ? {} : { runsCluster }),
@@ -106,13 +109,18 @@ async function askAgent(
   };
 }
 
-/** An address may have gone on to another Pod, whose volume says nothing of the one that is meant. */
-function isOf(status: AgentReportStatus, { ordinal, pod }: Pick<Sibling, 'ordinal' | 'pod'>): boolean {
+/**
+ * Returns whether the status is from the expected Pod. The address may now belong to another Pod with another volume.
+ */
+function isFromPod(status: AgentReportStatus, { ordinal, pod }: Pick<Sibling, 'ordinal' | 'pod'>): boolean {
   const podUid = pod.known && pod.value.kind === 'present' ? pod.value.podUid : undefined;
   return status.ordinal === ordinal && (podUid === undefined || status.podUid === podUid);
 }
 
-/** Agents of 0.1 do not say it: their volume is empty if it has an ID and no data, since only what was read has one. */
-function saysEmpty({ isEmpty, volumeId, hasData }: AgentReportStatus): boolean {
+/**
+ * Returns whether the volume is empty. Agents of version 0.1 do not report `isEmpty`. For them, a volume with an ID and
+ * no data is empty, because only a volume that was read has an ID.
+ */
+function reportsEmpty({ isEmpty, volumeId, hasData }: AgentReportStatus): boolean {
   return isEmpty ?? (volumeId !== null && !hasData);
 }

@@ -3,7 +3,7 @@ import type { EtcdStatus } from '../../model/local-etcd.ts';
 import { type EtcdId, votersOf } from '../../model/member.ts';
 import type { VotersReport } from '../../model/voters-report.ts';
 
-/** What each voter that answers says of itself; those whose peer port does not answer are not asked. */
+/** Returns the status of each responding voter. Skips voters whose peer port does not respond. */
 export async function statusesOfVoters(
   deps: { readonly maintenance: MaintenanceApi },
   voters: VotersReport,

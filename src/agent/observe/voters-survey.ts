@@ -18,37 +18,37 @@ export type VotersSurveyDeps = {
   readonly ordinal: number;
 };
 
-/** What to ask and whom to believe. */
+/** Which members to query, and which responses to trust. */
 export type SurveyQuestion = {
-  /** Ordinals asked for the list; only this member's own when it is a voter itself. */
+  /** The ordinals to query for the member list. A voter queries only itself. */
   readonly ordinals: readonly number[];
-  /** Only answers of this cluster are believed; null believes any, which is right only beside one's own etcd. */
+  /** Only responses from this cluster are trusted. Null trusts any cluster, which is safe only for the local etcd. */
   readonly clusterId: EtcdId | null;
-  /** Whether to dial every listed peer port too. */
+  /** Whether to also connect to the peer port of every listed member. */
   readonly contacts: boolean;
 };
 
-/** Asks the voters who belongs to the cluster. */
+/** Queries the voters for the cluster's membership. */
 export async function surveyVoters(
   deps: VotersSurveyDeps,
-  question: SurveyQuestion,
+  query: SurveyQuestion,
   signal: AbortSignal,
 ): Promise<VotersReport> {
-  const answers = await askMembers(deps, question, signal);
-  const believed =
-    answers.find((answer) => isConclusive(answer, question)) ??
-    answers.find((answer) => isBelieved(answer.list, question));
-  if (believed?.list === undefined) {
-    return localReport(deps, question, answers, signal);
+  const answers = await queryMembers(deps, query, signal);
+  const trusted =
+    answers.find((answer) => isConclusive(answer, query)) ??
+    answers.find((answer) => isTrusted(answer.list, query));
+  if (trusted?.list === undefined) {
+    return localReport(deps, query, answers, signal);
   }
-  const { clusterId, members } = believed.list;
+  const { clusterId, members } = trusted.list;
   const statuses = answers.flatMap((answer) =>
     answer.status?.clusterId === clusterId ? [answer.status] : [],
   );
   return {
     kind: 'linearizable',
     clusterId,
-    members: await contactAll(deps, members, question.contacts, signal),
+    members: await contactAll(deps, members, query.contacts, signal),
     leader: leaderAmong(members, statuses),
     observedAtMs: deps.clock.nowMs(),
   };
@@ -61,27 +61,30 @@ type MemberAnswer = {
   readonly why: string;
 };
 
-/** Asks all at once, in the order of their answers; those that are late are given up once one was conclusive. */
-function askMembers(
+/**
+ * Queries all members in parallel, and returns the responses in order of arrival. The first conclusive response aborts
+ * the rest.
+ */
+function queryMembers(
   deps: VotersSurveyDeps,
-  question: SurveyQuestion,
+  query: SurveyQuestion,
   signal: AbortSignal,
 ): Promise<readonly MemberAnswer[]> {
-  return stoppable(signal, async (asking, stop) => {
+  return stoppable(signal, async (querySignal, stop) => {
     const answers: MemberAnswer[] = [];
-    const asked = question.ordinals.map(async (ordinal) => {
-      const answer = await askMember(deps, ordinal, asking);
+    const requests = query.ordinals.map(async (ordinal) => {
+      const answer = await queryMember(deps, ordinal, querySignal);
       answers.push(answer);
-      if (isConclusive(answer, question) && answers.length < asked.length) {
+      if (isConclusive(answer, query) && answers.length < requests.length) {
         stop();
       }
     });
-    await Promise.all(asked);
+    await Promise.all(requests);
     return answers;
   });
 }
 
-async function askMember(
+async function queryMember(
   deps: VotersSurveyDeps,
   ordinal: number,
   signal: AbortSignal,
@@ -99,27 +102,30 @@ async function askMember(
   };
 }
 
-/** One confirmed list and a known leader are enough: nobody has to wait for the members that are down. */
-function isConclusive(answer: MemberAnswer, question: SurveyQuestion): boolean {
-  return isBelieved(answer.list, question) && answer.status !== undefined && answer.status.leaderId !== null;
+/** A linearizable list and a known leader are conclusive, so there is no need to wait for members that are down. */
+function isConclusive(answer: MemberAnswer, query: SurveyQuestion): boolean {
+  return isTrusted(answer.list, query) && answer.status !== undefined && answer.status.leaderId !== null;
 }
 
-function isBelieved(list: MemberList | undefined, question: SurveyQuestion): boolean {
-  return list !== undefined && (question.clusterId === null || list.clusterId === question.clusterId);
+function isTrusted(list: MemberList | undefined, query: SurveyQuestion): boolean {
+  return list !== undefined && (query.clusterId === null || list.clusterId === query.clusterId);
 }
 
-/** No quorum confirmed a list: what do single members say? It proves nothing about who is absent. */
+/**
+ * Falls back to the local lists of individual members if no quorum confirmed a list. A local list does not prove that a
+ * member is absent.
+ */
 async function localReport(
   deps: VotersSurveyDeps,
-  question: SurveyQuestion,
+  query: SurveyQuestion,
   answers: readonly MemberAnswer[],
   signal: AbortSignal,
 ): Promise<VotersReport> {
-  // High ordinals are asked just in case. They fail first, and usually have no Pod, so their errors would mislead.
+  // High ordinals are queried just in case. They fail first, and usually have no Pod, so their errors would mislead.
   const byOrdinal = answers.toSorted((a, b) => a.ordinal - b.ordinal);
-  const why = byOrdinal.find((answer) => answer.why !== '')?.why ?? 'nobody to ask';
+  const why = byOrdinal.find((answer) => answer.why !== '')?.why ?? 'there is no member to query';
   const lists = await Promise.all(
-    question.ordinals.map(async (ordinal) => {
+    query.ordinals.map(async (ordinal) => {
       const peerUrl = peerUrlOf(deps.names, ordinal);
       return { peerUrl, answer: await deps.peers.localMembers(peerUrl, signal) };
     }),
@@ -129,7 +135,7 @@ async function localReport(
     if (answer.kind === 'unknown') {
       continue;
     }
-    if (isBelieved(answer.value, question)) {
+    if (isTrusted(answer.value, query)) {
       const members = await contactAll(deps, answer.value.members, false, signal);
       return { kind: 'local-list', clusterId: answer.value.clusterId, members, why };
     }
@@ -151,8 +157,8 @@ function leaderAmong(members: readonly Member[], statuses: readonly EtcdStatus[]
   return { id: leader.id, clientUrl, raftIndex, raftTerm: latest.raftTerm };
 }
 
-/** Not dialled: nothing that rests on contacts may be decided, which `silent` makes sure of. */
-const NOT_DIALLED: PeerContact = { kind: 'silent' };
+/** The contact of a member that was not dialed. `silent` prevents any decision that depends on contacts. */
+const NOT_DIALED: PeerContact = { kind: 'silent' };
 
 async function contactAll(
   deps: VotersSurveyDeps,
@@ -161,7 +167,7 @@ async function contactAll(
   signal: AbortSignal,
 ): Promise<readonly ContactedMember[]> {
   if (!dial) {
-    return members.map((member) => ({ ...member, contact: NOT_DIALLED }));
+    return members.map((member) => ({ ...member, contact: NOT_DIALED }));
   }
   const hosts = await Promise.all(members.map((member) => addressOfMember(deps, member, signal)));
   return Promise.all(
@@ -181,7 +187,10 @@ async function addressOfMember(
   return peerUrl === undefined ? undefined : deps.addresses.addressOf(new URL(peerUrl).hostname, signal);
 }
 
-/** Peer names must be pairwise distinct addresses: 23 of 23 joins failed where one led astray (F34). */
+/**
+ * Connects to a member's peer port. Peer names must resolve to distinct addresses: 23 of 23 joins failed when one name
+ * resolved to the wrong member (F34).
+ */
 async function contactMember(
   deps: VotersSurveyDeps,
   member: Member,
@@ -194,9 +203,12 @@ async function contactMember(
   if (address === undefined || peerUrl === undefined) {
     return { kind: 'unresolved' };
   }
-  const twin = addresses.findIndex((other, index) => index !== position && other === address);
-  if (twin >= 0) {
-    return { kind: 'misdirected', why: `it resolves to ${address}, and so does another member's` };
+  const duplicate = addresses.findIndex((other, index) => index !== position && other === address);
+  if (duplicate >= 0) {
+    return {
+      kind: 'misdirected',
+      why: `it resolves to ${address}, the same address as another member's peer URL`,
+    };
   }
   return deps.peers.contact(peerUrl, signal);
 }

@@ -6,18 +6,21 @@ import type { Clock } from '../../runtime/clock.ts';
 type WriteProbeDeps = {
   readonly members: Pick<MemberApi, 'flushChanges'>;
   readonly clock: Pick<Clock, 'nowMs'>;
-  /** The client URL of the etcd beside this agent. */
+  /** The client URL of the local etcd. */
   readonly clientUrl: string;
-  /** Told how long a write took; undefined where no answer came in time. */
+  /** Called with the duration of a write, or with undefined if the write failed or timed out. */
   readonly onWritten: (durationMs: number | undefined) => void;
 };
 
-/** Each is one entry of the log and one sync of each member's disk, which an idle cluster would do without. */
-const EVERY_MS = 60_000;
+/**
+ * Each probe costs one raft entry and one disk sync on every member, which an idle cluster would not otherwise need.
+ */
+const INTERVAL_MS = 60_000;
 
 /**
- * Measures what a write takes: an entry goes to a quorum, to its disks, and is applied. It is one that changes nothing, so
- * no key, lease or revision comes of it. Only the agent beside the leader asks, while nobody is on the way.
+ * Measures write latency: the time to replicate an entry to a quorum, sync it to disk and apply it. The entry is a
+ * no-op that creates no key, lease or revision. Only the leader's agent probes, and only while no member is joining or
+ * leaving.
  */
 export class WriteProbe {
   readonly #deps: WriteProbeDeps;
@@ -27,20 +30,20 @@ export class WriteProbe {
     this.#deps = deps;
   }
 
-  /** To be told every decision. Resolves once a probe that was due is over; nobody has to wait for it. */
+  /** Must be called with every decision. Resolves when any due probe has finished; callers do not need to wait. */
   async note(view: MemberView, decision: Decision, signal: AbortSignal): Promise<void> {
-    if (!isQuiet(decision) || !isBesideLeader(view)) {
+    if (!shouldProbe(decision) || !isBesideLeader(view)) {
       this.#nextMs = undefined;
       return;
     }
     const { members, clock, clientUrl, onWritten } = this.#deps;
     const startedMs = clock.nowMs();
-    // What has just changed is not measured: caches are cold, and others join.
-    this.#nextMs ??= startedMs + EVERY_MS;
+    // Do not measure right after a change: caches are cold, and other members may be joining.
+    this.#nextMs ??= startedMs + INTERVAL_MS;
     if (startedMs < this.#nextMs) {
       return;
     }
-    this.#nextMs = startedMs + EVERY_MS;
+    this.#nextMs = startedMs + INTERVAL_MS;
     const isWritten = await members.flushChanges(clientUrl, signal);
     if (!signal.aborted) {
       onWritten(isWritten ? clock.nowMs() - startedMs : undefined);
@@ -48,7 +51,9 @@ export class WriteProbe {
   }
 }
 
-/** Also while a member is down, which is when people look at what writes take. */
-function isQuiet({ kind, reason }: Decision): boolean {
+/**
+ * Returns whether to probe. Probing continues while a member is down, because users check write latency at those times.
+ */
+function shouldProbe({ kind, reason }: Decision): boolean {
   return kind === 'settled' || reason === 'MemberUnhealthy';
 }

@@ -3,7 +3,7 @@ import type { EtcdTls, TlsFiles } from '../../adapters/etcd/render-config.ts';
 import { TLS_FILES } from '../../adapters/pki/tls-folder.ts';
 import type { TlsSettings } from './tls-settings.ts';
 
-/** What etcd's configuration says of TLS under `settings`. */
+/** Returns the TLS part of etcd's configuration for these settings. */
 export function etcdTlsOf({ folders: { client, peer }, takesPlainClients, peerName }: TlsSettings): EtcdTls {
   return {
     ...(client === undefined ? {} : { client: tlsFilesIn(client) }),
@@ -13,10 +13,10 @@ export function etcdTlsOf({ folders: { client, peer }, takesPlainClients, peerNa
   };
 }
 
-function tlsFilesIn(folder: string): TlsFiles {
+function tlsFilesIn(directory: string): TlsFiles {
   return {
-    certFile: join(folder, TLS_FILES.certificate),
-    keyFile: join(folder, TLS_FILES.key),
-    trustedCaFile: join(folder, TLS_FILES.ca),
+    certFile: join(directory, TLS_FILES.certificate),
+    keyFile: join(directory, TLS_FILES.key),
+    trustedCaFile: join(directory, TLS_FILES.ca),
   };
 }

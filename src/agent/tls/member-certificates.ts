@@ -11,26 +11,26 @@ import type { TlsSettings } from './tls-settings.ts';
 
 type MemberCertificatesOptions = {
   readonly settings: TlsSettings;
-  /** Where it is noted what etcd was started with. */
+  /** The file that records which CAs etcd was started with. */
   readonly notePath: string;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Called when other files have been read than before. */
+  /** Called when the certificate files have changed. */
   readonly onChange: () => void;
 };
 
-/** A kubelet brings new files within two minutes; longer waiting would be an outage of our own making. */
+/** The kubelet delivers updated files within two minutes. Waiting longer would itself cause an outage. */
 const TRUST_MS_MAX = 180_000;
 
-/** The certificates of one member: read from where its Pod has them, taken up while everything runs. */
+/** Loads a member's certificates from the Pod's mounts, and reloads them at runtime. */
 export class MemberCertificates {
   readonly #options: MemberCertificatesOptions;
   readonly #watches: ReadonlyMap<Side, TlsWatch>;
   readonly #unreadable = new Map<Side, string>();
   #started: StartedNote | undefined;
-  #isNoteRead = false;
+  #isRecordRead = false;
   #towardsEtcd: TlsMaterial | undefined;
-  #firstLookMs: number | undefined;
+  #firstCheckMs: number | undefined;
 
   constructor(options: MemberCertificatesOptions) {
     this.#options = options;
@@ -43,60 +43,62 @@ export class MemberCertificates {
           nowMs: () => clock.nowMs(),
           onChange: () => {
             this.#unreadable.delete(side);
-            logger.info({ side, folder }, 'certificate taken up');
+            logger.info({ side, folder }, 'certificate loaded');
             onChange();
           },
           onUnreadable: (why) => {
             this.#unreadable.set(side, why);
-            logger.warn({ side, folder }, `certificate not taken up: ${why}`);
+            logger.warn({ side, folder }, `failed to load the certificate: ${why}`);
           },
         }),
       ]),
     );
   }
 
-  /** What is in use on `side`; undefined where nothing is encrypted or nothing usable was read yet. */
+  /** Returns the material in use for `side`, or undefined if that side has no TLS or nothing usable was read yet. */
   materialOf(side: Side): MountedTls | undefined {
     return this.#watches.get(side)?.material;
   }
 
-  /** What the agent shows to etcd, and whom it trusts there. The same object for as long as nothing changes. */
+  /**
+   * The agent's client certificate for etcd, and the CAs that it trusts there. The same object until either changes.
+   */
   get towardsEtcd(): TlsMaterial | undefined {
-    const shown = this.materialOf('agent');
+    const agentMaterial = this.materialOf('agent');
     const members = this.materialOf('client');
-    if (shown === undefined || members === undefined) {
+    if (agentMaterial === undefined || members === undefined) {
       return undefined;
     }
     const { ca } = members;
-    const known = this.#towardsEtcd;
-    if (known?.certificate !== shown.certificate || known.ca !== ca) {
-      this.#towardsEtcd = { certificate: shown.certificate, key: shown.key, ca };
+    const cached = this.#towardsEtcd;
+    if (cached?.certificate !== agentMaterial.certificate || cached.ca !== ca) {
+      this.#towardsEtcd = { certificate: agentMaterial.certificate, key: agentMaterial.key, ca };
     }
     return this.#towardsEtcd;
   }
 
-  /** Looks at all files that were not looked at lately, and says whether etcd can be started with them. */
+  /** Rereads the files that were not checked recently, and returns whether etcd can start with them. */
   async look(signal: AbortSignal): Promise<CertificatesFinding> {
     if (this.#watches.size === 0) {
       return { kind: 'unused' };
     }
-    this.#firstLookMs ??= this.#options.clock.nowMs();
+    this.#firstCheckMs ??= this.#options.clock.nowMs();
     await Promise.all([...this.#watches.values()].map((watch) => watch.look(signal)));
-    if (!this.#isNoteRead) {
+    if (!this.#isRecordRead) {
       this.#started = await readStartedNote(this.#options.notePath, signal);
-      this.#isNoteRead = true;
+      this.#isRecordRead = true;
     }
     const missing = [...this.#watches.keys()].filter((side) => this.materialOf(side) === undefined);
     const [first] = missing;
     if (first !== undefined) {
-      return { kind: 'unusable', why: this.#unreadable.get(first) ?? 'they were not read yet' };
+      return { kind: 'unusable', why: this.#unreadable.get(first) ?? 'they have not been read yet' };
     }
-    return this.#isTrustAwaited()
-      ? { kind: 'unusable', why: 'the CAs in the Pod are not yet the ones that it is to trust' }
+    return this.#isWaitingForCas()
+      ? { kind: 'unusable', why: 'the CAs mounted in the Pod do not match the expected CAs yet' }
       : { kind: 'usable' };
   }
 
-  /** To be called when etcd is let start: from then on it trusts what lies there now. */
+  /** Must be called when etcd starts. Records the current CAs, which etcd trusts from then on. */
   async noteStarted(): Promise<void> {
     if (this.#watches.size === 0) {
       return;
@@ -107,7 +109,7 @@ export class MemberCertificates {
     await writeStartedNote(this.#options.notePath, this.#started);
   }
 
-  /** For the status: what lies there, until when it is good, and what etcd trusts since its start. */
+  /** Returns the mounted certificates, their expiry times, and the CAs that etcd loaded at startup. */
   status(): NonNullable<AgentStatus['certificates']> {
     return [...this.#watches.keys()].flatMap((side) => {
       const material = this.materialOf(side);
@@ -128,10 +130,13 @@ export class MemberCertificates {
     });
   }
 
-  /** The first start in a Pod takes what the Pod was made for; later ones take what is there. */
-  #isTrustAwaited(): boolean {
+  /**
+   * Returns whether to wait for the expected CAs. Only the first start in a Pod waits; later starts use the mounted
+   * CAs.
+   */
+  #isWaitingForCas(): boolean {
     const { settings, clock } = this.#options;
-    const waitedMs = clock.nowMs() - (this.#firstLookMs ?? clock.nowMs());
+    const waitedMs = clock.nowMs() - (this.#firstCheckMs ?? clock.nowMs());
     if (this.#started !== undefined || waitedMs >= TRUST_MS_MAX) {
       return false;
     }

@@ -3,24 +3,27 @@ import * as v from 'valibot';
 import { writeFileDurably } from '../../adapters/volume/write-file-durably.ts';
 
 /**
- * What etcd trusted when it was last started: it reads that once (3.5–3.7, etcd-io/etcd#11555). Kept beside the gate,
- * so that it lives exactly as long as the Pod, and an agent that restarts still knows.
+ * The digests of the CAs that etcd loaded at its last start. etcd reads CAs only once (3.5–3.7, etcd-io/etcd#11555).
+ * The file is stored next to the gate, so it lasts exactly as long as the Pod and survives an agent restart.
  */
 export type StartedNote = { readonly client?: string; readonly peer?: string };
 
-const noteSchema = v.object({ client: v.exactOptional(v.string()), peer: v.exactOptional(v.string()) });
+const loadedCasSchema = v.object({ client: v.exactOptional(v.string()), peer: v.exactOptional(v.string()) });
 
-/** The note at `path`; undefined when there is none that can be read. */
+/** Reads the file at `path`. Returns undefined if it is missing or unreadable. */
 export async function readStartedNote(path: string, signal: AbortSignal): Promise<StartedNote | undefined> {
   try {
-    const parsed = v.safeParse(noteSchema, JSON.parse(await readFile(path, { encoding: 'utf8', signal })));
+    const parsed = v.safeParse(
+      loadedCasSchema,
+      JSON.parse(await readFile(path, { encoding: 'utf8', signal })),
+    );
     return parsed.success ? parsed.output : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** @throws Error when it cannot be written */
-export async function writeStartedNote(path: string, note: StartedNote): Promise<void> {
-  await writeFileDurably(path, `${JSON.stringify(note)}\n`);
+/** @throws Error if the file cannot be written */
+export async function writeStartedNote(path: string, loadedCas: StartedNote): Promise<void> {
+  await writeFileDurably(path, `${JSON.stringify(loadedCas)}\n`);
 }

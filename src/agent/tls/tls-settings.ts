@@ -1,27 +1,29 @@
-/** What an agent is told about encryption, and how the environment says it. */
+/** The agent's TLS settings, and the environment variables that they come from. */
 import * as v from 'valibot';
 import type { EtcdSide, Side } from '../../model/certificates.ts';
 
 export type TlsSettings = {
-  /** Where the Secret of each side is mounted; sides that are not encrypted are left out. */
+  /** The mount path of each side's Secret. Sides without TLS are omitted. */
   readonly folders: Readonly<Partial<Record<Side, string>>>;
-  /** Whether clients may speak plain text beside TLS. */
+  /** Whether clients may use plain text in addition to TLS. */
   readonly takesPlainClients: boolean;
-  /** Digests of the CAs that etcd in this Pod was made to trust; sides of which nobody said are left out. */
+  /** The digests of the CAs that etcd in this Pod is expected to trust. Sides without an expectation are omitted. */
   readonly trust: Readonly<Partial<Record<EtcdSide, string>>>;
-  /** The common name that peers have to show; undefined where certificates are given. */
+  /** The common name that peers must present. Undefined for user-provided certificates. */
   readonly peerName: string | undefined;
-  /** How agents speak to each other; `either` on the way to TLS and back. */
+  /** How agents communicate with each other. `either` is used while TLS is being enabled or disabled. */
   readonly channel: 'plain' | 'either' | 'tls';
-  /** Port of the agent's pages for whoever shows a certificate. */
+  /** The port of the agent's endpoints that require a client certificate. */
   readonly port: number;
 };
 
 const notEmpty = v.optional(v.pipe(v.string(), v.minLength(1, 'must be set')));
-const digest = v.optional(v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, 'must be a SHA-256 in hex')));
+const digest = v.optional(
+  v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, 'must be a SHA-256 digest in hexadecimal')),
+);
 const scheme = v.optional(v.picklist(['http', 'https'], 'must be http or https'), 'http');
 
-/** The variables about encryption but for the port, which is read as all ports are. */
+/** The TLS variables, except for the port, which is parsed with the other ports. */
 export const TLS_ENVIRONMENT = {
   QUORATE_PEER_SCHEME: scheme,
   QUORATE_CLIENT_SCHEME: scheme,
@@ -60,21 +62,21 @@ export function tlsSettingsOf(variables: TlsVariables, port: number): TlsSetting
   };
 }
 
-type Need = { readonly variable: string; readonly values: readonly string[]; readonly folder: string };
+type Requirement = { readonly variable: string; readonly values: readonly string[]; readonly folder: string };
 
-const NEEDS: readonly Need[] = [
+const REQUIREMENTS: readonly Requirement[] = [
   { variable: 'QUORATE_PEER_SCHEME', values: ['https'], folder: 'QUORATE_TLS_PEER' },
   { variable: 'QUORATE_CLIENT_SCHEME', values: ['https'], folder: 'QUORATE_TLS_CLIENT' },
   { variable: 'QUORATE_AGENT_CHANNEL', values: ['either', 'tls'], folder: 'QUORATE_TLS_AGENT' },
 ];
 
-/** One sentence for each side that is to be encrypted with nothing. */
+/** Returns one sentence for each side that has TLS enabled but no certificate directory. */
 export function missingFolders(environment: Readonly<Record<string, string | undefined>>): readonly string[] {
-  return NEEDS.filter(
+  return REQUIREMENTS.filter(
     ({ variable, values, folder: needed }) =>
       values.includes(environment[variable] ?? '') && (environment[needed] ?? '') === '',
   ).map(
     ({ variable, folder: needed }) =>
-      `${variable} is "${environment[variable]}" and ${needed} is not set; set it to where the certificates are mounted.`,
+      `${variable} is "${environment[variable]}", but ${needed} is not set; set ${needed} to the directory where the certificates are mounted.`,
   );
 }

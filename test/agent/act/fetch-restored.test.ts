@@ -26,7 +26,7 @@ function digestOf(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-/** Where those files are; `serve` may do something else with a request. */
+/** Serves these files. `serve` overrides the handling of file requests. */
 async function aSource(t: TestContext, serve?: RequestListener): Promise<RestoreSource> {
   const files = new Map(Object.entries(FILES).map(([path, text]) => [`/files/${path}`, text]));
   const url = await serveHttp(t, (request, response) => {
@@ -47,13 +47,13 @@ function aVolume(t: TestContext): string {
   return volume;
 }
 
-/** There is room, and nobody shows a certificate. */
+/** Returns options for a download without TLS and with enough free space. */
 function into(volume: string) {
   return { volume, identity: undefined, whyNoRoom: async () => undefined };
 }
 
 describe('fetching the data of a backup', () => {
-  it('puts all files on the volume, in place of what a killed agent has left there', async (t) => {
+  it('puts all files on the volume, replacing anything that a killed agent left', async (t) => {
     const volume = aVolume(t);
     mkdirSync(join(volume, 'restored', 'member', 'snap'), { recursive: true });
     writeFileSync(join(volume, 'restored', 'member', 'snap', 'db'), 'all the');
@@ -66,38 +66,38 @@ describe('fetching the data of a backup', () => {
     }
   });
 
-  it('writes nothing where there is no room, and counts what was left there as room', async (t) => {
+  it('writes nothing if space is insufficient, and deletes leftovers before checking', async (t) => {
     const volume = aVolume(t);
     mkdirSync(join(volume, 'restored'));
-    const asked: [number, readonly string[]][] = [];
+    const checks: [number, readonly string[]][] = [];
     const whyNoRoom = async (bytes: number): Promise<string> => {
-      asked.push([bytes, readdirSync(volume)]);
+      checks.push([bytes, readdirSync(volume)]);
       return 'It is full.';
     };
     const fetched = await fetchRestored(await aSource(t), { ...into(volume), whyNoRoom }, t.signal);
     assert.deepEqual(fetched, { kind: 'no-room', why: 'It is full.' });
-    assert.deepEqual(asked, [[Object.values(FILES).join('').length, []]]);
+    assert.deepEqual(checks, [[Object.values(FILES).join('').length, []]]);
     assert.deepEqual(readdirSync(volume), []);
   });
 
-  it('gives up whoever says nothing any more, so that the note is read again', async (t) => {
+  it('times out if the server stops sending, so that the source is read again', async (t) => {
     const options = { ...into(aVolume(t)), silentMsMax: 50 };
     const mute = { ...(await aSource(t)), url: await serveTcp(t) };
-    await assert.rejects(fetchRestored(mute, options, t.signal), /has sent nothing for 0.05 s/);
+    await assert.rejects(fetchRestored(mute, options, t.signal), /no data for 0\.05 s/);
     const stuck = await aSource(t, (_request, response) => {
       response.writeHead(200);
       response.write('all');
     });
-    await assert.rejects(fetchRestored(stuck, options, t.signal), /has sent nothing for 0.05 s/);
+    await assert.rejects(fetchRestored(stuck, options, t.signal), /no data for 0\.05 s/);
   });
 
-  it('fails where nobody is, where other data is, and where a file is cut short', async (t) => {
+  it('fails if the server is down, serves different data, or truncates a file', async (t) => {
     const volume = aVolume(t);
     const source = await aSource(t);
     const gone = { ...source, url: await refusingOrigin() };
     await assert.rejects(fetchRestored(gone, into(volume), t.signal), /ECONNREFUSED/);
     const changed = { ...source, listSha256: 'a'.repeat(64) };
-    await assert.rejects(fetchRestored(changed, into(volume), t.signal), /other data than is noted/);
+    await assert.rejects(fetchRestored(changed, into(volume), t.signal), /does not match the digest/);
     assert.equal(existsSync(join(volume, 'restored')), false);
     const short = await aSource(t, (_request, response) => void response.end('all'));
     await assert.rejects(fetchRestored(short, into(volume), t.signal), /3 of 12 bytes/);

@@ -6,7 +6,7 @@ import { aManualClock } from '../../support/a-clock.ts';
 import { captureLog } from '../../support/captured-log.ts';
 
 describe('a membership call', () => {
-  it('is one line and one count, whatever came of it', async () => {
+  it('is logged once and counted once, whatever its outcome', async () => {
     const { logger, lines } = captureLog();
     const metrics = createAgentMetrics();
     const clock = aManualClock();
@@ -34,9 +34,9 @@ describe('a membership call', () => {
         msg: 'MemberAdd unknown',
       },
     ]);
-    const page = await metrics.registry.metrics();
-    assert.match(page, /quorate_agent_membership_calls_total\{call="MemberRemove",outcome="done"\} 1/);
-    assert.match(page, /quorate_agent_membership_calls_total\{call="MemberAdd",outcome="unknown"\} 1/);
+    const exposition = await metrics.registry.metrics();
+    assert.match(exposition, /quorate_agent_membership_calls_total\{call="MemberRemove",outcome="done"\} 1/);
+    assert.match(exposition, /quorate_agent_membership_calls_total\{call="MemberAdd",outcome="unknown"\} 1/);
   });
 });
 
@@ -45,14 +45,14 @@ describe('the metrics of an agent', () => {
     const metrics = createAgentMetrics();
     metrics.noteDecision({ kind: 'wait', stage: 'joining', reason: 'JoinTurn', message: 'Wait.' });
     metrics.noteDecision({ kind: 'settled', stage: 'serving', reason: 'Serving', message: 'Serving.' });
-    const page = await metrics.registry.metrics();
-    assert.match(page, /quorate_agent_stage\{stage="serving"\} 1/);
-    assert.match(page, /quorate_agent_stage\{stage="joining"\} 0/);
-    assert.match(page, /process_resident_memory_bytes [1-9]/);
-    assert.match(page, /nodejs_heap_size_used_bytes [1-9]/);
+    const exposition = await metrics.registry.metrics();
+    assert.match(exposition, /quorate_agent_stage\{stage="serving"\} 1/);
+    assert.match(exposition, /quorate_agent_stage\{stage="joining"\} 0/);
+    assert.match(exposition, /process_resident_memory_bytes [1-9]/);
+    assert.match(exposition, /nodejs_heap_size_used_bytes [1-9]/);
   });
 
-  it('are an agent’s own: two in one process do not meet', async () => {
+  it('are separate for two agents in one process', async () => {
     const [one, other] = [createAgentMetrics(), createAgentMetrics()];
     one.apiCalls.inc({ method: 'GET', answered: 'true' });
     assert.doesNotMatch(await other.registry.metrics(), /quorate_agent_api_calls_total\{/);

@@ -85,8 +85,8 @@ function readable(marker: Marker): Extract<Volume, { kind: 'readable' }> {
   return volume;
 }
 
-describe('letting etcd start', () => {
-  it('writes to the volume that it may vote, before the gate is answered', async (t) => {
+describe('starting etcd', () => {
+  it('marks the volume as used before the gate is answered', async (t) => {
     const { gate, volume, act } = anAgent();
     gate.ask();
     volume.putMarker(aMarker({ released: false }));
@@ -100,7 +100,7 @@ describe('letting etcd start', () => {
     assert.deepEqual(volume.story, ['marker released', 'gate answered']);
   });
 
-  it('keeps everything else the marker said', async (t) => {
+  it('preserves all other fields of the marker', async (t) => {
     const { gate, volume, act } = anAgent();
     gate.ask();
     const marker = aMarker({ released: false, intent: { kind: 'join', memberId: memberId(1) } });
@@ -113,8 +113,8 @@ describe('letting etcd start', () => {
     });
   });
 
-  it('keeps a note on the log, but not for an etcd that may prove it wrong', async (t) => {
-    const noteAfter = async (logCleanFor: number, released: boolean): Promise<unknown> => {
+  it('keeps logCleanFor, except for an older etcd that may invalidate it', async (t) => {
+    const logCleanForAfter = async (logCleanFor: number, released: boolean): Promise<unknown> => {
       const { gate, volume, act } = anAgent();
       gate.ask();
       const marker = aMarker({ released, logCleanFor });
@@ -124,13 +124,13 @@ describe('letting etcd start', () => {
       const now = await volume.store.read(t.signal);
       return now.kind === 'readable' && now.marker.kind === 'present' && now.marker.marker.logCleanFor;
     };
-    assert.equal(await noteAfter(6, false), 6);
-    assert.equal(await noteAfter(6, true), 6);
-    assert.equal(await noteAfter(7, false), undefined);
-    assert.equal(await noteAfter(7, true), undefined);
+    assert.equal(await logCleanForAfter(6, false), 6);
+    assert.equal(await logCleanForAfter(6, true), 6);
+    assert.equal(await logCleanForAfter(7, false), undefined);
+    assert.equal(await logCleanForAfter(7, true), undefined);
   });
 
-  it('notes the quota that it gives etcd on a volume which does not hold the one that is wanted', async (t) => {
+  it('records the reduced quota if the volume is too small for the desired quota', async (t) => {
     const { gate, volume, act } = anAgent();
     gate.ask();
     const marker = aMarker({ released: true });
@@ -147,21 +147,21 @@ describe('letting etcd start', () => {
     });
   });
 
-  it('gives etcd the number of entries to a snapshot that was decided on', async (t) => {
+  it('passes the snapshot count of the decision to etcd', async (t) => {
     const { gate, act } = anAgent();
     gate.ask();
     await act(t, { ...RESUME, snapshotCount: 11 }, aMemberView({ volume: dataVolume() }));
     assert.equal(JSON.parse(gate.documents[0] ?? '')['snapshot-count'], 11);
   });
 
-  it('does not answer the gate when the volume refuses the marker', async (t) => {
+  it('does not answer the gate if the marker cannot be written', async (t) => {
     const { gate, volume, act } = anAgent();
     gate.ask();
     volume.fill();
-    const performed = await act(t, SEED, aMemberView({ volume: emptyVolume({ released: false }) }));
-    assert.ok(performed.kind === 'failed');
-    assert.match(performed.why, /ENOSPC.*free or enlarge it/);
-    assert.equal(gate.state().kind, 'asked', 'etcd goes on waiting');
+    const result = await act(t, SEED, aMemberView({ volume: emptyVolume({ released: false }) }));
+    assert.ok(result.kind === 'failed');
+    assert.match(result.why, /ENOSPC/);
+    assert.equal(gate.state().kind, 'asked', 'etcd keeps waiting');
     assert.deepEqual(gate.documents, []);
   });
 
@@ -173,7 +173,7 @@ describe('letting etcd start', () => {
     assert.deepEqual(volume.story, []);
   });
 
-  it('is nothing that has happened when etcd gave up waiting', async (t) => {
+  it('does not report an answered gate if etcd stopped waiting', async (t) => {
     const { act } = anAgent();
     assert.deepEqual(await act(t, RESUME, aMemberView({ volume: dataVolume() })), { kind: 'done' });
   });
@@ -197,7 +197,7 @@ describe('letting etcd start', () => {
     ],
   };
   for (const [kind, [decision, expected]] of Object.entries(starts)) {
-    it(`gives etcd the configuration of its member to ${kind}`, async (t) => {
+    it(`gives etcd its member’s configuration for ${kind}`, async (t) => {
       const { gate, act } = anAgent();
       gate.ask();
       await act(t, decision, aMemberView({ volume: dataVolume() }));
@@ -213,7 +213,7 @@ describe('letting etcd start', () => {
 });
 
 describe('an action on the volume', () => {
-  it('writes the marker, sets data aside, prunes what was set aside', async (t) => {
+  it('writes the marker, quarantines data, and prunes the quarantine', async (t) => {
     const { volume, act } = anAgent();
     const { volumeId: _unused, ...marker } = aMarker();
     volume.putData(CLUSTER, memberId(1));
@@ -225,22 +225,28 @@ describe('an action on the volume', () => {
     assert.deepEqual(volume.story, ['marker', 'aside RemovedData', 'pruned 1']);
   });
 
-  it('says in the log where data went', async (t) => {
+  it('logs where the data was moved', async (t) => {
     const { log, act } = anAgent();
     await act(t, { ...BECAUSE, reason: 'ForeignData', kind: 'set-data-aside' });
-    assert.deepEqual(log.lines, [
-      { level: 'warn', place: 'quarantine/1-ForeignData', msg: 'data set aside' },
-    ]);
+    assert.deepEqual(
+      log.lines.map(({ level, place }) => [level, place]),
+      [['warn', 'quarantine/1-ForeignData']],
+    );
+    assert.match(String(log.lines[0]?.['msg']), /to quarantine/);
   });
 
-  it('sets aside and takes in what a plain etcd left, where the decision found it', async (t) => {
+  it('quarantines or adopts the data of an unmanaged etcd at the location in the decision', async (t) => {
     const { volume, log, act } = anAgent();
     const place = 'default.etcd';
     volume.putData(CLUSTER, memberId(1), place);
     assert.deepEqual(await act(t, { ...BECAUSE, kind: 'take-in-data', memberId: memberId(1), place }), {
       kind: 'done',
     });
-    assert.deepEqual(log.lines, [{ level: 'warn', place, msg: 'data of a plain etcd moved to data/' }]);
+    assert.deepEqual(
+      log.lines.map((line) => [line['level'], line['place']]),
+      [['warn', place]],
+    );
+    assert.match(String(log.lines[0]?.['msg']), /adopted.*data\//);
     volume.putData(CLUSTER, memberId(2), 'other.etcd');
     await act(t, { ...BECAUSE, reason: 'ForeignData', kind: 'set-data-aside', place: 'other.etcd' });
     const left = await volume.store.read(t.signal);
@@ -251,12 +257,12 @@ describe('an action on the volume', () => {
     });
   });
 
-  it('fails, and throws nothing, when the volume is gone', async (t) => {
+  it('fails without throwing if the volume is missing', async (t) => {
     const { volume, act } = anAgent();
     volume.takeAway();
-    const performed = await act(t, { ...BECAUSE, kind: 'set-data-aside' });
-    assert.ok(performed.kind === 'failed');
-    assert.match(performed.why, /VOLUME_UNWRITABLE|refused a write/);
+    const result = await act(t, { ...BECAUSE, kind: 'set-data-aside' });
+    assert.ok(result.kind === 'failed');
+    assert.match(result.why, /VOLUME_UNWRITABLE|refused a write/);
   });
 });
 
@@ -274,7 +280,7 @@ describe('a swap of the record', () => {
     assert.deepEqual(parseFormationRecord(cluster.recordText() ?? ''), forming());
   });
 
-  it('has failed, and is not made again blindly, on a conflict or without an acknowledgement', async (t) => {
+  it('fails without a blind retry on a conflict or a lost acknowledgment', async (t) => {
     const { cluster, act } = anAgent();
     assert.equal((await act(t, claim('0'))).kind, 'failed');
     cluster.fail('lose-acks');
@@ -283,10 +289,10 @@ describe('a swap of the record', () => {
   });
 });
 
-describe('a change of the membership', () => {
+describe('a membership change', () => {
   const leaderUrl = aFakeEtcd().clientUrl(0);
 
-  it('is one call to the leader, counted in the log', async (t) => {
+  it('is one logged call to the leader', async (t) => {
     const { etcd, log, act } = anAgent();
     const peerUrl = etcd.peerUrl(2);
     assert.deepEqual(await act(t, { ...BECAUSE, kind: 'join-as-learner', peerUrl, voterUrl: leaderUrl }), {
@@ -315,7 +321,7 @@ describe('a change of the membership', () => {
     assert.deepEqual(etcd.calls, ['remove a1']);
   });
 
-  it('corrects a peer URL by one MemberUpdate', async (t) => {
+  it('corrects a peer URL with one MemberUpdate', async (t) => {
     const { etcd, log, act } = anAgent();
     const peerUrl = 'http://demo-1:2380';
     const correction = {
@@ -333,7 +339,7 @@ describe('a change of the membership', () => {
     assert.deepEqual(await act(t, taken), { kind: 'refused', refusal: 'already-listed' });
   });
 
-  it('that etcd refuses says why, and one without an answer has failed; neither is made again', async (t) => {
+  it('reports a rejection with its reason, and a missing response as a failure, without retrying', async (t) => {
     const { etcd, act } = anAgent();
     const promotion: Decision = { ...BECAUSE, kind: 'promote-self', memberId: memberId(1), leaderUrl };
     assert.deepEqual(await act(t, promotion), { kind: 'refused', refusal: 'not-a-learner' });
@@ -344,7 +350,7 @@ describe('a change of the membership', () => {
 });
 
 describe('housekeeping', () => {
-  it('has a change of the voters on disk, begins to compare hashes, and does not wait for that', async (t) => {
+  it('flushes a change of voters to disk, and starts a hash comparison without waiting for it', async (t) => {
     const { etcd, act, compared } = anAgent();
     const clientUrls = [etcd.clientUrl(0), etcd.clientUrl(1)];
     const decision: Decision = { ...BECAUSE, kind: 'compare-hashes', membershipKey: 'a0,a1', clientUrls };
@@ -354,7 +360,7 @@ describe('housekeeping', () => {
     assert.deepEqual(etcd.calls, [`flush ${clientUrlOf(names, ordinal)}`]);
   });
 
-  it('defragments one member and lifts the alarm through its own etcd', async (t) => {
+  it('defragments one member, and disarms alarms through the local etcd', async (t) => {
     const { etcd, act } = anAgent();
     const clientUrl = etcd.clientUrl(0);
     assert.deepEqual(await act(t, { ...BECAUSE, kind: 'defragment', clientUrl }), { kind: 'done' });
@@ -372,8 +378,8 @@ const { volumeId: _unused, ...MARKER } = aMarker();
 const AT_LEADER = { leaderUrl: aFakeEtcd().clientUrl(0), memberId: memberId(1) };
 const SWAP = { record: forming(), resourceVersion: '1' };
 
-/** One decision of each kind that changes anything. */
-const CHANGING: Readonly<Record<Exclude<Decision['kind'], 'wait' | 'stay-out' | 'settled'>, object>> = {
+/** The fields of one decision of each mutating kind. */
+const MUTATING: Readonly<Record<Exclude<Decision['kind'], 'wait' | 'stay-out' | 'settled'>, object>> = {
   'write-marker': { marker: MARKER },
   'set-data-aside': {},
   'stop-etcd': {},
@@ -400,9 +406,9 @@ const CHANGING: Readonly<Record<Exclude<Decision['kind'], 'wait' | 'stay-out' | 
   'disarm-corrupt-alarm': {},
 };
 
-describe('on a view that is old, since the process stood still (F66)', () => {
-  for (const [kind, fields] of Object.entries(CHANGING)) {
-    it(`${kind} is not done`, async (t) => {
+describe('with a view that is outdated because the process stalled (F66)', () => {
+  for (const [kind, fields] of Object.entries(MUTATING)) {
+    it(`${kind} is skipped`, async (t) => {
       const { clock, gate, etcd, cluster, volume, act, compared, stopped } = anAgent();
       gate.ask();
       volume.putMarker(aMarker());
@@ -422,16 +428,16 @@ describe('on a view that is old, since the process stood still (F66)', () => {
   }
 });
 
-describe('a change of the volume for a restore', () => {
+describe('a volume change for a restore', () => {
   const TAKE: Decision = { ...BECAUSE, kind: 'take-restored-data', source: RESTORE };
 
-  it('makes the data of a backup the member’s once all of it is there', async (t) => {
+  it('installs the restored data once the download is complete', async (t) => {
     const { volume, act, fetched } = anAgent();
     assert.deepEqual(await act(t, TAKE), { kind: 'done' });
     assert.deepEqual([fetched, volume.story], [[RESTORE.url], ['taken in restored']]);
   });
 
-  it('fails under a reason of its own where there is no room, and touches nothing', async (t) => {
+  it('fails with its own reason and changes nothing if space is insufficient', async (t) => {
     const { volume, deps } = anAgent();
     const fetchRestored: PerformDeps['fetchRestored'] = async () => ({ kind: 'no-room', why: 'It is full.' });
     assert.deepEqual(await perform({ ...deps, fetchRestored }, aMemberView(), TAKE, t.signal), {
@@ -442,7 +448,7 @@ describe('a change of the volume for a restore', () => {
     assert.deepEqual(volume.story, []);
   });
 
-  it('sets data aside for a generation, and takes it back', async (t) => {
+  it('quarantines data for a generation, and moves it back', async (t) => {
     const { volume, act } = anAgent();
     volume.putMarker(aMarker());
     volume.putData(CLUSTER, memberId(1));

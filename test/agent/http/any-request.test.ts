@@ -1,4 +1,7 @@
-/** Whatever is asked of an agent is answered, and the next one, too; what makes no sense is refused. */
+/**
+ * Fuzzes the agent's endpoints. Every request gets a response, invalid requests are rejected, and the server keeps
+ * working.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { Agent, request } from 'node:http';
@@ -18,20 +21,20 @@ const RUNS = { numRuns: 300 } as const;
 
 type Ask = (path: string) => Promise<{ readonly status: number; readonly body: string }>;
 
-/** `dialled` takes the ordinals that the agent was made to dial. */
-async function served(t: TestContext, dialled: number[]): Promise<Ask> {
+/** Starts a server. The ordinals that the agent dials are appended to `dialed`. */
+async function served(t: TestContext, dialed: number[]): Promise<Ask> {
   const server = createStatusServer({
     board: new StatusBoard(aSelf(), aManualClock()),
     registry: createAgentMetrics().registry,
     logger: captureLog().logger,
     isReady: async () => ({ ready: true, why: 'voter' }),
     canReach: async (ordinal) => {
-      dialled.push(ordinal);
+      dialed.push(ordinal);
       return true;
     },
     hasStarted: async () => true,
     recheck: () => undefined,
-    leave: () => assert.fail('nobody asked for that'),
+    leave: () => assert.fail('unexpected call to the preStop hook'),
     signal: t.signal,
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -50,7 +53,7 @@ async function served(t: TestContext, dialled: number[]): Promise<Ask> {
   };
 }
 
-/** A value in a query, written as it is where HTTP lets it pass, or in percents. */
+/** A query value, either raw (if HTTP allows it) or percent-encoded. */
 const aValue = fc.oneof(
   fc.string({ unit: 'binary', maxLength: 60 }).map((value) => encodeURIComponent(value.toWellFormed())),
   fc.stringMatching(/^[!"$%'-~]{0,60}$/),
@@ -59,8 +62,8 @@ const aValue = fc.oneof(
   fc.constantFrom('%', '%zz', '%00', '0x1', '1e0', '١', '+1', ' 1', '1s', '60s', '-0').map(encodeURI),
 );
 
-describe('an agent that is asked anything', () => {
-  it('answers, whatever the page', async (t) => {
+describe('an agent that receives arbitrary requests', () => {
+  it('responds for any path', async (t) => {
     const ask = await served(t, []);
     const aPath = fc.stringMatching(/^[!-~]{0,80}$/).map((path) => `/${path}`);
     await fc.assert(
@@ -72,11 +75,11 @@ describe('an agent that is asked anything', () => {
     );
   });
 
-  it('waits for as long as is asked of it, or says what it cannot make of that', async (t) => {
+  it('accepts a valid wait parameter, and names an invalid value', async (t) => {
     const ask = await served(t, []);
     await fc.assert(
       fc.asyncProperty(aValue, aValue, async (since, wait) => {
-        // Of a status that is known the request would be held; "0" is the first one's name.
+        // The current ETag would block the request. The initial ETag is "0".
         const { status, body } = await ask(`/status?since=x${since}&wait=${wait}`);
         const given = new URLSearchParams(`wait=${wait}`).get('wait') ?? '';
         assert.equal(status, /^[0-9]{1,4}s?$/.test(given) ? 200 : 400, given);
@@ -86,15 +89,15 @@ describe('an agent that is asked anything', () => {
     );
   });
 
-  it('dials nobody but the member that one digit names', async (t) => {
-    const dialled: number[] = [];
-    const ask = await served(t, dialled);
+  it('dials only a member that is named by a single digit', async (t) => {
+    const dialed: number[] = [];
+    const ask = await served(t, dialed);
     await fc.assert(
       fc.asyncProperty(fc.oneof(aValue, fc.nat({ max: 12 }).map(String)), async (value) => {
-        dialled.length = 0;
+        dialed.length = 0;
         const { status } = await ask(`/reach?ordinal=${value}`);
         const given = new URLSearchParams(`ordinal=${value}`).get('ordinal') ?? '';
-        assert.deepEqual(dialled, status === 200 ? [Number(given)] : []);
+        assert.deepEqual(dialed, status === 200 ? [Number(given)] : []);
         assert.equal(status === 200, /^[0-8]$/.test(given));
       }),
       RUNS,

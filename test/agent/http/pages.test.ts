@@ -15,7 +15,7 @@ import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
 
 const DAY_MS = 86_400_000;
 const NAME = 'demo-1.demo-peer.shop.svc';
-const PAGES = ['/livez', '/readyz', '/started', '/leave', '/status', '/reach?ordinal=1', '/metrics'];
+const ENDPOINTS = ['/livez', '/readyz', '/started', '/leave', '/status', '/reach?ordinal=1', '/metrics'];
 
 let ca: KeyPair;
 
@@ -36,8 +36,8 @@ async function material(commonName: string, by = ca, trusted = ca): Promise<TlsM
 
 async function served(t: TestContext, channel: 'plain' | 'either' | 'tls') {
   const addresses = await claimLoopbackAddresses();
-  let shown = await material('root');
-  const pages = new Pages({
+  let presented = await material('root');
+  const listeners = new Pages({
     board: new StatusBoard(aSelf(), aManualClock()),
     registry: createAgentMetrics().registry,
     logger: captureLog().logger,
@@ -51,12 +51,12 @@ async function served(t: TestContext, channel: 'plain' | 'either' | 'tls') {
     agentPort: 2382,
     agentMetricsPort: 2386,
     tls: { channel, port: 2383 },
-    identity: () => shown,
+    identity: () => presented,
   });
-  await pages.listen();
-  await pages.refresh();
+  await listeners.listen();
+  await listeners.refresh();
   t.after(async () => {
-    pages.close();
+    listeners.close();
     await addresses[Symbol.asyncDispose]();
   });
   const ask = async (scheme: 'http' | 'https', path: string, identity?: TlsMaterial): Promise<HttpAnswer> => {
@@ -73,8 +73,8 @@ async function served(t: TestContext, channel: 'plain' | 'either' | 'tls') {
     return answer.status;
   };
   const show = async (other: TlsMaterial): Promise<void> => {
-    shown = other;
-    await pages.refresh();
+    presented = other;
+    await listeners.refresh();
   };
   return { ask, askForMetrics, show };
 }
@@ -83,31 +83,31 @@ function statusOf(answer: HttpAnswer): number | string {
   return answer.kind === 'answered' ? answer.status : answer.kind;
 }
 
-describe('the agent’s pages', () => {
-  it('are all in plain text where nothing is encrypted', async (t) => {
+describe('the agent’s endpoints', () => {
+  it('all use plain HTTP if TLS is disabled', async (t) => {
     const { ask } = await served(t, 'plain');
-    for (const page of PAGES) {
-      assert.equal(statusOf(await ask('http', page)), 200, page);
+    for (const endpoint of ENDPOINTS) {
+      assert.equal(statusOf(await ask('http', endpoint)), 200, endpoint);
     }
     assert.equal(statusOf(await ask('https', '/status', await material('root'))), 'refused');
   });
 
-  it('over TLS are for siblings and operator; in plain text only what probes and hooks ask for', async (t) => {
+  it('are served to agents and the operator over TLS, and only probes and hooks over plain HTTP', async (t) => {
     const { ask } = await served(t, 'tls');
-    const plain = await Promise.all(PAGES.map(async (page) => statusOf(await ask('http', page))));
+    const plain = await Promise.all(ENDPOINTS.map(async (endpoint) => statusOf(await ask('http', endpoint))));
     assert.deepEqual(plain, [200, 200, 200, 200, 404, 404, 404]);
     for (const name of ['root', 'quorate-operator']) {
       const identity = await material(name);
-      for (const page of PAGES) {
-        assert.equal(statusOf(await ask('https', page, identity)), 200, `${name} ${page}`);
+      for (const endpoint of ENDPOINTS) {
+        assert.equal(statusOf(await ask('https', endpoint, identity)), 200, `${name} ${endpoint}`);
       }
     }
   });
 
-  it('are metrics alone, and those in plain text, on a port for whoever collects them', async (t) => {
+  it('are limited to /metrics, over plain HTTP, on the metrics port', async (t) => {
     for (const channel of ['plain', 'tls'] as const) {
       const { askForMetrics } = await served(t, channel);
-      const asked = PAGES.map(async (page) => [page, await askForMetrics(page)]);
+      const asked = ENDPOINTS.map(async (endpoint) => [endpoint, await askForMetrics(endpoint)]);
       assert.deepEqual(
         (await Promise.all(asked)).filter(([, status]) => status === 200),
         [['/metrics', 200]],
@@ -115,21 +115,21 @@ describe('the agent’s pages', () => {
     }
   });
 
-  it('are for both on the way to TLS', async (t) => {
+  it('are served over both schemes while TLS is being enabled', async (t) => {
     const { ask } = await served(t, 'either');
     assert.equal(statusOf(await ask('http', '/status')), 200);
     assert.equal(statusOf(await ask('https', '/status', await material('root'))), 200);
   });
 
-  it('are not for who shows nothing, a certificate of a user, or one that nobody here has signed', async (t) => {
+  it('reject clients with no certificate, a user’s certificate, or a certificate from another CA', async (t) => {
     const { ask } = await served(t, 'tls');
-    const strangers = await issueCa('ca', Date.now(), DAY_MS);
+    const otherCa = await issueCa('ca', Date.now(), DAY_MS);
     assert.equal(statusOf(await ask('https', '/status', await material('shop'))), 403);
-    assert.equal(statusOf(await ask('https', '/status', await material('root', strangers))), 'unknown');
+    assert.equal(statusOf(await ask('https', '/status', await material('root', otherCa))), 'unknown');
     assert.equal(statusOf(await ask('https', '/status')), 'unknown');
   });
 
-  it('are shown with a new certificate, and for a new CA, as soon as there is one', async (t) => {
+  it('use a new certificate and a new CA as soon as they are available', async (t) => {
     const { ask, show } = await served(t, 'tls');
     const next = await issueCa('next', Date.now(), DAY_MS);
     const visitor = await material('root', next, next);

@@ -6,7 +6,7 @@ import { hostOf, peerUrlOf } from '../../../src/model/naming.ts';
 import { CLUSTER, NAMES } from '../../support/a-member-view.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
 
-describe('who is asked whether a member can be dialled', () => {
+describe('the reachability check', () => {
   const aReach = () => {
     const etcd = aFakeEtcd(3, { peerUrl: (ordinal) => peerUrlOf(NAMES, ordinal) });
     const book = new Map([0, 1, 2].map((ordinal) => [hostOf(NAMES, ordinal), `10.0.0.${ordinal}`]));
@@ -15,23 +15,23 @@ describe('who is asked whether a member can be dialled', () => {
     return { etcd, book, ask: (signal: AbortSignal) => canReach(deps, CLUSTER, 2, signal) };
   };
 
-  it('says so where the etcd of that member answers', async (t) => {
+  it('succeeds if the member’s etcd responds', async (t) => {
     assert.equal(await aReach().ask(t.signal), true);
   });
 
-  it('denies it where nobody answers', async (t) => {
+  it('fails if nothing responds', async (t) => {
     const { etcd, ask } = aReach();
     etcd.kill(2);
     assert.equal(await ask(t.signal), false);
   });
 
-  it('denies it where another cluster answers under that name (F35)', async (t) => {
+  it('fails if another cluster responds under that name (F35)', async (t) => {
     const { etcd, ask } = aReach();
     etcd.disguise(2, etcdIdOfHex('f00') ?? CLUSTER);
     assert.equal(await ask(t.signal), false);
   });
 
-  it('denies it where that name leads to another member (F34)', async (t) => {
+  it('fails if the name resolves to another member (F34)', async (t) => {
     const { book, ask } = aReach();
     book.set(hostOf(NAMES, 2), '10.0.0.1');
     assert.equal(await ask(t.signal), false);

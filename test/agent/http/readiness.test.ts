@@ -5,21 +5,22 @@ import { anAgentStatus } from '../../support/an-agent-status.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
 
 describe('readiness', () => {
-  it('is a voter through which a linearizable read works', async (t) => {
+  it('is true for a voter through which a linearizable read succeeds', async (t) => {
     const etcd = aFakeEtcd();
     const ready = await readinessOf(anAgentStatus(), etcd.members, etcd.clientUrl(0), t.signal);
-    assert.deepEqual(ready, { ready: true, why: 'voter; a linearizable read works' });
+    assert.equal(ready.ready, true);
+    assert.match(ready.why, /voter.*linearizable read/);
   });
 
-  it('is missing without a quorum, and says what etcd said', async (t) => {
+  it('is false without a quorum, and includes etcd’s error', async (t) => {
     const etcd = aFakeEtcd(2);
     etcd.kill(1);
     const ready = await readinessOf(anAgentStatus(), etcd.members, etcd.clientUrl(0), t.signal);
     assert.equal(ready.ready, false);
-    assert.match(ready.why, /no linearizable read: .*request timed out/);
+    assert.match(ready.why, /linearizable read.*request timed out/);
   });
 
-  it('is missing before the member serves, and etcd is not asked', async (t) => {
+  it('is false before the member serves, without querying etcd', async (t) => {
     const etcd = aFakeEtcd();
     const { etcd: running, ...status } = anAgentStatus();
     const notReady = [

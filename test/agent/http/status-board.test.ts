@@ -20,8 +20,8 @@ import {
   running,
 } from '../../support/a-member-view.ts';
 
-/** Nobody waits for it: every test here shows something or gives up. */
-const FOR_EVER_MS = 1_000_000;
+/** Never elapses: every test either publishes a status or aborts. */
+const LONG_WAIT_MS = 1_000_000;
 const SERVING: Decision = { kind: 'settled', stage: 'serving', reason: 'Serving', message: 'Serving.' };
 
 function aBoard(): { board: StatusBoard; clock: ReturnType<typeof aManualClock> } {
@@ -36,7 +36,7 @@ function servingView(fields: Partial<MemberView> = {}): MemberView {
 }
 
 describe('the status of an agent', () => {
-  it('claims nothing before anything was seen', () => {
+  it('is empty before the first observation', () => {
     const { board } = aBoard();
     const { status } = board;
     assert.deepEqual(parseAgentStatus(JSON.parse(JSON.stringify(status))), status);
@@ -47,7 +47,7 @@ describe('the status of an agent', () => {
     assert.deepEqual([status.etcd.state, status.etcd.version], ['absent', '3.6.16']);
   });
 
-  it('says what was seen and decided, and when', () => {
+  it('reports the observation, the decision and the time', () => {
     const { board } = aBoard();
     board.show(servingView(), SERVING, 0);
     const { status } = board;
@@ -72,7 +72,7 @@ describe('the status of an agent', () => {
     );
   });
 
-  it('says whether the log is old, or was noted as clean, and nothing as long as that is not known', () => {
+  it('reports whether the WAL is old or recorded as clean, and omits the field while that is unknown', () => {
     const { board } = aBoard();
     const logOf = (fields: Partial<MemberView>): AgentStatus['log'] => {
       board.show(servingView(fields), SERVING, 0);
@@ -82,32 +82,32 @@ describe('the status of an agent', () => {
     assert.equal(logOf({}), undefined);
     assert.equal(logOf({ log: { kind: 'read', entries: 9n, lastIndex: 9n, lastV2Index: 4n } }), 'old');
     assert.equal(logOf({ log: { kind: 'read', entries: 9n, lastIndex: 9n, lastV2Index: null } }), undefined);
-    const noted = { volume: dataVolume({ logCleanFor: 6 }) };
-    assert.equal(logOf(noted), 'clean');
+    const recorded = { volume: dataVolume({ logCleanFor: 6 }) };
+    assert.equal(logOf(recorded), 'clean');
     const etcdVersion = { major: 3, minor: 5, patch: 35 } as const;
-    assert.equal(logOf({ ...noted, self: aSelf({ etcdVersion }) }), undefined);
+    assert.equal(logOf({ ...recorded, self: aSelf({ etcdVersion }) }), undefined);
   });
 
-  it('says whose data the volume holds, and what the marker beside it notes', () => {
+  it('reports the identity of the data, and the fields of its marker', () => {
     const { board } = aBoard();
     const dataOn = (volume: Volume): AgentStatus['data'] => {
       board.show(aMemberView({ volume }), SERVING, 0);
       return board.status.data;
     };
-    const whose = { clusterId: CLUSTER, memberId: memberId(1) };
+    const identity = { clusterId: CLUSTER, memberId: memberId(1) };
     assert.deepEqual(dataOn(dataVolume({ generation: 3, maxLearners: 4 })), {
-      ...whose,
+      ...identity,
       generation: 3,
       maxLearners: 4,
     });
-    const wal = { kind: 'present', ...whose } as const;
+    const wal = { kind: 'present', ...identity } as const;
     for (const marker of [{ kind: 'none' }, { kind: 'invalid', why: 'no JSON' }] as const) {
       const unmarked = dataOn({ kind: 'readable', marker, wal, prunable: 0 });
-      assert.deepEqual(unmarked, { ...whose, generation: null, maxLearners: null });
+      assert.deepEqual(unmarked, { ...identity, generation: null, maxLearners: null });
     }
   });
 
-  it('tells data that cannot be read from none', () => {
+  it('distinguishes unreadable data from no data', () => {
     const { board } = aBoard();
     const seen = (volume: Volume): readonly unknown[] => {
       board.show(aMemberView({ volume }), SERVING, 0);
@@ -120,26 +120,30 @@ describe('the status of an agent', () => {
     assert.deepEqual(seen(emptyVolume()), [false, true, null]);
   });
 
-  it('keeps what it saw last of what is unknown now', () => {
+  it('keeps the last known values of fields that are now unknown', () => {
     const { board } = aBoard();
     board.show(servingView(), SERVING, 0);
-    const away = unknown('connection refused');
-    board.show(servingView({ intent: away, record: away, voters: { kind: 'unasked' } }), SERVING, 0);
+    const unavailable = unknown('connection refused');
+    board.show(
+      servingView({ intent: unavailable, record: unavailable, voters: { kind: 'unasked' } }),
+      SERVING,
+      0,
+    );
     const { status } = board;
     assert.deepEqual([status.formation, status.replicas, status.members.length], ['Formed', 3, 4]);
   });
 
-  it('names no leader of a list that nobody confirmed', () => {
+  it('names no leader for a list that no quorum confirmed', () => {
     const { board } = aBoard();
-    const word = { kind: 'local-list', clusterId: CLUSTER, members: [aMember(0)], why: 'slow' } as const;
-    board.show(servingView({ voters: word }), SERVING, 0);
+    const report = { kind: 'local-list', clusterId: CLUSTER, members: [aMember(0)], why: 'slow' } as const;
+    board.show(servingView({ voters: report }), SERVING, 0);
     assert.deepEqual(
       board.status.members.map(({ role }) => role),
       ['Voter'],
     );
   });
 
-  it('keeps since when a decision stands, until it is another one', () => {
+  it('keeps the start time of a decision until the decision changes', () => {
     const { board, clock } = aBoard();
     board.show(servingView(), SERVING, clock.nowMs());
     const since = board.status.decision.since;
@@ -150,7 +154,7 @@ describe('the status of an agent', () => {
     assert.ok(Date.parse(board.status.decision.since) < Date.parse(since));
   });
 
-  it('has another etag when anything but raft’s figures changed', () => {
+  it('gets a new ETag for any change other than raft indexes and sizes', () => {
     const { board, clock } = aBoard();
     const etagAfter = (view: MemberView, decision = SERVING): string => {
       clock.advance(1_000);
@@ -165,27 +169,27 @@ describe('the status of an agent', () => {
   });
 });
 
-describe('a long-poll', () => {
-  it('is answered at once when the asker’s status is old', async (t) => {
+describe('a long poll', () => {
+  it('returns immediately if the client’s ETag is outdated', async (t) => {
     const { board } = aBoard();
-    assert.equal(await board.after('old', FOR_EVER_MS, t.signal), board.status);
+    assert.equal(await board.after('old', LONG_WAIT_MS, t.signal), board.status);
   });
 
-  it('is answered as soon as anything changes, and everybody is', async (t) => {
+  it('returns for all clients as soon as anything changes', async (t) => {
     const { board } = aBoard();
     const { etag } = board.status;
-    const waiting = [1, 2, 3].map(() => board.after(etag, FOR_EVER_MS, t.signal));
+    const waiting = [1, 2, 3].map(() => board.after(etag, LONG_WAIT_MS, t.signal));
     board.show(servingView(), SERVING, 0);
     for (const status of await Promise.all(waiting)) {
       assert.equal(status.decision.kind, 'settled');
     }
   });
 
-  it('waits on while only raft’s figures change', async (t) => {
+  it('keeps waiting while only raft indexes change', async (t) => {
     const { board } = aBoard();
     board.show(servingView(), SERVING, 0);
     let isOver = false;
-    const waiting = board.after(board.status.etag, FOR_EVER_MS, t.signal).then((status) => {
+    const waiting = board.after(board.status.etag, LONG_WAIT_MS, t.signal).then((status) => {
       isOver = true;
       return status;
     });
@@ -196,26 +200,26 @@ describe('a long-poll', () => {
     assert.equal((await waiting).decision.message, 'Now.');
   });
 
-  it('is answered with the same status when its time is up, or nobody listens any more', async (t) => {
+  it('returns the unchanged status on timeout or abort', async (t) => {
     const { board } = aBoard();
     assert.equal(await board.after('0', 1, t.signal), board.status);
-    assert.equal(await board.after('0', FOR_EVER_MS, AbortSignal.abort()), board.status);
+    assert.equal(await board.after('0', LONG_WAIT_MS, AbortSignal.abort()), board.status);
   });
 
-  it('is held for a bounded number of askers; the next is answered at once', async (t) => {
+  it('returns immediately if the maximum number of clients is waiting', async (t) => {
     const { board } = aBoard();
     const stop = new AbortController();
     const signal = AbortSignal.any([stop.signal, t.signal]);
-    const held = Array.from({ length: 32 }, () => board.after('0', FOR_EVER_MS, signal));
-    assert.equal(await board.after('0', FOR_EVER_MS, t.signal), board.status);
+    const held = Array.from({ length: 32 }, () => board.after('0', LONG_WAIT_MS, signal));
+    assert.equal(await board.after('0', LONG_WAIT_MS, t.signal), board.status);
     stop.abort();
     await Promise.all(held);
     let isOver = false;
-    const again = board.after('0', FOR_EVER_MS, t.signal).then(() => {
+    const again = board.after('0', LONG_WAIT_MS, t.signal).then(() => {
       isOver = true;
     });
     await new Promise(setImmediate);
-    assert.equal(isOver, false, 'whoever has gone makes room');
+    assert.equal(isOver, false, 'a client that disconnects frees its slot');
     board.show(servingView(), SERVING, 0);
     await again;
   });

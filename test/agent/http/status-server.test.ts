@@ -39,7 +39,7 @@ async function serve(t: TestContext, deps: Partial<StatusServerDeps> = {}): Prom
 
 type Reply = { readonly status: number; readonly body: string; readonly type: string };
 
-/** Not fetch: it tidies a path before it asks for it. */
+/** Sends a request without `fetch`, which would normalize the path. */
 async function ask(served: Served, path: string, method = 'GET'): Promise<Reply> {
   const asked = request({ host: '127.0.0.1', port: served.port, path, method, agent: false });
   asked.end();
@@ -51,14 +51,14 @@ async function ask(served: Served, path: string, method = 'GET'): Promise<Reply>
   };
 }
 
-function shown(board: StatusBoard): void {
+function publishServing(board: StatusBoard): void {
   const view = aMemberView({ volume: dataVolume(), etcd: running() });
   board.show(view, { kind: 'settled', stage: 'serving', reason: 'Serving', message: 'Serving.' }, 0);
 }
 
 describe('the agent’s HTTP server', () => {
-  it('is live without asking etcd', async (t) => {
-    const served = await serve(t, { isReady: () => assert.fail('it asked etcd') });
+  it('is live without querying etcd', async (t) => {
+    const served = await serve(t, { isReady: () => assert.fail('etcd was queried') });
     assert.deepEqual(await ask(served, '/livez'), {
       status: 200,
       body: 'ok\n',
@@ -66,7 +66,7 @@ describe('the agent’s HTTP server', () => {
     });
   });
 
-  it('is ready or not, and says why', async (t) => {
+  it('reports readiness with a reason', async (t) => {
     const ready = await ask(await serve(t), '/readyz');
     assert.deepEqual([ready.status, ready.body], [200, 'voter; a linearizable read works\n']);
     const isReady = async () => ({ ready: false, why: 'CatchingUp: 7 behind' });
@@ -74,36 +74,36 @@ describe('the agent’s HTTP server', () => {
     assert.deepEqual([notReady.status, notReady.body], [503, 'CatchingUp: 7 behind\n']);
   });
 
-  it('tells its status as JSON that other agents can read', async (t) => {
+  it('serves its status as JSON that other agents can parse', async (t) => {
     const served = await serve(t);
-    shown(served.board);
+    publishServing(served.board);
     const { status, body, type } = await ask(served, '/status');
     assert.deepEqual([status, type], [200, 'application/json']);
     assert.deepEqual(parseAgentStatus(JSON.parse(body)), served.board.status);
   });
 
-  it('holds a long-poll until the status changes', async (t) => {
+  it('holds a long poll until the status changes', async (t) => {
     const served = await serve(t);
     const waiting = ask(served, '/status?since=0&wait=60s');
     await ask(served, '/livez');
-    shown(served.board);
+    publishServing(served.board);
     assert.equal(JSON.parse((await waiting).body).decision.kind, 'settled');
   });
 
-  it('answers a long-poll for an old status, or without a time to wait, at once', async (t) => {
+  it('responds immediately to a long poll with an outdated ETag or no wait time', async (t) => {
     const served = await serve(t);
     for (const query of ['since=other&wait=60s', 'since=0', 'since=0&wait=0', 'wait=60s']) {
       assert.equal((await ask(served, `/status?${query}`)).status, 200, query);
     }
   });
 
-  it('forgets a long-poll whose asker hung up', async (t) => {
+  it('aborts a pending request when its client disconnects', async (t) => {
     const { promise: gone, resolve } = Promise.withResolvers<void>();
     const served = await serve(t, {
       isReady: async (signal) => {
         signal.addEventListener('abort', () => resolve(), { once: true });
         await gone;
-        return { ready: false, why: 'nobody listens' };
+        return { ready: false, why: 'the client disconnected' };
       },
     });
     const asked = request({ host: '127.0.0.1', port: served.port, path: '/readyz', agent: false });
@@ -114,7 +114,7 @@ describe('the agent’s HTTP server', () => {
     await gone;
   });
 
-  it('asks for the reach of one ordinal', async (t) => {
+  it('checks the reachability of one ordinal', async (t) => {
     const asked: number[] = [];
     const served = await serve(t, {
       canReach: async (ordinal) => {
@@ -127,7 +127,7 @@ describe('the agent’s HTTP server', () => {
     assert.deepEqual(asked, [2, 0]);
   });
 
-  it('runs the preStop hook by GET and by POST', async (t) => {
+  it('runs the preStop hook on GET and on POST', async (t) => {
     const served = await serve(t);
     for (const method of ['GET', 'POST']) {
       const reply = await ask(served, '/leave', method);
@@ -139,20 +139,20 @@ describe('the agent’s HTTP server', () => {
     }
   });
 
-  it('shows its metrics', async (t) => {
+  it('serves its metrics', async (t) => {
     const { status, body, type } = await ask(await serve(t), '/metrics');
     assert.equal(status, 200);
     assert.match(type, /^text\/plain; version=0\.0\.4/);
     assert.match(body, /# TYPE quorate_agent_stage gauge/);
   });
 
-  it('refuses bad input with the value and what it must be', async (t) => {
+  it('rejects invalid input, and names the value and the requirement', async (t) => {
     const served = await serve(t);
-    const refusals: Readonly<Record<string, readonly [status: number, body: RegExp]>> = {
-      '/': [404, /no such page: \//],
-      '/status/': [404, /no such page/],
-      '//': [400, /names no page/],
-      '/status?since=0&wait=soon': [400, /wait is "soon"; write seconds such as 30s/],
+    const rejections: Readonly<Record<string, readonly [status: number, body: RegExp]>> = {
+      '/': [404, /endpoint: \/\n/],
+      '/status/': [404, /endpoint: \/status\//],
+      '//': [400, /URL is invalid/],
+      '/status?since=0&wait=soon': [400, /wait is "soon".*seconds.*30s/],
       '/status?wait=-1s': [400, /wait is "-1s"/],
       '/status?wait=99999s': [400, /wait is "99999s"/],
       '/reach': [400, /ordinal is ""; it must be 0 to 8/],
@@ -161,14 +161,14 @@ describe('the agent’s HTTP server', () => {
       '/reach?ordinal=1e0': [400, /ordinal is "1e0"/],
       '/reach?ordinal=-1': [400, /ordinal is "-1"/],
     };
-    for (const [path, [status, body]] of Object.entries(refusals)) {
+    for (const [path, [status, body]] of Object.entries(rejections)) {
       const reply = await ask(served, path);
       assert.equal(reply.status, status, path);
       assert.match(reply.body, body);
     }
   });
 
-  it('takes no other method', async (t) => {
+  it('rejects other methods', async (t) => {
     const served = await serve(t);
     for (const [method, path] of [
       ['POST', '/status'],
@@ -179,7 +179,7 @@ describe('the agent’s HTTP server', () => {
     }
   });
 
-  it('hangs up on a request whose answer fails, and serves the next', async (t) => {
+  it('closes the connection if a handler fails, and serves the next request', async (t) => {
     const { logger, lines } = captureLog();
     const served = await serve(t, { logger, isReady: () => Promise.reject(new Error('out of order')) });
     await assert.rejects(ask(served, '/readyz'), { code: 'ECONNRESET' });
@@ -187,14 +187,14 @@ describe('the agent’s HTTP server', () => {
     assert.equal((await ask(served, '/livez')).status, 200);
   });
 
-  it('reads no headers larger than any it needs', async (t) => {
+  it('rejects oversized headers', async (t) => {
     const served = await serve(t);
     assert.equal((await ask(served, `/status?since=${'x'.repeat(9_000)}`)).status, 431);
   });
 
-  it('hangs up on a client that never finishes its request, and serves others meanwhile', async (t) => {
+  it('disconnects a client that never finishes its request, and keeps serving others', async (t) => {
     const served = await serve(t);
-    // Its own time is 10 s; what is tried here is that somebody looks for slow clients at all.
+    // The real timeout is 10 s. This test only verifies that the server checks for slow clients.
     served.server.headersTimeout = 1;
     served.server.requestTimeout = 1;
     const slow = connect(served.port, '127.0.0.1');
@@ -204,7 +204,7 @@ describe('the agent’s HTTP server', () => {
     assert.match(await text(slow), /^HTTP\/1\.1 408 /);
   });
 
-  it('bounds how many may talk to it at once', async (t) => {
+  it('limits the number of concurrent connections', async (t) => {
     const { server } = await serve(t);
     assert.equal(server.maxConnections, 128);
     assert.ok(server.requestTimeout <= 10_000 && server.headersTimeout <= 10_000);

@@ -15,8 +15,8 @@ import { noCertificates } from '../../support/no-certificates.ts';
 
 const DAY_MS = 86_400_000;
 
-it('an agent trusts the API server when Kubernetes has another CA, as its file says then', async (t) => {
-  const shownBy = async (ca: KeyPair) =>
+it('an agent trusts the API server after a CA rotation, once its CA file is updated', async (t) => {
+  const issueServerCertificate = async (ca: KeyPair) =>
     issueLeaf(
       ca,
       { commonName: 'api', dnsNames: [], ipAddresses: ['127.0.0.1'], usages: ['server'], lifeMs: DAY_MS },
@@ -30,11 +30,11 @@ it('an agent trusts the API server when Kubernetes has another CA, as its file s
     response.writeHead(200, { connection: 'close' });
     response.end(JSON.stringify({ metadata: { uid: 'pod-7' } }));
   });
-  const show = async (ca: KeyPair): Promise<void> => {
-    const { certificate: cert, key } = await shownBy(ca);
+  const presentCertificateFrom = async (ca: KeyPair): Promise<void> => {
+    const { certificate: cert, key } = await issueServerCertificate(ca);
     api.setSecureContext({ cert, key });
   };
-  await show(first);
+  await presentCertificateFrom(first);
   await listenAt(api, { host: '127.0.0.1', port: 0 });
   t.after(() => api.close());
   const bound = api.address();
@@ -46,8 +46,8 @@ it('an agent trusts the API server when Kubernetes has another CA, as its file s
   t.after(() => ports.close());
   const isKnown = async (): Promise<boolean> => (await ports.api.readPod('demo-2', t.signal)).known;
   assert.ok(await isKnown());
-  await show(second);
-  assert.ok(!(await isKnown()), 'whoever cannot prove to be the API server is not believed');
+  await presentCertificateFrom(second);
+  assert.ok(!(await isKnown()), 'a server with a certificate from an untrusted CA is rejected');
   writeFileSync(apiCaFile, second.certificate);
   assert.ok(await isKnown());
 });

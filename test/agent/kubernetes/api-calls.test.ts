@@ -4,13 +4,13 @@ import { apiCalls } from '../../../src/agent/kubernetes/api-calls.ts';
 import type { HttpAnswer, HttpClient } from '../../../src/runtime/http-client.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 
-/** An API server that gives these answers in turn, and counts what it is asked. */
+/** Creates a fake API server that returns these responses in order, and counts the requests. */
 function answering(answers: readonly HttpAnswer[]): {
   readonly http: HttpClient;
   readonly asked: () => number;
 } {
   let asked = 0;
-  const send: HttpClient['send'] = async () => answers[asked++] ?? assert.fail('it asked too often');
+  const send: HttpClient['send'] = async () => answers[asked++] ?? assert.fail('too many requests were sent');
   return { http: { send, close: async () => undefined }, asked: () => asked };
 }
 
@@ -18,12 +18,12 @@ function answered(status: number, retryAfter = ''): HttpAnswer {
   return { kind: 'answered', status, header: (name) => (name === 'retry-after' ? retryAfter : ''), body: '' };
 }
 
-for (const [said, waitMs] of [
+for (const [header, waitMs] of [
   ['1', 1_000],
   ['3600', 5_000],
 ] as const) {
-  it(`a server with too many requests that says ${said} s is asked again after ${waitMs} ms`, async (t) => {
-    const { http, asked } = answering([answered(429, said), answered(200)]);
+  it(`after a 429 with Retry-After ${header}, the next request is sent after ${waitMs} ms`, async (t) => {
+    const { http, asked } = answering([answered(429, header), answered(200)]);
     const clock = aManualClock(0);
     const call = apiCalls({ http, clock, readAccess: async () => ({}) });
     await call('GET', 'http://api', t.signal);
@@ -37,7 +37,7 @@ for (const [said, waitMs] of [
   });
 }
 
-it('a server that refuses for another reason is asked again at once', async (t) => {
+it('after any other rejection, the next request is sent immediately', async (t) => {
   const { http, asked } = answering([answered(403, '60'), answered(429), answered(200)]);
   const call = apiCalls({ http, clock: aManualClock(0), readAccess: async () => ({}) });
   for (let count = 1; count <= 3; count++) {

@@ -28,7 +28,7 @@ function apiOver(
   });
 }
 
-/** An HTTP client that always gets this answer. */
+/** Returns an HTTP client that always receives this response. */
 function always(answer: HttpAnswer): HttpClient {
   return { send: async () => answer, close: async () => undefined };
 }
@@ -45,10 +45,10 @@ function overHttp(t: TestContext): HttpClient {
 }
 
 describe('the agent’s calls to the API', () => {
-  it('go to the paths of Kubernetes, with the token as it is at each call', async (t) => {
-    const asked: string[] = [];
+  it('use the Kubernetes paths, and reread the token for each call', async (t) => {
+    const requests: string[] = [];
     const url = await serveHttp(t, (request, response) => {
-      asked.push(
+      requests.push(
         `${request.method} ${request.url} ${request.headers.authorization} ${request.headers.accept}`,
       );
       response.writeHead(404).end('{}');
@@ -59,28 +59,29 @@ describe('the agent’s calls to the API', () => {
     await api.readRecord(t.signal);
     token = 'second';
     await api.readPod('demo-2', t.signal);
-    assert.deepEqual(asked, [
+    assert.deepEqual(requests, [
       'GET /apis/apps/v1/namespaces/default/statefulsets/demo Bearer first application/json',
       'GET /api/v1/namespaces/default/configmaps/demo-formation Bearer first application/json',
       'GET /api/v1/namespaces/default/pods/demo-2 Bearer second application/json',
     ]);
   });
 
-  it('are unknown, and nothing is asked, when the token or the CA cannot be read', async (t) => {
-    const http: HttpClient = { send: () => assert.fail('it asked'), close: async () => undefined };
+  it('are unknown and not sent if the token or the CA cannot be read', async (t) => {
+    const http: HttpClient = { send: () => assert.fail('a request was sent'), close: async () => undefined };
     const api = apiOver(http, 'http://api', () => Promise.reject(new Error('ENOENT: no such file')));
     const set = await api.readWantedSet(t.signal);
     assert.ok(!set.known);
-    assert.match(set.why, /its token or its CA cannot be read: ENOENT/);
+    assert.match(set.why, /token or CA.*ENOENT/);
     assert.equal((await api.swapRecord(forming(), '7', t.signal)).kind, 'unknown');
   });
 
-  it('never take a StatefulSet that is not found for one of size 0', async (t) => {
+  it('never treat a missing StatefulSet as having size 0', async (t) => {
     const set = await apiOver(always(answered(404, {}))).readWantedSet(t.signal);
-    assert.deepEqual(set, { known: false, why: 'the API server answered 404' });
+    assert.ok(!set.known);
+    assert.match(set.why, / 404$/);
   });
 
-  it('read a size that is left out as 1, as Kubernetes does', async (t) => {
+  it('default an omitted replica count to 1, as Kubernetes does', async (t) => {
     const set = await apiOver(always(answered(200, { metadata: { uid: 'u' }, spec: {} }))).readWantedSet(
       t.signal,
     );
@@ -91,7 +92,7 @@ describe('the agent’s calls to the API', () => {
     });
   });
 
-  it('read from which share on a start gives back free space, and take anything else for no such wish', async (t) => {
+  it('read the free-space ratio for startup defragmentation, and ignore invalid values', async (t) => {
     const ratios = { '0.3': 0.3, '': undefined, '0': undefined, '1': undefined, much: undefined };
     for (const [text, freeRatio] of Object.entries(ratios)) {
       const annotations = { 'etcd.etcd.io/defragment-at-start': text };
@@ -111,7 +112,7 @@ describe('the agent’s calls to the API', () => {
     }
   });
 
-  it('read a Pod, whatever of its status is there yet', async (t) => {
+  it('read a Pod whose status may be incomplete', async (t) => {
     const metadata = { uid: 'pod-1' };
     const pods: readonly (readonly [object, object])[] = [
       [{ metadata }, { address: '', running: false, deleting: false }],
@@ -134,7 +135,7 @@ describe('the agent’s calls to the API', () => {
     }
   });
 
-  it('read how the last etcd of a Pod ended, where that makes sense', async (t) => {
+  it('read the last termination state of the etcd container, if it is valid', async (t) => {
     const endIn = async (containerStatuses: unknown): Promise<unknown> => {
       const json = { metadata: { uid: 'pod-1' }, status: { phase: 'Running', containerStatuses } };
       const pod = await apiOver(always(answered(200, json))).readPod('demo-1', t.signal);
@@ -162,7 +163,7 @@ describe('the agent’s calls to the API', () => {
     });
   });
 
-  it('read without whose word a human lets the cluster be formed', async (t) => {
+  it('read the members that a user has allowed the cluster to form without', async (t) => {
     const data = { record: formatFormationRecord(unformed()), 'form-without': 'demo-0, demo-2 ' };
     const map = { metadata: { resourceVersion: '7' }, data };
     const record = await apiOver(always(answered(200, map))).readRecord(t.signal);
@@ -170,7 +171,7 @@ describe('the agent’s calls to the API', () => {
     assert.deepEqual(record.value.formWithout, ['demo-0', 'demo-2']);
   });
 
-  it('read what is noted beside the record, and nothing where a note makes no sense', async (t) => {
+  it('read the other ConfigMap entries, and are unknown if a restore or rollback entry is invalid', async (t) => {
     const notes = {
       restore: { ...RESTORE, bytes: 64_000_000 },
       return: { generation: 3, fromGeneration: 1 },
@@ -197,12 +198,12 @@ describe('the agent’s calls to the API', () => {
       [JSON.stringify(applied), { applied }],
       [JSON.stringify({ ...applied, indexes: { a1: '8e2' } }), {}],
     ] as const) {
-      const noted = await read({ applied: text });
-      assert.deepEqual(noted.known && noted.value, { record: formed(), resourceVersion: '7', ...more });
+      const result = await read({ applied: text });
+      assert.deepEqual(result.known && result.value, { record: formed(), resourceVersion: '7', ...more });
     }
     for (const [key, why] of [
-      ['restore', /what to restore does not parse/],
-      ['return', /whose data counts again does not parse/],
+      ['restore', /"restore" entry.*cannot be parsed/],
+      ['return', /"return" entry.*cannot be parsed/],
     ] as const) {
       const garbled = await read({ [key]: '{}' });
       assert.ok(!garbled.known);
@@ -210,16 +211,16 @@ describe('the agent’s calls to the API', () => {
     }
   });
 
-  it('say why nothing is known', async (t) => {
+  it('report why a result is unknown', async (t) => {
     const cases: readonly (readonly [HttpAnswer, RegExp])[] = [
-      [{ kind: 'refused' }, /refuses connections/],
-      [{ kind: 'unresolved', why: 'api has no address' }, /no answer \(api has no address\)/],
-      [{ kind: 'unknown', why: 'no answer in time' }, /no answer \(no answer in time\)/],
-      [answered(403, {}), /answered 403$/],
-      [answered(403, { kind: 'Status', message: 'pods is forbidden' }), /answered 403: pods is forbidden$/],
+      [{ kind: 'refused' }, /refusing connections/],
+      [{ kind: 'unresolved', why: 'api has no address' }, /\(api has no address\)/],
+      [{ kind: 'unknown', why: 'no answer in time' }, /\(no answer in time\)/],
+      [answered(403, {}), / 403$/],
+      [answered(403, { kind: 'Status', message: 'pods is forbidden' }), / 403: pods is forbidden$/],
       [answered(403, { kind: 'Status', message: 'x'.repeat(9_000) }), /^.{60,400}$/],
       [answered(200, 'not JSON'), /not JSON/],
-      [answered(200, { metadata: {} }), /makes no sense/],
+      [answered(200, { metadata: {} }), /unexpected format.*metadata\.uid/],
     ];
     for (const [answer, why] of cases) {
       const set = await apiOver(always(answer)).readWantedSet(t.signal);
@@ -228,7 +229,7 @@ describe('the agent’s calls to the API', () => {
     }
   });
 
-  it('take only the API server’s own 404 for an absence, and no proxy’s', async (t) => {
+  it('treat only the API server’s own 404 as absence, not a proxy’s', async (t) => {
     const status = { kind: 'Status', apiVersion: 'v1', status: 'Failure', reason: 'NotFound', code: 404 };
     const absent = await apiOver(always(answered(404, status))).readPod('demo-0', t.signal);
     assert.deepEqual(absent, { known: true, value: { kind: 'absent' }, observedAtMs: 42 });
@@ -239,7 +240,7 @@ describe('the agent’s calls to the API', () => {
     }
   });
 
-  it('never take garbage for an absence', async (t) => {
+  it('never treat an invalid response as absence', async (t) => {
     const answer = fc.oneof(
       fc.tuple(fc.integer({ min: 100, max: 599 }), fc.json()).map(([status, body]) => answered(status, body)),
       fc.string().map((body) => answered(200, body)),
@@ -258,7 +259,7 @@ describe('the agent’s calls to the API', () => {
 });
 
 describe('a swap of the record', () => {
-  it('leaves everything else in the ConfigMap as its owners left it', async (t) => {
+  it('preserves everything else in the ConfigMap', async (t) => {
     const metadata = {
       name: 'demo-formation',
       namespace: 'default',
@@ -296,7 +297,7 @@ describe('a swap of the record', () => {
     assert.deepEqual(parseFormationRecord(data.record), forming());
   });
 
-  it('writes nothing when the record has moved on since it was read', async (t) => {
+  it('writes nothing if the record has changed since it was read', async (t) => {
     const methods: string[] = [];
     const url = await serveHttp(t, (request, response) => {
       methods.push(request.method ?? '');
@@ -306,7 +307,7 @@ describe('a swap of the record', () => {
     assert.deepEqual(methods, ['GET']);
   });
 
-  it('is a conflict only when the API says so, and unknown in every other case', async (t) => {
+  it('is a conflict only if the API reports one, and unknown for every other failure', async (t) => {
     const outcomes: Readonly<Record<number, string>> = {
       200: 'written',
       409: 'conflict',

@@ -16,39 +16,39 @@ const LEFT: LeaveVerdict = {
 const STAYED: LeaveVerdict = { kind: 'stay', reason: 'Hibernation', message: '' };
 const ALIVE: LocalEtcd = { kind: 'unresponsive' };
 const ENDED: LocalEtcd = { kind: 'absent' };
-/** Small, so that the test is quick: nothing here is timed. */
+/** A small lag keeps the tests fast. No test depends on its value. */
 const LAG_MS = 1;
 
-function anEnding(t: TestContext, looks: readonly LocalEtcd[], runtimeLagMs = LAG_MS) {
+function createWaiter(t: TestContext, states: readonly LocalEtcd[], runtimeLagMs = LAG_MS) {
   const clock = aManualClock();
-  let looked = 0;
-  const look = async (): Promise<LocalEtcd> => {
+  let observations = 0;
+  const observe = async (): Promise<LocalEtcd> => {
     clock.advance(1_000);
-    const seen = looks[Math.min(looked, looks.length - 1)];
-    looked += 1;
+    const seen = states[Math.min(observations, states.length - 1)];
+    observations += 1;
     assert.ok(seen !== undefined);
     return seen;
   };
   return {
-    looked: () => looked,
+    looked: () => observations,
     wait: (verdict: LeaveVerdict, signal = t.signal) =>
-      waitForEnd({ clock, etcd: { look }, config: { runtimeLagMs } }, verdict, signal),
+      waitForEnd({ clock, etcd: { observe }, config: { runtimeLagMs } }, verdict, signal),
   };
 }
 
-describe('the end of a removed member', () => {
-  it('is waited for: a container that is stopped while it ends costs the whole grace period', async (t) => {
-    const { wait, looked } = anEnding(t, [
+describe('waiting for a removed member’s etcd to exit', () => {
+  it('waits, because stopping a container while it exits costs the entire grace period', async (t) => {
+    const { wait, looked: observations } = createWaiter(t, [
       ALIVE,
       { kind: 'starting', sinceMs: 0, alive: true, hasLeader: false },
       ENDED,
     ]);
     assert.equal(await wait(LEFT), LEFT);
-    assert.equal(looked(), 3);
+    assert.equal(observations(), 3);
   });
 
-  it('is waited for when somebody else removed the member', async (t) => {
-    const { wait, looked } = anEnding(t, [ALIVE, ENDED]);
+  it('waits if another agent removed the member', async (t) => {
+    const { wait, looked: observations } = createWaiter(t, [ALIVE, ENDED]);
     await wait({
       kind: 'already-gone',
       reason: 'AlreadyGone',
@@ -56,30 +56,30 @@ describe('the end of a removed member', () => {
       memberId: memberId(1),
       leaderUrl: '',
     });
-    assert.equal(looked(), 2);
+    assert.equal(observations(), 2);
   });
 
-  it('is not waited for by a member that stays', async (t) => {
-    const { wait, looked } = anEnding(t, [ALIVE]);
+  it('does not wait if the member stays', async (t) => {
+    const { wait, looked: observations } = createWaiter(t, [ALIVE]);
     assert.equal(await wait(STAYED), STAYED);
-    assert.equal(looked(), 0);
+    assert.equal(observations(), 0);
   });
 
-  it('is not waited for where no container runtime has to notice it', async (t) => {
-    const { wait, looked } = anEnding(t, [ALIVE], 0);
+  it('does not wait if there is no container runtime', async (t) => {
+    const { wait, looked: observations } = createWaiter(t, [ALIVE], 0);
     await wait(LEFT);
-    assert.equal(looked(), 0);
+    assert.equal(observations(), 0);
   });
 
-  it('is not waited for longer than three seconds: an etcd that hangs gets its signal', async (t) => {
-    const { wait, looked } = anEnding(t, [ALIVE]);
+  it('waits at most three seconds, so that a hung etcd gets its signal', async (t) => {
+    const { wait, looked: observations } = createWaiter(t, [ALIVE]);
     await wait(LEFT);
-    assert.equal(looked(), 3);
+    assert.equal(observations(), 3);
   });
 
-  it('is not waited for once the agent is told to stop', async (t) => {
-    const { wait, looked } = anEnding(t, [ALIVE]);
+  it('stops waiting when the agent shuts down', async (t) => {
+    const { wait, looked: observations } = createWaiter(t, [ALIVE]);
     await wait(LEFT, AbortSignal.abort());
-    assert.equal(looked(), 1);
+    assert.equal(observations(), 1);
   });
 });

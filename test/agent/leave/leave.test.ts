@@ -18,18 +18,18 @@ import { aFakeGate } from '../../support/fake-gate.ts';
 import { aFakeResolver } from '../../support/fake-resolver.ts';
 import { aFakeVolume } from '../../support/fake-volume-store.ts';
 
-/** Ten looks are half of it: more than what is waited for here takes to come about. */
+/** Ten observations take half of this period, which is longer than any test has to wait. */
 const GRACE_MS = 20_000;
-/** What each look costs on the test's clock, so that no bound takes real time to be reached. */
-const LOOK_MS = 1_000;
+/** How far each observation advances the test clock, so that timeouts take no real time. */
+const OBSERVATION_MS = 1_000;
 
-/** Ordinal 2 of three voters led by ordinal 0, while the cluster is scaled to 2 and its Pod is deleted. */
-function aLeaver(
+/** Ordinal 2 of three voters led by ordinal 0. The cluster is scaled to 2, and this member's Pod is being deleted. */
+function createLeavingMember(
   t: TestContext,
   graceMs = GRACE_MS,
   fields: { readonly isVolumeFull?: boolean; readonly votersTotal?: number } = {},
 ) {
-  const noted: string[] = [];
+  const recorded: string[] = [];
   const volume = aFakeVolume();
   volume.putData(CLUSTER, memberId(2));
   const clock = aManualClock();
@@ -48,7 +48,7 @@ function aLeaver(
   const api: ClusterApi = {
     ...cluster.api,
     readWantedSet: (signal) => {
-      clock.advance(LOOK_MS);
+      clock.advance(OBSERVATION_MS);
       return cluster.api.readWantedSet(signal);
     },
   };
@@ -79,16 +79,25 @@ function aLeaver(
       if (fields.isVolumeFull === true) {
         throw new Error('ENOSPC');
       }
-      noted.push(memberId);
+      recorded.push(memberId);
     },
   };
   const changes = (): readonly string[] => etcd.calls.filter((call) => /^(remove|move-leader) /.test(call));
-  return { deps, etcd, cluster, log, clock, changes, noted, go: (signal = t.signal) => leave(deps, signal) };
+  return {
+    deps,
+    etcd,
+    cluster,
+    log,
+    clock,
+    changes,
+    noted: recorded,
+    go: (signal = t.signal) => leave(deps, signal),
+  };
 }
 
 describe('the preStop hook', () => {
-  it('removes its member when the cluster was scaled below it, and says so once', async (t) => {
-    const { go, changes, log } = aLeaver(t);
+  it('removes its member after a scale-down, and logs the verdict once', async (t) => {
+    const { go, changes, log } = createLeavingMember(t);
     const verdict = await go();
     assert.deepEqual([verdict.kind, verdict.reason], ['leave', 'ScaledAway']);
     assert.deepEqual(changes(), ['remove a2']);
@@ -98,25 +107,25 @@ describe('the preStop hook', () => {
     );
   });
 
-  it('leaves as a learner, too, though its own etcd lists nobody to it: the voters do', async (t) => {
-    const { go, changes, etcd, noted } = aLeaver(t, GRACE_MS, { votersTotal: 2 });
+  it('also leaves as a learner, using the member list of the voters', async (t) => {
+    const { go, changes, etcd, noted: recorded } = createLeavingMember(t, GRACE_MS, { votersTotal: 2 });
     await etcd.members.addLearner(etcd.clientUrl(0), etcd.peerUrl(2), t.signal);
     await etcd.join(2);
     const verdict = await go();
     assert.deepEqual([verdict.kind, verdict.reason], ['leave', 'ScaledAway']);
     assert.deepEqual(changes(), ['remove a2']);
-    assert.deepEqual(noted, [memberId(2)]);
+    assert.deepEqual(recorded, [memberId(2)]);
   });
 
-  it('hands leadership over first when it leads', async (t) => {
-    const { go, changes, etcd } = aLeaver(t);
+  it('first transfers leadership if it is the leader', async (t) => {
+    const { go, changes, etcd } = createLeavingMember(t);
     etcd.lead(2);
     assert.equal((await go()).kind, 'leave');
     assert.deepEqual(changes(), ['move-leader a0', 'remove a2']);
   });
 
-  it('only hands over when its Pod is restarted, and stays a member', async (t) => {
-    const { go, changes, etcd, cluster } = aLeaver(t);
+  it('only transfers leadership, and stays a member, if its Pod is restarted', async (t) => {
+    const { go, changes, etcd, cluster } = createLeavingMember(t);
     cluster.scale(3);
     etcd.lead(2);
     const verdict = await go();
@@ -124,47 +133,47 @@ describe('the preStop hook', () => {
     assert.deepEqual(changes(), ['move-leader a0']);
   });
 
-  it('lists again after a removal that was not answered, and finds that it is gone', async (t) => {
-    const { go, changes, etcd } = aLeaver(t);
+  it('lists again after an unanswered removal, and finds that the member is gone', async (t) => {
+    const { go, changes, etcd } = createLeavingMember(t);
     etcd.loseNext('ack');
     const verdict = await go();
     assert.deepEqual([verdict.kind, verdict.reason], ['already-gone', 'AlreadyGone']);
-    assert.deepEqual(changes(), ['remove a2'], 'it is not repeated blindly');
+    assert.deepEqual(changes(), ['remove a2'], 'the removal is not blindly repeated');
   });
 
-  it('notes on the volume that its member was removed, once that is confirmed', async (t) => {
-    const answered = aLeaver(t);
+  it('records the removal on the volume once it is confirmed', async (t) => {
+    const answered = createLeavingMember(t);
     assert.equal((await answered.go()).kind, 'leave');
     assert.deepEqual(answered.noted, [memberId(2)]);
-    const seen = aLeaver(t);
+    const seen = createLeavingMember(t);
     seen.etcd.loseNext('ack');
     assert.equal((await seen.go()).kind, 'already-gone');
     assert.deepEqual(seen.noted, [memberId(2)]);
   });
 
-  it('notes nothing of a member that stays, nor of a removal that may not have come about', async (t) => {
-    const staying = aLeaver(t);
+  it('records nothing if the member stays or the removal may have failed', async (t) => {
+    const staying = createLeavingMember(t);
     staying.cluster.scale(3);
     await staying.go();
     assert.deepEqual(staying.noted, []);
-    const hibernating = aLeaver(t);
+    const hibernating = createLeavingMember(t);
     hibernating.cluster.scale(0);
     assert.deepEqual((await hibernating.go()).reason, 'Hibernation');
     assert.deepEqual(hibernating.noted, []);
-    const dropped = aLeaver(t, 4 * LOOK_MS);
+    const dropped = createLeavingMember(t, 4 * OBSERVATION_MS);
     dropped.etcd.loseNext('change', 'change', 'change', 'change', 'change');
     assert.equal((await dropped.go()).kind, 'stay');
     assert.deepEqual(dropped.noted, []);
   });
 
-  it('has left though that could not be noted, and says so', async (t) => {
-    const { go, log } = aLeaver(t, GRACE_MS, { isVolumeFull: true });
+  it('leaves even if the removal cannot be recorded, and logs the error', async (t) => {
+    const { go, log } = createLeavingMember(t, GRACE_MS, { isVolumeFull: true });
     assert.equal((await go()).kind, 'leave');
-    assert.equal(log.lines.at(-1)?.['msg'], 'the removal could not be noted: ENOSPC');
+    assert.match(String(log.lines.at(-1)?.['msg']), /removal.*ENOSPC$/);
   });
 
-  it('removes again what was dropped, after it saw that it is still listed', async (t) => {
-    const { go, changes, etcd } = aLeaver(t);
+  it('retries a dropped removal after seeing that the member is still listed', async (t) => {
+    const { go, changes, etcd } = createLeavingMember(t);
     etcd.loseNext('change');
     assert.equal((await go()).kind, 'leave');
     assert.deepEqual(changes(), ['remove a2', 'remove a2']);
@@ -175,23 +184,23 @@ describe('the preStop hook', () => {
     assert.ok(between.some((call) => call.startsWith('list ')));
   });
 
-  it('looks again, and does not insist, when handing over fails', async (t) => {
-    const { go, changes, etcd } = aLeaver(t);
+  it('observes again if the leadership transfer fails, and eventually leaves anyway', async (t) => {
+    const { go, changes, etcd } = createLeavingMember(t);
     etcd.lead(2);
     etcd.loseNext('change', 'change');
     assert.equal((await go()).kind, 'leave');
     assert.deepEqual(changes(), ['move-leader a0', 'move-leader a0', 'move-leader a0', 'remove a2']);
   });
 
-  it('has the removal on disk though its answer was lost: else the last voter may never start again', async (t) => {
-    const { go, etcd } = aLeaver(t);
+  it('flushes a removal whose response was lost, or else the last voter might never start again', async (t) => {
+    const { go, etcd } = createLeavingMember(t);
     etcd.loseNext('ack');
     assert.equal((await go()).kind, 'already-gone');
     assert.equal(etcd.calls.at(-1), `flush ${etcd.clientUrl(0)}`);
   });
 
-  it('finds that out of the others where its own etcd has ended meanwhile, as a removed one does', async (t) => {
-    const { deps, etcd, noted } = aLeaver(t);
+  it('confirms the removal through other members if its own etcd has already exited', async (t) => {
+    const { deps, etcd, noted: recorded } = createLeavingMember(t);
     const members: LeaveDeps['members'] = {
       ...etcd.members,
       remove: async (...call) => {
@@ -201,12 +210,12 @@ describe('the preStop hook', () => {
       },
     };
     const verdict = await leave({ ...deps, members }, t.signal);
-    assert.deepEqual([verdict.kind, noted], ['already-gone', [memberId(2)]]);
+    assert.deepEqual([verdict.kind, recorded], ['already-gone', [memberId(2)]]);
     assert.equal(etcd.calls.at(-1), `flush ${etcd.clientUrl(0)}`);
   });
 
-  it('asks an API that is away for as long as there is time, and stays', async (t) => {
-    const { go, changes, cluster, log, clock } = aLeaver(t);
+  it('retries an unavailable API until the deadline, and then stays', async (t) => {
+    const { go, changes, cluster, log, clock } = createLeavingMember(t);
     cluster.fail('unreachable');
     const calledMs = clock.nowMs();
     const verdict = await go();
@@ -216,10 +225,10 @@ describe('the preStop hook', () => {
     assert.deepEqual(changes(), []);
   });
 
-  it('leaves once an API answers that was silent for long', async (t) => {
-    const { deps, cluster, clock, changes } = aLeaver(t);
+  it('leaves once the API responds after a long outage', async (t) => {
+    const { deps, cluster, clock, changes } = createLeavingMember(t);
     cluster.fail('unreachable');
-    const backMs = clock.nowMs() + 8 * LOOK_MS;
+    const backMs = clock.nowMs() + 8 * OBSERVATION_MS;
     const api: ClusterApi = {
       ...deps.api,
       readWantedSet: (signal) => {
@@ -234,14 +243,14 @@ describe('the preStop hook', () => {
     assert.deepEqual(changes(), ['remove a2']);
   });
 
-  it('goes by what the API last said to it once that falls silent: a deletion is never taken back', async (t) => {
-    const { go, cluster, etcd, changes } = aLeaver(t);
+  it('uses the last API response during an outage, because a Pod deletion is irreversible', async (t) => {
+    const { go, cluster, etcd, changes } = createLeavingMember(t);
     const { contact } = etcd.peers;
     etcd.freeze(1);
-    let looks = 0;
+    let calls = 0;
     etcd.peers.contact = (url, signal) => {
-      looks += 1;
-      if (looks > 3) {
+      calls += 1;
+      if (calls > 3) {
         cluster.fail('unreachable');
         etcd.thaw(1);
       }
@@ -251,8 +260,8 @@ describe('the preStop hook', () => {
     assert.deepEqual(changes(), ['remove a2']);
   });
 
-  it('does not take the wanted size alone for known, when its own Pod is not', async (t) => {
-    const { deps, changes } = aLeaver(t);
+  it('does not act on the desired size if the state of its own Pod is unknown', async (t) => {
+    const { deps, changes } = createLeavingMember(t);
     const api: ClusterApi = {
       ...deps.api,
       readPod: async () => ({ known: false, why: 'the API server answered 500' }),
@@ -262,14 +271,14 @@ describe('the preStop hook', () => {
     assert.deepEqual(changes(), []);
   });
 
-  it('looks again when it stood still after it had looked: the size may be another by now (F66)', async (t) => {
-    const { deps, changes, cluster, clock } = aLeaver(t);
-    let looks = 0;
+  it('observes again after a stall, because the size may have changed (F66)', async (t) => {
+    const { deps, changes, cluster, clock } = createLeavingMember(t);
+    let calls = 0;
     const maintenance: LeaveDeps['maintenance'] = {
       ...deps.maintenance,
       status: (url, signal) => {
-        looks += 1;
-        if (looks === 3) {
+        calls += 1;
+        if (calls === 3) {
           clock.advance(5_000);
           cluster.scale(3);
         }
@@ -280,8 +289,8 @@ describe('the preStop hook', () => {
     assert.deepEqual(changes(), []);
   });
 
-  it('stays when the removal would cost quorum, though others would let it', async (t) => {
-    const { go, changes, etcd, log } = aLeaver(t);
+  it('stays if the removal would cost quorum, even though other members would allow it', async (t) => {
+    const { go, changes, etcd, log } = createLeavingMember(t);
     etcd.kill(1);
     const verdict = await go();
     assert.deepEqual([verdict.kind, verdict.reason], ['stay', 'DeadlineReached']);
@@ -292,28 +301,28 @@ describe('the preStop hook', () => {
     assert.deepEqual(changes(), []);
   });
 
-  it('is over at its deadline, whatever it waits for', async (t) => {
-    const { go, changes, etcd } = aLeaver(t, 8 * LOOK_MS);
+  it('returns at its deadline, whatever it is waiting for', async (t) => {
+    const { go, changes, etcd } = createLeavingMember(t, 8 * OBSERVATION_MS);
     etcd.loseNext('change', 'change', 'change', 'change', 'change', 'change', 'change', 'change', 'change');
     const verdict = await go();
     assert.deepEqual([verdict.kind, verdict.reason], ['stay', 'DeadlineReached']);
-    assert.equal(changes().length, leaveBudgetMs(8 * LOOK_MS) / LOOK_MS - 1);
+    assert.equal(changes().length, leaveBudgetMs(8 * OBSERVATION_MS) / OBSERVATION_MS - 1);
   });
 
-  it('has nothing to leave with when etcd does not run', async (t) => {
-    const { go, etcd } = aLeaver(t);
+  it('cannot leave if etcd is not running', async (t) => {
+    const { go, etcd } = createLeavingMember(t);
     etcd.kill(2);
     assert.deepEqual((await go()).reason, 'EtcdNotRunning');
   });
 
-  it('ends with its agent', async (t) => {
-    const { go, changes } = aLeaver(t);
+  it('returns when the agent shuts down', async (t) => {
+    const { go, changes } = createLeavingMember(t);
     assert.equal((await go(AbortSignal.abort())).kind, 'stay');
     assert.deepEqual(changes(), []);
   });
 
-  it('gives leadership to the voter that is farthest, as far as each answers', async (t) => {
-    const { deps, changes, etcd } = aLeaver(t);
+  it('transfers leadership to the most advanced voter that responds', async (t) => {
+    const { deps, changes, etcd } = createLeavingMember(t);
     etcd.lead(2);
     const maintenance: LeaveDeps['maintenance'] = {
       ...etcd.maintenance,

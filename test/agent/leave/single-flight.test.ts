@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { singleFlight } from '../../../src/agent/leave/single-flight.ts';
 
-describe('a single flight', () => {
-  it('shares one outcome among the calls made while it is under way', async () => {
+describe('singleFlight', () => {
+  it('shares one result among concurrent calls', async () => {
     const first = Promise.withResolvers<string>();
     let starts = 0;
     const flight = singleFlight(() => {
@@ -18,7 +18,7 @@ describe('a single flight', () => {
     assert.deepEqual([starts, flight.isRunning()], [1, false]);
   });
 
-  it('starts anew for a call made after it is over, also after a failure', async () => {
+  it('starts again for a later call, even after a failure', async () => {
     let starts = 0;
     const flight = singleFlight(async () => {
       starts += 1;

@@ -6,10 +6,10 @@ import { aFakeResolver } from '../../support/fake-resolver.ts';
 
 const OWN = { host: 'demo-2', address: '127.80.0.12' };
 
-type Looked = { readonly error: unknown; readonly found: unknown };
+type LookupResult = { readonly error: unknown; readonly found: unknown };
 
-function lookUp(t: TestContext, resolver: Resolver, all: boolean, host = 'demo-0'): Promise<Looked> {
-  const { promise, resolve } = Promise.withResolvers<Looked>();
+function lookUp(t: TestContext, resolver: Resolver, all: boolean, host = 'demo-0'): Promise<LookupResult> {
+  const { promise, resolve } = Promise.withResolvers<LookupResult>();
   createAddressBook(resolver, OWN, t.signal).lookup(host, { all }, (error, found) =>
     resolve({ error, found }),
   );
@@ -19,13 +19,13 @@ function lookUp(t: TestContext, resolver: Resolver, all: boolean, host = 'demo-0
 describe('an address book', () => {
   const resolver = aFakeResolver({ 'demo-0': ['127.80.0.10', '127.80.0.20'] });
 
-  it('gives the first address of a name', async (t) => {
+  it('returns the first address of a name', async (t) => {
     const book = createAddressBook(resolver, OWN, t.signal);
     assert.equal(await book.addressOf('demo-0', t.signal), '127.80.0.10');
     assert.equal(await book.addressOf('demo-9', t.signal), undefined);
   });
 
-  it('answers sockets in both of their forms', async (t) => {
+  it('supports both callback forms of a socket lookup', async (t) => {
     assert.deepEqual(await lookUp(t, resolver, false), { error: null, found: '127.80.0.10' });
     assert.deepEqual(await lookUp(t, resolver, true), {
       error: null,
@@ -33,20 +33,20 @@ describe('an address book', () => {
     });
   });
 
-  it('dials the own name without DNS, and yet knows what DNS says of it', async (t) => {
+  it('dials its own name without DNS, but still uses DNS for addressOf', async (t) => {
     const silent = aFakeResolver({});
     assert.deepEqual(await lookUp(t, silent, false, 'demo-2'), { error: null, found: '127.80.0.12' });
     assert.equal(await createAddressBook(silent, OWN, t.signal).addressOf('demo-2', t.signal), undefined);
   });
 
-  it('tells sockets that a name has no address in the words of Node', async (t) => {
+  it('reports a name without an address to sockets as ENOTFOUND', async (t) => {
     const { error } = await lookUp(t, aFakeResolver({}), true);
     assert.ok(error instanceof Error && 'code' in error);
     assert.equal(error.code, 'ENOTFOUND');
     assert.match(error.message, /demo-0 has no address/);
   });
 
-  it('hands on what a broken resolver throws', async (t) => {
+  it('passes on errors that the resolver throws', async (t) => {
     const broken: Resolver = { ...resolver, addressesOf: () => Promise.reject('broken') };
     const { error } = await lookUp(t, broken, false);
     assert.ok(error instanceof Error);

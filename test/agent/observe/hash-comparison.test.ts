@@ -5,7 +5,7 @@ import { compareHashes, HashComparison } from '../../../src/agent/observe/hash-c
 import { aManualClock } from '../../support/a-clock.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
 
-/** What one voter holds: the hash of each revision up to its latest. */
+/** The data of one voter: its latest revision, and the hash at each revision. */
 type Holding = {
   readonly latest: bigint;
   readonly hashes: (revision: bigint) => number;
@@ -47,7 +47,7 @@ describe('a comparison of hashes', () => {
   const verdictOf = async (t: { signal: AbortSignal }, holdings: Parameters<typeof voters>[0]) =>
     (await findingOf(t, holdings)).verdict;
 
-  it('names who differs from a majority of all, and nobody where there is none', async (t) => {
+  it('names the voter that differs from the majority, and none if there is no majority', async (t) => {
     const [same, odd] = [
       { latest: 9n, hashes: SAME },
       { latest: 9n, hashes: () => 4 },
@@ -59,7 +59,7 @@ describe('a comparison of hashes', () => {
     assert.equal((await findingOf(t, { a: same, b: odd, c: same, d: another })).odd, undefined);
   });
 
-  it('is equal where all hold the same at the lowest revision all have', async (t) => {
+  it('is equal if all voters match at the lowest common revision', async (t) => {
     const holdings = {
       a: { latest: 9n, hashes: SAME },
       b: { latest: 7n, hashes: SAME },
@@ -68,12 +68,12 @@ describe('a comparison of hashes', () => {
     assert.equal(await verdictOf(t, holdings), 'equal');
   });
 
-  it('is unequal where one holds something else at that revision', async (t) => {
+  it('is unequal if one voter differs at that revision', async (t) => {
     const odd = { latest: 9n, hashes: () => 4 };
     assert.equal(await verdictOf(t, { a: { latest: 9n, hashes: SAME }, b: odd }), 'unequal');
   });
 
-  it('has each voter stand still once, and never two at a time', async (t) => {
+  it('hashes each voter once, and never two at a time', async (t) => {
     const held = voters({ a: { latest: 9n, hashes: SAME }, b: { latest: 7n, hashes: SAME } });
     const steps: string[] = [];
     const hashKv: MaintenanceApi['hashKv'] = (url, revision, signal) => {
@@ -84,20 +84,20 @@ describe('a comparison of hashes', () => {
     assert.deepEqual(steps, ['a hashes', 'a serves', 'b hashes', 'b serves']);
   });
 
-  it('is unknown while one voter is silent', async (t) => {
+  it('is unknown if one voter does not respond', async (t) => {
     assert.equal(await verdictOf(t, { a: { latest: 9n, hashes: SAME }, b: 'silent' }), 'unknown');
   });
 
-  it('is unknown where they are compacted at different revisions', async (t) => {
+  it('is unknown if the voters are compacted at different revisions', async (t) => {
     const compacted = { latest: 9n, hashes: () => 4, compacted: 5n };
     assert.equal(await verdictOf(t, { a: { latest: 9n, hashes: SAME }, b: compacted }), 'unknown');
   });
 
-  it('is unknown where there is nobody to ask', async (t) => {
+  it('is unknown if there are no voters', async (t) => {
     assert.equal(await verdictOf(t, {}), 'unknown');
   });
 
-  it('is unknown when it was given up between two voters', async (t) => {
+  it('is unknown if it is aborted between two voters', async (t) => {
     const stop = new AbortController();
     const maintenance = voters({ a: { latest: 9n, hashes: SAME }, b: { latest: 9n, hashes: SAME } });
     const impatient: MaintenanceApi = {
@@ -114,7 +114,7 @@ describe('a comparison of hashes', () => {
     assert.equal(found.verdict, 'unknown');
   });
 
-  it('finds the lowest among revisions no number can hold', async (t) => {
+  it('finds the lowest revision beyond the safe integer range', async (t) => {
     const huge = 2n ** 60n;
     const hashes = (revision: bigint): number => Number(revision - huge);
     assert.equal(
@@ -124,7 +124,7 @@ describe('a comparison of hashes', () => {
   });
 });
 
-describe('a comparison beside the loop', () => {
+describe('a background comparison', () => {
   function aComparison(maintenance: MaintenanceApi) {
     const clock = aManualClock();
     const ended = Promise.withResolvers<void>();
@@ -143,7 +143,7 @@ describe('a comparison beside the loop', () => {
   const SAME_HELD = { a: { latest: 9n, hashes: SAME }, b: { latest: 7n, hashes: SAME } };
   const NEVER: MaintenanceApi = { ...voters(SAME_HELD), hashKv: () => new Promise(() => undefined) };
 
-  it('is under way at once, and says later what came of it, and when', async (t) => {
+  it('is reported as running immediately, and later reports its result and time', async (t) => {
     const { clock, comparison, ends, ended } = aComparison(voters(SAME_HELD));
     assert.deepEqual(comparison.check, { membershipKey: '', verdict: 'unknown', checkedAtMs: clock.nowMs() });
     comparison.start('a,b', ['a', 'b'], t.signal);
@@ -155,17 +155,17 @@ describe('a comparison beside the loop', () => {
     assert.deepEqual(ends, ['equal']);
   });
 
-  it('is as if it had never begun once it is given up', async (t) => {
+  it('leaves no result if it is abandoned', async (t) => {
     const { comparison, ends } = aComparison(NEVER);
     comparison.abandon();
-    assert.deepEqual(ends, [], 'none was under way');
+    assert.deepEqual(ends, [], 'no comparison was running');
     comparison.start('a,b', ['a', 'b'], t.signal);
     comparison.abandon();
     assert.deepEqual([comparison.check.membershipKey, comparison.check.verdict], ['', 'unknown']);
     assert.deepEqual(ends, ['unknown']);
   });
 
-  it('is of the voters asked for last, whatever the one before it still finds', async (t) => {
+  it('reports the latest request, and ignores a late result of the previous one', async (t) => {
     const first = Promise.withResolvers<Answer<HashKv>>();
     const later = voters({ ...SAME_HELD, slow: SAME_HELD.a });
     const { comparison, ends, ended } = aComparison({
@@ -181,7 +181,7 @@ describe('a comparison beside the loop', () => {
     assert.deepEqual([comparison.check.membershipKey, ends], ['a,b', ['equal']]);
   });
 
-  it('is unknown when asking breaks', async (t) => {
+  it('is unknown if a request throws', async (t) => {
     const broken: MaintenanceApi = { ...voters(SAME_HELD), hashKv: () => Promise.reject(new Error('a bug')) };
     const { comparison, ended } = aComparison(broken);
     comparison.start('a', ['a'], t.signal);

@@ -7,24 +7,24 @@ import { aFakeVolume } from '../../support/fake-volume-store.ts';
 
 const LOG = { kind: 'read', entries: 1n, lastIndex: 812n, lastV2Index: null } as const;
 
-describe('where the log ends', () => {
-  it('is read while etcd follows nobody, and not at every look', async (t) => {
+describe('the end of the WAL', () => {
+  it('is read while etcd has no leader, and is cached between observations', async (t) => {
     const clock = aManualClock();
     const volume = aFakeVolume();
     volume.putData(CLUSTER, memberId(1));
     volume.putLog(LOG);
-    const watch = new LogEndWatch({ volume: volume.store, clock });
+    const monitor = new LogEndWatch({ volume: volume.store, clock });
     const led = running();
     assert.ok(led.kind === 'running');
-    assert.deepEqual(await watch.look(aMemberView({ etcd: led }), t.signal), {});
+    assert.deepEqual(await monitor.look(aMemberView({ etcd: led }), t.signal), {});
     const alone = aMemberView({ etcd: { ...led, status: { ...led.status, leaderId: null } } });
-    assert.deepEqual(await watch.look(alone, t.signal), { logEnd: { term: 2n, index: 812n } });
+    assert.deepEqual(await monitor.look(alone, t.signal), { logEnd: { term: 2n, index: 812n } });
     volume.putLog({ ...LOG, lastIndex: 813n });
-    assert.deepEqual(await watch.look(alone, t.signal), { logEnd: { term: 2n, index: 812n } });
+    assert.deepEqual(await monitor.look(alone, t.signal), { logEnd: { term: 2n, index: 812n } });
     clock.advance(15_000);
-    assert.deepEqual(await watch.look(alone, t.signal), { logEnd: { term: 2n, index: 813n } });
+    assert.deepEqual(await monitor.look(alone, t.signal), { logEnd: { term: 2n, index: 813n } });
     volume.putLog({ ...LOG, lastIndex: 814n });
     const restarted = aMemberView({ etcd: { kind: 'starting', sinceMs: 1, alive: true, hasLeader: false } });
-    assert.deepEqual(await watch.look(restarted, t.signal), { logEnd: { term: 2n, index: 814n } });
+    assert.deepEqual(await monitor.look(restarted, t.signal), { logEnd: { term: 2n, index: 814n } });
   });
 });

@@ -13,26 +13,26 @@ const CLEAN: LogTail = { kind: 'read', entries: 1n, lastIndex: 11n, lastV2Index:
 const NOTHING = { log: { kind: 'unread' }, clusterMinor: null };
 const A_MINUTE_MS = 60_000;
 
-/** A watch over a volume with data, beside an etcd whose cluster version can be set. */
-function aWatch() {
+/** Creates a monitor for a volume with data, and a fake etcd whose cluster version can be set. */
+function createMonitor() {
   const clock = aManualClock();
   const volume = aFakeVolume();
   volume.putData(CLUSTER, memberId(1));
   volume.putLog(OLD);
   const cluster: { minor: number | undefined; asked: string[] } = { minor: 6, asked: [] };
-  const watch = new LogWatch({
+  const monitor = new LogWatch({
     clock,
     volume: volume.store,
     peers: {
       contact: async () => ({ kind: 'silent' }),
-      localMembers: async () => ({ kind: 'unknown', why: 'nobody asks' }),
+      localMembers: async () => ({ kind: 'unknown', why: 'not used in this test' }),
       clusterVersion: async (peerUrl) => {
         cluster.asked.push(peerUrl);
         return cluster.minor === undefined ? undefined : { major: 3, minor: cluster.minor, patch: 0 };
       },
     },
   });
-  return { clock, volume, cluster, watch };
+  return { clock, volume, cluster, watch: monitor };
 }
 
 function atGate(sinceMs = 1, fields: Partial<MemberView> = {}): MemberView {
@@ -52,61 +52,64 @@ function serving(sinceMs = 1, fields: Partial<MemberView> = {}): MemberView {
   });
 }
 
-describe('the watch over the log', () => {
-  it('reads it once for as long as etcd waits at the gate, and again for the next etcd', async (t) => {
-    const { watch, volume, cluster } = aWatch();
+describe('the WAL monitor', () => {
+  it('scans once while etcd waits at the gate, and again for the next etcd process', async (t) => {
+    const { watch: monitor, volume, cluster } = createMonitor();
     for (const sinceMs of [1, 1, 1, 2]) {
-      assert.deepEqual(await watch.look(atGate(sinceMs), false, t.signal), { log: OLD, clusterMinor: null });
+      assert.deepEqual(await monitor.look(atGate(sinceMs), false, t.signal), {
+        log: OLD,
+        clusterMinor: null,
+      });
     }
     assert.deepEqual(volume.story, ['read log for 3.6', 'read log for 3.6']);
     assert.deepEqual(cluster.asked, []);
   });
 
-  it('reads it anew at the gate before anything is confirmed', async (t) => {
-    const { watch, volume } = aWatch();
-    await watch.look(atGate(), false, t.signal);
+  it('scans again at the gate to confirm a decision', async (t) => {
+    const { watch: monitor, volume } = createMonitor();
+    await monitor.look(atGate(), false, t.signal);
     volume.putLog(CLEAN);
-    assert.deepEqual((await watch.look(atGate(), true, t.signal)).log, CLEAN);
-    assert.deepEqual((await watch.look(atGate(), false, t.signal)).log, CLEAN);
+    assert.deepEqual((await monitor.look(atGate(), true, t.signal)).log, CLEAN);
+    assert.deepEqual((await monitor.look(atGate(), false, t.signal)).log, CLEAN);
     assert.equal(volume.story.length, 2);
   });
 
-  it('reads nothing and asks nobody where it is noted', async (t) => {
-    const { watch, volume, cluster } = aWatch();
-    const noted = { volume: dataVolume({ logCleanFor: 6 }) };
-    assert.deepEqual(await watch.look(atGate(1, noted), false, t.signal), NOTHING);
-    assert.deepEqual(await watch.look(serving(1, noted), false, t.signal), NOTHING);
+  it('neither scans nor queries etcd if the marker records a clean WAL', async (t) => {
+    const { watch: monitor, volume, cluster } = createMonitor();
+    const recorded = { volume: dataVolume({ logCleanFor: 6 }) };
+    assert.deepEqual(await monitor.look(atGate(1, recorded), false, t.signal), NOTHING);
+    assert.deepEqual(await monitor.look(serving(1, recorded), false, t.signal), NOTHING);
     assert.deepEqual([volume.story, cluster.asked], [[], []]);
   });
 
-  it('reads it anew while etcd runs, which may have got more since it was started', async (t) => {
-    const { watch, volume, cluster } = aWatch();
-    await watch.look(atGate(1), false, t.signal);
+  it('scans again while etcd runs, because entries may have been added since the start', async (t) => {
+    const { watch: monitor, volume, cluster } = createMonitor();
+    await monitor.look(atGate(1), false, t.signal);
     volume.putLog(CLEAN);
-    assert.deepEqual(await watch.look(serving(7), false, t.signal), { log: CLEAN, clusterMinor: 6 });
-    assert.deepEqual(cluster.asked, [peerUrlOf(NAMES, 1)], 'it asks the etcd beside it and nobody else');
+    assert.deepEqual(await monitor.look(serving(7), false, t.signal), { log: CLEAN, clusterMinor: 6 });
+    assert.deepEqual(cluster.asked, [peerUrlOf(NAMES, 1)], 'only the local etcd is queried');
   });
 
-  it('does not read it while etcd runs before the cluster is new enough, and asks until it is', async (t) => {
-    const { watch, volume, cluster } = aWatch();
+  it('polls the cluster version while etcd runs, and scans only once it is high enough', async (t) => {
+    const { watch: monitor, volume, cluster } = createMonitor();
     cluster.minor = undefined;
-    assert.deepEqual(await watch.look(serving(), false, t.signal), NOTHING);
+    assert.deepEqual(await monitor.look(serving(), false, t.signal), NOTHING);
     cluster.minor = 5;
-    assert.deepEqual(await watch.look(serving(), false, t.signal), { ...NOTHING, clusterMinor: 5 });
+    assert.deepEqual(await monitor.look(serving(), false, t.signal), { ...NOTHING, clusterMinor: 5 });
     assert.deepEqual(volume.story, []);
     cluster.minor = 6;
-    assert.deepEqual(await watch.look(serving(), false, t.signal), { log: OLD, clusterMinor: 6 });
+    assert.deepEqual(await monitor.look(serving(), false, t.signal), { log: OLD, clusterMinor: 6 });
     assert.equal(cluster.asked.length, 3);
   });
 
-  it('reads one that was not clean again after a minute', async (t) => {
-    const { watch, volume, clock } = aWatch();
-    await watch.look(serving(), false, t.signal);
+  it('rescans a WAL that was not clean after one minute', async (t) => {
+    const { watch: monitor, volume, clock } = createMonitor();
+    await monitor.look(serving(), false, t.signal);
     volume.putLog(CLEAN);
     clock.advance(A_MINUTE_MS - 1);
-    assert.deepEqual((await watch.look(serving(), false, t.signal)).log, OLD);
+    assert.deepEqual((await monitor.look(serving(), false, t.signal)).log, OLD);
     clock.advance(1);
-    assert.deepEqual((await watch.look(serving(), false, t.signal)).log, CLEAN);
+    assert.deepEqual((await monitor.look(serving(), false, t.signal)).log, CLEAN);
     assert.equal(volume.story.length, 2);
   });
 });

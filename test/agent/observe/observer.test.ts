@@ -26,7 +26,7 @@ const HISTORY = emptyHistory(NOW_MS);
 const FORMED = formatFormationRecord(formed());
 const SERVED = aMarker({ released: true, logCleanFor: 6 });
 
-/** Ordinal 1 of three voters led by ordinal 0, on a volume that knows that its cluster is formed. */
+/** Ordinal 1 of three voters led by ordinal 0, with a marker that records a formed cluster. */
 function aFollower(...args: Parameters<typeof anObservedAgent> | []) {
   const agent = anObservedAgent(args[0] ?? 1, args[1] ?? 3, args[2]);
   agent.cluster.writeRecord(FORMED);
@@ -35,34 +35,34 @@ function aFollower(...args: Parameters<typeof anObservedAgent> | []) {
   return agent;
 }
 
-function untilGivenUp(signal: AbortSignal): Promise<{ known: false; why: string }> {
+function untilAborted(signal: AbortSignal): Promise<{ known: false; why: string }> {
   return new Promise((resolve) => {
-    signal.addEventListener('abort', () => resolve({ known: false, why: 'given up' }), { once: true });
+    signal.addEventListener('abort', () => resolve({ known: false, why: 'aborted' }), { once: true });
   });
 }
 
-/** Hangs until whoever asks gives up. */
+/** An API that hangs until the caller aborts. */
 const HANGING_API: ClusterApi = {
-  readWantedSet: untilGivenUp,
-  readRecord: untilGivenUp,
-  readPod: (_name, signal) => untilGivenUp(signal),
-  swapRecord: async () => ({ kind: 'unknown', why: 'nobody asks here' }),
+  readWantedSet: untilAborted,
+  readRecord: untilAborted,
+  readPod: (_name, signal) => untilAborted(signal),
+  swapRecord: async () => ({ kind: 'unknown', why: 'not used in this test' }),
 };
 
 describe('an observation', () => {
-  it('of a settled voter asks its own etcd and nobody else', async (t) => {
+  it('of a settled voter queries only the local etcd', async (t) => {
     const { observer, cluster, etcd, askedNames } = aFollower();
-    for (let look = 0; look < 3; look++) {
+    for (let count = 0; count < 3; count++) {
       const view = await observer.observe(HISTORY, false, t.signal);
       assert.equal(view.etcd.kind, 'running');
       assert.equal(view.voters.kind, 'linearizable');
     }
-    assert.deepEqual(cluster.calls, [], 'the API is never asked');
+    assert.deepEqual(cluster.calls, [], 'the API is never queried');
     assert.deepEqual(askedNames, []);
     assert.ok(etcd.calls.every((call) => call.endsWith('demo-1.demo-peer.default.svc.cluster.local:2379')));
   });
 
-  it('of a settled leader dials the members’ ports, and still never the API', async (t) => {
+  it('of a settled leader dials the members’ ports, but never queries the API', async (t) => {
     const { observer, cluster, etcd } = aFollower(0, 3);
     await observer.observe(HISTORY, false, t.signal);
     await observer.observe(HISTORY, false, t.signal);
@@ -70,11 +70,11 @@ describe('an observation', () => {
     assert.equal(etcd.calls.filter((call) => call.startsWith('contact')).length, 6);
   });
 
-  it('of a leader asks for the Pods as soon as a member does not answer', async (t) => {
+  it('of a leader reads the Pods as soon as a member does not respond', async (t) => {
     const { observer, cluster, etcd } = aFollower(0, 3);
     etcd.kill(2);
     await observer.observe(HISTORY, false, t.signal);
-    assert.deepEqual(cluster.calls, [], 'it takes a list to see it');
+    assert.deepEqual(cluster.calls, [], 'the first observation only detects the failure');
     const view = await observer.observe(HISTORY, false, t.signal);
     assert.deepEqual(
       view.siblings.map(({ ordinal, pod }) => [ordinal, pod.known && pod.value.kind]),
@@ -85,7 +85,7 @@ describe('an observation', () => {
     );
   });
 
-  it('reads the volume once while etcd runs, and anew after something was written to it', async (t) => {
+  it('reads the volume once while etcd runs, and again after a write', async (t) => {
     const { observer, volume } = aFollower();
     await observer.observe(HISTORY, false, t.signal);
     await observer.observe(HISTORY, false, t.signal);
@@ -95,7 +95,7 @@ describe('an observation', () => {
     assert.deepEqual(volume.story, ['read', 'read']);
   });
 
-  it('reads the volume anew each time while etcd does not run', async (t) => {
+  it('reads the volume every time while etcd is not running', async (t) => {
     const { observer, volume, gate } = aFollower();
     gate.ask();
     await observer.observe(HISTORY, false, t.signal);
@@ -103,7 +103,7 @@ describe('an observation', () => {
     assert.deepEqual(volume.story, ['read', 'read']);
   });
 
-  it('goes on reading a volume that could not be read', async (t) => {
+  it('keeps retrying a volume that could not be read', async (t) => {
     const { observer, volume } = aFollower();
     volume.takeAway();
     await observer.observe(HISTORY, false, t.signal);
@@ -111,7 +111,7 @@ describe('an observation', () => {
     assert.deepEqual(volume.story, ['read', 'read']);
   });
 
-  it('keeps a record that said Formed while the API is away', async (t) => {
+  it('keeps a Formed record while the API is unavailable', async (t) => {
     const { observer, cluster, gate } = aFollower();
     gate.ask();
     await observer.observe(HISTORY, false, t.signal);
@@ -122,7 +122,7 @@ describe('an observation', () => {
     assert.deepEqual(view.record.value.record, formed());
   });
 
-  it('keeps no other record', async (t) => {
+  it('does not keep a record in any other phase', async (t) => {
     const { observer, cluster, gate } = anObservedAgent(1, 3);
     gate.ask();
     const before = await observer.observe(HISTORY, false, t.signal);
@@ -131,7 +131,7 @@ describe('an observation', () => {
     assert.equal((await observer.observe(HISTORY, false, t.signal)).record.known, false);
   });
 
-  it('takes the wanted size for unknown when its own Pod is, and the other way round', async (t) => {
+  it('treats the intent as unknown if either the StatefulSet or its own Pod is unknown', async (t) => {
     const cluster = aFakeClusterApi();
     const silent = async () => ({ known: false, why: 'the API server answered 500' }) as const;
     for (const broken of [{ readPod: silent }, { readWantedSet: silent }] as Partial<ClusterApi>[]) {
@@ -142,7 +142,7 @@ describe('an observation', () => {
     }
   });
 
-  it('sees that its own Pod is not the one the API knows', async (t) => {
+  it('detects that the API has a different Pod under its name', async (t) => {
     const { observer, gate, cluster } = aFollower();
     gate.ask();
     cluster.putPod('demo-1', 'pod-of-today', '127.80.0.99');
@@ -153,7 +153,7 @@ describe('an observation', () => {
     assert.equal(later.intent.known && later.intent.value.ownPod, null);
   });
 
-  it('with own data at the gate asks briefly: no contacts, no siblings, no names', async (t) => {
+  it('with its own data at the gate skips peer ports, other Pods and DNS', async (t) => {
     const { observer, gate, etcd, cluster, askedNames } = aFollower();
     gate.ask();
     const view = await observer.observe(HISTORY, false, t.signal);
@@ -163,7 +163,7 @@ describe('an observation', () => {
     assert.ok(!etcd.calls.some((call) => call.startsWith('contact')));
   });
 
-  it('with own data at the gate is not held up by an API that hangs', async (t) => {
+  it('with its own data at the gate is not blocked by a hanging API', async (t) => {
     const { observer, gate } = aFollower(1, 3, { api: HANGING_API });
     gate.ask();
     const view = await observer.observe(HISTORY, false, t.signal);
@@ -171,7 +171,7 @@ describe('an observation', () => {
     assert.equal(view.volume.kind, 'readable');
   });
 
-  it('with own data at the gate hears the peers though the API used up its own time', async (t) => {
+  it('with its own data at the gate still queries the peers after the API timed out', async (t) => {
     const { observer, gate, cluster } = aFollower(1, 3, { api: HANGING_API });
     gate.ask();
     await observer.observe(HISTORY, false, t.signal);
@@ -181,7 +181,7 @@ describe('an observation', () => {
     assert.deepEqual(cluster.calls, []);
   });
 
-  it('asks everything anew to confirm something destructive', async (t) => {
+  it('queries everything again to confirm a destructive decision', async (t) => {
     const { observer, gate, cluster, askedNames, etcd } = aFollower();
     gate.ask();
     const view = await observer.observe(HISTORY, true, t.signal);
@@ -195,7 +195,7 @@ describe('an observation', () => {
     assert.ok(etcd.calls.some((call) => call.startsWith('contact')));
   });
 
-  it('asks no voters while it does not know whose answers to believe', async (t) => {
+  it('queries no voters while it does not know which cluster to trust', async (t) => {
     const { observer, gate, etcd } = anObservedAgent(1, 3);
     gate.ask();
     const view = await observer.observe(HISTORY, false, t.signal);
@@ -203,7 +203,7 @@ describe('an observation', () => {
     assert.deepEqual(etcd.calls, []);
   });
 
-  it('believes the cluster its marker names while the record is away', async (t) => {
+  it('trusts the cluster in its marker while the record is unavailable', async (t) => {
     const { observer, gate, cluster, etcd } = aFollower();
     cluster.fail('unreachable');
     gate.ask();
@@ -215,14 +215,14 @@ describe('an observation', () => {
     assert.equal((await observer.observe(HISTORY, false, t.signal)).voters.kind, 'foreign');
   });
 
-  it('believes its own running etcd where neither record nor marker names a cluster', async (t) => {
+  it('trusts the running local etcd if neither the record nor the marker names a cluster', async (t) => {
     const { observer } = anObservedAgent(1, 3);
     const view = await observer.observe(HISTORY, false, t.signal);
     assert.ok(view.etcd.kind === 'running');
     assert.ok(view.voters.kind === 'linearizable' && view.voters.clusterId === CLUSTER);
   });
 
-  it('says whether its own name leads to it, elsewhere, or nowhere', async (t) => {
+  it('reports whether its own name resolves to this Pod, to another address, or not at all', async (t) => {
     const name = dnsNameOf(NAMES, 1);
     const answers: Readonly<Record<string, readonly string[] | 'unknown'>> = {
       published: ['127.80.0.99', '127.80.0.11'],
@@ -239,7 +239,7 @@ describe('an observation', () => {
     }
   });
 
-  it('looks at listed members beyond the wanted size too', async (t) => {
+  it('also observes listed members beyond the desired size', async (t) => {
     const { observer, gate, cluster } = anObservedAgent(1, 4);
     cluster.writeRecord(FORMED);
     cluster.scale(2);
@@ -251,7 +251,7 @@ describe('an observation', () => {
     );
   });
 
-  it('asks for its own name once it has seen itself under another URL', async (t) => {
+  it('resolves its own name after seeing itself listed under another URL', async (t) => {
     const { observer, etcd, askedNames } = aFollower();
     await etcd.members.updatePeerUrl(etcd.clientUrl(0), memberId(1), 'http://localhost:2380', t.signal);
     assert.equal((await observer.observe(HISTORY, false, t.signal)).ownName, 'unasked');
@@ -259,7 +259,7 @@ describe('an observation', () => {
     assert.deepEqual(askedNames, [dnsNameOf(NAMES, 1)]);
   });
 
-  it('looks at a member under a strange URL beyond the wanted size, by the name of its Pod', async (t) => {
+  it('identifies a member beyond the desired size by its Pod name if its URL is unexpected', async (t) => {
     const { observer, gate, cluster, etcd } = anObservedAgent(1, 4);
     await etcd.members.updatePeerUrl(etcd.clientUrl(0), memberId(3), 'http://localhost:2380', t.signal);
     cluster.writeRecord(FORMED);
@@ -272,7 +272,7 @@ describe('an observation', () => {
     );
   });
 
-  it('reads where the log ends for longer than it waits for others', async (t) => {
+  it('reads the end of the WAL without the timeout for remote queries', async (t) => {
     const volume = aFakeVolume();
     volume.putMarker(SERVED);
     volume.putData(CLUSTER, memberId(1));
@@ -291,10 +291,10 @@ describe('an observation', () => {
     assert.deepEqual((await observer.observe(HISTORY, false, t.signal)).logEnd, { term: 2n, index: 812n });
   });
 
-  it('keeps a volume that was rolled back from starting, also once the API is away, and asks at length', async (t) => {
+  it('keeps a rolled-back volume from starting even while the API is unavailable, and queries everything', async (t) => {
     const applied = { clusterId: CLUSTER, notedAt: '', indexes: { [memberId(1)]: '812' } };
     const answers = [known({ record: formed(), resourceVersion: '7', applied }, NOW_MS)];
-    const readRecord = async () => answers.pop() ?? unknown('it is away');
+    const readRecord = async () => answers.pop() ?? unknown('the API is unavailable');
     const { observer, gate } = aFollower(1, 3, { api: { ...aFakeClusterApi().api, readRecord } });
     gate.ask();
     const brief = await observer.observe(HISTORY, false, t.signal);
@@ -304,16 +304,16 @@ describe('an observation', () => {
     assert.notEqual(decideRolledBack(later), undefined);
   });
 
-  it('knows which cluster its Pod is of, where it was told', async (t) => {
-    const told = anObservedAgent(1, 3, {
+  it('includes the cluster UID if it is configured', async (t) => {
+    const configured = anObservedAgent(1, 3, {
       config: { clusterUid: 'uid-9', formCommand: undefined },
     });
-    assert.equal((await told.observer.observe(HISTORY, false, t.signal)).self.clusterUid, 'uid-9');
-    const untold = anObservedAgent(1, 3);
-    assert.equal((await untold.observer.observe(HISTORY, false, t.signal)).self.clusterUid, undefined);
+    assert.equal((await configured.observer.observe(HISTORY, false, t.signal)).self.clusterUid, 'uid-9');
+    const unconfigured = anObservedAgent(1, 3);
+    assert.equal((await unconfigured.observer.observe(HISTORY, false, t.signal)).self.clusterUid, undefined);
   });
 
-  it('asks every voter how full it is only while its own etcd raises the alarm', async (t) => {
+  it('queries the size of every voter only while the local etcd reports NOSPACE', async (t) => {
     const { observer, etcd } = aFollower(0, 3);
     assert.equal((await observer.observe(HISTORY, false, t.signal)).voterStatuses.size, 0);
     etcd.raise('memberID:160 alarm:NOSPACE ');

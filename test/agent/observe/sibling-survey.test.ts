@@ -14,19 +14,19 @@ import { aFakeClusterApi, type FakeClusterApi } from '../../support/fake-cluster
 
 const EVERYTHING: Omit<SiblingQuestion, 'ordinals'> = { pods: true, agents: true, reach: true };
 
-type Pages = Readonly<Record<string, unknown>>;
+type Responses = Readonly<Record<string, unknown>>;
 
-/** An HTTP client that knows these pages, by URL; nobody listens elsewhere. */
-function browse(pages: Pages, asked: string[] = []): HttpClient {
+/** Returns an HTTP client with these responses, keyed by URL. Every other URL refuses the connection. */
+function createFakeHttp(responses: Responses, asked: string[] = []): HttpClient {
   return {
     close: async () => undefined,
     send: async ({ url }) => {
       asked.push(url);
-      const page = pages[url];
-      if (page === undefined) {
+      const response = responses[url];
+      if (response === undefined) {
         return { kind: 'refused' };
       }
-      const body = typeof page === 'string' ? page : JSON.stringify(page);
+      const body = typeof response === 'string' ? response : JSON.stringify(response);
       return { kind: 'answered', status: 200, header: () => '', body };
     },
   };
@@ -52,8 +52,8 @@ function withPods(): FakeClusterApi {
 }
 
 describe('a survey of the siblings', () => {
-  it('says which Pods exist and what their agents say', async (t) => {
-    const http = browse({
+  it('reports which Pods exist, and the status of their agents', async (t) => {
+    const http = createFakeHttp({
       'http://127.80.0.10:2382/status': anAgentStatus({ ordinal: 0 }),
       'http://127.80.0.10:2382/reach?ordinal=1': { reachable: true },
       'http://127.80.0.12:2382/status': anAgentStatus({ ordinal: 2, stage: 'joining', hasData: false }),
@@ -63,7 +63,7 @@ describe('a survey of the siblings', () => {
       { ordinals: [0, 2, 3], ...EVERYTHING },
       t.signal,
     );
-    const said = {
+    const common = {
       kind: 'answers',
       decides: 'settled',
       etcdVersion: '3.6.16',
@@ -76,7 +76,7 @@ describe('a survey of the siblings', () => {
           0,
           'present',
           {
-            ...said,
+            ...common,
             stage: 'serving',
             hasData: true,
             hasDataOf: CLUSTER,
@@ -84,15 +84,15 @@ describe('a survey of the siblings', () => {
             canReachMe: true,
           },
         ],
-        [2, 'present', { ...said, stage: 'joining', hasData: false, isEmpty: true, canReachMe: 'unasked' }],
+        [2, 'present', { ...common, stage: 'joining', hasData: false, isEmpty: true, canReachMe: 'unasked' }],
         [3, 'absent', { kind: 'silent' }],
       ],
     );
   });
 
-  it('takes a volume for empty only if the agent of that very Pod has looked at it', async (t) => {
+  it('treats a volume as empty only if the agent of that exact Pod has read it', async (t) => {
     const empty = { ...anAgentStatus({ ordinal: 2, hasData: false }), isEmpty: true };
-    const { isEmpty: _unsaid, ...ofOldAgent } = empty;
+    const { isEmpty: _omitted, ...ofOldAgent } = empty;
     const cases: readonly (readonly [AgentStatus, boolean])[] = [
       [empty, true],
       [{ ...empty, isEmpty: false }, false],
@@ -103,7 +103,7 @@ describe('a survey of the siblings', () => {
       [{ ...empty, ordinal: 0 }, false],
     ];
     for (const [status, isEmpty] of cases) {
-      const http = browse({ 'http://127.80.0.12:2382/status': status });
+      const http = createFakeHttp({ 'http://127.80.0.12:2382/status': status });
       const [found] = await surveySiblings(
         depsOf(http, withPods()),
         { ordinals: [2], ...EVERYTHING },
@@ -114,30 +114,33 @@ describe('a survey of the siblings', () => {
     }
   });
 
-  it('asks nobody for his reach who does not serve, and no agent of a Pod that does not exist', async (t) => {
+  it('checks reachability only from serving members, and skips the agents of missing Pods', async (t) => {
     const asked: string[] = [];
-    const http = browse({ 'http://127.80.0.12:2382/status': anAgentStatus({ stage: 'registered' }) }, asked);
+    const http = createFakeHttp(
+      { 'http://127.80.0.12:2382/status': anAgentStatus({ stage: 'registered' }) },
+      asked,
+    );
     await surveySiblings(depsOf(http, withPods()), { ordinals: [2, 3], ...EVERYTHING }, t.signal);
     assert.deepEqual(asked, ['http://127.80.0.12:2382/status']);
   });
 
-  it('asks only what is wanted', async (t) => {
+  it('makes only the requested queries', async (t) => {
     const cluster = withPods();
     const asked: string[] = [];
-    const deps = depsOf(browse({}, asked), cluster);
-    const question = { ordinals: [0], pods: false, agents: false, reach: false };
-    const [nothing] = await surveySiblings(deps, question, t.signal);
+    const deps = depsOf(createFakeHttp({}, asked), cluster);
+    const query = { ordinals: [0], pods: false, agents: false, reach: false };
+    const [nothing] = await surveySiblings(deps, query, t.signal);
     assert.deepEqual(
       [nothing?.pod.known, nothing?.agent.kind, cluster.calls, asked],
       [false, 'silent', [], []],
     );
-    await surveySiblings(deps, { ...question, pods: true }, t.signal);
+    await surveySiblings(deps, { ...query, pods: true }, t.signal);
     assert.deepEqual([cluster.calls, asked], [['readPod demo-0'], []]);
   });
 
-  it('finds an agent by name where the API does not tell its address', async (t) => {
+  it('reaches an agent by name if the API does not provide its address', async (t) => {
     const byName = 'http://demo-0.demo-peer.default.svc.cluster.local:2382/status';
-    const http = browse({ [byName]: anAgentStatus() });
+    const http = createFakeHttp({ [byName]: anAgentStatus() });
     const cluster = aFakeClusterApi();
     cluster.putPod('demo-0', 'pod-0', '');
     const pending = await surveySiblings(depsOf(http, cluster), { ordinals: [0], ...EVERYTHING }, t.signal);
@@ -147,27 +150,27 @@ describe('a survey of the siblings', () => {
     assert.deepEqual([unknown[0]?.pod.known, unknown[0]?.agent.kind], [false, 'answers']);
   });
 
-  it('writes an IPv6 address as URLs want it', async (t) => {
-    const http = browse({ 'http://[fd00::10]:2382/status': anAgentStatus() });
+  it('puts an IPv6 address in URL brackets', async (t) => {
+    const http = createFakeHttp({ 'http://[fd00::10]:2382/status': anAgentStatus() });
     const cluster = aFakeClusterApi();
     cluster.putPod('demo-0', 'pod-0', 'fd00::10');
     const [found] = await surveySiblings(depsOf(http, cluster), { ordinals: [0], ...EVERYTHING }, t.signal);
     assert.equal(found?.agent.kind, 'answers');
   });
 
-  it('tells an agent that does not answer in time from one that is not there', async (t) => {
+  it('distinguishes an agent that times out from one that is absent', async (t) => {
     const late: HttpClient = {
       close: async () => undefined,
       send: async () => ({ kind: 'unknown', why: 'no answer in time' }),
     };
-    const question = { ordinals: [0], ...EVERYTHING };
-    const [found] = await surveySiblings(depsOf(late, withPods()), question, t.signal);
+    const query = { ordinals: [0], ...EVERYTHING };
+    const [found] = await surveySiblings(depsOf(late, withPods()), query, t.signal);
     assert.deepEqual(found?.agent, { kind: 'silent', late: true });
   });
 
-  it('takes an agent for silent that says anything but a status', async (t) => {
-    for (const page of ['not JSON', {}, { ...anAgentStatus(), decision: null }]) {
-      const http = browse({ 'http://127.80.0.10:2382/status': page });
+  it('treats an agent as not responding if its response is not a status', async (t) => {
+    for (const response of ['not JSON', {}, { ...anAgentStatus(), decision: null }]) {
+      const http = createFakeHttp({ 'http://127.80.0.10:2382/status': response });
       const [found] = await surveySiblings(
         depsOf(http, withPods()),
         { ordinals: [0], ...EVERYTHING },
@@ -177,11 +180,11 @@ describe('a survey of the siblings', () => {
     }
   });
 
-  it('believes to be reached only where an agent says so', async (t) => {
-    for (const page of [undefined, 'not JSON', {}, { reachable: 'yes' }, { reachable: false }]) {
-      const http = browse({
+  it('counts this member as reachable only if the other agent confirms it', async (t) => {
+    for (const response of [undefined, 'not JSON', {}, { reachable: 'yes' }, { reachable: false }]) {
+      const http = createFakeHttp({
         'http://127.80.0.10:2382/status': anAgentStatus(),
-        'http://127.80.0.10:2382/reach?ordinal=1': page,
+        'http://127.80.0.10:2382/reach?ordinal=1': response,
       });
       const [found] = await surveySiblings(
         depsOf(http, withPods()),

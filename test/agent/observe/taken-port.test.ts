@@ -5,8 +5,8 @@ import { describe, it } from 'node:test';
 import { takenPort } from '../../../src/agent/observe/taken-port.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
 
-describe('a taken port', () => {
-  it('is named with its address, and is none once it is free', async (t) => {
+describe('the check for a port in use', () => {
+  it('returns the address and port, and undefined once the port is free', async (t) => {
     const addresses = await claimLoopbackAddresses();
     t.after(() => addresses[Symbol.asyncDispose]());
     const host = addresses.of(0);
@@ -18,7 +18,7 @@ describe('a taken port', () => {
     assert.equal(await takenPort(host, [2379, 2380, 2381]), undefined);
   });
 
-  it('is not one that this process may not use for another reason', async () => {
+  it('ignores errors other than EADDRINUSE', async () => {
     assert.equal(await takenPort('203.0.113.1', [2380]), undefined);
   });
 });

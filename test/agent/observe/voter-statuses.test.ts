@@ -4,11 +4,11 @@ import { statusesOfVoters } from '../../../src/agent/observe/voter-statuses.ts';
 import { aMember, aQuorum, memberId } from '../../support/a-member-view.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
 
-describe('what the voters say of themselves', () => {
+describe('the status of the voters', () => {
   const etcd = aFakeEtcd(4);
   const at = (ordinal: number) => ({ clientUrls: [etcd.clientUrl(ordinal)] });
 
-  it('is asked of voters whose port answers, and of nobody else', async (t) => {
+  it('is requested only from voters whose peer port responds', async (t) => {
     etcd.kill(2);
     const members = [
       aMember(0, at(0)),
@@ -22,7 +22,7 @@ describe('what the voters say of themselves', () => {
     assert.deepEqual(etcd.calls, [`status ${etcd.clientUrl(0)}`, `status ${etcd.clientUrl(2)}`]);
   });
 
-  it('is nothing without a quorum', async (t) => {
+  it('is empty without a quorum', async (t) => {
     const statuses = await statusesOfVoters(etcd, { kind: 'unasked' }, t.signal);
     assert.equal(statuses.size, 0);
   });

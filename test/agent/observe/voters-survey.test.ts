@@ -42,72 +42,72 @@ function depsOf(etcd: FakeEtcd, resolver: Resolver = aFakeResolver(PUBLISHED)): 
   };
 }
 
-function contactsOf(word: VotersReport): readonly string[] {
-  return 'members' in word ? word.members.map(({ contact }) => contact.kind) : [];
+function contactsOf(report: VotersReport): readonly string[] {
+  return 'members' in report ? report.members.map(({ contact }) => contact.kind) : [];
 }
 
 describe('a survey of the voters', () => {
-  it('gives the confirmed list, its leader, and when it was seen', async (t) => {
-    const word = await surveyVoters(depsOf(threeVoters()), ALL, t.signal);
-    assert.ok(word.kind === 'linearizable');
+  it('returns the confirmed list, its leader, and the time of the observation', async (t) => {
+    const report = await surveyVoters(depsOf(threeVoters()), ALL, t.signal);
+    assert.ok(report.kind === 'linearizable');
     assert.deepEqual(
-      word.members.map(({ id }) => id),
+      report.members.map(({ id }) => id),
       [memberId(0), memberId(1), memberId(2)],
     );
-    assert.deepEqual(word.leader, {
+    assert.deepEqual(report.leader, {
       id: memberId(0),
       clientUrl: clientUrlOf(NAMES, 0),
       raftIndex: 100n,
       raftTerm: 2n,
     });
-    assert.equal(word.observedAtMs, 1_000_000);
+    assert.equal(report.observedAtMs, 1_000_000);
   });
 
-  it('dials nobody unless it is asked to, and then says of nobody that he answers', async (t) => {
+  it('dials no peer port unless requested, and then reports no member as responding', async (t) => {
     const etcd = threeVoters();
-    const word = await surveyVoters(depsOf(etcd), ALL, t.signal);
-    assert.deepEqual(contactsOf(word), ['silent', 'silent', 'silent']);
+    const report = await surveyVoters(depsOf(etcd), ALL, t.signal);
+    assert.deepEqual(contactsOf(report), ['silent', 'silent', 'silent']);
     assert.ok(!etcd.calls.some((call) => call.startsWith('contact')));
   });
 
-  it('is over with the first conclusive answer: nobody waits for members that hang', async (t) => {
+  it('finishes at the first conclusive response, without waiting for hanging members', async (t) => {
     const etcd = threeVoters();
-    const given = Promise.withResolvers<void>();
+    const aborted = Promise.withResolvers<void>();
     const members: MemberApi = {
       ...etcd.members,
       listMembers: async (url, linearizable, signal) => {
         if (url === clientUrlOf(NAMES, 0)) {
           return etcd.members.listMembers(url, linearizable, signal);
         }
-        signal.addEventListener('abort', () => given.resolve(), { once: true });
-        await given.promise;
-        return { kind: 'unknown', why: 'given up waiting' };
+        signal.addEventListener('abort', () => aborted.resolve(), { once: true });
+        await aborted.promise;
+        return { kind: 'unknown', why: 'aborted' };
       },
     };
-    const word = await surveyVoters({ ...depsOf(etcd), members }, ALL, t.signal);
-    assert.equal(word.kind, 'linearizable');
+    const report = await surveyVoters({ ...depsOf(etcd), members }, ALL, t.signal);
+    assert.equal(report.kind, 'linearizable');
   });
 
-  it('believes a list without a leader when nobody knows one', async (t) => {
+  it('trusts a list even if no member reports a leader', async (t) => {
     const etcd = threeVoters();
     const maintenance = {
       ...etcd.maintenance,
       status: async () => ({ kind: 'unknown', why: 'slow' }) as const,
     };
-    const word = await surveyVoters({ ...depsOf(etcd), maintenance }, ALL, t.signal);
-    assert.ok(word.kind === 'linearizable');
-    assert.equal(word.leader, null);
+    const report = await surveyVoters({ ...depsOf(etcd), maintenance }, ALL, t.signal);
+    assert.ok(report.kind === 'linearizable');
+    assert.equal(report.leader, null);
   });
 
-  it('knows no leader that is not listed', async (t) => {
+  it('ignores a leader that is not listed', async (t) => {
     const etcd = threeVoters();
     etcd.lead(7);
-    const word = await surveyVoters(depsOf(etcd), ALL, t.signal);
-    assert.ok(word.kind === 'linearizable');
-    assert.equal(word.leader, null);
+    const report = await surveyVoters(depsOf(etcd), ALL, t.signal);
+    assert.ok(report.kind === 'linearizable');
+    assert.equal(report.leader, null);
   });
 
-  it('takes the leader from the latest term and the index from the farthest voter', async (t) => {
+  it('takes the leader from the latest term, and the index from the most advanced voter', async (t) => {
     const etcd = threeVoters();
     const maintenance: VotersSurveyDeps['maintenance'] = {
       ...etcd.maintenance,
@@ -126,13 +126,13 @@ describe('a survey of the voters', () => {
         return { kind: 'answered', value };
       },
     };
-    const word = await surveyVoters({ ...depsOf(etcd), maintenance }, ALL, t.signal);
-    assert.ok(word.kind === 'linearizable');
-    assert.equal(word.leader?.id, memberId(1));
-    assert.equal(word.leader?.raftTerm, 3n);
+    const report = await surveyVoters({ ...depsOf(etcd), maintenance }, ALL, t.signal);
+    assert.ok(report.kind === 'linearizable');
+    assert.equal(report.leader?.id, memberId(1));
+    assert.equal(report.leader?.raftTerm, 3n);
   });
 
-  it('does not believe answers of another cluster, and says whose they are', async (t) => {
+  it('does not trust responses from another cluster, and reports that cluster', async (t) => {
     const etcd = threeVoters();
     for (const ordinal of [0, 1, 2]) {
       etcd.disguise(ordinal, FOREIGN_CLUSTER);
@@ -144,73 +144,74 @@ describe('a survey of the voters', () => {
     });
   });
 
-  it('believes the one of its own cluster among answers of others', async (t) => {
+  it('picks the response from its own cluster among responses from another cluster', async (t) => {
     const etcd = threeVoters();
     etcd.disguise(0, FOREIGN_CLUSTER);
     etcd.disguise(1, FOREIGN_CLUSTER);
-    const word = await surveyVoters(depsOf(etcd), ALL, t.signal);
-    assert.ok(word.kind === 'linearizable' && word.clusterId === CLUSTER);
+    const report = await surveyVoters(depsOf(etcd), ALL, t.signal);
+    assert.ok(report.kind === 'linearizable' && report.clusterId === CLUSTER);
   });
 
-  it('believes any cluster beside its own etcd, whose cluster it does not know yet', async (t) => {
+  it('trusts any cluster ID from the local etcd if its cluster is not known yet', async (t) => {
     const etcd = threeVoters();
     etcd.disguise(1, FOREIGN_CLUSTER);
-    const word = await surveyVoters(depsOf(etcd), { ...ALL, ordinals: [1], clusterId: null }, t.signal);
-    assert.ok(word.kind === 'linearizable' && word.clusterId === FOREIGN_CLUSTER);
+    const report = await surveyVoters(depsOf(etcd), { ...ALL, ordinals: [1], clusterId: null }, t.signal);
+    assert.ok(report.kind === 'linearizable' && report.clusterId === FOREIGN_CLUSTER);
   });
 
-  it('gives a list that nobody confirmed as such, when there is no quorum', async (t) => {
+  it('returns an unconfirmed local list if there is no quorum', async (t) => {
     const etcd = threeVoters();
     etcd.kill(1);
     etcd.kill(2);
-    const word = await surveyVoters(depsOf(etcd), { ...ALL, contacts: true }, t.signal);
-    assert.ok(word.kind === 'local-list');
-    assert.equal(word.members.length, 3);
-    assert.deepEqual(contactsOf(word), ['silent', 'silent', 'silent']);
-    assert.match(word.why, /request timed out|UNAVAILABLE/);
+    const report = await surveyVoters(depsOf(etcd), { ...ALL, contacts: true }, t.signal);
+    assert.ok(report.kind === 'local-list');
+    assert.equal(report.members.length, 3);
+    assert.deepEqual(contactsOf(report), ['silent', 'silent', 'silent']);
+    assert.match(report.why, /request timed out|UNAVAILABLE/);
   });
 
-  it('is silence when nobody answers, or there is nobody to ask', async (t) => {
+  it('is silent if no member responds, or there is no member to query', async (t) => {
     const etcd = threeVoters();
     for (const ordinal of [0, 1, 2]) {
       etcd.kill(ordinal);
     }
     const silent = await surveyVoters(depsOf(etcd), ALL, t.signal);
     assert.deepEqual(silent, { kind: 'silent', why: '14 UNAVAILABLE' });
-    const nobody = await surveyVoters(depsOf(etcd), { ...ALL, ordinals: [] }, t.signal);
-    assert.deepEqual(nobody, { kind: 'silent', why: 'nobody to ask' });
+    const empty = await surveyVoters(depsOf(etcd), { ...ALL, ordinals: [] }, t.signal);
+    assert.ok(empty.kind === 'silent');
+    assert.match(empty.why, /no member/);
   });
 });
 
 describe('the contact with each listed member', () => {
-  const dialling: SurveyQuestion = { ...ALL, contacts: true };
+  const withContacts: SurveyQuestion = { ...ALL, contacts: true };
 
-  it('is how its peer port behaves', async (t) => {
+  it('reflects the state of its peer port', async (t) => {
     const etcd = threeVoters();
     etcd.kill(2);
-    assert.deepEqual(contactsOf(await surveyVoters(depsOf(etcd), dialling, t.signal)), [
+    assert.deepEqual(contactsOf(await surveyVoters(depsOf(etcd), withContacts, t.signal)), [
       'answers',
       'answers',
       'refuses',
     ]);
   });
 
-  it('is unresolved where its name has no address, and nobody is dialled for it', async (t) => {
+  it('is unresolved, and not dialed, if its name has no address', async (t) => {
     const etcd = threeVoters();
     const resolver = aFakeResolver({ ...PUBLISHED, [dnsNameOf(NAMES, 2)]: 'unknown' });
-    const word = await surveyVoters(depsOf(etcd, resolver), dialling, t.signal);
-    assert.deepEqual(contactsOf(word), ['answers', 'answers', 'unresolved']);
+    const report = await surveyVoters(depsOf(etcd, resolver), withContacts, t.signal);
+    assert.deepEqual(contactsOf(report), ['answers', 'answers', 'unresolved']);
     assert.ok(!etcd.calls.includes(`contact ${peerUrlOf(NAMES, 2)}`));
   });
 
-  it('is misdirected for both where two names lead to one address', async (t) => {
+  it('is misdirected for both members if two names resolve to one address', async (t) => {
     const etcd = threeVoters();
     const resolver = aFakeResolver({ ...PUBLISHED, [dnsNameOf(NAMES, 2)]: ['127.80.0.10'] });
-    const word = await surveyVoters(depsOf(etcd, resolver), dialling, t.signal);
-    assert.deepEqual(contactsOf(word), ['misdirected', 'answers', 'misdirected']);
-    assert.ok('members' in word);
-    const [first] = word.members;
+    const report = await surveyVoters(depsOf(etcd, resolver), withContacts, t.signal);
+    assert.deepEqual(contactsOf(report), ['misdirected', 'answers', 'misdirected']);
+    assert.ok('members' in report);
+    const [first] = report.members;
     assert.ok(first?.contact.kind === 'misdirected');
-    assert.match(first.contact.why, /resolves to 127\.80\.0\.10, and so does another/);
+    assert.match(first.contact.why, /127\.80\.0\.10\b.*another member/);
   });
 });

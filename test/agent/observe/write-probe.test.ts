@@ -24,8 +24,8 @@ function aProbe(isAnswered = true) {
   return { probe, clock, written };
 }
 
-describe('the probe for writes', () => {
-  it('writes once a minute, beside the leader of a settled cluster', async (t) => {
+describe('the write probe', () => {
+  it('writes once a minute on the leader of a settled cluster', async (t) => {
     const { probe, clock, written } = aProbe();
     for (let second = 0; second <= 150; second += 1) {
       await probe.note(LEADER, SETTLED, t.signal);
@@ -34,7 +34,7 @@ describe('the probe for writes', () => {
     assert.deepEqual(written, [4, 4]);
   });
 
-  it('goes on while a member is down', async (t) => {
+  it('continues while a member is down', async (t) => {
     const { probe, clock, written } = aProbe();
     for (const decision of [SETTLED, WITH_ONE_DOWN, WITH_ONE_DOWN, SETTLED]) {
       await probe.note(LEADER, decision, t.signal);
@@ -43,7 +43,7 @@ describe('the probe for writes', () => {
     assert.deepEqual(written, [4, 4, 4]);
   });
 
-  it('leaves followers alone, and whoever is busy', async (t) => {
+  it('does not write on a follower or during a change', async (t) => {
     const { probe, clock, written } = aProbe();
     for (const [view, decision] of [
       [FOLLOWER, SETTLED],
@@ -56,7 +56,7 @@ describe('the probe for writes', () => {
     assert.deepEqual(written, []);
   });
 
-  it('says so where no answer comes, and nothing once the agent ends', async (t) => {
+  it('reports an unanswered write, but nothing after the agent shuts down', async (t) => {
     const { probe, clock, written } = aProbe(false);
     await probe.note(LEADER, SETTLED, t.signal);
     clock.advance(MINUTE_MS);

@@ -57,13 +57,13 @@ async function aMember(t: TestContext, fields: Partial<TlsSettings> = {}) {
 }
 
 describe('the certificates of a member', () => {
-  it('are unused where nothing is encrypted', async (t) => {
+  it('are unused if TLS is disabled', async (t) => {
     const { start } = await aMember(t, { folders: {} });
     assert.deepEqual(await start().look(t.signal), { kind: 'unused' });
     assert.deepEqual(start().status(), []);
   });
 
-  it('cannot be used until all sides have theirs, which is said once and for what', async (t) => {
+  it('are unusable until every side has its files, with one warning per side', async (t) => {
     const { secret, clock, start, log } = await aMember(t);
     const certificates = start();
     const found = await certificates.look(t.signal);
@@ -71,17 +71,17 @@ describe('the certificates of a member', () => {
     await secret.put(tlsFilesOf(leaf, old.certificate));
     clock.advance(5_000);
     assert.deepEqual(await certificates.look(t.signal), { kind: 'usable' });
-    const warned = log.lines.filter(({ msg }) => String(msg).startsWith('certificate not taken up'));
-    assert.equal(warned.length, 3);
+    const warned = log.lines.filter(({ level, msg }) => level === 'warn' && String(msg).includes('tls.crt'));
+    assert.deepEqual(warned.map(({ side }) => side).toSorted(), ['agent', 'client', 'peer']);
   });
 
-  it('are taken up while everything runs', async (t) => {
+  it('are reloaded at runtime', async (t) => {
     const { secret, clock, start, changes } = await aMember(t);
     const certificates = start();
     await secret.put(tlsFilesOf(leaf, old.certificate));
     await certificates.look(t.signal);
     const shown = certificates.towardsEtcd;
-    assert.equal(certificates.towardsEtcd, shown, 'connections are kept by it');
+    assert.equal(certificates.towardsEtcd, shown, 'the same object keeps existing connections open');
     await secret.put(tlsFilesOf(renewed, old.certificate));
     clock.advance(5_000);
     await certificates.look(t.signal);
@@ -89,7 +89,7 @@ describe('the certificates of a member', () => {
     assert.equal(changes(), 6);
   });
 
-  it('wait before the first start in a Pod for the authorities that the Pod was made to trust (F80)', async (t) => {
+  it('are unusable before the first start in a Pod until the expected CAs are mounted (F80)', async (t) => {
     const bundle = old.certificate + next.certificate;
     const { secret, clock, start } = await aMember(t, { trust: { peer: digestOf(bundle) } });
     const certificates = start();
@@ -101,10 +101,10 @@ describe('the certificates of a member', () => {
     await certificates.noteStarted();
     await secret.put(tlsFilesOf(leaf, old.certificate));
     clock.advance(5_000);
-    assert.equal((await certificates.look(t.signal)).kind, 'usable', 'a later start takes what is there');
+    assert.equal((await certificates.look(t.signal)).kind, 'usable', 'a later start uses the mounted CAs');
   });
 
-  it('do not wait for ever: that would be an outage of our own making', async (t) => {
+  it('are usable after three minutes without the expected CAs, to avoid causing an outage', async (t) => {
     const { secret, clock, start } = await aMember(t, { trust: { client: digestOf('nothing') } });
     const certificates = start();
     await secret.put(tlsFilesOf(leaf, old.certificate));
@@ -113,7 +113,7 @@ describe('the certificates of a member', () => {
     assert.equal((await certificates.look(t.signal)).kind, 'usable');
   });
 
-  it('tell what etcd trusts since its start, also an agent that restarted meanwhile (F80)', async (t) => {
+  it('report the CAs that etcd loaded at startup, even after an agent restart (F80)', async (t) => {
     const { secret, clock, start } = await aMember(t);
     const first = start();
     await secret.put(tlsFilesOf(leaf, old.certificate));
@@ -138,7 +138,7 @@ describe('the certificates of a member', () => {
     });
   });
 
-  it('are the agent’s own towards etcd, which is believed by the members’ authorities', async (t) => {
+  it('combine the agent’s certificate with the members’ CAs for connections to etcd', async (t) => {
     const members = await aMountedSecret(t);
     const agents = await aMountedSecret(t);
     await members.put(tlsFilesOf(renewed, old.certificate));
