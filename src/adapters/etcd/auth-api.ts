@@ -1,7 +1,7 @@
 /**
- * etcd's authentication in our words. Every call names the member it goes to, has a deadline, and is made once: one
- * that was refused or has no answer is `unknown`, and whoever made it looks again before deciding again. Once
- * authentication is on they take the rights of `root`, other than `checkPassword`, and since 3.7 `status`.
+ * The interface to etcd's authentication API. Every call goes to a specific member, has a deadline, and is never
+ * retried. A rejected or unanswered call is `unknown`, and the caller must observe again before it decides. Once
+ * authentication is enabled, every call requires the `root` role, except `checkPassword` and, since 3.7, `status`.
  */
 import type { AuthChange, Permission } from '../../model/etcd-auth.ts';
 import type { EtcdId } from '../../model/member.ts';
@@ -9,33 +9,33 @@ import type { Answer } from './member-api.ts';
 
 export type AuthStatus = {
   readonly clusterId: EtcdId;
-  /** Whether etcd asks clients who they are. */
+  /** Whether etcd requires authentication. */
   readonly enabled: boolean;
-  /** One more after each change to users, roles, permissions and passwords, and after `disable` (3.5–3.7). */
+  /** Increases by one after each change to users, roles, permissions or passwords, and after `disable` (3.5–3.7). */
   readonly revision: bigint;
 };
 
-/** `no-password`: the user has none, and is known by certificate alone. */
+/** `no-password`: the user has no password, and authenticates only with a certificate. */
 export type PasswordVerdict = 'right' | 'wrong' | 'no-password';
 
-/** Whatever is asked for by name is undefined where it was not asked for. */
+/** In the maps of roles and users, the value is undefined for names that are not in `requested`. */
 export type AuthApi = {
   status(clientUrl: string, signal: AbortSignal): Promise<Answer<AuthStatus>>;
-  /** Every role, with the permissions of those that are `asked` for. */
+  /** Lists every role, with permissions for the `requested` roles. */
   roles(
     clientUrl: string,
-    asked: ReadonlySet<string>,
+    requested: ReadonlySet<string>,
     signal: AbortSignal,
   ): Promise<Answer<ReadonlyMap<string, readonly Permission[] | undefined>>>;
-  /** Every user, with the roles of those that are `asked` for. */
+  /** Lists every user, with roles for the `requested` users. */
   users(
     clientUrl: string,
-    asked: ReadonlySet<string>,
+    requested: ReadonlySet<string>,
     signal: AbortSignal,
   ): Promise<Answer<ReadonlyMap<string, readonly string[] | undefined>>>;
   /**
-   * `unknown` while authentication is off; of a user that is not there it is `wrong`. Where there is a password it
-   * costs etcd a bcrypt, some 100 ms of CPU.
+   * Checks a password. Returns `unknown` while authentication is disabled, and `wrong` for a nonexistent user. If the
+   * user has a password, the check costs etcd one bcrypt hash, about 100 ms of CPU.
    */
   checkPassword(
     clientUrl: string,
@@ -43,7 +43,7 @@ export type AuthApi = {
     password: string,
     signal: AbortSignal,
   ): Promise<Answer<PasswordVerdict>>;
-  /** `password` is for `add-user` and `change-password`; a user that is added without one never has one. */
+  /** `password` is for `add-user` and `change-password`. A user added without a password can never have one. */
   change(
     clientUrl: string,
     change: AuthChange,

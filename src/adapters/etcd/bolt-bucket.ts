@@ -1,6 +1,6 @@
 /**
- * Reads a small bucket of etcd's database file (bbolt, file format 2) without starting etcd. etcdutl has no command for
- * that, and the agent's image does not contain it.
+ * Reads a small bucket from etcd's database file (bbolt, file format 2) without starting etcd. etcdutl has no command
+ * for this, and is not in the agent's image.
  */
 import { type FileHandle, open } from 'node:fs/promises';
 
@@ -11,7 +11,7 @@ const BUCKET_HEADER_BYTES = 16;
 const META_BYTES = 80;
 const BRANCH_PAGE = 0x01;
 const LEAF_PAGE = 0x02;
-/** The buckets of interest have a few entries. The limit also ends a loop in a damaged file. */
+/** The relevant buckets have only a few entries. The limit also prevents an endless loop in a corrupt file. */
 const READ_BYTES_MAX = 4 * 1024 * 1024;
 
 type Reader = { readonly file: FileHandle; readonly pageBytes: number; leftBytes: number };

@@ -1,7 +1,7 @@
 /**
- * What an etcd says of itself before its client port is open: over its metrics listener and its peer
- * port, which open at once. A learner fed by a snapshot may keep its client port shut for 7 s although it
- * is in sync (measured on 3.5, 3.6 and 3.7), and must not have to wait for that to be promoted.
+ * Reads etcd's state before its client port is open, through the metrics listener and the peer port, which open
+ * immediately. A learner that received a snapshot may keep its client port closed for 7 s although it is in sync
+ * (measured on 3.5, 3.6 and 3.7). Its promotion must not wait for that.
  */
 import type { EtcdStatus } from '../../model/local-etcd.ts';
 import { etcdIdOfHex } from '../../model/member.ts';
@@ -9,20 +9,20 @@ import type { HttpClient } from '../../runtime/http-client.ts';
 import type { PeerHttp } from './peer-http.ts';
 
 export type BootStatus =
-  /** Nobody listens. */
+  /** Nothing is listening. */
   | { readonly kind: 'silent' }
-  /** Somebody listens and gave no answer in time, as a busy or a stopped process does. */
+  /** A process is listening but did not respond in time. It may be busy or suspended. */
   | { readonly kind: 'late' }
-  /** The process lives; what it is, it does not tell yet, or it is no learner. */
+  /** The process is running. Either its role is not known yet, or it is not a learner. */
   | { readonly kind: 'alive'; readonly hasLeader: boolean }
   | { readonly kind: 'learner'; readonly status: EtcdStatus };
 
 export type BootStatusApi = { read(signal: AbortSignal): Promise<BootStatus> };
 
-/** The page is 160 KB, made from memory. */
+/** The response is 160 KB, and is generated from memory. */
 const METRICS_TIMEOUT_MS = 500;
 
-/** Reads the etcd whose metrics listener and peer port are given. */
+/** Creates a reader for the etcd with this metrics listener and peer port. */
 export function createBootStatusApi(
   http: HttpClient,
   peers: PeerHttp,
@@ -74,15 +74,15 @@ function statusOf(
   };
 }
 
-/** The samples without labels, by name. etcd sets the two `proposals` gauges to raft indexes (3.5–3.7). */
-export function readMetrics(page: string): ReadonlyMap<string, string> {
+/** Returns the unlabeled samples by name. etcd sets the two `proposals` gauges to raft indexes (3.5–3.7). */
+export function readMetrics(metricsText: string): ReadonlyMap<string, string> {
   const metrics = new Map<string, string>();
-  for (const match of page.matchAll(/^(etcd_[a-z_]+) ([0-9.e+]+)$/gm)) {
+  for (const match of metricsText.matchAll(/^(etcd_[a-z_]+) ([0-9.e+]+)$/gm)) {
     metrics.set(match[1] ?? '', match[2] ?? '');
   }
   return metrics;
 }
 
-function serverIdIn(page: string): string {
-  return /^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m.exec(page)?.[1] ?? '';
+function serverIdIn(metricsText: string): string {
+  return /^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m.exec(metricsText)?.[1] ?? '';
 }

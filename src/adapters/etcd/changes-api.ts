@@ -1,11 +1,11 @@
-/** All that one revision has changed, in the order in which etcd made it. */
+/** All changes of one revision, in the order in which etcd applied them. */
 export type WatchedChange = { readonly revision: bigint; readonly events: readonly WatchedEvent[] };
 
 export type WatchedEvent =
   | { readonly kind: 'put'; readonly key: Uint8Array; readonly value: Uint8Array; readonly lease: bigint }
   | { readonly kind: 'delete'; readonly key: Uint8Array };
 
-/** etcd has given up the history that was asked for: only a snapshot knows what became of it. */
+/** etcd has compacted the requested history. Only a snapshot contains the result of those changes. */
 export class CompactedError extends Error {
   readonly code = 'HISTORY_COMPACTED';
   readonly compactRevision: bigint;
@@ -16,15 +16,18 @@ export class CompactedError extends Error {
   }
 }
 
-/** What an archive asks of a member. */
+/** The calls that continuous backup makes to a member. */
 export type ChangesApi = {
   /**
-   * Every revision from `first` on, whole, in order and without a gap, until `signal` fires.
-   * @throws CompactedError, or whatever ended the connection
+   * Yields every complete revision from `first` on, in order and without gaps, until `signal` aborts.
+   * @throws CompactedError, or the error that closed the connection
    */
   changes(clientUrl: string, first: bigint, signal: AbortSignal): AsyncIterable<WatchedChange>;
-  /** Returns the current revision as a quorum confirms it. Rejects if the member does not answer, or has no quorum. */
+  /** Returns the current revision, confirmed by a quorum. Rejects if the member does not respond or has no quorum. */
   revisionOf(clientUrl: string, signal: AbortSignal): Promise<bigint>;
-  /** The whole time of a lease in seconds; undefined where it is gone. Rejects where the member does not answer. */
+  /**
+   * Returns a lease's granted TTL in seconds, or undefined if the lease is gone. Rejects if the member does not
+   * respond.
+   */
   ttlOf(clientUrl: string, lease: bigint, signal: AbortSignal): Promise<bigint | undefined>;
 };

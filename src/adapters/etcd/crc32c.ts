@@ -1,12 +1,12 @@
 /** The reflected Castagnoli polynomial (RFC 3720, appendix B.4). */
 const POLYNOMIAL = 0x82f63b78;
 
-/** So many bytes are taken at once: a log of hundreds of megabytes is checked where etcd waits to be started. */
+/** The bytes processed per step. Speed matters: a WAL of hundreds of megabytes is checked while etcd waits to start. */
 const STEP_BYTES = 8;
 
 /**
- * CRC-32C of `bytes`, continued from `previous` (0 to begin), as Go's `crc32.Update` with the Castagnoli
- * table does: etcd chains its WAL records this way. Node's own `zlib.crc32` is the other polynomial.
+ * Returns the CRC-32C of `bytes`, continued from `previous` (initially 0), like Go's `crc32.Update` with the Castagnoli
+ * table. etcd chains its WAL records this way. Node's `zlib.crc32` uses a different polynomial.
  */
 export function crc32c(previous: number, bytes: Uint8Array): number {
   const [t0, t1, t2, t3, t4, t5, t6, t7] = TABLES;
@@ -33,10 +33,10 @@ export function crc32c(previous: number, bytes: Uint8Array): number {
 
 type Table = Int32Array;
 
-/** What each byte value comes to after it was followed by 0, 1, … 7 zero bytes ("slicing by eight"). */
-const TABLES = tables();
+/** The remainder of each byte value followed by 0, 1, … 7 zero bytes ("slicing by eight"). */
+const TABLES = buildTables();
 
-function tables(): readonly [Table, Table, Table, Table, Table, Table, Table, Table] {
+function buildTables(): readonly [Table, Table, Table, Table, Table, Table, Table, Table] {
   const first = Int32Array.from({ length: 256 }, (_, byte) => remainderOf(byte));
   const next = (table: Table): Table =>
     table.map((remainder) => at(first, remainder & 0xff) ^ (remainder >>> 8));

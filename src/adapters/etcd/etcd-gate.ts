@@ -1,38 +1,40 @@
-/** What the gate sees of etcd. */
+/** The state of etcd as seen from the gate. */
 export type GateState =
-  /** Nobody asks: etcd runs, or has not come up yet. */
+  /** No process is waiting: etcd is either running or has not started yet. */
   | { readonly kind: 'idle' }
-  /** etcd waits for its configuration, so no etcd runs on this volume; since when, on the gate's clock. */
+  /** etcd is waiting for its configuration, so no etcd is running on this volume. `sinceMs` uses the gate's clock. */
   | { readonly kind: 'asked'; readonly sinceMs: number }
-  /** The gate cannot be kept; it is tried again about every second. */
+  /** The gate is not working. Setup is retried about once a second. */
   | { readonly kind: 'unusable'; readonly error: GateUnusableError };
 
-/** `gone`: etcd stopped waiting before it had the whole document, so it has not started on it. */
+/**
+ * `gone`: etcd stopped waiting before it received the complete document, so it did not start with that configuration.
+ */
 export type GateAnswer = { readonly kind: 'answered' } | { readonly kind: 'gone' };
 
 /**
- * The gate: every start of etcd asks for its configuration and waits until it is answered. An agent
- * that dies while etcd waits makes etcd exit, never start on built-in defaults.
+ * The gate controls when etcd starts: on every start, etcd requests its configuration and blocks until the agent
+ * answers. If the agent dies while etcd waits, etcd exits instead of starting with built-in defaults.
  */
 export type EtcdGate = {
   /**
-   * Opens the gate for questions, until `signal` aborts. Resolves when etcd may be started.
-   * Rejects with `GateUnusableError`.
+   * Opens the gate until `signal` aborts. Resolves when the etcd process may be launched. Rejects with
+   * `GateUnusableError`.
    */
   start(signal: AbortSignal): Promise<void>;
   state(): GateState;
-  /** Gives the waiting etcd its configuration: one JSON object, as `renderConfig` makes it. */
+  /** Sends the waiting etcd its configuration: one JSON object from `renderConfig`. */
   answer(document: string): Promise<GateAnswer>;
-  /** Whether etcd may ask any moment now, which makes the gate look more often. */
+  /** Sets whether etcd is expected at the gate soon. If so, the gate polls more often. */
   expectSoon(soon: boolean): void;
 };
 
-/** The gate cannot be kept. The message says what was seen and what to do. */
+/** The gate is not working. The message contains the problem and the remedy. */
 export class GateUnusableError extends Error {
   readonly code = 'GATE_UNUSABLE';
 
-  constructor(seen: string, remedy: string, cause?: unknown) {
-    super(`${seen}; ${remedy}`, { cause });
+  constructor(problem: string, remedy: string, cause?: unknown) {
+    super(`${problem}; ${remedy}`, { cause });
     this.name = 'GateUnusableError';
   }
 }

@@ -1,23 +1,26 @@
-/** Whether an etcd keeps pace: it answers no write before its disk has it, and leads for as long as its heartbeats are in time. */
+/**
+ * Reads etcd's performance counters. etcd acknowledges a write only after syncing it to disk, and stays leader only
+ * while its heartbeats are on time.
+ */
 import type { HttpClient } from '../../runtime/http-client.ts';
 import { readMetrics } from './boot-status.ts';
 
-/** Counted since this etcd was started. */
+/** Cumulative counters since this etcd started. */
 export type EtcdPace = {
-  /** Syncs of the write-ahead log to the disk. */
+  /** The number of WAL fsync calls. */
   readonly syncs: number;
   readonly syncSeconds: number;
-  /** Heartbeats that a leader sent more than one interval late, one for each follower. */
+  /** Heartbeats that a leader sent more than one interval late, counted per follower. */
   readonly lateHeartbeats: number;
 };
 
-/** Undefined where etcd does not say. */
+/** `read` returns undefined if etcd does not report the counters. */
 export type EtcdPaceApi = { read(signal: AbortSignal): Promise<EtcdPace | undefined> };
 
-/** The page is 160 KB, made from memory. */
+/** The response is 160 KB, and is generated from memory. */
 const METRICS_TIMEOUT_MS = 500;
 
-/** Reads the etcd whose metrics listener is given. */
+/** Creates a reader for the etcd with this metrics listener. */
 export function createEtcdPaceApi(http: HttpClient, metricsUrl: string): EtcdPaceApi {
   return {
     read: async (signal) => {

@@ -8,9 +8,9 @@ import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';
 import type { Answer } from './member-api.ts';
 import { passwordVerdictIn, saysNotThere } from './refusal.ts';
 
-/** Each call is an entry of the raft log, questions too (3.5–3.7); 2 to 3 ms were measured. */
+/** Every call, including reads, is a raft log entry (3.5–3.7). Measured: 2 to 3 ms. */
 const CALL_DEADLINE_MS = 2_000;
-/** Hashing a password takes 65 to 125 ms of CPU, of which a member may get a tenth. */
+/** Hashing a password takes 65 to 125 ms of CPU, and a member may get only a tenth of a CPU. */
 const PASSWORD_DEADLINE_MS = 5_000;
 
 const ACCESS_OF_WIRE: Readonly<Record<WirePermission['permType'], Access>> = {
@@ -24,37 +24,40 @@ const WIRE_OF_ACCESS: Readonly<Record<Access, WirePermission['permType']>> = {
   ReadWrite: 'Readwrite',
 };
 
-/** etcd's authentication over gRPC. No call is ever repeated here. */
+/** Implements `AuthApi` over gRPC. Never retries a call. */
 export function createEtcd3AuthApi(clients: Etcd3Clients): AuthApi {
   return {
     status: async (clientUrl, signal) => {
-      const ask = askerOf(clients, clientUrl, signal);
-      return statusOf(await ask((auth, options) => auth.authStatus(options)));
+      const request = createRequester(clients, clientUrl, signal);
+      return statusOf(await request((auth, options) => auth.authStatus(options)));
     },
-    roles: async (clientUrl, asked, signal) => {
-      const ask = askerOf(clients, clientUrl, signal);
-      const names = await ask(async (auth, options) => (await auth.roleList(options)).roles);
-      return detailed(names, asked, (role) =>
-        ask(async (auth, options) => (await auth.roleGet({ role }, options)).perm.map(permissionOf)),
+    roles: async (clientUrl, requested, signal) => {
+      const request = createRequester(clients, clientUrl, signal);
+      const names = await request(async (auth, options) => (await auth.roleList(options)).roles);
+      return fetchDetails(names, requested, (role) =>
+        request(async (auth, options) => (await auth.roleGet({ role }, options)).perm.map(permissionOf)),
       );
     },
-    users: async (clientUrl, asked, signal) => {
-      const ask = askerOf(clients, clientUrl, signal);
-      const names = await ask(async (auth, options) => (await auth.userList(options)).users);
-      return detailed(names, asked, (name) =>
-        ask(async (auth, options) => (await auth.userGet({ name }, options)).roles),
+    users: async (clientUrl, requested, signal) => {
+      const request = createRequester(clients, clientUrl, signal);
+      const names = await request(async (auth, options) => (await auth.userList(options)).users);
+      return fetchDetails(names, requested, (name) =>
+        request(async (auth, options) => (await auth.userGet({ name }, options)).roles),
       );
     },
     checkPassword: async (clientUrl, name, password, signal) => {
-      const ask = askerOf(clients, clientUrl, signal);
+      const request = createRequester(clients, clientUrl, signal);
       return verdictOf(
-        await ask((auth, options) => auth.authenticate({ name, password }, options), PASSWORD_DEADLINE_MS),
+        await request(
+          (auth, options) => auth.authenticate({ name, password }, options),
+          PASSWORD_DEADLINE_MS,
+        ),
       );
     },
     change: async (clientUrl, change, password, signal) => {
-      const ask = askerOf(clients, clientUrl, signal);
-      const answer = await ask(
-        (auth, options) => send(auth, change, password, options),
+      const request = createRequester(clients, clientUrl, signal);
+      const answer = await request(
+        (auth, options) => sendChange(auth, change, password, options),
         PASSWORD_DEADLINE_MS,
       );
       return answer.kind === 'answered' ? { kind: 'answered', value: undefined } : answer;
@@ -62,10 +65,10 @@ export function createEtcd3AuthApi(clients: Etcd3Clients): AuthApi {
   };
 }
 
-function askerOf(clients: Etcd3Clients, clientUrl: string, signal: AbortSignal): Ask {
+function createRequester(clients: Etcd3Clients, clientUrl: string, signal: AbortSignal): Requester {
   return async (call, deadlineMs = CALL_DEADLINE_MS) => {
     const result = await callOnce(
-      async (options, given) => call((await clients.reach(clientUrl, given)).auth, options),
+      async (options, callSignal) => call((await clients.reach(clientUrl, callSignal)).auth, options),
       deadlineMs,
       signal,
     );
@@ -76,8 +79,8 @@ function askerOf(clients: Etcd3Clients, clientUrl: string, signal: AbortSignal):
 type AuthClient = HashingEtcd3['auth'];
 type WirePermission = Awaited<ReturnType<AuthClient['roleGet']>>['perm'][number];
 
-/** Asks one member once. */
-type Ask = <T>(
+/** Makes one call to one member. */
+type Requester = <T>(
   call: (auth: AuthClient, options: CallOptions) => Promise<T>,
   deadlineMs?: number,
 ) => Promise<Answer<T>>;
@@ -89,14 +92,14 @@ function statusOf(answer: Answer<Awaited<ReturnType<AuthClient['authStatus']>>>)
   const { header, enabled, authRevision } = answer.value;
   const clusterId = etcdIdOfDecimal(header.cluster_id);
   return clusterId === undefined
-    ? { kind: 'unknown', why: 'the status carries an ID of zero' }
+    ? { kind: 'unknown', why: 'the status response has an ID of zero' }
     : { kind: 'answered', value: { clusterId, enabled, revision: BigInt(authRevision) } };
 }
 
-/** What has gone since it was listed is left out. */
-async function detailed<T>(
+/** Fetches the details of the `requested` names. Omits names that were deleted after they were listed. */
+async function fetchDetails<T>(
   names: Answer<readonly string[]>,
-  asked: ReadonlySet<string>,
+  requested: ReadonlySet<string>,
   get: (name: string) => Promise<Answer<T>>,
 ): Promise<Answer<ReadonlyMap<string, T | undefined>>> {
   if (names.kind === 'unknown') {
@@ -104,7 +107,7 @@ async function detailed<T>(
   }
   const found = new Map<string, T | undefined>();
   for (const name of names.value) {
-    const answer = asked.has(name) ? await get(name) : undefined;
+    const answer = requested.has(name) ? await get(name) : undefined;
     if (answer?.kind === 'unknown') {
       if (saysNotThere(answer.why)) {
         continue;
@@ -124,7 +127,7 @@ function verdictOf(answer: Answer<unknown>): Answer<PasswordVerdict> {
   return verdict === undefined ? answer : { kind: 'answered', value: verdict };
 }
 
-function send(
+function sendChange(
   auth: AuthClient,
   change: AuthChange,
   password: string | undefined,
@@ -146,7 +149,7 @@ function send(
       return auth.userAdd({ name: change.user, ...credentialsOf(password) }, options);
     case 'change-password':
       return password === undefined
-        ? Promise.reject(new Error('there is no password to change to'))
+        ? Promise.reject(new Error('no new password was provided'))
         : auth.userChangePassword({ name: change.user, password }, options);
     case 'delete-user':
       return auth.userDelete({ name: change.user }, options);

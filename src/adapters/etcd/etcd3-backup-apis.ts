@@ -17,15 +17,15 @@ type BackupApis = {
 
 type ClientOptions = Parameters<typeof createEtcd3Clients>;
 
-/** A Job has just been started, perhaps on a busy machine, and has time: agents ask for half a second to one. */
-const PATIENT_MS = 10_000;
+/** A Job has just started, possibly on a busy machine, and is in no hurry. Agents use deadlines of 0.5 to 1 s. */
+const JOB_DEADLINE_MS = 10_000;
 
-/** All that a backup or an archive asks of members; `find` and `identity` are as `createEtcd3Clients` has them. */
+/** Opens the APIs that backups and continuous backup use. See `createEtcd3Clients` for `find` and `identity`. */
 export function openBackupApis(find?: ClientOptions[0], identity?: ClientOptions[1]): BackupApis {
   const clients = createEtcd3Clients(find, identity, SNAPSHOT_WINDOW);
-  const maintenance = createEtcd3MaintenanceApi(clients, PATIENT_MS);
+  const maintenance = createEtcd3MaintenanceApi(clients, JOB_DEADLINE_MS);
   return {
-    members: createEtcd3MemberApi(clients, PATIENT_MS),
+    members: createEtcd3MemberApi(clients, JOB_DEADLINE_MS),
     maintenance,
     snapshots: createEtcd3SnapshotApi(clients, maintenance),
     changes: createEtcd3ChangesApi(clients),

@@ -2,17 +2,17 @@ import type { CallOptions } from '@grpc/grpc-js';
 import { within } from '../../runtime/abort.ts';
 import { errorText } from '../../runtime/error-text.ts';
 
-/** What one unary call came to; `failed` carries etcd's or gRPC's own words. */
+/** The result of one unary call. On failure, `text` is the error message from etcd or gRPC. */
 export type CallResult<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly text: string };
 
-/** `signal` fires at the deadline in `options` or when nobody waits any more: for what comes before the call itself. */
+/** `signal` covers work that precedes the call. It aborts at the deadline in `options`, or when the caller aborts. */
 export type Call<T> = (options: CallOptions, signal: AbortSignal) => Promise<T>;
 
 /**
- * Makes one call with a deadline, and gives up waiting when `signal` fires. gRPC is not told of the
- * abort: etcd3 has no way to, so the call ends by its deadline at the latest.
+ * Makes one call with a deadline, and stops waiting when `signal` aborts. etcd3 cannot pass the abort on to gRPC, so
+ * the call itself may continue until its deadline.
  */
 export async function callOnce<T>(
   call: Call<T>,
@@ -20,10 +20,10 @@ export async function callOnce<T>(
   signal: AbortSignal,
 ): Promise<CallResult<T>> {
   if (signal.aborted) {
-    return { ok: false, text: 'given up before asking' };
+    return { ok: false, text: 'aborted before the request was sent' };
   }
   const aborted = Promise.withResolvers<CallResult<T>>();
-  const onAbort = (): void => aborted.resolve({ ok: false, text: 'given up waiting' });
+  const onAbort = (): void => aborted.resolve({ ok: false, text: 'aborted while waiting for the response' });
   signal.addEventListener('abort', onAbort, { once: true });
   try {
     return await Promise.race([settle(call, deadlineMs, signal), aborted.promise]);

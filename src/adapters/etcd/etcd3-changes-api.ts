@@ -3,7 +3,7 @@ import { type ChangesApi, CompactedError, type WatchedChange, type WatchedEvent 
 import { callOnce } from './etcd3-call.ts';
 import type { Etcd3Clients } from './etcd3-clients.ts';
 
-/** From the first key to the last, as etcd's watch has it. */
+/** The range that covers all keys in an etcd watch. */
 const ALL_KEYS = { key: Buffer.of(0), range_end: Buffer.of(0) };
 
 const DEADLINE_MS = 10_000;
@@ -14,25 +14,27 @@ export function createEtcd3ChangesApi(clients: Etcd3Clients): ChangesApi {
     revisionOf: async (clientUrl, signal) => {
       const request = { key: ALL_KEYS.key, count_only: true };
       const result = await callOnce(
-        async (options, given) => (await clients.reach(clientUrl, given)).kv.range(request, options),
+        async (options, callSignal) =>
+          (await clients.reach(clientUrl, callSignal)).kv.range(request, options),
         DEADLINE_MS,
         signal,
       );
       if (!result.ok) {
-        throw new Error(`${clientUrl} does not answer, or has no quorum: ${result.text}`);
+        throw new Error(`${clientUrl} is not responding or has no quorum: ${result.text}`);
       }
       return BigInt(result.value.header.revision);
     },
     ttlOf: async (clientUrl, lease, signal) => {
       const result = await callOnce(
-        async (options, given) => (await clients.reach(clientUrl, given)).leaseTimeToLive(lease, options),
+        async (options, callSignal) =>
+          (await clients.reach(clientUrl, callSignal)).leaseTimeToLive(lease, options),
         DEADLINE_MS,
         signal,
       );
       if (!result.ok) {
-        throw new Error(`${clientUrl} does not tell how long a lease lasts: ${result.text}`);
+        throw new Error(`failed to read the TTL of a lease from ${clientUrl}: ${result.text}`);
       }
-      // Of a lease that is gone it is 0.
+      // etcd returns 0 for a lease that no longer exists.
       const seconds = BigInt(result.value.grantedTTL);
       return seconds > 0n ? seconds : undefined;
     },
@@ -53,15 +55,18 @@ async function* watchFrom(
   signal.addEventListener('abort', cancel, { once: true });
   try {
     signal.throwIfAborted();
-    yield* wholeRevisions(stream);
+    yield* groupByRevision(stream);
   } finally {
     signal.removeEventListener('abort', cancel);
     cancel();
   }
 }
 
-/** etcd cuts what it sends between two revisions, or says that the rest of one follows (3.5 to 3.7). */
-async function* wholeRevisions(
+/**
+ * Groups watch events into complete revisions. etcd splits responses only between revisions, unless it marks the
+ * response as a fragment (3.5 to 3.7).
+ */
+async function* groupByRevision(
   responses: AsyncIterable<IWatchResponse>,
 ): AsyncGenerator<WatchedChange, void, undefined> {
   let revision = 0n;
@@ -70,7 +75,7 @@ async function* wholeRevisions(
     if (response.canceled) {
       throw BigInt(response.compact_revision) > 0n
         ? new CompactedError(BigInt(response.compact_revision))
-        : new Error(`etcd has ended the watch: ${response.cancel_reason || 'it gives no reason'}`);
+        : new Error(`etcd canceled the watch: ${response.cancel_reason || 'no reason given'}`);
     }
     for (const { type, kv } of response.events) {
       const at = BigInt(kv.mod_revision);
@@ -88,7 +93,7 @@ async function* wholeRevisions(
   }
 }
 
-/** The types say that the kind is a number; its name is what comes. */
+/** Converts an event. etcd3 declares the kind as a number, but delivers its name. */
 function eventOf(kind: unknown, { key, value, lease }: IKeyValue): WatchedEvent {
   return kind === 'Delete' ? { kind: 'delete', key } : { kind: 'put', key, value, lease: BigInt(lease) };
 }

@@ -11,16 +11,16 @@ import {
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { trustAnchors } from '../../runtime/trust-anchors.ts';
 
-/** Connections to the members of one cluster, one client per URL that is dialled. */
+/** Connections to the members of one cluster, with one client per dialed URL. */
 export type Etcd3Clients = {
-  /** The client for `url`, which is dialled as it is; made on first use. */
+  /** Returns the client for `url` without resolving it. The client is created on first use. */
   of(url: string): HashingEtcd3;
-  /** The client for `clientUrl` where that is found now. Rejects when it cannot be found, or `signal` fires. */
+  /** Resolves `clientUrl` and returns its client. Rejects if resolution fails or `signal` aborts. */
   reach(clientUrl: string, signal: AbortSignal): Promise<HashingEtcd3>;
   close(): void;
 };
 
-/** The URL to dial for `clientUrl`; rejects when that cannot be known. */
+/** Returns the URL to dial for `clientUrl`. Rejects if it cannot be resolved. */
 export type Whereabouts = (clientUrl: string, signal: AbortSignal) => Promise<string>;
 
 type WatchStream = AsyncIterable<IWatchResponse> & {
@@ -28,12 +28,12 @@ type WatchStream = AsyncIterable<IWatchResponse> & {
   cancel(): void;
 };
 
-/** What gRPC makes of etcd's service definition. */
+/** The client that gRPC generates from etcd's service definition. */
 type WatchClient = { watch(metadata: Metadata): WatchStream };
 
-/** etcd3 1.1.2 asks gRPC for `hashKV`, a method that gRPC has under the name `hashKv`. */
+/** Works around etcd3 1.1.2, which calls `hashKV` although gRPC names the method `hashKv`. */
 export class HashingEtcd3 extends Etcd3 {
-  /** The hash of all keys up to `revision`; 0 for the member's latest. */
+  /** Returns the hash of all keys up to `revision`. 0 means the member's latest revision. */
   hashKv(revision: bigint, options: CallOptions): Promise<IHashKVResponse> {
     return this.pool.exec('Maintenance', 'hashKv', { revision: revision.toString() }, options);
   }
@@ -42,7 +42,7 @@ export class HashingEtcd3 extends Etcd3 {
     return this.pool.exec('Lease', 'leaseTimeToLive', { ID: lease.toString() }, options);
   }
 
-  /** A watch as etcd answers it: etcd3's own watcher starts anew by itself, and nobody learns what it missed. */
+  /** Opens a raw watch stream. etcd3's own watcher reconnects automatically, without reporting what it missed. */
   openWatch(request: IWatchRequest): Promise<WatchStream> {
     return this.pool.withConnection('Watch', ({ client, metadata }) => {
       const stream = (client as unknown as WatchClient).watch(metadata);
@@ -53,22 +53,25 @@ export class HashingEtcd3 extends Etcd3 {
 }
 
 /**
- * For clients that read snapshots: without it 64 KiB are on their way at once, and a snapshot takes 1.6 times as long
- * (measured with 1.3 GB); 8 MiB gain nothing more.
+ * The flow-control window for clients that read snapshots. With the default of 64 KiB, a snapshot takes 1.6 times as
+ * long (measured with 1.3 GB). 8 MiB is no faster.
  */
 export const SNAPSHOT_WINDOW: ChannelOptions = { 'grpc-node.flow_control_window': 1_048_576 };
 
-/** Nine members, and as many addresses of members that were replaced lately. */
+/** Nine members, plus the same number of addresses of recently replaced members. */
 const CLIENTS_MAX = 18;
-/** A member that was down is found again within this; grpc's own default backs off to two minutes. */
+/**
+ * These limits bound the time to reconnect to a member that was down. By default, gRPC backs off for up to two minutes.
+ */
 const RECONNECT_MS_MIN = 50;
 const RECONNECT_MS_MAX = 500;
 
 /**
- * Clients that try once: etcd3's circuit breaker answers without asking, and its retries repeat
- * membership calls that may have been applied. Where names have to be looked up, `find` must do it: gRPC
- * asks the system, whose questions nobody can end. One that no DNS server answers holds a thread that files
- * are read with, and the whole process, for 20 s or more (glibc 2.36).
+ * Creates clients that never retry. etcd3's circuit breaker would fail calls without sending them, and its retries
+ * would repeat membership calls that may already have been applied.
+ *
+ * `find` must resolve any host names. gRPC would use the system resolver, whose lookups cannot be canceled. An
+ * unanswered lookup blocks a file I/O thread, and keeps the process from exiting, for 20 s or more (glibc 2.36).
  */
 export function createEtcd3Clients(
   find: Whereabouts = async (url) => url,
@@ -76,7 +79,7 @@ export function createEtcd3Clients(
   grpcOptions: ChannelOptions = {},
 ): Etcd3Clients {
   const clients = new Map<string, HashingEtcd3>();
-  let shown: TlsMaterial | undefined;
+  let currentMaterial: TlsMaterial | undefined;
   const close = (): void => {
     for (const client of clients.values()) {
       client.close();
@@ -85,14 +88,14 @@ export function createEtcd3Clients(
   };
   const of = (url: string, name: string): HashingEtcd3 => {
     const material = identity();
-    if (material !== shown) {
+    if (material !== currentMaterial) {
       close();
-      shown = material;
+      currentMaterial = material;
     }
     const key = `${url} ${name}`;
-    const known = clients.get(key);
-    if (known !== undefined) {
-      return known;
+    const cached = clients.get(key);
+    if (cached !== undefined) {
+      return cached;
     }
     evictOldest(clients);
     const client = createClient(url, name, material, grpcOptions);
@@ -103,7 +106,7 @@ export function createEtcd3Clients(
     of: (url) => of(url, new URL(url).hostname),
     reach: async (clientUrl, signal) => {
       const url = await find(clientUrl, signal);
-      // Who gave up must not be surprised by a call made after that.
+      // Do not make the call if the caller has already aborted.
       signal.throwIfAborted();
       return of(url, new URL(clientUrl).hostname);
     },
@@ -111,7 +114,9 @@ export function createEtcd3Clients(
   };
 }
 
-/** Dials `url`; under https the server has to be `name`, which an address that was looked up is not. */
+/**
+ * Creates a client for `url`. With https, the server certificate is verified against `name`, not the resolved address.
+ */
 function createClient(
   url: string,
   name: string,
@@ -127,7 +132,7 @@ function createClient(
       ...(isSecure && new URL(url).hostname !== name
         ? { 'grpc.ssl_target_name_override': name, 'grpc.default_authority': name }
         : {}),
-      // Proxy variables are for object stores. Members are dialled by address, which `no_proxy` rarely covers.
+      // Proxy variables are meant for object stores. Members are dialed by address, which `no_proxy` rarely covers.
       'grpc.enable_http_proxy': 0,
       'grpc.initial_reconnect_backoff_ms': RECONNECT_MS_MIN,
       'grpc.min_reconnect_backoff_ms': RECONNECT_MS_MIN,

@@ -6,13 +6,13 @@ import { type CallResult, callOnce } from './etcd3-call.ts';
 import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';
 import type { Answer, HashKv, MaintenanceApi } from './member-api.ts';
 
-/** Status is answered from memory. */
+/** etcd serves its status from memory. */
 const STATUS_DEADLINE_MS = 500;
-/** Whoever asks for the revision goes on to a hash or a restore, and can wait for a member that is busy. */
+/** Callers read the revision before a hash or a restore, so they can wait for a busy member. */
 const REVISION_DEADLINE_MS = 60_000;
-/** Hashing and defragmenting read the whole database, and etcd goes on with it when its caller gives up. */
-const WHOLE_DATABASE_DEADLINE_MS = STAND_STILL_SECONDS_MAX * 1_000;
-/** Raising an alarm is one raft proposal, and so is disarming it. */
+/** Hashing and defragmentation read the entire database, and etcd continues even if the caller aborts. */
+const FULL_SCAN_DEADLINE_MS = STAND_STILL_SECONDS_MAX * 1_000;
+/** Raising or disarming an alarm is one raft proposal. */
 const ALARM_DEADLINE_MS = 5_000;
 
 /** `AlarmRequest.AlarmAction` and `AlarmType` of etcd's rpc.proto. */
@@ -21,35 +21,35 @@ const ALARM_ACTIVATE = 1;
 const ALARM_DEACTIVATE = 2;
 const ALARMS = { NOSPACE: 1, CORRUPT: 2 } as const;
 
-/** Questions to single members over gRPC. */
+/** Implements `MaintenanceApi` over gRPC. */
 export function createEtcd3MaintenanceApi(
   clients: Etcd3Clients,
   statusDeadlineMs = STATUS_DEADLINE_MS,
 ): MaintenanceApi {
-  const askerOf =
-    (clientUrl: string): Ask =>
+  const requesterFor =
+    (clientUrl: string): Requester =>
     (call, deadlineMs, signal) =>
       callOnce(
-        async (options, given) => call(await clients.reach(clientUrl, given), options),
+        async (options, callSignal) => call(await clients.reach(clientUrl, callSignal), options),
         deadlineMs,
         signal,
       );
   return {
-    status: (clientUrl, signal) => readStatus(askerOf(clientUrl), statusDeadlineMs, signal),
-    revision: (clientUrl, signal) => readRevision(askerOf(clientUrl), signal),
-    hashKv: (clientUrl, revision, signal) => readHash(askerOf(clientUrl), revision, signal),
+    status: (clientUrl, signal) => readStatus(requesterFor(clientUrl), statusDeadlineMs, signal),
+    revision: (clientUrl, signal) => readRevision(requesterFor(clientUrl), signal),
+    hashKv: (clientUrl, revision, signal) => readHash(requesterFor(clientUrl), revision, signal),
     defragment: async (clientUrl, signal) =>
       answerOf(
-        await askerOf(clientUrl)(
+        await requesterFor(clientUrl)(
           (client, options) => client.maintenance.defragment(options),
-          WHOLE_DATABASE_DEADLINE_MS,
+          FULL_SCAN_DEADLINE_MS,
           signal,
         ),
         () => undefined,
       ),
     raiseSpaceAlarm: async (clientUrl, memberId, signal) =>
       answerOf(
-        await askerOf(clientUrl)(
+        await requesterFor(clientUrl)(
           (client, options) =>
             client.maintenance.alarm(
               { action: ALARM_ACTIVATE, alarm: ALARMS.NOSPACE, memberID: decimalOf(memberId) },
@@ -60,19 +60,23 @@ export function createEtcd3MaintenanceApi(
         ),
         () => undefined,
       ),
-    disarmAlarms: (clientUrl, alarm, signal) => disarmAlarms(askerOf(clientUrl), ALARMS[alarm], signal),
+    disarmAlarms: (clientUrl, alarm, signal) => disarmAlarms(requesterFor(clientUrl), ALARMS[alarm], signal),
   };
 }
 
-/** Asks one member once. */
-type Ask = <T>(
+/** Makes one call to one member. */
+type Requester = <T>(
   call: (client: HashingEtcd3, options: CallOptions) => Promise<T>,
   deadlineMs: number,
   signal: AbortSignal,
 ) => Promise<CallResult<T>>;
 
-async function readStatus(ask: Ask, deadlineMs: number, signal: AbortSignal): Promise<Answer<EtcdStatus>> {
-  const result = await ask((client, options) => client.maintenance.status(options), deadlineMs, signal);
+async function readStatus(
+  request: Requester,
+  deadlineMs: number,
+  signal: AbortSignal,
+): Promise<Answer<EtcdStatus>> {
+  const result = await request((client, options) => client.maintenance.status(options), deadlineMs, signal);
   if (!result.ok) {
     return { kind: 'unknown', why: result.text };
   }
@@ -80,7 +84,7 @@ async function readStatus(ask: Ask, deadlineMs: number, signal: AbortSignal): Pr
   const clusterId = etcdIdOfDecimal(wire.header.cluster_id);
   const memberId = etcdIdOfDecimal(wire.header.member_id);
   if (clusterId === undefined || memberId === undefined) {
-    return { kind: 'unknown', why: 'the status carries an ID of zero' };
+    return { kind: 'unknown', why: 'the status response has an ID of zero' };
   }
   return {
     kind: 'answered',
@@ -101,9 +105,12 @@ async function readStatus(ask: Ask, deadlineMs: number, signal: AbortSignal): Pr
   };
 }
 
-/** Each member has an alarm of its own, and etcd lifts none that is not named by its member (3.5–3.7). */
-async function disarmAlarms(ask: Ask, alarm: number, signal: AbortSignal): Promise<Answer<void>> {
-  const raised = await ask(
+/**
+ * Disarms an alarm for each member. Alarms are per member, and etcd disarms one only if the request names that member
+ * (3.5–3.7).
+ */
+async function disarmAlarms(request: Requester, alarm: number, signal: AbortSignal): Promise<Answer<void>> {
+  const raised = await request(
     (client, options) => client.maintenance.alarm({ action: ALARM_GET, alarm }, options),
     ALARM_DEADLINE_MS,
     signal,
@@ -112,20 +119,20 @@ async function disarmAlarms(ask: Ask, alarm: number, signal: AbortSignal): Promi
     return { kind: 'unknown', why: raised.text };
   }
   for (const { memberID } of raised.value.alarms) {
-    const lifted = await ask(
+    const disarmed = await request(
       (client, options) => client.maintenance.alarm({ action: ALARM_DEACTIVATE, alarm, memberID }, options),
       ALARM_DEADLINE_MS,
       signal,
     );
-    if (!lifted.ok) {
-      return { kind: 'unknown', why: lifted.text };
+    if (!disarmed.ok) {
+      return { kind: 'unknown', why: disarmed.text };
     }
   }
   return { kind: 'answered', value: undefined };
 }
 
-async function readRevision(ask: Ask, signal: AbortSignal): Promise<Answer<bigint>> {
-  const result = await ask(
+async function readRevision(request: Requester, signal: AbortSignal): Promise<Answer<bigint>> {
+  const result = await request(
     (client, options) => client.maintenance.status(options),
     REVISION_DEADLINE_MS,
     signal,
@@ -133,10 +140,10 @@ async function readRevision(ask: Ask, signal: AbortSignal): Promise<Answer<bigin
   return answerOf(result, (wire) => BigInt(wire.header.revision));
 }
 
-async function readHash(ask: Ask, revision: bigint, signal: AbortSignal): Promise<Answer<HashKv>> {
-  const result = await ask(
+async function readHash(request: Requester, revision: bigint, signal: AbortSignal): Promise<Answer<HashKv>> {
+  const result = await request(
     (client, options) => client.hashKv(revision, options),
-    WHOLE_DATABASE_DEADLINE_MS,
+    FULL_SCAN_DEADLINE_MS,
     signal,
   );
   return answerOf(result, (wire) => ({

@@ -6,33 +6,39 @@ import type { Etcd3Clients } from './etcd3-clients.ts';
 import type { Answer, ChangeOutcome, MemberApi, MemberList } from './member-api.ts';
 import { refusalIn } from './refusal.ts';
 
-/** A list comes from memory or from one round of the leader; a healthy one takes milliseconds. */
+/**
+ * A list is served from memory, or after one round trip through the leader. In a healthy cluster it takes milliseconds.
+ */
 const LIST_DEADLINE_MS = 1_000;
 /**
- * raft silently drops a change that follows an election or another change too closely, and the call
- * then hangs until its deadline; a healthy one takes milliseconds (measured: 0.5 s + retry beats 10 s).
+ * raft silently drops a change that follows an election or another change too closely, and the call then hangs until
+ * its deadline. A healthy call takes milliseconds (measured: 0.5 s plus a retry is faster than waiting 10 s).
  */
 const CHANGE_DEADLINE_MS = 1_000;
 
-/** An entry takes milliseconds; a leader that removed itself never answers. */
+/** Committing an entry takes milliseconds. A leader that removed itself never responds. */
 const FLUSH_DEADLINE_MS = 500;
 /** `AlarmRequest.AlarmAction` and `AlarmType.NONE` of etcd's rpc.proto. */
 const ALARM_GET = 0;
 const ALARM_NONE = 0;
 
-/** The membership over gRPC. No call is ever repeated here. */
+/** Implements `MemberApi` over gRPC. Never retries a call. */
 export function createEtcd3MemberApi(clients: Etcd3Clients, listDeadlineMs = LIST_DEADLINE_MS): MemberApi {
   const change = (
     clientUrl: string,
     signal: AbortSignal,
     call: (client: Etcd3, options: CallOptions) => Promise<unknown>,
-  ) => changeOnce(async (options, given) => call(await clients.reach(clientUrl, given), options), signal);
+  ) =>
+    changeOnce(
+      async (options, callSignal) => call(await clients.reach(clientUrl, callSignal), options),
+      signal,
+    );
   return {
     listMembers: async (clientUrl, linearizable, signal) =>
       listOf(
         await callOnce(
-          async (options, given) =>
-            (await clients.reach(clientUrl, given)).cluster.memberList({ linearizable }, options),
+          async (options, callSignal) =>
+            (await clients.reach(clientUrl, callSignal)).cluster.memberList({ linearizable }, options),
           listDeadlineMs,
           signal,
         ),
@@ -67,14 +73,15 @@ export function createEtcd3MemberApi(clients: Etcd3Clients, listDeadlineMs = LIS
 }
 
 /**
- * Of two voters the last one is stuck for ever when it is killed before it has on disk that the removal of the other
- * is committed: it counts on that one's vote (measured on 3.6.16, a second after the removal). To list alarms is an
- * entry that changes nothing (3.5–3.7). Whatever comes of it, the change was made.
+ * Makes the member persist its commit index, by listing alarms, which is a no-op raft entry (3.5–3.7). If one of two
+ * voters is removed and the other is killed before it has persisted the commit, the survivor waits indefinitely for the
+ * removed member's vote (measured on 3.6.16, one second after the removal). The membership change is in effect even if
+ * this call fails.
  */
 async function flushChanges(clients: Etcd3Clients, clientUrl: string, signal: AbortSignal): Promise<boolean> {
   const result = await callOnce(
-    async (options, given) =>
-      (await clients.reach(clientUrl, given)).maintenance.alarm(
+    async (options, callSignal) =>
+      (await clients.reach(clientUrl, callSignal)).maintenance.alarm(
         { action: ALARM_GET, alarm: ALARM_NONE },
         options,
       ),
@@ -93,7 +100,7 @@ function listOf(result: CallResult<WireList>): Answer<MemberList> {
   const clusterId = etcdIdOfDecimal(result.value.header.cluster_id);
   const members = result.value.members.map(memberOf);
   return clusterId === undefined || members.includes(undefined)
-    ? { kind: 'unknown', why: 'the member list carries an ID of zero' }
+    ? { kind: 'unknown', why: 'the member list has an ID of zero' }
     : { kind: 'answered', value: { clusterId, members: members.filter((member) => member !== undefined) } };
 }
 

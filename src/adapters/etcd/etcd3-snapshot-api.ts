@@ -5,10 +5,10 @@ import type { Etcd3Clients } from './etcd3-clients.ts';
 import type { MaintenanceApi } from './member-api.ts';
 import type { SnapshotApi } from './snapshot-api.ts';
 
-/** Status is answered from memory; whoever takes a backup has time. */
+/** etcd serves its status from memory, but a backup can afford to wait. */
 const STATUS_DEADLINE_MS = 5_000;
 
-/** Snapshots over gRPC; `clients` are opened with `SNAPSHOT_WINDOW`. */
+/** Implements `SnapshotApi` over gRPC. Create `clients` with `SNAPSHOT_WINDOW`. */
 export function createEtcd3SnapshotApi(
   clients: Etcd3Clients,
   maintenance: Pick<MaintenanceApi, 'hashKv'>,
@@ -17,7 +17,8 @@ export function createEtcd3SnapshotApi(
     hashKv: (clientUrl, revision, signal) => maintenance.hashKv(clientUrl, revision, signal),
     snapshot: async (clientUrl, signal) => {
       const status = await callOnce(
-        async (options, given) => (await clients.reach(clientUrl, given)).maintenance.status(options),
+        async (options, callSignal) =>
+          (await clients.reach(clientUrl, callSignal)).maintenance.status(options),
         STATUS_DEADLINE_MS,
         signal,
       );
@@ -38,7 +39,10 @@ export function createEtcd3SnapshotApi(
 
 type Messages = Readable & { cancel(): void };
 
-/** A call that is not cancelled goes on, and holds the member's pages, whoever reads it. */
+/**
+ * Yields the snapshot's bytes, and always cancels the call. Otherwise the call would continue without a reader, and pin
+ * the member's database pages.
+ */
 async function* blobsOf(
   messages: Messages,
   signal: AbortSignal,

@@ -1,4 +1,4 @@
-/** etcd's own tool for its files, as a child process. Each minor brings its own. */
+/** Runs etcdutl, etcd's tool for data files, as a child process. Each etcd minor version has its own etcdutl. */
 
 import { rm } from 'node:fs/promises';
 import * as v from 'valibot';
@@ -8,54 +8,56 @@ import { type CommandResult, runCommand } from '../../runtime/run-command.ts';
 import type { HashKv } from './member-api.ts';
 
 export type SnapshotRestore = {
-  /** The snapshot, as a member sent it. */
+  /** The snapshot file, as received from a member. */
   readonly file: string;
   /** Must not exist yet. */
   readonly dataDirectory: string;
-  /** The only member of the cluster that the data is for. */
+  /** The only member of the restored cluster. */
   readonly memberName: string;
   readonly peerUrl: string;
-  /** The peer URL of a second voter that does not exist: etcd then applies its log, and neither leads nor adds to it. */
+  /** The peer URL of a second, nonexistent voter. With it, etcd applies its WAL, but never leads or appends entries. */
   readonly absentVoterUrl?: string;
   readonly token: string;
   /**
-   * Raises the revision far above any that a client has seen, and marks all before as compacted: watchers list anew, in
-   * place of missing what was written since the backup.
+   * Raises the revision far above any that a client has seen, and marks earlier revisions as compacted. Watchers then
+   * list again, instead of missing the changes since the backup.
    */
   readonly bumpsRevision: boolean;
   /** The highest revision that the target cluster has had. The raised revision is above it. */
   readonly revisionFloor?: number;
-  /** The revision of the snapshot. Without it, the revision is raised by the whole floor. */
+  /** The revision of the snapshot. If omitted, the revision is raised by the full `revisionFloor`. */
   readonly revision?: bigint;
-  /** For a copied database, which has no hash at its end. */
+  /** Set for a copied database file, which has no trailing hash. */
   readonly skipsHashCheck: boolean;
 };
 
-/** etcdutl did not do what it was asked. */
+/** An etcdutl command failed. */
 class EtcdutlError extends Error {
   readonly code = 'SNAPSHOT_UNUSABLE';
 }
 
-/** 538 MB take 2 s on an idle machine (measured); 8 GiB on a slow disk take minutes. */
+/** 538 MB takes 2 s on an idle machine (measured); 8 GiB on a slow disk takes minutes. */
 const TIMEOUT_MS = 30 * 60_000;
-const COMPLAINT_CHARS_MAX = 300;
+const ERROR_CHARS_MAX = 300;
 
-/** Makes a data directory of a snapshot. What a refused one leaves behind is removed, since etcd would start on it. */
+/**
+ * Creates a data directory from a snapshot. Removes the partial directory on failure, because etcd would start from it.
+ */
 export async function restoreSnapshot(
   program: string,
-  wish: SnapshotRestore,
+  options: SnapshotRestore,
   signal: AbortSignal,
 ): Promise<void> {
-  const { file, dataDirectory, memberName, peerUrl, absentVoterUrl, token } = wish;
+  const { file, dataDirectory, memberName, peerUrl, absentVoterUrl, token } = options;
   const absent = absentVoterUrl === undefined ? '' : `,absent=${absentVoterUrl}`;
-  const revision = Number(wish.revision ?? 0);
-  const added = startRevisionOf(revision, wish.revisionFloor ?? 0) - revision;
+  const revision = Number(options.revision ?? 0);
+  const added = startRevisionOf(revision, options.revisionFloor ?? 0) - revision;
   const args = [
     ...['snapshot', 'restore', file, '--data-dir', dataDirectory, '--name', memberName],
     ...['--initial-cluster', `${memberName}=${peerUrl}${absent}`, '--initial-advertise-peer-urls', peerUrl],
     ...['--initial-cluster-token', token],
-    ...(wish.bumpsRevision ? ['--bump-revision', String(added), '--mark-compacted'] : []),
-    ...(wish.skipsHashCheck ? ['--skip-hash-check'] : []),
+    ...(options.bumpsRevision ? ['--bump-revision', String(added), '--mark-compacted'] : []),
+    ...(options.skipsHashCheck ? ['--skip-hash-check'] : []),
   ];
   try {
     await run(program, args, signal);
@@ -65,10 +67,10 @@ export async function restoreSnapshot(
   }
 }
 
-/** The first minor whose etcdutl makes hashes of files. */
+/** The first etcd minor version whose etcdutl can hash a database file. */
 const HASHER_MINOR = 6;
 
-/** `program`, where etcdutl of this version can hash a database. */
+/** Returns `program` if this version of etcdutl can hash a database, and otherwise undefined. */
 export function hasherOf(program: string, { minor }: Pick<EtcdVersion, 'minor'>): string | undefined {
   return minor < HASHER_MINOR ? undefined : program;
 }
@@ -79,7 +81,9 @@ const hashSchema = v.pipe(
   v.object({ hash: v.number(), hashRevision: v.number(), compactRevision: v.number() }),
 );
 
-/** The hash of all keys up to `revision`, as a member gives it. It changes the file; etcdutl has it since 3.6. */
+/**
+ * Returns the hash of all keys up to `revision`, as a member would. Modifies the file. Requires etcdutl 3.6 or later.
+ */
 export async function hashDatabase(
   program: string,
   file: string,
@@ -92,18 +96,18 @@ export async function hashDatabase(
   return { hash, revision: BigInt(hashRevision), compactRevision: BigInt(compactRevision) };
 }
 
-/** That of a store which nobody wrote to. etcdutl goes by the keys, and says 0 of it. */
+/** The revision of a store without any writes. etcdutl derives the revision from the keys, so it reports 0. */
 const FIRST_REVISION = 1;
 
 const statusSchema = v.pipe(v.string(), v.parseJson(), v.object({ revision: v.number() }));
 
-/** The last revision that a snapshot or a database holds. It does not change the file. */
+/** Returns the latest revision in a snapshot or database. Does not modify the file. */
 export async function revisionIn(program: string, file: string, signal: AbortSignal): Promise<bigint> {
   const output = await run(program, ['snapshot', 'status', file, '--write-out', 'json'], signal);
   return BigInt(Math.max(FIRST_REVISION, v.parse(statusSchema, jsonLineOf(output)).revision));
 }
 
-/** Some versions write their log around it. */
+/** Extracts the JSON result. Some versions print log lines around it. */
 function jsonLineOf(output: string): string {
   return output.split('\n').find((line) => line.startsWith('{"hash"')) ?? '';
 }
@@ -116,21 +120,21 @@ async function run(program: string, args: readonly string[], signal: AbortSignal
   if (result.kind === 'exited' && result.code === 0) {
     return result.output;
   }
-  throw new EtcdutlError(`etcdutl ${args.slice(0, 2).join(' ')}: ${complaintOf(result)}`);
+  throw new EtcdutlError(`etcdutl ${args.slice(0, 2).join(' ')}: ${describeFailure(result)}`);
 }
 
-/** A damaged file makes it crash with a trace at times: the first line says why. */
-function complaintOf(result: CommandResult): string {
+/** Describes the failure. A corrupt file can crash etcdutl with a stack trace, whose first line gives the cause. */
+function describeFailure(result: CommandResult): string {
   switch (result.kind) {
     case 'not-started':
-      return `it cannot be started (${result.reason})`;
+      return `failed to start (${result.reason})`;
     case 'timed-out':
-      return `it was not done after ${TIMEOUT_MS / 60_000} minutes`;
+      return `timed out after ${TIMEOUT_MS / 60_000} minutes`;
     case 'exited': {
       const lines = result.output.split('\n').filter((line) => line.trim() !== '');
-      const said =
+      const errorLine =
         lines.find((line) => /^(Error: |panic: |unexpected fault)/.test(line)) ?? lines.at(-1) ?? '';
-      return `the snapshot cannot be used: ${said.slice(0, COMPLAINT_CHARS_MAX)}`;
+      return `the snapshot cannot be used: ${errorLine.slice(0, ERROR_CHARS_MAX)}`;
     }
   }
 }

@@ -2,8 +2,8 @@ import { quorumOf } from '../../model/member.ts';
 import type { HashKv } from './member-api.ts';
 
 /**
- * Whether members hold the same keys, by their hashes up to one revision. Compaction is part of what is
- * hashed, so hashes after different compactions say nothing (`HashKV`, etcd 3.5–3.7).
+ * Returns whether the members hold the same keys, based on their hashes at one revision. The hash depends on
+ * compaction, so hashes with different compact revisions cannot be compared (`HashKV`, etcd 3.5–3.7).
  */
 export function hashVerdictOf(
   hashes: readonly Pick<HashKv, 'hash' | 'compactRevision'>[],
@@ -14,7 +14,7 @@ export function hashVerdictOf(
   return new Set(hashes.map((each) => each.hash)).size === 1 ? 'equal' : 'unequal';
 }
 
-/** One of those that differ from a majority of all; undefined where no majority agrees. */
+/** Returns one hash that differs from the majority, or undefined if there is none or no majority agrees. */
 export function oddOneIn<T extends Pick<HashKv, 'hash'>>(hashes: readonly T[]): T | undefined {
   const groups = Map.groupBy(hashes, ({ hash }) => hash);
   const majority = [...groups.values()].find((group) => group.length >= quorumOf(hashes.length));

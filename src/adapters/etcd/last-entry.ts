@@ -8,31 +8,31 @@ import { WalDecoder } from './wal-decoder.ts';
 import { firstIndexOf, RECORD_TYPE, SEGMENT_NAME, type WalRecord } from './wal-record.ts';
 import { skimToLateEntry } from './wal-skim.ts';
 
-/** So much is in memory at once, or one entry where that is larger. */
+/** The most that is held in memory at once, unless a single entry is larger. */
 const CHUNK_BYTES = 256 * 1024;
 
 /**
- * Where the log in `dataDirectory` ends, committed or not; or one clause that says why that cannot be told. Reads the
- * end of the newest segment, and older ones only as long as there was no entry. Works beside a running etcd.
+ * Returns the last WAL entry in `dataDirectory`, committed or not, or a clause that explains why it cannot be read.
+ * Reads the end of the newest segment, and older segments only until it finds an entry. Safe while etcd is running.
  */
 export async function readLastEntry(dataDirectory: string, signal: AbortSignal): Promise<LogEnd> {
-  const folder = join(dataDirectory, 'member', 'wal');
+  const directory = join(dataDirectory, 'member', 'wal');
   try {
-    const names = (await readdir(folder)).filter((name) => SEGMENT_NAME.test(name)).toSorted();
+    const names = (await readdir(directory)).filter((name) => SEGMENT_NAME.test(name)).toSorted();
     for (const name of names.toReversed()) {
-      const found = await lastIn(join(folder, name), name, name === names.at(-1), signal);
+      const found = await readLastEntryOfSegment(join(directory, name), name, name === names.at(-1), signal);
       if (found !== undefined) {
         return found;
       }
     }
-    return { unreadable: 'its log has no entry' };
+    return { unreadable: 'its WAL has no entries' };
   } catch (error) {
     signal.throwIfAborted();
     return { unreadable: errorText(error) };
   }
 }
 
-async function lastIn(
+async function readLastEntryOfSegment(
   path: string,
   name: string,
   isLast: boolean,
@@ -41,7 +41,7 @@ async function lastIn(
   const firstIndex = firstIndexOf(name);
   let last: LastEntry | undefined;
   const decoder = new WalDecoder((record) => {
-    last = after(last, record, firstIndex);
+    last = applyRecord(last, record, firstIndex);
     return undefined;
   });
   const chunksFrom = (start: number) => createReadStream(path, { start, highWaterMark: CHUNK_BYTES, signal });
@@ -58,10 +58,10 @@ async function lastIn(
 }
 
 /**
- * An entry takes the place of those of its index and above. A snapshot counts where it goes beyond all of them, also those of
- * earlier segments, which end before `firstIndex`.
+ * Returns the last entry after applying a record. An entry replaces all entries with the same or a higher index. A
+ * snapshot counts only if it is beyond all entries, including those of earlier segments, which end before `firstIndex`.
  */
-function after(
+function applyRecord(
   last: LastEntry | undefined,
   { type, data }: WalRecord,
   firstIndex: bigint,

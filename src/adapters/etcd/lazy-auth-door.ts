@@ -1,19 +1,19 @@
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import type { AuthApi } from './auth-api.ts';
 
-/** A member and where it is found. */
-type Found = {
-  /** Whose certificate it has to show. */
+/** A member and the URL at which it is dialed. */
+type MemberEndpoint = {
+  /** The URL whose host name the member's certificate must match. */
   readonly clientUrl: string;
   readonly dialUrl: string;
 };
 
 /**
- * Opens connections to these members, which show `identity`; whoever opens them closes them. Loads what it takes with
- * the first ones: most operators never need any.
+ * Opens connections to `members`, with `identity` as the client certificate. The caller must close them. The etcd
+ * client is imported on first use, because most operators never need it.
  */
 export async function openAuthDoor(
-  members: readonly Found[],
+  members: readonly MemberEndpoint[],
   identity: TlsMaterial,
 ): Promise<{ readonly api: AuthApi; readonly close: () => void }> {
   const [{ createEtcd3Clients }, { createEtcd3AuthApi }] = await Promise.all([
@@ -22,11 +22,11 @@ export async function openAuthDoor(
   ]);
   const clients = createEtcd3Clients(
     async (clientUrl) => {
-      const found = members.find((each) => each.clientUrl === clientUrl);
-      if (found === undefined) {
-        throw new Error(`nobody has said where ${clientUrl} is`);
+      const member = members.find((each) => each.clientUrl === clientUrl);
+      if (member === undefined) {
+        throw new Error(`no address is known for ${clientUrl}`);
       }
-      return found.dialUrl;
+      return member.dialUrl;
     },
     () => identity,
   );

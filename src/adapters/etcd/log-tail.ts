@@ -7,21 +7,21 @@ import { ReplayScan, type SnapshotRecord } from './replay-scan.ts';
 import { WalDecoder } from './wal-decoder.ts';
 import { SEGMENT_NAME } from './wal-record.ts';
 
-/** So much is in memory at once, or one entry where that is larger. */
+/** The most that is held in memory at once, unless a single entry is larger. */
 const CHUNK_BYTES = 256 * 1024;
 
-/** 100,000 entries of 80 KB, which is what 3.5 keeps. A longer log has not been seen and is not read. */
+/**
+ * 100,000 entries, the number that etcd 3.5 keeps, of 80 KB each. A larger WAL has never been seen, and is not read.
+ */
 const LOG_BYTES_MAX = 8 * 1024 ** 3;
 
-/** What etcd calls its segments: sequence number and index of the first entry (`walName`). */
-/** What etcd calls its snapshots: term and index (`snapshotter.go`). */
+/** The name of a snapshot file: term and index (`snapshotter.go`). */
 const SNAPSHOT_NAME = /^([0-9a-f]{16})-([0-9a-f]{16})\.snap$/;
 
 /**
- * What an etcd 3.`minor` would replay of the log in `dataDirectory`. Up to 3.6 it begins at the newest snapshot
- * that has both a record in the log and a file beside it, since 3.7 at the newest record (`recoverSnapshot`).
- * Reads no more segments than that takes. What cannot be read is a value, not a throw. Works beside a
- * running etcd.
+ * Returns what etcd 3.`minor` would replay from the WAL in `dataDirectory`. Up to 3.6, replay starts at the newest
+ * snapshot that has both a WAL record and a file; since 3.7, at the newest record (`recoverSnapshot`). Reads only the
+ * segments that it needs. Returns `unknown` instead of throwing if the WAL is unreadable. Safe while etcd is running.
  */
 export async function readLogTail(
   dataDirectory: string,
@@ -34,8 +34,8 @@ export async function readLogTail(
     const isUsable = (snapshot: SnapshotRecord): boolean =>
       minor >= 7 || snapshot.index === 0n || files.some((file) => isSame(file, snapshot));
     const start = Math.max(0, lastAtOrBefore(segments, files.at(-1)?.index ?? 0n));
-    const tail = await scan(segments.slice(start), isUsable, signal);
-    return tail.kind === 'unknown' && start > 0 ? await scan(segments, isUsable, signal) : tail;
+    const tail = await scanSegments(segments.slice(start), isUsable, signal);
+    return tail.kind === 'unknown' && start > 0 ? await scanSegments(segments, isUsable, signal) : tail;
   } catch (error) {
     signal.throwIfAborted();
     return { kind: 'unknown', why: errorText(error) };
@@ -46,7 +46,7 @@ type SegmentFile = {
   readonly name: string;
   readonly path: string;
   readonly sequence: bigint;
-  /** Index of its first entry. */
+  /** The index of the segment's first entry. */
   readonly index: bigint;
   readonly sizeBytes: number;
 };
@@ -64,7 +64,7 @@ async function listSegments(directory: string): Promise<readonly SegmentFile[]> 
   return segments;
 }
 
-/** The snapshots that are files, oldest first. */
+/** Lists the snapshot files, oldest first. */
 async function listSnapshots(directory: string): Promise<readonly SnapshotRecord[]> {
   const names = await readdir(directory).catch((error: unknown) => {
     if (errorCode(error) === 'ENOENT') {
@@ -86,12 +86,14 @@ function isSame(a: SnapshotRecord, b: SnapshotRecord): boolean {
   return a.term === b.term && a.index === b.index;
 }
 
-/** The position of the segment that the entry after a snapshot at `index` is in (`searchIndex` in `wal.go`). */
+/**
+ * Returns the position of the segment with the entry that follows a snapshot at `index` (`searchIndex` in `wal.go`).
+ */
 function lastAtOrBefore(segments: readonly SegmentFile[], index: bigint): number {
   return segments.findLastIndex((segment) => segment.index <= index);
 }
 
-async function scan(
+async function scanSegments(
   segments: readonly SegmentFile[],
   isUsable: (snapshot: SnapshotRecord) => boolean,
   signal: AbortSignal,
@@ -100,30 +102,36 @@ async function scan(
   const gap = segments.find(({ sequence }, position) => sequence !== sequenceAt(segments, position));
   if (segments.length === 0 || gap !== undefined || bytes > LOG_BYTES_MAX) {
     const why =
-      gap === undefined ? `there are ${bytes} bytes of it` : `the segment before ${gap.name} is gone`;
+      gap === undefined
+        ? `the WAL has an unexpected size of ${bytes} bytes`
+        : `the segment before ${gap.name} is missing`;
     return { kind: 'unknown', why };
   }
-  const found = new ReplayScan();
-  const decoder = new WalDecoder((record, previousCrc) => found.take(record, previousCrc));
+  const replay = new ReplayScan();
+  const decoder = new WalDecoder((record, previousCrc) => replay.take(record, previousCrc));
   for (const [position, { name, path, sizeBytes }] of segments.entries()) {
     decoder.begin({ name, sizeBytes, isLast: position === segments.length - 1 });
-    const damage = await feed(decoder, path, signal);
+    const damage = await decodeSegment(decoder, path, signal);
     if (damage !== undefined) {
       return { kind: 'unknown', why: damage };
     }
   }
   const first = segments[0]?.index ?? 0n;
-  // A snapshot older than the first segment goes on in one before it.
-  const tail = found.tail((snapshot) => snapshot.index >= first && isUsable(snapshot));
-  return tail ?? { kind: 'unknown', why: 'no snapshot has a record in it' };
+  // The entries after a snapshot that is older than the first segment start in an earlier segment.
+  const tail = replay.tail((snapshot) => snapshot.index >= first && isUsable(snapshot));
+  return tail ?? { kind: 'unknown', why: 'the WAL has no usable snapshot record' };
 }
 
 function sequenceAt(segments: readonly SegmentFile[], position: number): bigint {
   return (segments[0]?.sequence ?? 0n) + BigInt(position);
 }
 
-/** One clause when the log cannot be read. */
-async function feed(decoder: WalDecoder, path: string, signal: AbortSignal): Promise<string | undefined> {
+/** Feeds a segment to the decoder. Returns a clause that describes the problem if the WAL cannot be read. */
+async function decodeSegment(
+  decoder: WalDecoder,
+  path: string,
+  signal: AbortSignal,
+): Promise<string | undefined> {
   for await (const chunk of createReadStream(path, { highWaterMark: CHUNK_BYTES, signal })) {
     const decoding = decoder.push(chunk);
     if (decoding !== 'more') {

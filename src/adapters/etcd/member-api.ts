@@ -1,21 +1,21 @@
 /**
- * etcd's membership in our words. Every call names the member it goes to, has a deadline, and is made
- * once: a call without an answer is `unknown`, and whoever made it lists again before deciding again.
+ * The interface to etcd's membership API. Every call goes to a specific member, has a deadline, and is never retried.
+ * An unanswered call is `unknown`, and the caller must list the members again before it decides.
  */
 import type { EtcdStatus } from '../../model/local-etcd.ts';
 import type { EtcdId, Member } from '../../model/member.ts';
 
-/** A member list and whose it is. */
+/** A member list and the ID of its cluster. */
 export type MemberList = { readonly clusterId: EtcdId; readonly members: readonly Member[] };
 
-/** An answer, or why there is none. */
+/** A response, or the reason why there is none. */
 export type Answer<T> =
   | { readonly kind: 'answered'; readonly value: T }
   | { readonly kind: 'unknown'; readonly why: string };
 
 /**
- * Refusals etcd gives for good reasons; all but `other` are expected now and then.
- * Texts: etcd 3.5–3.7, `server/etcdserver/errors`.
+ * The reasons for which etcd deliberately rejects a request. All except `other` are expected occasionally. The messages
+ * are in `server/etcdserver/errors` of etcd 3.5–3.7.
  */
 export const REFUSALS = [
   'unhealthy-cluster',
@@ -29,38 +29,38 @@ export const REFUSALS = [
   'bad-transferee',
   'learner-cannot',
   'permission-denied',
-  /** Nobody listens there: a member opens its client port up to 7 s after it may lead. */
+  /** Nothing is listening. A member may open its client port up to 7 s after it can become leader. */
   'not-reached',
   'other',
 ] as const;
 
 export type Refusal = (typeof REFUSALS)[number];
 
-/** What became of a change of the membership. `unknown` may or may not have been applied. */
+/** The outcome of a membership change. An `unknown` change may or may not have been applied. */
 export type ChangeOutcome =
   | { readonly kind: 'done' }
   | { readonly kind: 'refused'; readonly refusal: Refusal; readonly text: string }
   | { readonly kind: 'unknown'; readonly why: string };
 
-/** Reads and changes the membership through the member whose client URL is given. */
+/** Reads and changes the membership through the member at the specified client URL. */
 export type MemberApi = {
   /**
-   * `linearizable` asks a quorum; without it the member answers what it has, which may be stale. With authentication
-   * on, who shows no name is refused since 3.5.28 and 3.6.9 (GHSA-q8m4-xhhv-38mg), and those two patches want the role
-   * `root` as well; all else takes that role in every version, other than `status`.
+   * Lists the members. With `linearizable`, a quorum confirms the list; otherwise it may be stale. With authentication
+   * enabled, anonymous callers are rejected since 3.5.28 and 3.6.9 (GHSA-q8m4-xhhv-38mg), and those two patch releases
+   * also require the `root` role. All other calls, except `status`, require that role in every version.
    */
   listMembers(clientUrl: string, linearizable: boolean, signal: AbortSignal): Promise<Answer<MemberList>>;
   addLearner(clientUrl: string, peerUrl: string, signal: AbortSignal): Promise<ChangeOutcome>;
   promote(clientUrl: string, memberId: EtcdId, signal: AbortSignal): Promise<ChangeOutcome>;
-  /** Once that is answered, `flushChanges` was done, too. */
+  /** Removes a member, and calls `flushChanges` if the removal succeeds. */
   remove(clientUrl: string, memberId: EtcdId, signal: AbortSignal): Promise<ChangeOutcome>;
   /**
-   * Has the member write to disk that all changes before are committed, by an entry that changes nothing: etcd writes
-   * that for entries alone. To be called once a change was seen whose answer was lost; it may come to nothing.
-   * Whether it was answered.
+   * Makes the member persist that all earlier changes are committed. It proposes a no-op entry, because etcd persists
+   * the commit index only together with entries. Call it after observing a change whose response was lost. Best effort:
+   * returns whether etcd responded.
    */
   flushChanges(clientUrl: string, signal: AbortSignal): Promise<boolean>;
-  /** Makes `peerUrl` the member's only one; a learner is listed as a voter by that before etcd 3.5.31 and 3.6.12. */
+  /** Replaces the member's peer URLs with `peerUrl`. Before etcd 3.5.31 and 3.6.12, this lists a learner as a voter. */
   updatePeerUrl(
     clientUrl: string,
     memberId: EtcdId,
@@ -70,23 +70,23 @@ export type MemberApi = {
   moveLeader(leaderUrl: string, target: EtcdId, signal: AbortSignal): Promise<ChangeOutcome>;
 };
 
-/** Members differ (`CORRUPT`), or the quota is used up. */
+/** The members' data differs (`CORRUPT`), or the storage quota is exhausted (`NOSPACE`). */
 type Alarm = 'NOSPACE' | 'CORRUPT';
 
-/** Asks one member about itself; no quorum is needed but for `readLinearizably`. */
+/** Maintenance calls to a single member. Only the alarm calls need a quorum. */
 export type MaintenanceApi = {
   status(clientUrl: string, signal: AbortSignal): Promise<Answer<EtcdStatus>>;
-  /** The newest revision that the member has applied. */
+  /** Returns the latest revision that the member has applied. */
   revision(clientUrl: string, signal: AbortSignal): Promise<Answer<bigint>>;
   /**
-   * The hash of all keys up to `revision` (0: the member's own latest) and the revision it is of. The member reads its whole
-   * database for it, and answers no client meanwhile.
+   * Returns the hash of all keys up to `revision` (0 means the member's latest), and its revision. The member reads its
+   * entire database, and serves no clients during that time.
    */
   hashKv(clientUrl: string, revision: bigint, signal: AbortSignal): Promise<Answer<HashKv>>;
   defragment(clientUrl: string, signal: AbortSignal): Promise<Answer<void>>;
-  /** Raises NOSPACE for this member: from then on every member refuses writes. */
+  /** Raises NOSPACE for this member. From then on, every member rejects writes. */
   raiseSpaceAlarm(clientUrl: string, memberId: EtcdId, signal: AbortSignal): Promise<Answer<void>>;
-  /** Lifts an alarm of all members. */
+  /** Disarms an alarm on all members. */
   disarmAlarms(clientUrl: string, alarm: Alarm, signal: AbortSignal): Promise<Answer<void>>;
 };
 

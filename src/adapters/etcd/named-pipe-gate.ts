@@ -1,13 +1,13 @@
 /**
- * The gate as a named pipe. etcd runs with `--config-file=PIPE` and blocks on opening it:
+ * Implements the gate as a named pipe. etcd runs with `--config-file=PIPE` and blocks on opening it:
  *
  *     idle ──a reader opens the pipe──▶ asked ──answer──▶ idle
  *                                         │
  *                                         └──the reader dies──▶ idle, or asked by the next start
  *
- * An agent that dies closes the pipe, and etcd takes an empty file for "all defaults". So the first byte
- * of the document, `{`, is written in the tick the pipe is opened: from then on an early end is half a
- * JSON object, on which etcd 3.5, 3.6 and 3.7 exit before they touch a disk or a port.
+ * If the agent dies, the pipe closes, and etcd would treat an empty file as "all defaults". The gate therefore
+ * writes the document's first byte, `{`, in the same tick in which it opens the pipe. An early close then leaves an
+ * incomplete JSON object, which makes etcd 3.5, 3.6 and 3.7 exit before they touch a disk or a port.
  */
 import { closeSync } from 'node:fs';
 import { within } from '../../runtime/abort.ts';
@@ -16,39 +16,40 @@ import { type EtcdGate, type GateAnswer, type GateState, GateUnusableError } fro
 import { writeAll, writeSome } from './named-pipe.ts';
 import { SparedPipe } from './spared-pipe.ts';
 
-/** What the gate needs from outside. */
 type NamedPipeGateDeps = {
-  /** etcd's `--config-file`. Beside it the gate keeps `PATH.spare`. */
+  /** etcd's `--config-file`. The gate also creates `PATH.spare`. */
   readonly path: string;
-  /** Minor of the etcd that reads it: 3.5 reads the file twice in one start. */
+  /** The minor version of the etcd that reads the pipe. etcd 3.5 reads the file twice on each start. */
   readonly etcdMinor: number;
   /** Milliseconds on a monotonic clock. */
   nowMs(): number;
   /** Called after each change of `state()`. */
   onChange(): void;
-  /** One sentence for the log. */
+  /** Called with a sentence to log. */
   onWarning(message: string): void;
 };
 
-/** While a start is expected: a tenth of the 0.1 s that etcd at best needs until it serves. */
+/** The interval while a start is expected: a tenth of etcd's fastest startup time, 0.1 s. */
 const POLL_SOON_MS = 10;
 
-/** While etcd runs: short beside the second a container's restart takes, at 0.2 % of a core (measured). */
+/**
+ * The interval while etcd runs. It is short compared to a container restart (1 s), and costs 0.2% of a core (measured).
+ */
 const POLL_IDLE_MS = 250;
 
-/** A gate that cannot be kept needs a human, so there is no hurry. */
+/** An unusable gate needs manual intervention, so there is no need to poll quickly. */
 const POLL_UNUSABLE_MS = 1_000;
 
-/** How long a reader that died may go unnoticed; a next start is noticed at once. */
+/** How long a dead reader may go unnoticed. A new start is noticed immediately. */
 const HEARTBEAT_MS = 1_000;
 
-/** etcd 3.5 opens the file again within milliseconds; a starved one may need a second. */
+/** etcd 3.5 opens the file again within milliseconds, but a CPU-starved process may need a second. */
 const SECOND_READ_WINDOW_MS = 1_000;
 
-/** A waiting etcd reads at once; one that does not is stopped, and has to start over. */
+/** A waiting etcd reads immediately. A process that does not read is suspended, and has to start over. */
 const DRAIN_LIMIT_MS = 2_000;
 
-/** Documents are 1 to 2 KB; this fits the pipe's usual buffer of 64 KiB. */
+/** Documents are 1 to 2 KB. The limit fits the usual pipe buffer of 64 KiB. */
 const DOCUMENT_BYTES_MAX = 32_768;
 
 const OPENING = Buffer.from('{');
@@ -67,7 +68,7 @@ export class NamedPipeGate implements EtcdGate {
   #ticking = false;
   #soon = true;
   #reader: Reader | undefined;
-  #trouble: GateUnusableError | undefined;
+  #problem: GateUnusableError | undefined;
   #secondRead: { readonly document: string; readonly untilMs: number } | undefined;
 
   constructor(deps: NamedPipeGateDeps) {
@@ -81,9 +82,9 @@ export class NamedPipeGate implements EtcdGate {
     signal.addEventListener('abort', () => this.#stop(), { once: true });
     await this.#tick();
     signal.throwIfAborted();
-    if (this.#trouble !== undefined) {
+    if (this.#problem !== undefined) {
       this.#stop();
-      throw this.#trouble;
+      throw this.#problem;
     }
   }
 
@@ -91,12 +92,12 @@ export class NamedPipeGate implements EtcdGate {
     if (this.#reader !== undefined) {
       return { kind: 'asked', sinceMs: this.#reader.sinceMs };
     }
-    return this.#trouble === undefined ? { kind: 'idle' } : { kind: 'unusable', error: this.#trouble };
+    return this.#problem === undefined ? { kind: 'idle' } : { kind: 'unusable', error: this.#problem };
   }
 
   async answer(document: string): Promise<GateAnswer> {
     if (!document.startsWith('{') || Buffer.byteLength(document) > DOCUMENT_BYTES_MAX) {
-      throw new TypeError(`the configuration is no JSON object of at most ${DOCUMENT_BYTES_MAX} bytes`);
+      throw new TypeError(`the configuration must be a JSON object of at most ${DOCUMENT_BYTES_MAX} bytes`);
     }
     const reader = this.#reader;
     if (reader === undefined) {
@@ -122,12 +123,12 @@ export class NamedPipeGate implements EtcdGate {
   #schedule(): void {
     clearTimeout(this.#timer);
     if (!this.#ticking && !this.#signal.aborted) {
-      this.#timer = setTimeout(() => void this.#tick(), this.#paceMs());
+      this.#timer = setTimeout(() => void this.#tick(), this.#pollIntervalMs());
     }
   }
 
-  #paceMs(): number {
-    if (this.#trouble !== undefined) {
+  #pollIntervalMs(): number {
+    if (this.#problem !== undefined) {
       return POLL_UNUSABLE_MS;
     }
     const expected = this.#reader === undefined && (this.#soon || this.#awaitsSecondRead());
@@ -137,28 +138,28 @@ export class NamedPipeGate implements EtcdGate {
   async #tick(): Promise<void> {
     this.#ticking = true;
     try {
-      this.#keepAlive();
+      this.#checkReader();
       if (!this.#pipe.hasSpare) {
         await this.#pipe.makeSpare(this.#signal);
       }
-      this.#look();
+      this.#acceptReader();
       if (!this.#pipe.hasSpare) {
         await this.#pipe.makeSpare(this.#signal);
       }
-      this.#settle(undefined);
+      this.#setProblem(undefined);
     } catch (error) {
-      this.#settle(asUnusable(this.#deps.path, error));
+      this.#setProblem(asUnusable(this.#deps.path, error));
     }
     this.#ticking = false;
     this.#schedule();
   }
 
-  #look(): void {
+  #acceptReader(): void {
     const fd = this.#signal.aborted ? undefined : this.#pipe.accept(OPENING);
     if (fd === undefined) {
       return;
     }
-    this.#drop();
+    this.#closeReader();
     const second = this.#awaitsSecondRead() ? this.#secondRead : undefined;
     this.#secondRead = undefined;
     if (second !== undefined) {
@@ -170,8 +171,8 @@ export class NamedPipeGate implements EtcdGate {
     this.#deps.onChange();
   }
 
-  /** Notices a reader that died: the pipe then refuses the space, which etcd would skip. */
-  #keepAlive(): void {
+  /** Detects a dead reader by writing a space, which etcd ignores. The write fails if the reader is gone. */
+  #checkReader(): void {
     const reader = this.#reader;
     const nowMs = this.#deps.nowMs();
     if (reader === undefined || nowMs - reader.beatMs < HEARTBEAT_MS) {
@@ -179,12 +180,12 @@ export class NamedPipeGate implements EtcdGate {
     }
     this.#reader = { ...reader, beatMs: nowMs };
     if (writeSome(reader.fd, HEARTBEAT) === 'gone') {
-      this.#drop();
+      this.#closeReader();
       this.#deps.onChange();
     }
   }
 
-  /** Whether the reader got all of it. If not, it is left with half an object and exits. */
+  /** Returns whether the reader received the complete document. If not, it has an incomplete JSON object and exits. */
   async #writeRest(fd: number, document: string): Promise<boolean> {
     const rest = Buffer.from(document.slice(OPENING.length) + ENDING);
     try {
@@ -198,7 +199,7 @@ export class NamedPipeGate implements EtcdGate {
     return this.#secondRead !== undefined && this.#deps.nowMs() <= this.#secondRead.untilMs;
   }
 
-  #drop(): void {
+  #closeReader(): void {
     if (this.#reader !== undefined) {
       closeSync(this.#reader.fd);
       this.#reader = undefined;
@@ -208,13 +209,13 @@ export class NamedPipeGate implements EtcdGate {
   #stop(): void {
     this.#signal = AbortSignal.abort();
     clearTimeout(this.#timer);
-    this.#drop();
+    this.#closeReader();
   }
 
-  #settle(trouble: GateUnusableError | undefined): void {
-    const before = this.#trouble;
-    this.#trouble = this.#signal.aborted ? undefined : trouble;
-    if (before?.message !== this.#trouble?.message) {
+  #setProblem(problem: GateUnusableError | undefined): void {
+    const before = this.#problem;
+    this.#problem = this.#signal.aborted ? undefined : problem;
+    if (before?.message !== this.#problem?.message) {
       this.#deps.onChange();
     }
   }
@@ -226,7 +227,7 @@ function asUnusable(path: string, error: unknown): GateUnusableError {
   }
   return new GateUnusableError(
     `the named pipe ${path} cannot be used: ${errorText(error)}`,
-    'let the agent write to its directory, on a file system that has named pipes',
+    'make sure that the agent can write to its directory, and that the file system supports named pipes',
     error,
   );
 }

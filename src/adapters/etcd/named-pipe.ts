@@ -1,4 +1,4 @@
-/** The few things done to a named pipe, one system call or process each. */
+/** Low-level operations on a named pipe. Each is one system call or one process. */
 import { execFile } from 'node:child_process';
 import { closeSync, constants, fstatSync, lstatSync, openSync, renameSync, writeSync } from 'node:fs';
 import { promisify } from 'node:util';
@@ -6,36 +6,36 @@ import { pause } from '../../runtime/abort.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import { GateUnusableError } from './etcd-gate.ts';
 
-/** Who was found at the reading end. */
-type Opening =
+/** The result of opening the pipe for writing. */
+type OpenResult =
   | { readonly kind: 'reader'; readonly fd: number }
-  | { readonly kind: 'nobody' }
+  | { readonly kind: 'no-reader' }
   | { readonly kind: 'missing' }
-  /** Something that is no pipe has the pipe's name. */
+  /** The path exists but is not a pipe. */
   | { readonly kind: 'occupied' };
 
-/** mkfifo is one system call; a process that needs this long is stuck on its file system. */
+/** mkfifo makes one system call. A process that takes this long is stuck on its file system. */
 const MKFIFO_TIMEOUT_MS = 2_000;
 
-/** etcd may run as another user; the configuration holds paths of keys, never keys. */
+/** etcd may run as another user. The configuration contains paths to keys, never the keys themselves. */
 const PIPE_MODE = '0644';
 
-/** Files set aside under one name before this gives up: more is a fight with another program. */
+/** The maximum number of files moved out of the way. More would mean that another program keeps writing to the path. */
 const ASIDE_MAX = 10;
 
-/** Pause before a full pipe is tried again: a reader that reads at all empties it in less. */
+/** The pause before retrying a write to a full pipe. An active reader drains the pipe in less time. */
 const DRAIN_RETRY_MS = 10;
 
 /**
- * Opens the pipe for writing if somebody waits to read it, and at once writes `first`: a reader that
- * sees the end of the pipe before `first` reads an empty file. Throws for errors it has no word for.
+ * Opens the pipe for writing if a reader is waiting, and immediately writes `first`, because a reader that reaches the
+ * end of the pipe before `first` sees an empty file. Throws on unexpected errors.
  */
-export function openForReader(path: string, first: Uint8Array): Opening {
+export function openForReader(path: string, first: Uint8Array): OpenResult {
   let fd: number;
   try {
     fd = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   } catch (error) {
-    return openingOf(error);
+    return openResultOf(error);
   }
   if (!fstatSync(fd).isFIFO()) {
     closeSync(fd);
@@ -43,12 +43,12 @@ export function openForReader(path: string, first: Uint8Array): Opening {
   }
   if (writeSome(fd, first) !== first.length) {
     closeSync(fd);
-    return { kind: 'nobody' };
+    return { kind: 'no-reader' };
   }
   return { kind: 'reader', fd };
 }
 
-/** Bytes of `data` the pipe took, 0 when it is full; `gone` when nobody can read them any more. */
+/** Returns the number of bytes written, 0 if the pipe is full, or `gone` if the pipe has no reader. */
 export function writeSome(fd: number, data: Uint8Array): number | 'gone' {
   try {
     return writeSync(fd, data);
@@ -57,7 +57,7 @@ export function writeSome(fd: number, data: Uint8Array): number | 'gone' {
   }
 }
 
-/** Writes all of `data`; false when the reader goes or `signal` fires before that. */
+/** Writes all of `data`. Returns false if the reader disappears or `signal` aborts first. */
 export async function writeAll(fd: number, data: Uint8Array, signal: AbortSignal): Promise<boolean> {
   let rest = data;
   while (!signal.aborted) {
@@ -74,7 +74,7 @@ export async function writeAll(fd: number, data: Uint8Array, signal: AbortSignal
   return false;
 }
 
-/** Makes a pipe under a name of our own, or takes the one a dead agent left there. */
+/** Creates a pipe at a path that the agent owns, or reuses the pipe that a previous agent left there. */
 export async function makePipe(path: string, signal: AbortSignal): Promise<void> {
   if (lstatSync(path, { throwIfNoEntry: false })?.isFIFO() === true) {
     return;
@@ -82,12 +82,12 @@ export async function makePipe(path: string, signal: AbortSignal): Promise<void>
   try {
     await promisify(execFile)('mkfifo', ['-m', PIPE_MODE, path], { signal, timeout: MKFIFO_TIMEOUT_MS });
   } catch (cause) {
-    const remedy = 'provide the program mkfifo and a directory that the agent may write to';
-    throw new GateUnusableError(`no named pipe can be made at ${path}`, remedy, cause);
+    const remedy = 'make sure that mkfifo is installed and that the agent can write to the directory';
+    throw new GateUnusableError(`failed to create a named pipe at ${path}`, remedy, cause);
   }
 }
 
-/** Moves whatever has the pipe's name to a free one beside it, and says which. */
+/** Renames the file at the pipe's path to an unused name in the same directory, and returns the new path. */
 export function moveAside(path: string): string {
   for (let number = 1; number <= ASIDE_MAX; number++) {
     const aside = `${path}.aside-${number}`;
@@ -97,15 +97,15 @@ export function moveAside(path: string): string {
     }
   }
   throw new GateUnusableError(
-    `${path} was replaced by something else ${ASIDE_MAX} times`,
-    `find out which program writes there and delete ${path}.aside-*`,
+    `the named pipe ${path} was replaced by another file ${ASIDE_MAX} times`,
+    `find out which program writes to this path, and delete ${path}.aside-*`,
   );
 }
 
-function openingOf(error: unknown): Opening {
+function openResultOf(error: unknown): OpenResult {
   switch (errorCode(error)) {
     case 'ENXIO':
-      return { kind: 'nobody' };
+      return { kind: 'no-reader' };
     case 'ENOENT':
       return { kind: 'missing' };
     // A symbolic link or a directory.

@@ -1,6 +1,6 @@
 /**
- * What an etcd says over its peer port without being asked to prove anything: `/version` and `/members`
- * answer without quorum and without etcd's own authentication (only peer TLS; etcd 3.5–3.7).
+ * Reads `/version` and `/members` from etcd's peer port. These endpoints need neither a quorum nor etcd authentication,
+ * only peer TLS (etcd 3.5–3.7).
  */
 import * as v from 'valibot';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
@@ -11,20 +11,24 @@ import { parseJson } from '../../runtime/parse-json.ts';
 import type { Answer, MemberList } from './member-api.ts';
 
 export type PeerHttp = {
-  /** How the peer port under `peerUrl` behaves. */
+  /** Probes the peer port at `peerUrl`. */
   contact(peerUrl: string, signal: AbortSignal): Promise<PeerContact>;
-  /** The cluster version that member has applied; undefined while there is none, and when it does not say. */
+  /**
+   * Returns the cluster version that the member has applied, or undefined if there is none yet or the request fails.
+   */
   clusterVersion(peerUrl: string, signal: AbortSignal): Promise<EtcdVersion | undefined>;
-  /** The list that member has, which may be stale: never proof that somebody is not a member. */
+  /** Returns the member's local list. It may be stale, so it never proves that a member is absent. */
   localMembers(peerUrl: string, signal: AbortSignal): Promise<Answer<MemberList>>;
 };
 
-/** A live etcd answers in a few milliseconds; a starting one accepts and stays silent. */
+/** A running etcd responds in a few milliseconds. A starting etcd accepts the connection but does not respond. */
 const PEER_TIMEOUT_MS = 400;
 
 const versionSchema = v.object({ etcdserver: v.string(), etcdcluster: v.optional(v.string(), '') });
 
-/** `encoding/json` writes these 64-bit IDs as numbers, which JSON.parse would round, so they are quoted first. */
+/**
+ * `encoding/json` writes the 64-bit IDs as numbers, which JSON.parse would round, so they are quoted before parsing.
+ */
 const membersSchema = v.array(
   v.object({
     id: v.string(),
@@ -35,7 +39,7 @@ const membersSchema = v.array(
   }),
 );
 
-/** Peer ports over HTTP. */
+/** Creates an HTTP client for peer ports. */
 export function createPeerHttp(http: HttpClient): PeerHttp {
   const get = (url: string, signal: AbortSignal): Promise<HttpAnswer> =>
     http.send({ url, timeoutMs: PEER_TIMEOUT_MS }, signal);
@@ -63,12 +67,12 @@ function contactOf(answer: HttpAnswer): PeerContact {
             etcdVersion: parsed.output.etcdserver,
             ...(clusterMinor === undefined ? {} : { clusterMinor }),
           }
-        : { kind: 'misdirected', why: `what listens there answers ${answer.status} and is no etcd` };
+        : { kind: 'misdirected', why: `the server at that address is not etcd (HTTP ${answer.status})` };
     }
   }
 }
 
-/** Where there is none yet, etcd says `not_decided` (3.5–3.7). */
+/** Returns undefined while etcd has no cluster version and reports `not_decided` (3.5–3.7). */
 function clusterVersionOf(answer: HttpAnswer): EtcdVersion | undefined {
   const parsed = answer.kind === 'answered' ? v.safeParse(versionSchema, parseJson(answer.body)) : undefined;
   return parsed?.success === true ? parseEtcdVersion(parsed.output.etcdcluster) : undefined;
@@ -81,7 +85,7 @@ function membersOf(answer: HttpAnswer): Answer<MemberList> {
   const clusterId = etcdIdOfHex(answer.header('x-etcd-cluster-id'));
   const parsed = v.safeParse(membersSchema, parseJson(answer.body.replace(/"id":\s*([0-9]+)/g, '"id":"$1"')));
   if (answer.status !== 200 || clusterId === undefined || !parsed.success) {
-    return { kind: 'unknown', why: `it answers ${answer.status} and no member list` };
+    return { kind: 'unknown', why: `the response is not a member list (HTTP ${answer.status})` };
   }
   const members: Member[] = [];
   for (const wire of parsed.output) {

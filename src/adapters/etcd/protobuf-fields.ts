@@ -1,4 +1,4 @@
-/** A field's last value: an integer (wire type 0), or the bytes of a length-delimited one (wire type 2). */
+/** The last value of each field: an integer (wire type 0), or the bytes of a length-delimited field (wire type 2). */
 export type ProtobufFields = ReadonlyMap<number, bigint | Uint8Array>;
 
 type ProtobufField = readonly [number: number, value: bigint | Uint8Array];
@@ -13,15 +13,15 @@ const FIXED_32 = 5n;
 const VARINT_BYTES_MAX = 10;
 
 /**
- * The fields of one protobuf message by number; undefined when `bytes` is no whole message. Fixed-width
- * fields are stepped over, as are unknown ones, so that a later etcd may add what it likes.
+ * Returns the fields of a protobuf message by number, or undefined if `bytes` is not a complete message. Fixed-width
+ * fields are skipped and unknown fields are tolerated, so that later etcd versions can add fields.
  */
 export function decodeProtobufFields(bytes: Uint8Array): ProtobufFields | undefined {
   const entries = listProtobufFields(bytes);
   return entries === undefined ? undefined : new Map(entries);
 }
 
-/** The same in the order of the message, with every value of a field that is repeated. */
+/** Like `decodeProtobufFields`, but returns the fields in order, with every value of a repeated field. */
 export function listProtobufFields(bytes: Uint8Array): readonly ProtobufField[] | undefined {
   const fields: ProtobufField[] = [];
   let offset = 0;
@@ -80,7 +80,7 @@ function skipField(bytes: Uint8Array, number: number, end: number): Field | unde
   return end > bytes.length ? undefined : { number, value: undefined, end };
 }
 
-/** The varint at `start`, and where it ends; undefined when it is cut, or too long. */
+/** Returns the varint at `start` and its end offset, or undefined if it is truncated or too long. */
 export function readVarint(
   bytes: Uint8Array,
   start: number,

@@ -1,9 +1,9 @@
-/** A field of a protobuf message: integers go as varints, everything else with its length before it. */
+/** A field of a protobuf message. Integers are encoded as varints, and bytes as length-delimited fields. */
 export type WrittenField = readonly [number: number, value: bigint | Uint8Array];
 
 const LENGTH_DELIMITED = 2;
 
-/** A message with these fields, in this order. */
+/** Encodes a message with these fields, in this order. */
 export function encodeMessage(fields: readonly WrittenField[]): Buffer {
   const pieces: Uint8Array[] = [];
   for (const [number, value] of fields) {
@@ -17,7 +17,7 @@ export function encodeMessage(fields: readonly WrittenField[]): Buffer {
   return Buffer.concat(pieces);
 }
 
-/** Of a negative number its 64 bits, as protobuf's int64 has them. */
+/** Encodes a varint. A negative number is encoded as its 64-bit two's complement, like protobuf's int64. */
 export function encodeVarint(value: bigint): Uint8Array {
   if (value >= 0n && value < 0x80n) {
     return Uint8Array.of(Number(value));

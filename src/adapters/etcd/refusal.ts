@@ -1,7 +1,9 @@
 import type { PasswordVerdict } from './auth-api.ts';
 import type { Refusal } from './member-api.ts';
 
-/** etcd's own words (3.5–3.7, prefix `etcdserver: `), gRPC's, and what they mean; the only place that matches them. */
+/**
+ * Error messages of etcd (3.5–3.7, prefix `etcdserver: `) and gRPC, and their meanings. Only this module matches them.
+ */
 const TEXTS: readonly (readonly [text: string, refusal: Refusal])[] = [
   ['unhealthy cluster', 'unhealthy-cluster'],
   ['can only promote a learner member which is in sync with leader', 'learner-not-ready'],
@@ -15,11 +17,14 @@ const TEXTS: readonly (readonly [text: string, refusal: Refusal])[] = [
   ['bad leader transferee', 'bad-transferee'],
   ['rpc not supported for learner', 'learner-cannot'],
   ['permission denied', 'permission-denied'],
-  // grpc-js 1.14: the call never left, so it cannot have been applied.
+  // grpc-js 1.14: the call was never sent, so it cannot have been applied.
   ['No connection established', 'not-reached'],
 ];
 
-/** The refusal in an error's text; undefined when etcd did not refuse but failed, or nobody answered a call that was sent. */
+/**
+ * Returns the rejection that an error message indicates. Returns undefined if etcd failed instead of rejecting the
+ * call, or did not respond to a call that was sent.
+ */
 export function refusalIn(text: string): Refusal | undefined {
   const known = TEXTS.find(([part]) => text.includes(part));
   return (
@@ -30,18 +35,18 @@ export function refusalIn(text: string): Refusal | undefined {
   );
 }
 
-/** etcd's words about a password that it did not take (3.5–3.7); it says the same of a user that is not there. */
+/** etcd's messages for a rejected password (3.5–3.7). A nonexistent user gets the same message as a wrong password. */
 const PASSWORD_TEXTS: readonly (readonly [text: string, verdict: PasswordVerdict])[] = [
   ['authentication failed, invalid user ID or password', 'wrong'],
   ['password was given for no password user', 'no-password'],
 ];
 
-/** The verdict in an error's text; undefined when it is about something else. */
+/** Returns the password verdict in an error message, or undefined if the error has another cause. */
 export function passwordVerdictIn(text: string): PasswordVerdict | undefined {
   return PASSWORD_TEXTS.find(([part]) => text.includes(part))?.[1];
 }
 
-/** Whether etcd says that there is no such user or role. */
+/** Returns whether the error message says that the user or role does not exist. */
 export function saysNotThere(text: string): boolean {
   return /\b(?:user|role) name not found\b/.test(text);
 }

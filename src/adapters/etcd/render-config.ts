@@ -5,56 +5,56 @@ import type { EtcdVersion } from '../../model/etcd-version.ts';
 import { type ClusterNames, clientUrlOf, memberNameOf, peerUrlOf, type Scheme } from '../../model/naming.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 
-/** The three ways etcd may start. */
+/** The three ways in which etcd can start. */
 export type EtcdStart =
-  /** A new cluster, alone. */
+  /** As the only member of a new cluster. */
   | { readonly kind: 'seed'; readonly token: string; readonly maxLearners: number }
-  /** A registered member on an empty volume; `initialCluster` is the whole member list. */
+  /** As a registered member with an empty volume. `initialCluster` is the complete member list. */
   | {
       readonly kind: 'join';
       readonly token: string;
       readonly maxLearners: number;
       readonly initialCluster: readonly { readonly name: string; readonly peerUrl: string }[];
     }
-  /** On a volume with a WAL, which says all about the membership. */
+  /** From a volume with a WAL, which determines the membership. */
   | {
       readonly kind: 'resume';
       readonly maxLearners: number;
       /**
-       * Whether etcd compares its data with the peers' before it serves, and exits when they differ. It
-       * asks them one after another, for 7 s each, and serves nobody meanwhile: members that boot together
-       * wait for each other (3 voters restarted at once: 7 to 15 s in place of 0.2 to 0.9 s, measured on
-       * 3.6.16 and 3.7.3, and on 3.5.35 once there is a snapshot).
+       * Whether etcd compares its data with its peers before serving, and exits on a mismatch. It queries the peers one
+       * after another, for 7 s each, and serves no requests during that time, so members that start together wait for
+       * each other. Three voters restarted at once take 7 to 15 s instead of 0.2 to 0.9 s (measured on 3.6.16 and
+       * 3.7.3, and on 3.5.35 once a snapshot exists).
        */
       readonly initialCorruptCheck: boolean;
-      /** In place of that of the options. */
+      /** Overrides the value in the options. */
       readonly snapshotCount?: number;
-      /** The database is written anew first if that gives back so many bytes. */
+      /** etcd defragments its database at startup if that frees at least this many bytes. */
       readonly defragFromBytes?: number;
     };
 
-/** Key, certificate and CA of one side, as paths that etcd can read. */
+/** The key, certificate and CA of one side, as paths that etcd can read. */
 export type TlsFiles = {
   readonly certFile: string;
   readonly keyFile: string;
-  /** Whoever connects must show a certificate signed by it. */
+  /** Every incoming connection must present a certificate signed by this CA. */
   readonly trustedCaFile: string;
 };
 
 /**
- * What a member shows and takes on each side. Files beside the scheme http are for the way there and back: such a
- * member dials with them, and listens as before.
+ * A member's TLS settings for each side. Files are combined with the http scheme while TLS is being enabled or
+ * disabled: the member uses them for outgoing connections, and keeps listening as before.
  */
 export type EtcdTls = {
-  /** Clients may speak TLS. */
+  /** If set, clients may use TLS. */
   readonly client?: TlsFiles;
-  /** Clients may speak plain text on the same port, too; a matter of course under http. */
+  /** Whether clients may also use plain text on the same port. Always the case with the http scheme. */
   readonly takesPlainClients: boolean;
-  /** Shown to peers that are dialled; under https, peers that dial have to show theirs. */
+  /** Presented on outgoing peer connections. With https, incoming peers must also present a certificate. */
   readonly peer?: TlsFiles;
   /**
-   * The common name that peers have to show. Without one, every certificate of the CA without names of hosts
-   * opens the peer port, such as those of clients (`checkCertSAN`; tried on 3.5.35, 3.6.16 and 3.7.3).
+   * The common name that peers must present. Without it, the peer port accepts any certificate from the CA that has no
+   * host names, including client certificates (`checkCertSAN`; tested on 3.5.35, 3.6.16 and 3.7.3).
    */
   readonly peerName?: string;
 };
@@ -64,24 +64,23 @@ export type RenderInput = {
   readonly ordinal: number;
   readonly etcdVersion: EtcdVersion;
   readonly dataDirectory: string;
-  /** An IP address: etcd refuses to listen on names. `0.0.0.0` and `::` are every address, IPv4 and IPv6. */
+  /** An IP address, because etcd does not listen on host names. `0.0.0.0` and `::` mean all IPv4 and IPv6 addresses. */
   readonly listenAddress: string;
   /** Plain HTTP, for probes and metrics. */
   readonly metricsPort: number;
   readonly start: EtcdStart;
   /** Parsed for `etcdVersion`. */
   readonly options: EtcdOptions;
-  /** Has the files of every side whose scheme is https. */
+  /** Must have files for every side whose scheme is https. */
   readonly tls: EtcdTls;
 };
 
 type ConfigFile = Readonly<Record<string, ConfigValue | Readonly<Record<string, ConfigValue>>>>;
 
 /**
- * etcd's configuration file: one JSON object, which is YAML. Every key here is known to the etcd it is
- * for, since etcd silently drops those it does not know; a test asks the binaries.
- *
- * @throws TypeError for options that were not parsed for this version, and for https without files
+ * Renders etcd's configuration file as one JSON object, which is valid YAML. etcd silently ignores unknown keys, so a
+ * test checks every key against the binary of each version.
+ * @throws TypeError if the options were not parsed for this version, or if https is used without TLS files
  */
 export function renderConfig(input: RenderInput): string {
   const { start } = input;
@@ -96,8 +95,8 @@ export function renderConfig(input: RenderInput): string {
     logger: 'zap',
     'log-outputs': ['stderr'],
     ...tuning(input.options),
-    ...(start.kind === 'resume' ? present({ 'snapshot-count': start.snapshotCount }) : {}),
-    ...extra({ ...defragOf(start), ...input.options.extraArgs }, input.etcdVersion),
+    ...(start.kind === 'resume' ? omitUndefined({ 'snapshot-count': start.snapshotCount }) : {}),
+    ...renderExtraArgs({ ...defragOf(start), ...input.options.extraArgs }, input.etcdVersion),
   };
   return JSON.stringify(config);
 }
@@ -115,7 +114,10 @@ function urls({ names, ordinal, listenAddress, metricsPort, tls }: RenderInput):
   };
 }
 
-/** etcd serves both on one port where both are listed (`configureClientListeners`, 3.5–3.7). */
+/**
+ * Returns the schemes of the client port. If both are listed, etcd serves both on one port (`configureClientListeners`,
+ * 3.5–3.7).
+ */
 function clientSchemes(
   { clientScheme }: ClusterNames,
   { client, takesPlainClients }: EtcdTls,
@@ -126,7 +128,10 @@ function clientSchemes(
   return clientScheme === 'http' || takesPlainClients ? ['http', 'https'] : ['https'];
 }
 
-/** Ignored once a WAL exists. A resumed member whose WAL is gone must fail, so it too says `existing`. */
+/**
+ * Returns the `initial-cluster` keys, which etcd ignores once a WAL exists. A resumed member also uses `existing`, so
+ * that it fails if its WAL is missing.
+ */
 function membership({ names, ordinal, start }: RenderInput): ConfigFile {
   const self = `${memberNameOf(names, ordinal)}=${peerUrlOf(names, ordinal)}`;
   switch (start.kind) {
@@ -149,12 +154,14 @@ function membership({ names, ordinal, start }: RenderInput): ConfigFile {
   }
 }
 
-/** etcd 3.5 has no such key and always one learner. */
+/** etcd 3.5 has no `max-learners` key, and always allows one learner. */
 function learnerLimit(maxLearners: number, version: EtcdVersion): ConfigFile {
   return version.minor >= 6 ? { 'max-learners': maxLearners } : {};
 }
 
-/** Off by default in all of 3.5, 3.6 and 3.7 (F20); feature gates since 3.6. */
+/**
+ * Enables the corruption checks, which are off by default in 3.5, 3.6 and 3.7 (F20). They are feature gates since 3.6.
+ */
 function corruptionChecks({ start, options, etcdVersion }: RenderInput): ConfigFile {
   const initialCheck =
     options.corruptionChecks !== 'AfterCompaction' && (start.kind !== 'resume' || start.initialCorruptCheck);
@@ -168,18 +175,21 @@ function corruptionChecks({ start, options, etcdVersion }: RenderInput): ConfigF
 
 function security({ names, etcdVersion, tls: { client, peer, peerName } }: RenderInput): ConfigFile {
   if ((names.clientScheme === 'https' && !client) || (names.peerScheme === 'https' && !peer)) {
-    throw new TypeError('a side that speaks https has no TLS files');
+    throw new TypeError('the client or peer scheme is https, but its TLS files are missing');
   }
   return {
     ...(client === undefined ? {} : { 'client-transport-security': securityOf(client) }),
     ...(peer === undefined
       ? {}
-      : { 'peer-transport-security': { ...securityOf(peer), ...allowed(peerName, etcdVersion) } }),
+      : { 'peer-transport-security': { ...securityOf(peer), ...allowedCommonName(peerName, etcdVersion) } }),
   };
 }
 
-/** 3.5.14, the first patch that knows it, takes one name and refuses a list; older ones pass over it. */
-function allowed(
+/**
+ * Returns `allowed-cn`. 3.5.14, the first release to support it, takes one name and rejects a list. Older releases
+ * ignore it.
+ */
+function allowedCommonName(
   name: string | undefined,
   { minor, patch }: EtcdVersion,
 ): Readonly<Record<string, ConfigValue>> {
@@ -197,9 +207,9 @@ function securityOf(files: TlsFiles): Readonly<Record<string, ConfigValue>> {
 
 function tuning(options: EtcdOptions): ConfigFile {
   const { autoCompactionMode = 'periodic', autoCompactionRetention } = options;
-  return present({
+  return omitUndefined({
     'quota-backend-bytes': options.quotaBackendBytes,
-    // Always both: the mode has no default in the configuration file of 3.5, other than on its command line.
+    // Always set both: in 3.5, the mode has a default on the command line, but not in the configuration file.
     'auto-compaction-mode': autoCompactionRetention === undefined ? undefined : autoCompactionMode,
     'auto-compaction-retention': autoCompactionRetention,
     'snapshot-count': options.snapshotCount,
@@ -208,7 +218,7 @@ function tuning(options: EtcdOptions): ConfigFile {
   });
 }
 
-function present(entries: Readonly<Record<string, ConfigValue | undefined>>): ConfigFile {
+function omitUndefined(entries: Readonly<Record<string, ConfigValue | undefined>>): ConfigFile {
   const config: Record<string, ConfigValue> = {};
   for (const [key, value] of Object.entries(entries)) {
     if (value !== undefined) {
@@ -218,7 +228,7 @@ function present(entries: Readonly<Record<string, ConfigValue | undefined>>): Co
   return config;
 }
 
-/** etcd counts in MiB, and takes 0 for never. */
+/** Returns the startup defragmentation threshold. etcd expects MiB, and treats 0 as disabled. */
 function defragOf(start: EtcdStart): EtcdOptions['extraArgs'] {
   return start.kind !== 'resume' || start.defragFromBytes === undefined
     ? {}
@@ -227,7 +237,7 @@ function defragOf(start: EtcdStart): EtcdOptions['extraArgs'] {
       };
 }
 
-function extra(extraArgs: EtcdOptions['extraArgs'], version: EtcdVersion): ConfigFile {
+function renderExtraArgs(extraArgs: EtcdOptions['extraArgs'], version: EtcdVersion): ConfigFile {
   const config: Record<string, ConfigValue> = {};
   for (const [name, value] of Object.entries(extraArgs)) {
     const entry = extraEntryOf(name, value, version.minor);

@@ -2,40 +2,44 @@ import type { LogTail } from '../../model/log-tail.ts';
 import { decodeProtobufFields, type ProtobufFields } from './protobuf-fields.ts';
 import { isChecksumRight, RECORD_TYPE, type WalRecord } from './wal-record.ts';
 
-/** A snapshot that the log has a record of. */
+/** A snapshot that is recorded in the WAL. */
 export type SnapshotRecord = { readonly index: bigint; readonly term: bigint };
 
-/** Gathers what a replay of the records it takes would meet, as `ReadAll` in etcd's `wal.go` (3.5 to 3.7). */
+/**
+ * Collects what etcd would encounter when replaying the WAL records, like `ReadAll` in etcd's `wal.go` (3.5 to 3.7).
+ */
 export class ReplayScan {
   readonly #snapshots: SnapshotRecord[] = [];
   #commit = 0n;
   #firstIndex: bigint | undefined;
   #lastIndex: bigint | undefined;
-  /** Where an entry does not follow on the one before it. */
+  /** The index of the latest entry that does not directly follow its predecessor. */
   #gapAt = 0n;
-  /** Requests of etcd 2 among the entries, in order. */
+  /** The indexes of the entries that are etcd v2 requests, in order. */
   #v2Indexes: bigint[] = [];
 
-  /** Takes the next record; one clause when etcd could not make sense of it either. */
+  /**
+   * Processes the next record. Returns a clause that describes the problem if etcd could not parse the record either.
+   */
   take(record: WalRecord, previousCrc: number): string | undefined {
     switch (record.type) {
       case RECORD_TYPE.metadata:
       case RECORD_TYPE.crc:
         return undefined;
       case RECORD_TYPE.state:
-        return this.#takeState(decodeProtobufFields(record.data));
+        return this.#addState(decodeProtobufFields(record.data));
       case RECORD_TYPE.snapshot:
-        return this.#takeSnapshot(decodeProtobufFields(record.data));
+        return this.#addSnapshot(decodeProtobufFields(record.data));
       case RECORD_TYPE.entry:
-        return this.#takeEntry(record, previousCrc);
+        return this.#addEntry(record, previousCrc);
       default:
-        return `there is no record type ${record.type}`;
+        return `record type ${record.type} is unknown`;
     }
   }
 
   /**
-   * What etcd replays from the newest committed snapshot on that `isUsable`; undefined when the records do
-   * not tell, because none of them is one.
+   * Returns what etcd would replay, starting at the newest committed snapshot that satisfies `isUsable`. Returns
+   * undefined if the records contain no such snapshot.
    */
   tail(isUsable: (snapshot: SnapshotRecord) => boolean): LogTail | undefined {
     const snapshot = this.#snapshots.findLast((each) => each.index <= this.#commit && isUsable(each));
@@ -55,52 +59,55 @@ export class ReplayScan {
     return { kind: 'read', entries: lastIndex - snapshot.index, lastIndex, lastV2Index };
   }
 
-  /** Whether the records are those of a log that etcd has made, and in which nothing was committed yet. */
+  /** Whether the records are from a WAL that etcd has created but has not committed anything to yet. */
   get isBlank(): boolean {
-    const [made, ...others] = this.#snapshots;
-    return this.#commit === 0n && made?.index === 0n && others.length === 0;
+    const [initial, ...others] = this.#snapshots;
+    return this.#commit === 0n && initial?.index === 0n && others.length === 0;
   }
 
   /** `raftpb.HardState`: commit is field 3. */
-  #takeState(state: ProtobufFields | undefined): string | undefined {
+  #addState(state: ProtobufFields | undefined): string | undefined {
     const commit = state?.get(3) ?? 0n;
     if (state === undefined || typeof commit !== 'bigint') {
-      return 'a state is garbled';
+      return 'a state record is corrupt';
     }
     this.#commit = commit;
     return undefined;
   }
 
   /** `walpb.Snapshot`: index is field 1, term is field 2. */
-  #takeSnapshot(snapshot: ProtobufFields | undefined): string | undefined {
+  #addSnapshot(snapshot: ProtobufFields | undefined): string | undefined {
     const [index = 0n, term = 0n] = [snapshot?.get(1), snapshot?.get(2)];
     if (snapshot === undefined || typeof index !== 'bigint' || typeof term !== 'bigint') {
-      return 'the record of a snapshot is garbled';
+      return 'a snapshot record is corrupt';
     }
     this.#snapshots.push({ index, term });
     return undefined;
   }
 
   /** `raftpb.Entry`: type is field 1, index is field 3, data is field 4. */
-  #takeEntry(record: WalRecord, previousCrc: number): string | undefined {
+  #addEntry(record: WalRecord, previousCrc: number): string | undefined {
     const entry = decodeProtobufFields(record.data);
     const [type = 0n, index = 0n, data = NO_DATA] = [entry?.get(1), entry?.get(3), entry?.get(4)];
     if (entry === undefined || typeof index !== 'bigint' || typeof data === 'bigint') {
-      return 'an entry is garbled';
+      return 'an entry is corrupt';
     }
     const kind = type === ENTRY_NORMAL ? kindOfRequest(data) : 'none';
     if (kind === 'garbled' || (kind === 'v2' && !isChecksumRight(previousCrc, record))) {
-      return `the entry at index ${index} is garbled`;
+      return `the entry at index ${index} is corrupt`;
     }
-    this.#follow(index);
+    this.#advanceTo(index);
     if (kind === 'v2') {
       this.#v2Indexes.push(index);
     }
     return undefined;
   }
 
-  /** An entry replaces those of its index and above, which a former leader never got committed. */
-  #follow(index: bigint): void {
+  /**
+   * Advances to `index`. An entry replaces those with the same or a higher index, which a former leader never
+   * committed.
+   */
+  #advanceTo(index: bigint): void {
     while ((this.#v2Indexes.at(-1) ?? 0n) >= index && this.#v2Indexes.length > 0) {
       this.#v2Indexes.pop();
     }
@@ -114,19 +121,23 @@ export class ReplayScan {
 
 const NO_DATA = new Uint8Array();
 
-/** `raftpb.EntryNormal`; the other types are changes of the membership. */
+/** `raftpb.EntryNormal`. The other types are membership changes. */
 const ENTRY_NORMAL = 0n;
 
-/** In `etcdserverpb.Request` the method, such as PUT; in `InternalRaftRequest` a `Request` (until 3.6). */
+/**
+ * In `etcdserverpb.Request`, this field is the method, such as PUT. In `InternalRaftRequest`, it is a `Request` (until
+ * 3.6).
+ */
 const V2_FIELD = 2;
 
 /**
- * What a normal entry asks for. etcd 3.6 takes data for an `InternalRaftRequest` and, where that fails, for a
- * `Request` of etcd 2 (`applyEntryNormal`); 3.7 takes it for the former and panics. Both are told apart by one
- * field: a `Request` is always written with its method (proto2, not nullable), while the only thing an
- * `InternalRaftRequest` ever had under that number is a `Request`, and 3.7 reserves it. As the former, a
- * `Request` never parses: its path, under the number of `range`, begins with "/", which is no field.
- * An entry without data is a new leader's, and asks for nothing.
+ * Classifies the request in a normal entry. etcd 3.6 parses the data as an `InternalRaftRequest`, and falls back to a
+ * v2 `Request` (`applyEntryNormal`). 3.7 has no fallback, and panics.
+ *
+ * Field 2 identifies a v2 request in both encodings. A `Request` always has its method there (proto2, not nullable). An
+ * `InternalRaftRequest` has only ever used that field for a nested `Request`, and 3.7 reserves it. A `Request` never
+ * parses as an `InternalRaftRequest`: its path has the field number of `range` and starts with "/", which is not a
+ * valid field. An entry without data is a new leader's no-op.
  */
 function kindOfRequest(data: Uint8Array): 'none' | 'v3' | 'v2' | 'garbled' {
   if (data.length === 0) {

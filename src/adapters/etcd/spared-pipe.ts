@@ -1,7 +1,7 @@
 /**
- * A named pipe that gives each reader a pipe of its own: as soon as one is there, a spare takes the name.
- * So a reader that is still busy is never mistaken for the next one, and the next one can never read on
- * where a dead one stopped.
+ * A named pipe that gives each reader a separate pipe: as soon as a reader connects, a spare pipe replaces it at the
+ * path. A busy reader is therefore never mistaken for the next one, and a new reader never continues where a dead one
+ * stopped.
  */
 import { closeSync, renameSync } from 'node:fs';
 import { makePipe, moveAside, openForReader } from './named-pipe.ts';
@@ -18,20 +18,20 @@ export class SparedPipe {
     this.#onWarning = onWarning;
   }
 
-  /** Without a spare nobody is accepted. */
+  /** Readers are accepted only while a spare exists. */
   get hasSpare(): boolean {
     return this.#hasSpare;
   }
 
-  /** Makes the spare. Rejects with `GateUnusableError`. */
+  /** Creates the spare. Rejects with `GateUnusableError`. */
   async makeSpare(signal: AbortSignal): Promise<void> {
     await makePipe(this.#sparePath, signal);
     this.#hasSpare = true;
   }
 
   /**
-   * The writing end towards somebody who waits to read, after `first` was written into it; undefined when
-   * nobody does. Puts the pipe back where it is missing. Throws what the file system throws.
+   * Accepts a waiting reader: writes `first` and returns the descriptor of the writing end. Returns undefined if no
+   * reader is waiting. Re-creates the pipe if it is missing. Throws file system errors.
    */
   accept(first: Uint8Array): number | undefined {
     if (!this.#hasSpare) {
@@ -39,13 +39,13 @@ export class SparedPipe {
     }
     const opening = openForReader(this.#path, first);
     switch (opening.kind) {
-      case 'nobody':
+      case 'no-reader':
         return undefined;
       case 'reader':
-        this.#takeOffName(opening.fd);
+        this.#replaceWithSpare(opening.fd);
         return opening.fd;
       case 'occupied':
-        this.#onWarning(`${this.#path} was no named pipe; it is kept as ${moveAside(this.#path)}`);
+        this.#onWarning(`${this.#path} was not a named pipe; moved it to ${moveAside(this.#path)}`);
         this.#install();
         return undefined;
       case 'missing':
@@ -54,8 +54,11 @@ export class SparedPipe {
     }
   }
 
-  /** Where the spare was deleted, this one start fails half-read, and the next look makes a new spare. */
-  #takeOffName(fd: number): void {
+  /**
+   * Replaces the pipe with the spare. If the spare was deleted, this start fails on incomplete input, and the next poll
+   * creates a new spare.
+   */
+  #replaceWithSpare(fd: number): void {
     try {
       this.#install();
     } catch (error) {

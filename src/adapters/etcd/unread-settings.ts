@@ -1,4 +1,4 @@
-/** What old patches of etcd 3.5 pass over in their configuration file without a word. */
+/** Detects settings that old etcd 3.5 patch releases silently ignore in their configuration file. */
 import { EXTRA_ARGS } from '../../model/etcd-extra-args.ts';
 import type { EtcdOptions } from '../../model/etcd-options.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../model/etcd-version.ts';
@@ -9,22 +9,22 @@ type Settings = {
   readonly peerName: string | undefined;
 };
 
-/** The first patch of 3.5 whose configuration file knows `allowed-cn` (etcd-io/etcd#18063). */
+/** The first 3.5 patch release whose configuration file supports `allowed-cn` (etcd-io/etcd#18063). */
 const PEER_NAME_SINCE_PATCH = 14;
 
-/** A sentence for each of `settings` that etcd `version` does not heed, with the patch that does. */
+/** Returns a warning for each setting that etcd `version` ignores, with the first release that supports it. */
 export function unreadSettings(version: EtcdVersion, { extraArgs, peerName }: Settings): readonly string[] {
   const isOlder = (patch: number): boolean => version.minor === 5 && version.patch < patch;
   const etcd = `etcd ${formatEtcdVersion(version)}`;
   return [
     ...(peerName !== undefined && isOlder(PEER_NAME_SINCE_PATCH)
       ? [
-          `${etcd} lets whoever has a certificate for clients in at the peer port; 3.5.${PEER_NAME_SINCE_PATCH} and newer ask for the name ${peerName}.`,
+          `${etcd} accepts client certificates on the peer port; 3.5.${PEER_NAME_SINCE_PATCH} and later require the common name ${peerName}.`,
         ]
       : []),
     ...Object.keys(extraArgs).flatMap((name) => {
       const patch = EXTRA_ARGS.get(name)?.patchOfMinor5 ?? 0;
-      return isOlder(patch) ? [`${etcd} passes over ${name}; 3.5.${patch} and newer heed it.`] : [];
+      return isOlder(patch) ? [`${etcd} ignores ${name}; 3.5.${patch} and later support it.`] : [];
     }),
   ];
 }

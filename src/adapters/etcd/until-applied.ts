@@ -1,22 +1,25 @@
-/** Waits for an etcd that has no leader, whose client port stays shut: only its metrics tell how far it is. */
+/**
+ * Waits for an etcd without a leader to apply its WAL. Its client port stays closed, so only its metrics show progress.
+ */
 import type { Clock } from '../../runtime/clock.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
 import { readMetrics } from './boot-status.ts';
 
-/** The private etcd does not get on with the changes that it was given. */
+/** The temporary etcd has stopped making progress on the replayed changes. */
 class ReplayStalledError extends Error {
   readonly code = 'REPLAY_STALLED';
 }
 
 const POLL_MS = 100;
-const ANSWER_MS_MAX = 5_000;
-/** It loads its log first; a busy disk makes it stand still for some seconds. */
+const RESPONSE_MS_MAX = 5_000;
+/** etcd loads its WAL first, and a busy disk can stall it for several seconds. */
 const STALLED_MS = 120_000;
-/** etcd writes to its file every 100 ms as long as there is something to write (3.5 to 3.7). */
+/** etcd commits to its database file every 100 ms while it has pending writes (3.5 to 3.7). */
 const QUIET_POLLS = 5;
 
 /**
- * Resolves once the store is at `revision` or beyond, and all of it most likely in its file. @returns where it is
+ * Resolves once the store has reached `revision` and has most likely written everything to its database file.
+ * @returns the revision that the store reached
  * @throws ReplayStalledError
  */
 export async function untilApplied(
@@ -30,7 +33,7 @@ export async function untilApplied(
   let movedAtMs = clock.nowMs();
   for (let quiet = 0; quiet < QUIET_POLLS; ) {
     signal.throwIfAborted();
-    const answer = await http.send({ url: `${metricsUrl}/metrics`, timeoutMs: ANSWER_MS_MAX }, signal);
+    const answer = await http.send({ url: `${metricsUrl}/metrics`, timeoutMs: RESPONSE_MS_MAX }, signal);
     if (answer.kind === 'answered') {
       const metrics = readMetrics(answer.body);
       const now = {
@@ -44,7 +47,7 @@ export async function untilApplied(
     }
     if (clock.nowMs() - movedAtMs > STALLED_MS) {
       throw new ReplayStalledError(
-        `the private etcd has stood at revision ${seen.revision} for ${STALLED_MS / 1_000} s, on its way to ${revision}: its log says why`,
+        `the temporary etcd has been stuck at revision ${seen.revision} for ${STALLED_MS / 1_000} s while replaying to revision ${revision}; check its log for the cause`,
       );
     }
     await clock.pause(POLL_MS, signal);
@@ -53,10 +56,10 @@ export async function untilApplied(
 }
 
 /**
- * Whether it refuses writes because of an alarm. Alarms are part of its data, and only who knows the member that raised one
- * could lift it.
+ * Returns whether etcd rejects writes because of an alarm. Alarms are stored in the data, and disarming one requires
+ * the ID of the member that raised it.
  */
 export async function isAlarmed(http: HttpClient, metricsUrl: string, signal: AbortSignal): Promise<boolean> {
-  const answer = await http.send({ url: `${metricsUrl}/health`, timeoutMs: ANSWER_MS_MAX }, signal);
+  const answer = await http.send({ url: `${metricsUrl}/health`, timeoutMs: RESPONSE_MS_MAX }, signal);
   return answer.kind === 'answered' && answer.body.includes('ALARM');
 }

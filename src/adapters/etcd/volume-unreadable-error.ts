@@ -1,7 +1,7 @@
 /**
- * The volume could not be read: no permission, an input/output error, a stale mount, or a file where a
- * directory belongs. Nothing follows from it about what the volume holds, least of all that it is empty
- * (F21); the caller reports the volume as unreadable and tries again.
+ * The volume could not be read: permission denied, an I/O error, a stale mount, or a file in place of a directory. This
+ * says nothing about the volume's contents, and never means that it is empty (F21). The caller reports the volume as
+ * unreadable and retries.
  */
 export class VolumeUnreadableError extends Error {
   override readonly name = 'VolumeUnreadableError';

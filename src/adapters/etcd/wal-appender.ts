@@ -1,6 +1,7 @@
 /**
- * Writes entries behind the log of an etcd that does not run: at its next start it applies them as if a leader had
- * sent them, five to thirty times as fast as calls would be (3.5 to 3.7). The log is that of a single member, or will be.
+ * Appends entries to the WAL of a stopped etcd. On its next start, etcd applies them as if a leader had sent them, five
+ * to thirty times as fast as API calls (3.5 to 3.7). The WAL must belong to a cluster that has, or will have, a single
+ * member.
  */
 import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,40 +11,40 @@ import { encodeMessage } from './protobuf-writer.ts';
 import { WalDecoder } from './wal-decoder.ts';
 import { FRAME_BYTES, firstIndexOf, RECORD_TYPE, SEGMENT_NAME, type WalRecord } from './wal-record.ts';
 
-/** etcd begins another segment behind 64 MiB; only an entry that is larger goes beyond. */
+/** etcd starts a new segment after 64 MiB. Only a larger entry makes a segment exceed that size. */
 const SEGMENT_BYTES_MAX = 1_024 ** 3;
 
-/** Written at once; a write for each entry would take most of the time. */
+/** The size of a write batch. One write per entry would dominate the run time. */
 const WRITE_BYTES = 1_024 ** 2;
 
-/** Where a log ends, and what its next record has to go on from. */
+/** The end of a WAL, and the state that the next record continues from. */
 type WalEnd = {
   readonly offset: number;
   readonly crc: number;
   readonly index: bigint;
-  /** The highest that it knows: that of an entry may be lower. */
+  /** The highest term in the WAL. The term of the last entry may be lower. */
   readonly term: bigint;
   readonly vote: bigint;
 };
 
 type WalAppender = {
-  /** `data` is an `InternalRaftRequest` in protobuf. */
+  /** `data` is a protobuf-encoded `InternalRaftRequest`. */
   append(data: Uint8Array): Promise<void>;
-  /** Marks all of it as committed, and flushes it. Without it nothing was appended. */
+  /** Marks all entries as committed and syncs the file. Without this call, the appended entries have no effect. */
   finish(): Promise<void>;
 };
 
-/** Opens the log in `dataDirectory`. Rejects where it has none, or one that does not end as etcd leaves it. */
+/** Opens the WAL in `dataDirectory`. Rejects if there is no WAL, or if it does not end the way etcd leaves it. */
 export async function openWalAppender(dataDirectory: string): Promise<WalAppender> {
-  const folder = join(dataDirectory, 'member', 'wal');
-  const name = (await readdir(folder))
+  const directory = join(dataDirectory, 'member', 'wal');
+  const name = (await readdir(directory))
     .filter((each) => SEGMENT_NAME.test(each))
     .toSorted()
     .at(-1);
   if (name === undefined) {
-    throw new Error(`${folder} holds no log of etcd`);
+    throw new Error(`${directory} contains no WAL segment`);
   }
-  const file = await open(join(folder, name), 'r+');
+  const file = await open(join(directory, name), 'r+');
   try {
     return appenderOf(file, await findEnd(file, name));
   } catch (error) {
@@ -54,27 +55,27 @@ export async function openWalAppender(dataDirectory: string): Promise<WalAppende
 
 function appenderOf(file: FileHandle, end: WalEnd): WalAppender {
   let { offset, crc, index } = end;
-  let waiting: Buffer[] = [];
-  let waitingBytes = 0;
+  let pending: Buffer[] = [];
+  let pendingBytes = 0;
   const flush = async (): Promise<void> => {
-    const bytes = Buffer.concat(waiting);
+    const bytes = Buffer.concat(pending);
     await file.write(bytes, 0, bytes.length, offset);
     offset += bytes.length;
-    waiting = [];
-    waitingBytes = 0;
+    pending = [];
+    pendingBytes = 0;
   };
   const add = async (type: number, data: Uint8Array): Promise<void> => {
     crc = crc32c(crc, data);
-    const framed = frame(
+    const framed = frameRecord(
       encodeMessage([
         [1, BigInt(type)],
         [2, BigInt(crc)],
         [3, data],
       ]),
     );
-    waiting.push(framed);
-    waitingBytes += framed.length;
-    if (waitingBytes >= WRITE_BYTES) {
+    pending.push(framed);
+    pendingBytes += framed.length;
+    if (pendingBytes >= WRITE_BYTES) {
       await flush();
     }
   };
@@ -115,16 +116,16 @@ function appenderOf(file: FileHandle, end: WalEnd): WalAppender {
 async function findEnd(file: FileHandle, name: string): Promise<WalEnd> {
   const { size } = await file.stat();
   if (size > SEGMENT_BYTES_MAX) {
-    throw new Error(`${name} has ${size} bytes, more than etcd writes`);
+    throw new Error(`the WAL segment ${name} has ${size} bytes, which is more than etcd ever writes`);
   }
   const bytes = Buffer.alloc(size);
   await file.read(bytes, 0, size, 0);
-  // The index in the name is that of the first entry, which may not be there yet.
+  // The name has the index of the segment's first entry, which may not exist yet.
   const nextIndex = firstIndexOf(name);
   const before = nextIndex === 0n ? 0n : nextIndex - 1n;
   let end: Omit<WalEnd, 'offset'> = { crc: 0, index: before, term: 0n, vote: 0n };
   const decoder = new WalDecoder((record) => {
-    end = { ...after(end, record), crc: record.crc };
+    end = { ...applyRecord(end, record), crc: record.crc };
     return undefined;
   });
   decoder.begin({ name, sizeBytes: size, isLast: true });
@@ -133,13 +134,13 @@ async function findEnd(file: FileHandle, name: string): Promise<WalEnd> {
   if (typeof decoding === 'object') {
     throw new Error(decoding.damaged);
   }
-  // What a torn write has left would follow on what is written now.
+  // Zero the remains of a torn write, which would otherwise follow the new records.
   await file.truncate(decoder.position);
   await file.truncate(size);
   return { ...end, offset: decoder.position };
 }
 
-function after(end: Omit<WalEnd, 'offset'>, { type, data }: WalRecord): Omit<WalEnd, 'offset'> {
+function applyRecord(end: Omit<WalEnd, 'offset'>, { type, data }: WalRecord): Omit<WalEnd, 'offset'> {
   const fields = decodeProtobufFields(data);
   const numberAt = (field: number): bigint => {
     const value = fields?.get(field) ?? 0n;
@@ -147,24 +148,24 @@ function after(end: Omit<WalEnd, 'offset'>, { type, data }: WalRecord): Omit<Wal
   };
   switch (type) {
     case RECORD_TYPE.entry:
-      return { ...end, term: later(end.term, numberAt(2)), index: numberAt(3) };
+      return { ...end, term: max(end.term, numberAt(2)), index: numberAt(3) };
     case RECORD_TYPE.state:
-      return { ...end, term: later(end.term, numberAt(1)), vote: numberAt(2) };
+      return { ...end, term: max(end.term, numberAt(1)), vote: numberAt(2) };
     case RECORD_TYPE.snapshot: {
       const index = numberAt(1);
-      return index > end.index ? { ...end, index, term: later(end.term, numberAt(2)) } : end;
+      return index > end.index ? { ...end, index, term: max(end.term, numberAt(2)) } : end;
     }
     default:
       return end;
   }
 }
 
-function later(a: bigint, b: bigint): bigint {
+function max(a: bigint, b: bigint): bigint {
   return a > b ? a : b;
 }
 
-/** A record behind its length field, filled up to a multiple of eight bytes. */
-function frame(record: Uint8Array): Buffer {
+/** Prefixes a record with its length field, and pads it to a multiple of eight bytes. */
+function frameRecord(record: Uint8Array): Buffer {
   const padding = (8 - (record.length % 8)) % 8;
   const framed = Buffer.alloc(FRAME_BYTES + record.length + padding);
   framed.writeUInt32LE(record.length);

@@ -7,7 +7,7 @@ import {
   type WalRecord,
 } from './wal-record.ts';
 
-/** One file of the log. */
+/** One file of the WAL. */
 type WalSegment = {
   readonly name: string;
   readonly sizeBytes: number;
@@ -15,60 +15,59 @@ type WalSegment = {
   readonly isLast: boolean;
 };
 
-/** Gets each record, with the checksum of the one before; answers with one clause when it makes no sense. */
-type TakeRecord = (record: WalRecord, previousCrc: number) => string | undefined;
+/** Receives each record and the checksum of the previous record. Returns a clause that describes an invalid record. */
+type RecordHandler = (record: WalRecord, previousCrc: number) => string | undefined;
 
-/** Whether more bytes of the segment are wanted, or why the log cannot be read. */
+/** Whether the decoder needs more bytes of the segment, or why the WAL cannot be read. */
 export type Decoding = 'more' | 'over' | { readonly damaged: string };
 
 /**
- * Takes the bytes of consecutive segments and gives their records, ending where etcd's own decoder does
- * (`decodeRecord`, 3.5 to 3.7): at zeros, or, in the last segment, at a write that was torn. Of entries, which
- * may be hundreds of megabytes, only those are checked against their checksum that may be torn; etcd itself
- * checks each at every start. Never throws, whatever the bytes are.
+ * Decodes the bytes of consecutive segments into records. Stops at the same point as etcd's decoder (`decodeRecord`,
+ * 3.5 to 3.7): at zeros, or at a torn write in the last segment. Entries can total hundreds of megabytes, so only those
+ * that may be torn are checksummed; etcd itself checks all of them on every start. Never throws, whatever the input.
  */
 export class WalDecoder {
-  readonly #take: TakeRecord;
+  readonly #onRecord: RecordHandler;
   #segment: WalSegment = { name: '', sizeBytes: 0, isLast: true };
   #crc = 0;
-  /** Bytes that are not decoded yet, and how many of them make the next step. */
+  /** The bytes that are not decoded yet, and how many are needed for the next step. */
   #pending: Uint8Array[] = [];
   #pendingBytes = 0;
-  #wantedBytes = FRAME_BYTES;
-  /** Where in the segment they begin. */
+  #neededBytes = FRAME_BYTES;
+  /** The offset of the pending bytes in the segment. */
   #position = 0;
   #beganAt = 0;
 
-  constructor(take: TakeRecord) {
-    this.#take = take;
+  constructor(onRecord: RecordHandler) {
+    this.#onRecord = onRecord;
   }
 
-  /** Where in the segment the last record ended that was given. */
+  /** The offset in the segment at which the last delivered record ends. */
   get position(): number {
     return this.#position;
   }
 
-  /** Begins with the next segment, or within it, at a record that is known to be whole. */
+  /** Starts the next segment, optionally at the `position` of a record that is known to be complete. */
   begin(segment: WalSegment, position = 0): void {
     this.#segment = segment;
-    this.#keep(new Uint8Array(), FRAME_BYTES);
+    this.#setPending(new Uint8Array(), FRAME_BYTES);
     this.#position = position;
     this.#beganAt = position;
   }
 
-  /** Takes the next bytes of the segment. */
+  /** Decodes the next bytes of the segment. */
   push(chunk: Uint8Array): Decoding {
     this.#pending.push(chunk);
     this.#pendingBytes += chunk.length;
-    if (this.#pendingBytes < this.#wantedBytes) {
+    if (this.#pendingBytes < this.#neededBytes) {
       return 'more';
     }
     const bytes = this.#pending.length === 1 ? chunk : Buffer.concat(this.#pending);
     let offset = 0;
     for (;;) {
       const step = this.#decodeAt(bytes, offset);
-      if (typeof step === 'object' && 'wanted' in step) {
-        this.#keep(bytes.subarray(offset), step.wanted);
+      if (typeof step === 'object' && 'needed' in step) {
+        this.#setPending(bytes.subarray(offset), step.needed);
         return 'more';
       }
       if (typeof step !== 'number') {
@@ -79,37 +78,37 @@ export class WalDecoder {
     }
   }
 
-  /** To be called when the file has no more bytes. */
+  /** Must be called at the end of the file. */
   finish(): Decoding {
     return this.#pendingBytes === 0 ? 'over' : this.#torn();
   }
 
-  #keep(rest: Uint8Array, wantedBytes: number): void {
+  #setPending(rest: Uint8Array, neededBytes: number): void {
     this.#pending = rest.length === 0 ? [] : [rest];
     this.#pendingBytes = rest.length;
-    this.#wantedBytes = wantedBytes;
+    this.#neededBytes = neededBytes;
   }
 
-  /** The size of the record at `offset`, how many bytes are wanted there, or the end. */
-  #decodeAt(bytes: Uint8Array, offset: number): number | { readonly wanted: number } | Decoding {
+  /** Decodes the record at `offset`. Returns its size, the number of bytes needed to decode it, or the final result. */
+  #decodeAt(bytes: Uint8Array, offset: number): number | { readonly needed: number } | Decoding {
     const reading = readRecord(bytes, offset);
     if (reading.kind === 'end') {
       return 'over';
     }
     const { size } = reading;
     if (reading.kind === 'short' && reading.bodySize === undefined) {
-      return { wanted: FRAME_BYTES };
+      return { needed: FRAME_BYTES };
     }
     if (size > this.#segment.sizeBytes - this.#position) {
       return this.#torn();
     }
     if (size > bytes.length - offset || reading.kind === 'short') {
-      return { wanted: size };
+      return { needed: size };
     }
     const mayBeTorn = this.#segment.isLast && (this.#beganAt === 0 || this.#position > this.#beganAt);
     const isSuspect = mayBeTorn && this.#hasEmptySector(bytes.subarray(offset, offset + size));
     if (reading.kind === 'garbled') {
-      return isSuspect ? 'over' : this.#damaged('a record is garbled');
+      return isSuspect ? 'over' : this.#damaged('a record is corrupt');
     }
     return this.#accept(reading.record, isSuspect) ?? size;
   }
@@ -118,17 +117,20 @@ export class WalDecoder {
     const previousCrc = this.#crc;
     if (record.type === RECORD_TYPE.crc) {
       if (previousCrc !== 0 && record.crc !== previousCrc) {
-        return this.#damaged('it does not follow from the segment before it');
+        return this.#damaged('its checksum does not continue from the previous segment');
       }
     } else if ((isSuspect || record.type !== RECORD_TYPE.entry) && !isChecksumRight(previousCrc, record)) {
       return isSuspect ? 'over' : this.#damaged('the checksum of a record is wrong');
     }
-    const why = this.#take(record, previousCrc);
+    const why = this.#onRecord(record, previousCrc);
     this.#crc = record.crc;
     return why === undefined ? undefined : this.#damaged(why);
   }
 
-  /** As `isTornEntry` of etcd, which cuts the record's body at the file's sectors. */
+  /**
+   * Returns whether the record's body, split at sector boundaries, has a part with only zeros, like etcd's
+   * `isTornEntry`.
+   */
   #hasEmptySector(framed: Uint8Array): boolean {
     let start = FRAME_BYTES;
     while (start < framed.length) {

@@ -3,16 +3,15 @@ import { etcdIdOfInteger } from '../../model/member.ts';
 import { decodeProtobufFields } from './protobuf-fields.ts';
 import { FRAME_BYTES, isChecksumRight, RECORD_TYPE, readRecord, type WalRecord } from './wal-record.ts';
 
-/** Whose data a WAL segment says it is, or one clause on why it does not say so. */
+/** The cluster and member that a WAL segment belongs to, or a clause that explains why they cannot be read. */
 export type WalMetadata =
   | { readonly kind: 'identity'; readonly clusterId: EtcdId; readonly memberId: EtcdId }
   | { readonly kind: 'damaged'; readonly why: string };
 
 /**
- * Reads the identity out of the first bytes of a segment. etcd begins every segment, the first and each
- * later one, with a record of type crc that carries the checksum so far, and a record of type metadata
- * whose own checksum is that one continued over its data (`Create` and `cut` in `wal.go`). Only that order
- * and only a matching checksum is believed. Never throws, whatever `head` holds.
+ * Reads the identity from the first bytes of a segment. etcd starts every segment with a crc record that holds the
+ * running checksum, followed by a metadata record whose checksum continues it (`Create` and `cut` in `wal.go`). Accepts
+ * only this order and a matching checksum. Never throws, whatever `head` contains.
  */
 export function decodeWalMetadata(head: Uint8Array): WalMetadata {
   const first = recordAt(head, 0, 'crc');
@@ -43,7 +42,7 @@ function decodeIdentity(data: Uint8Array): WalMetadata {
   const memberId = idIn(fields?.get(1));
   const clusterId = idIn(fields?.get(2));
   if (memberId === undefined || clusterId === undefined) {
-    return { kind: 'damaged', why: 'its metadata record names no member or no cluster' };
+    return { kind: 'damaged', why: 'its metadata record has no member ID or no cluster ID' };
   }
   return { kind: 'identity', clusterId, memberId };
 }
@@ -52,7 +51,7 @@ function idIn(value: bigint | Uint8Array | undefined): EtcdId | undefined {
   return typeof value === 'bigint' ? etcdIdOfInteger(value) : undefined;
 }
 
-/** The record that begins at `offset`, and where the next one does. */
+/** Returns the record at `offset`, and the offset of the next record. */
 function recordAt(
   head: Uint8Array,
   offset: number,
@@ -65,12 +64,14 @@ function recordAt(
     case 'end':
       return { why: `it is zero-filled where its ${name} record should be` };
     case 'garbled':
-      return { why: `its ${name} record is garbled` };
+      return { why: `its ${name} record is corrupt` };
     case 'short': {
-      const there = head.length - offset - FRAME_BYTES;
+      const available = head.length - offset - FRAME_BYTES;
       return reading.bodySize === undefined
         ? { why: `it ends before its ${name} record` }
-        : { why: `its ${name} record claims ${reading.bodySize} bytes, of which ${there} could be read` };
+        : {
+            why: `its ${name} record declares ${reading.bodySize} bytes, but only ${available} could be read`,
+          };
     }
   }
 }

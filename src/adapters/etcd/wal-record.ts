@@ -1,10 +1,10 @@
 import { crc32c } from './crc32c.ts';
 import { decodeProtobufFields } from './protobuf-fields.ts';
 
-/** A segment of the log; the second number is the index that its first entry has, in hexadecimal. */
+/** The name of a WAL segment: its sequence number and the index of its first entry, in hexadecimal (`walName`). */
 export const SEGMENT_NAME = /^([0-9a-f]{16})-([0-9a-f]{16})\.wal$/;
 
-/** The index that the first entry of the segment called `name` has. */
+/** Returns the index of the first entry in the segment called `name`. */
 export function firstIndexOf(name: string): bigint {
   return BigInt(`0x${SEGMENT_NAME.exec(name)?.[2] ?? '0'}`);
 }
@@ -14,30 +14,30 @@ export const RECORD_TYPE = { metadata: 1, entry: 2, state: 3, crc: 4, snapshot: 
 
 export type WalRecord = {
   readonly type: number;
-  /** The checksum of all data so far: that of the record before, continued over `data`. */
+  /** The running checksum: the previous record's checksum, continued over `data`. */
   readonly crc: number;
   readonly data: Uint8Array;
 };
 
-/** What lies at an offset of a segment; sizes are in bytes and include the length field and the padding. */
+/** What was found at an offset of a segment. Sizes are in bytes, and include the length field and the padding. */
 type WalReading =
   | { readonly kind: 'record'; readonly record: WalRecord; readonly size: number }
-  /** There are not that many bytes; `bodySize` is what the length field claims, undefined when that is cut. */
+  /** The input is too short. `bodySize` is the value of the length field, or undefined if that field is truncated. */
   | { readonly kind: 'short'; readonly size: number; readonly bodySize?: number }
-  /** Zeros, as etcd fills its segments with before it writes to them: there is nothing more. */
+  /** Zeros, which etcd preallocates its segments with. There are no more records. */
   | { readonly kind: 'end' }
   | { readonly kind: 'garbled'; readonly size: number };
 
 /** Each record is preceded by its length field (etcd `decoder.go`, frameSizeBytes). */
 export const FRAME_BYTES = 8;
 
-/** A disk writes whole sectors, so one of zeros in the middle of a record was never written (`decoder.go`). */
+/** A disk writes complete sectors, so a sector of zeros inside a record was never written (`decoder.go`). */
 export const SECTOR_BYTES = 512;
 
 /** The lower 56 bits of the length field are the record's length. */
 const LENGTH_BITS = 56n;
 
-/** Reads the record at `offset`, without judging its checksum. Never throws, whatever `bytes` holds. */
+/** Reads the record at `offset` without verifying its checksum. Never throws, whatever `bytes` contains. */
 export function readRecord(bytes: Uint8Array, offset: number): WalReading {
   const start = offset + FRAME_BYTES;
   if (start > bytes.length) {
@@ -59,7 +59,7 @@ export function readRecord(bytes: Uint8Array, offset: number): WalReading {
   return record === undefined ? { kind: 'garbled', size } : { kind: 'record', record, size };
 }
 
-/** Whether the checksum of `record` follows from that of the record before it. */
+/** Returns whether the checksum of `record` continues the previous record's checksum. */
 export function isChecksumRight(previousCrc: number, record: WalRecord): boolean {
   return crc32c(previousCrc, record.data) === record.crc;
 }
@@ -74,7 +74,7 @@ function decodeRecord(body: Uint8Array): WalRecord | undefined {
 
 const NO_DATA = new Uint8Array();
 
-/** A set sign bit says that the low three bits of the top byte count padding bytes (`decodeFrameSize`). */
+/** Returns the padding size. If the sign bit is set, the low three bits of the top byte hold it (`decodeFrameSize`). */
 function paddingOf(lengthField: bigint): number {
   const topByte = Number(lengthField >> LENGTH_BITS);
   return topByte >= 0x80 ? topByte & 0x07 : 0;

@@ -1,44 +1,44 @@
 import { FRAME_BYTES, RECORD_TYPE, SECTOR_BYTES } from './wal-record.ts';
 
 const EMPTY_SECTOR = Buffer.alloc(SECTOR_BYTES);
-/** A record begins with the key of its field `type`, one byte, and that type. */
+/** A record starts with the one-byte key of its `type` field, followed by the type. */
 const TYPE_OFFSET = FRAME_BYTES + 1;
-/** Only the last write can be torn. Zeros that lie further from the end than the largest request are taken for a value. */
+/** Only the last write can be torn. Zeros further from the end than the largest request are treated as data. */
 const TORN_BYTES_MAX = 2 * 1024 ** 2;
 
-/** A chunk with zeros, and the last entry that is whole before it. */
-type Doubt = { readonly position: number; readonly whole: number };
+/** A chunk that contains a sector of zeros, and the offset of the last complete entry before it. */
+type SuspectChunk = { readonly position: number; readonly whole: number };
 
 /**
- * Where an entry begins that is close to the end of a segment and before a torn write; 0 where there is none. Only lengths and
- * types are looked at: an agent takes 16 s to decode a full segment of small records, and 0.2 s for this (measured).
- * @param chunks the segment from its beginning, each a multiple of a sector but the last
+ * Returns the offset of an entry near the end of a segment and before any torn write, or 0 if there is none. Reads only
+ * lengths and types: an agent takes 16 s to decode a full segment of small records, but 0.2 s to skim it (measured).
+ * @param chunks the segment from its start. Every chunk except the last must be a multiple of the sector size.
  */
 export async function skimToLateEntry(chunks: AsyncIterable<Buffer>): Promise<number> {
-  const doubts: Doubt[] = [];
-  let [position, next, whole, begun] = [0, 0, 0, 0];
+  const suspects: SuspectChunk[] = [];
+  let [position, next, whole, current] = [0, 0, 0, 0];
   for await (const chunk of chunks) {
     if (chunk.includes(EMPTY_SECTOR)) {
-      doubts.push({ position, whole });
+      suspects.push({ position, whole });
     }
     const frames = new DataView(chunk.buffer, chunk.byteOffset, chunk.length);
     let offset = next - position;
     while (offset + FRAME_BYTES <= chunk.length) {
       const bodyBytes = frames.getUint32(offset, true);
       if (bodyBytes === 0) {
-        return wholeBefore(position + offset, doubts) ?? whole;
+        return lastCompleteBefore(position + offset, suspects) ?? whole;
       }
-      whole = begun;
-      begun = chunk[offset + TYPE_OFFSET] === RECORD_TYPE.entry ? position + offset : begun;
+      whole = current;
+      current = chunk[offset + TYPE_OFFSET] === RECORD_TYPE.entry ? position + offset : current;
       // Records are padded to the size of a frame.
       offset += FRAME_BYTES + bodyBytes + (-bodyBytes & (FRAME_BYTES - 1));
     }
     next = position + offset;
     position += chunk.length;
   }
-  return wholeBefore(position, doubts) ?? whole;
+  return lastCompleteBefore(position, suspects) ?? whole;
 }
 
-function wholeBefore(end: number, doubts: readonly Doubt[]): number | undefined {
-  return doubts.find(({ position }) => end - position <= TORN_BYTES_MAX)?.whole;
+function lastCompleteBefore(end: number, suspects: readonly SuspectChunk[]): number | undefined {
+  return suspects.find(({ position }) => end - position <= TORN_BYTES_MAX)?.whole;
 }

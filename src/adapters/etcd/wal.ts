@@ -8,30 +8,32 @@ import { VolumeUnreadableError } from './volume-unreadable-error.ts';
 import { WalDecoder } from './wal-decoder.ts';
 import { decodeWalMetadata, type WalMetadata } from './wal-metadata.ts';
 
-/** One page of etcd's WAL writer (`walPageBytes`). Crc and metadata record take less than 100 bytes of it. */
+/** One page of etcd's WAL writer (`walPageBytes`). The crc and metadata records take less than 100 bytes of it. */
 const SEGMENT_HEAD_BYTES_MAX = 4096;
 
-/** How many of the newest segments are compared. etcd keeps five unless told otherwise (`max-wals`). */
+/** How many of the newest segments are compared. etcd keeps five by default (`max-wals`). */
 const SEGMENTS_READ_MAX = 16;
 
-/** What etcd calls its segments: `%016x-%016x.wal`, read as leniently as its own `parseWALName` does. */
+/** The name of a segment, `%016x-%016x.wal`, matched as leniently as by etcd's `parseWALName`. */
 const SEGMENT_NAME = /^[0-9a-f]{1,16}-[0-9a-f]{1,16}\.wal$/i;
 
 /**
- * Whose data lies in etcd's data directory, as its write-ahead log says. Only `member/wal/*.wal` counts:
- * etcd decides by those names whether it is new (`wal.Exist`), and so `lost+found`, `0.tmp`, `*.broken`
- * and a database without a WAL are all `none`. Segments that can be read must agree; one that is torn or
- * zero-filled is passed over as long as another can be read. Works beside a running etcd.
- *
- * @throws {VolumeUnreadableError} when the directory or a file in it cannot be read at all
+ * Reads from the WAL which cluster and member a data directory belongs to. Only `member/wal/*.wal` counts, because etcd
+ * uses those names to decide whether it is new (`wal.Exist`). `lost+found`, `0.tmp`, `*.broken` and a database without
+ * a WAL therefore all yield `none`. All readable segments must agree. A torn or zero-filled segment is skipped if
+ * another segment is readable. Safe while etcd is running.
+ * @throws {VolumeUnreadableError} if the directory or a file in it cannot be read at all
  */
 export async function readWal(dataDirectory: string, signal: AbortSignal): Promise<Wal> {
   const directory = join(dataDirectory, 'member', 'wal');
   const names = (await listDirectory(directory, signal)).filter((name) => name.endsWith('.wal')).sort();
   const segmentNames = names.filter((name) => SEGMENT_NAME.test(name));
-  const [stranger] = names;
-  if (segmentNames.length === 0 && stranger !== undefined) {
-    return { kind: 'unreadable', why: `${stranger} is no name of a WAL segment, but etcd takes it for one` };
+  const [firstName] = names;
+  if (segmentNames.length === 0 && firstName !== undefined) {
+    return {
+      kind: 'unreadable',
+      why: `${firstName} is not a valid WAL segment name, but etcd treats the file as a segment`,
+    };
   }
   const segments: Segment[] = [];
   for (const name of segmentNames.slice(-SEGMENTS_READ_MAX)) {
@@ -45,15 +47,15 @@ export async function readWal(dataDirectory: string, signal: AbortSignal): Promi
 
 type Segment = { readonly name: string; readonly head: Uint8Array; readonly metadata: WalMetadata };
 
-/** What `segments` say together: the one identity that all readable ones share. */
+/** Returns the identity that all readable `segments` share. */
 function walOf(segments: readonly Segment[]): Wal {
   let found: { readonly name: string; readonly identity: WalMetadata & { kind: 'identity' } } | undefined;
   for (const { name, metadata } of segments) {
     if (metadata.kind === 'damaged') {
       continue;
     }
-    if (found !== undefined && describe(found.identity) !== describe(metadata)) {
-      const why = `${found.name} is of ${describe(found.identity)}, but ${name} is of ${describe(metadata)}`;
+    if (found !== undefined && describeIdentity(found.identity) !== describeIdentity(metadata)) {
+      const why = `${found.name} belongs to ${describeIdentity(found.identity)}, but ${name} belongs to ${describeIdentity(metadata)}`;
       return { kind: 'unreadable', why };
     }
     found ??= { name, identity: metadata };
@@ -66,8 +68,8 @@ function walOf(segments: readonly Segment[]): Wal {
 }
 
 /**
- * Whether nothing was ever committed in the log. With its first entry etcd writes that it is committed, both well
- * within the bytes that are read; what goes beyond them is not blank.
+ * Returns whether nothing was ever committed to the WAL. etcd writes its first entry together with the commit, both
+ * well within the bytes that are read. A WAL that extends beyond those bytes is not blank.
  */
 function isBlank([only, ...others]: readonly Segment[]): boolean {
   if (only === undefined || others.length > 0) {
@@ -79,16 +81,17 @@ function isBlank([only, ...others]: readonly Segment[]): boolean {
   return decoder.push(only.head) === 'over' && found.isBlank;
 }
 
-function describe(identity: WalMetadata & { kind: 'identity' }): string {
+function describeIdentity(identity: WalMetadata & { kind: 'identity' }): string {
   return `member ${identity.memberId} of cluster ${identity.clusterId}`;
 }
 
 function describeDamage(segments: readonly Segment[]): string {
   const newest = segments.at(-1);
   if (newest === undefined || newest.metadata.kind !== 'damaged') {
-    return 'all WAL segments vanished while they were being read';
+    return 'all WAL segments disappeared while they were being read';
   }
-  const others = segments.length === 1 ? '' : `; nor can ${segments.length - 1} older`;
+  const others =
+    segments.length === 1 ? '' : `; older segments that are also unreadable: ${segments.length - 1}`;
   return `${newest.name} cannot be read: ${newest.metadata.why}${others}`;
 }
 
@@ -104,7 +107,7 @@ async function listDirectory(directory: string, signal: AbortSignal): Promise<re
   }
 }
 
-/** The first bytes of a segment; `vanished` when a running etcd purged it since it was listed. */
+/** Returns the first bytes of a segment, or `vanished` if a running etcd purged it after it was listed. */
 async function readHead(path: string, signal: AbortSignal): Promise<Uint8Array | 'vanished'> {
   signal.throwIfAborted();
   try {

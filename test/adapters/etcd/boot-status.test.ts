@@ -17,11 +17,13 @@ etcd_server_id{server_id="8211f1d0f64f3269"} 1
 
 function read(
   t: { signal: AbortSignal },
-  page: HttpAnswer | string,
+  response: HttpAnswer | string,
   list: 'answers' | 'silent' = 'answers',
 ): Promise<BootStatus> {
   const answer: HttpAnswer =
-    typeof page === 'string' ? { kind: 'answered', status: 200, header: () => '', body: page } : page;
+    typeof response === 'string'
+      ? { kind: 'answered', status: 200, header: () => '', body: response }
+      : response;
   const http: HttpClient = { send: async () => answer, close: async () => undefined };
   const peers: PeerHttp = {
     contact: async () => ({ kind: 'silent' }),
@@ -34,25 +36,25 @@ function read(
   return createBootStatusApi(http, peers, 'http://m:2381', 'http://m:2380').read(t.signal);
 }
 
-describe('what an etcd says before its client port is open', () => {
-  it('is nothing where its metrics listener does not answer as one', async (t) => {
+describe('the boot status of an etcd whose client port is not open', () => {
+  it('is silent or late if the metrics listener returns no metrics', async (t) => {
     assert.deepEqual(await read(t, { kind: 'refused' }), { kind: 'silent' });
     assert.deepEqual(await read(t, { kind: 'unknown', why: 'no answer in time' }), { kind: 'late' });
     const elsewhere: HttpAnswer = { kind: 'answered', status: 404, header: () => '', body: '' };
     assert.deepEqual(await read(t, elsewhere), { kind: 'silent' });
   });
 
-  it('is that it lives where it is no learner', async (t) => {
+  it('is alive if etcd is not a learner', async (t) => {
     assert.deepEqual(await read(t, 'etcd_server_is_learner 0\n'), { kind: 'alive', hasLeader: false });
     assert.deepEqual(await read(t, ''), { kind: 'alive', hasLeader: false });
   });
 
-  it('is that it lives and follows a leader where it is a voter that is about to open its client port', async (t) => {
-    const page = 'etcd_server_is_learner 0\netcd_server_has_leader 1\n';
-    assert.deepEqual(await read(t, page), { kind: 'alive', hasLeader: true });
+  it('is alive with a leader for a voter that is about to open its client port', async (t) => {
+    const response = 'etcd_server_is_learner 0\netcd_server_has_leader 1\n';
+    assert.deepEqual(await read(t, response), { kind: 'alive', hasLeader: true });
   });
 
-  it('is who it is and how far it has come where it is a learner', async (t) => {
+  it('has the IDs and the progress of a learner', async (t) => {
     const seen = await read(t, LEARNER);
     assert.ok(seen.kind === 'learner');
     assert.deepEqual(seen.status, {
@@ -70,7 +72,7 @@ describe('what an etcd says before its client port is open', () => {
     });
   });
 
-  it('is only that it lives while it does not say who it is or of which cluster', async (t) => {
+  it('is only alive while the member ID or cluster ID of a learner is unknown', async (t) => {
     assert.deepEqual(await read(t, LEARNER, 'silent'), { kind: 'alive', hasLeader: false });
     assert.deepEqual(await read(t, 'etcd_server_is_learner 1\n'), { kind: 'alive', hasLeader: false });
   });

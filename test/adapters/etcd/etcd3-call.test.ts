@@ -5,8 +5,8 @@ import { callOnce } from '../../../src/adapters/etcd/etcd3-call.ts';
 
 const never = new Promise<string>(() => {});
 
-describe('a call', () => {
-  it('is made once, with a deadline, and gives what came of it', async (t) => {
+describe('callOnce', () => {
+  it('makes one call with a deadline, and returns its result', async (t) => {
     const deadlines: unknown[] = [];
     const answered = await callOnce(
       async ({ deadline }) => {
@@ -21,7 +21,7 @@ describe('a call', () => {
     assert.equal(typeof deadlines[0], 'number');
   });
 
-  it('is not made again when it fails, and keeps etcd’s words', async (t) => {
+  it('does not retry a failed call, and keeps etcd’s error message', async (t) => {
     let calls = 0;
     const failed = await callOnce(
       () => {
@@ -34,17 +34,18 @@ describe('a call', () => {
     assert.deepEqual([failed, calls], [{ ok: false, text: 'etcdserver: request timed out' }, 1]);
   });
 
-  it('is not made at all once it was given up', async () => {
-    const call = (): Promise<string> => assert.fail('it was made');
+  it('makes no call if the signal is already aborted', async () => {
+    const call = (): Promise<string> => assert.fail('the call was made');
     const result = await callOnce(call, 1_000, AbortSignal.abort());
-    assert.deepEqual(result, { ok: false, text: 'given up before asking' });
+    assert.ok(!result.ok);
+    assert.match(result.text, /aborted before/);
   });
 
-  it('tells what it waits for first when its deadline has passed', async (t) => {
+  it('aborts the work that precedes the call at the deadline', async (t) => {
     const late = await callOnce(
-      async (_options, given) => {
-        await once(given, 'abort');
-        throw given.reason;
+      async (_options, signal) => {
+        await once(signal, 'abort');
+        throw signal.reason;
       },
       1,
       t.signal,
@@ -53,10 +54,12 @@ describe('a call', () => {
     assert.match(late.text, /timeout/);
   });
 
-  it('is left behind when it is given up', async () => {
-    const givenUp = new AbortController();
-    const pending = callOnce(() => never, 1_000, givenUp.signal);
-    givenUp.abort();
-    assert.deepEqual(await pending, { ok: false, text: 'given up waiting' });
+  it('stops waiting when the signal aborts', async () => {
+    const controller = new AbortController();
+    const pending = callOnce(() => never, 1_000, controller.signal);
+    controller.abort();
+    const result = await pending;
+    assert.ok(!result.ok);
+    assert.match(result.text, /aborted while waiting/);
   });
 });

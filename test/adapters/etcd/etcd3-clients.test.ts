@@ -9,7 +9,7 @@ import {
 } from '../../../src/adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MemberApi } from '../../../src/adapters/etcd/etcd3-member-api.ts';
 
-/** A name that no resolver of this machine knows (RFC 2606). */
+/** A name that no resolver can resolve (RFC 2606). */
 const CLIENT_URL = 'http://demo-1.demo-peer.invalid:2379';
 
 function someClients(t: TestContext, find: Whereabouts): Etcd3Clients {
@@ -18,8 +18,8 @@ function someClients(t: TestContext, find: Whereabouts): Etcd3Clients {
   return clients;
 }
 
-describe('the clients of etcd', () => {
-  it('dial a member where it is found, and never ask the system for its name', async (t) => {
+describe('the etcd clients', () => {
+  it('dial the resolved address, and never use the system resolver', async (t) => {
     const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
     t.after(() => server.close());
     await once(server, 'listening');
@@ -30,25 +30,25 @@ describe('the clients of etcd', () => {
       asked.push(clientUrl);
       return `http://127.0.0.1:${place.port}`;
     });
-    const dialled = once(server, 'connection', { signal: t.signal });
+    const connected = once(server, 'connection', { signal: t.signal });
     const answer = await createEtcd3MemberApi(clients).listMembers(CLIENT_URL, false, t.signal);
-    await dialled;
+    await connected;
     assert.equal(answer.kind, 'unknown');
     assert.deepEqual(asked, [CLIENT_URL]);
   });
 
-  it('say why when a member cannot be found', async (t) => {
+  it('report why a member cannot be resolved', async (t) => {
     const clients = someClients(t, () => Promise.reject(new Error('demo-1 has no address')));
     const answer = await createEtcd3MemberApi(clients).listMembers(CLIENT_URL, false, t.signal);
     assert.deepEqual(answer, { kind: 'unknown', why: 'demo-1 has no address' });
   });
 
-  it('make no call for somebody who gave up while the member was looked for', async (t) => {
+  it('make no call if the caller aborted during resolution', async (t) => {
     const found = Promise.withResolvers<string>();
     const clients = someClients(t, () => found.promise);
-    const givenUp = new AbortController();
-    const client = clients.reach(CLIENT_URL, givenUp.signal);
-    givenUp.abort();
+    const controller = new AbortController();
+    const client = clients.reach(CLIENT_URL, controller.signal);
+    controller.abort();
     found.resolve('http://127.0.0.1:1');
     await assert.rejects(client, { name: 'AbortError' });
   });

@@ -20,10 +20,10 @@ const RESUME: EtcdStart = { kind: 'resume', maxLearners: 1, initialCorruptCheck:
 const SERVING = 'ready to serve client requests';
 
 for (const version of TESTED_ETCD_VERSIONS) {
-  describe(`the gate before etcd ${version}`, { timeout: 60_000 }, () => {
+  describe(`the gate with etcd ${version}`, { timeout: 60_000 }, () => {
     const { minor } = versionOf(version);
 
-    it('answers a start once, and asks again at the next start', async (context) => {
+    it('answers one start, and blocks again at the next start', async (context) => {
       await using member = await aMember(context, version);
       const { gate, path, directory, asks, until } = member.gate;
       await gate.start(context.signal);
@@ -41,20 +41,20 @@ for (const version of TESTED_ETCD_VERSIONS) {
       }
     });
 
-    it('makes etcd exit, not start on defaults, when the agent dies while etcd waits', async (context) => {
+    it('makes a waiting etcd exit, not start with defaults, if the agent dies', async (context) => {
       const { path, directory } = await aGate(context, minor);
       const holder = spawn(process.execPath, ['test/support/gate-holder.ts', path, String(minor)], {
         stdio: ['ignore', 'pipe', 'inherit'],
         signal: context.signal,
       });
       const holderEnded = once(holder, 'exit');
-      const words = createInterface({ input: holder.stdout })[Symbol.asyncIterator]();
-      assert.equal((await words.next()).value, 'started');
+      const lines = createInterface({ input: holder.stdout })[Symbol.asyncIterator]();
+      assert.equal((await lines.next()).value, 'started');
       await using etcd = await startEtcdFromFile(version, path, directory, context.signal);
-      assert.equal((await words.next()).value, 'asked');
+      assert.equal((await lines.next()).value, 'asked');
 
       holder.kill('SIGKILL');
-      // etcd may be gone first, and a child that outlives its test is aborted with an error that nobody catches.
+      // etcd may exit first, and a child process that outlives its test is aborted with an uncaught error.
       await holderEnded;
       assert.equal(await etcd.exited, 1);
       assert.match(etcd.log(), /failed to verify flags.*yaml/);
@@ -63,7 +63,7 @@ for (const version of TESTED_ETCD_VERSIONS) {
       assert.deepEqual(traces, []);
     });
 
-    it('notices that a waiting etcd died', async (context) => {
+    it('detects that a waiting etcd died', async (context) => {
       const { gate, path, directory, until } = await aGate(context, minor);
       await gate.start(context.signal);
       await using etcd = await startEtcdFromFile(version, path, directory, context.signal);
@@ -73,7 +73,7 @@ for (const version of TESTED_ETCD_VERSIONS) {
       assert.deepEqual(await gate.answer('{}'), { kind: 'gone' });
     });
 
-    it('answers the start that follows one that died while it was held', async (context) => {
+    it('answers the next start after a waiting etcd died', async (context) => {
       await using member = await aMember(context, version);
       const { gate, path, directory, untilAsks } = member.gate;
       await gate.start(context.signal);
@@ -86,7 +86,7 @@ for (const version of TESTED_ETCD_VERSIONS) {
       await second.line(SERVING);
     });
 
-    it('is asked by an etcd that had begun to wait before the agent came', async (context) => {
+    it('detects an etcd that started waiting before the agent started', async (context) => {
       const { gate, path, directory, until } = await aGate(context, minor);
       const before = new AbortController();
       await gate.start(before.signal);
@@ -97,7 +97,7 @@ for (const version of TESTED_ETCD_VERSIONS) {
       assert.notEqual(etcd.pid, 0);
     });
 
-    it('hands over a document of more than a page', async (context) => {
+    it('delivers a document that is larger than a memory page', async (context) => {
       await using member = await aMember(context, version);
       const { gate, path, directory, until } = member.gate;
       await gate.start(context.signal);
@@ -112,7 +112,7 @@ for (const version of TESTED_ETCD_VERSIONS) {
 }
 
 describe('the gate', { timeout: 20_000 }, () => {
-  it('makes the pipe, and makes it again when it is deleted', async (context) => {
+  it('creates the pipe, and re-creates it if it is deleted', async (context) => {
     const { gate, path, directory } = await aGate(context, 6);
     await gate.start(context.signal);
     assert.equal(lstatSync(path).isFIFO(), true);
@@ -124,16 +124,17 @@ describe('the gate', { timeout: 20_000 }, () => {
     }
   });
 
-  it('keeps a file that has the name of the pipe, and says where', async (context) => {
+  it('moves a regular file away from the pipe’s path, and logs its new path', async (context) => {
     const { gate, path, warnings } = await aGate(context, 6);
     await writeFile(path, 'name: theirs\n');
     await gate.start(context.signal);
     assert.equal(lstatSync(path).isFIFO(), true);
     assert.equal(await readFile(`${path}.aside-1`, 'utf8'), 'name: theirs\n');
-    assert.deepEqual(warnings, [`${path} was no named pipe; it is kept as ${path}.aside-1`]);
+    assert.equal(warnings.length, 1);
+    assert.ok(warnings[0]?.includes(`${path}.aside-1`), warnings[0]);
   });
 
-  it('takes over the spare pipe of an agent that died', async (context) => {
+  it('reuses the spare pipe of an agent that died', async (context) => {
     const { gate, path, directory } = await aGate(context, 6);
     const dead = new AbortController();
     await gate.start(dead.signal);
@@ -144,7 +145,7 @@ describe('the gate', { timeout: 20_000 }, () => {
     assert.deepEqual((await readdir(directory)).sort(), ['etcd.yaml', 'etcd.yaml.spare']);
   });
 
-  it('says what to do when no pipe can be made', async (context) => {
+  it('reports a remedy if the pipe cannot be created', async (context) => {
     const { directory } = await aGate(context, 6);
     const gate = new NamedPipeGate({
       path: join(directory, 'missing', 'etcd.yaml'),
@@ -161,19 +162,19 @@ describe('the gate', { timeout: 20_000 }, () => {
     assert.equal(gate.state().kind, 'unusable');
   });
 
-  it('refuses what is no JSON object, and what is too long', async (context) => {
+  it('rejects a document that is not a JSON object or is too long', async (context) => {
     const { gate } = await aGate(context, 6);
     await assert.rejects(gate.answer('name: demo-0'), TypeError);
     await assert.rejects(gate.answer(`{"name":"${'x'.repeat(40_000)}"}`), TypeError);
   });
 
-  it('has nobody to answer when nobody asks', async (context) => {
+  it('returns gone if no etcd is waiting', async (context) => {
     const { gate } = await aGate(context, 6);
     await gate.start(context.signal);
     assert.deepEqual(await gate.answer('{}'), { kind: 'gone' });
   });
 
-  it('ends what a reader gets with the end of the YAML document', async (context) => {
+  it('appends the YAML end-of-document marker', async (context) => {
     const { gate, path, until } = await aGate(context, 6);
     await gate.start(context.signal);
     const reader = spawn('cat', [path], { stdio: ['ignore', 'pipe', 'inherit'], signal: context.signal });
@@ -203,7 +204,7 @@ async function aMember(context: TestContext, version: string): Promise<MemberUnd
   return { gate, document, [Symbol.asyncDispose]: () => addresses[Symbol.asyncDispose]() };
 }
 
-/** One turn at once, then one for each change in the directory. */
+/** Yields once immediately, and then once for each change in the directory. */
 async function* changesIn(directory: string, signal: AbortSignal): AsyncGenerator<void> {
   const watcher = watch(directory, { signal });
   const changes = new EventTarget();

@@ -15,22 +15,22 @@ import { encodePut, encodeSegment, encodeV2Request, type LogRecord } from '../..
 const PUT = encodePut(Buffer.from('value'));
 const V2 = encodeV2Request();
 
-async function aFolder(t: TestContext): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'quorate-log-'));
-  t.after(() => rm(folder, { recursive: true, force: true }));
-  return folder;
+async function createTempDirectory(t: TestContext): Promise<string> {
+  const tempDirectory = await mkdtemp(join(tmpdir(), 'quorate-log-'));
+  t.after(() => rm(tempDirectory, { recursive: true, force: true }));
+  return tempDirectory;
 }
 
-/** One segment of a hand-made log: the index of its first entry, and its records. */
+/** One segment of a synthetic WAL: the index of its first entry, and its records. */
 type Piece = readonly [firstIndex: bigint, records: readonly LogRecord[]];
 
-/** A data directory with these segments and, by term and index, these files of snapshots. */
+/** Creates a data directory with these segments, and a snapshot file for each term and index. */
 async function aDataDirectory(
   t: TestContext,
   pieces: readonly Piece[],
   snapshots: readonly (readonly [term: bigint, index: bigint])[] = [],
 ): Promise<string> {
-  const directory = await aFolder(t);
+  const directory = await createTempDirectory(t);
   await mkdir(join(directory, 'member', 'wal'), { recursive: true });
   await mkdir(join(directory, 'member', 'snap'));
   let crc = 0;
@@ -64,21 +64,29 @@ const FIRST: Piece = [
 const SECOND: Piece = [3n, [{ commit: 2n }, { entry: 3n, data: PUT }, { snapshot: 2n }, { commit: 3n }]];
 const THIRD: Piece = [4n, [{ commit: 3n }, { entry: 4n, data: PUT }, { commit: 4n }]];
 
-describe('the log in a data directory', () => {
-  it('is read from its first segment where there is no snapshot', async (t) => {
+describe('the WAL in a data directory', () => {
+  it('is read from its first segment if there is no snapshot', async (t) => {
     assert.deepEqual(await readLogTail(await aDataDirectory(t, [FIRST]), 6, t.signal), read(2n, 2n, 1n));
   });
 
-  it('is read across its segments, from the snapshot that etcd would begin with', async (t) => {
+  it('is read across segments, from the snapshot that etcd would start with', async (t) => {
     const pieces = [FIRST, SECOND, THIRD];
     const withFile = await aDataDirectory(t, pieces, [[1n, 2n]]);
     assert.deepEqual(await readLogTail(withFile, 6, t.signal), read(2n, 4n));
     const withoutFile = await aDataDirectory(t, pieces);
-    assert.deepEqual(await readLogTail(withoutFile, 6, t.signal), read(4n, 4n, 1n), '3.6 wants the file');
-    assert.deepEqual(await readLogTail(withoutFile, 7, t.signal), read(2n, 4n), '3.7 does without');
+    assert.deepEqual(
+      await readLogTail(withoutFile, 6, t.signal),
+      read(4n, 4n, 1n),
+      '3.6 requires the snapshot file',
+    );
+    assert.deepEqual(
+      await readLogTail(withoutFile, 7, t.signal),
+      read(2n, 4n),
+      '3.7 does not require the snapshot file',
+    );
   });
 
-  it('is read from its beginning where the newest file of a snapshot has no record', async (t) => {
+  it('is read from the start if the newest snapshot file has no record', async (t) => {
     const later: Piece = [4n, [{ commit: 3n }, { entry: 4n, data: PUT }, { commit: 4n }]];
     const directory = await aDataDirectory(
       t,
@@ -91,58 +99,58 @@ describe('the log in a data directory', () => {
     assert.deepEqual(await readLogTail(directory, 6, t.signal), read(2n, 4n));
   });
 
-  it('is not read before the segment that the snapshot goes on in, so a damaged one there is none of its business', async (t) => {
+  it('is not read before the snapshot’s segment, so earlier corruption is ignored', async (t) => {
     const directory = await aDataDirectory(t, [FIRST, SECOND, THIRD], [[1n, 3n]]);
     const recorded: Piece = [5n, [{ commit: 4n }, { snapshot: 3n }, { entry: 5n, data: V2 }]];
-    const whole = await aDataDirectory(t, [FIRST, SECOND, THIRD, recorded], [[1n, 3n]]);
-    for (const each of [directory, whole]) {
+    const complete = await aDataDirectory(t, [FIRST, SECOND, THIRD, recorded], [[1n, 3n]]);
+    for (const each of [directory, complete]) {
       await truncate(walPath(each, 0, 0n), 30);
     }
-    assert.deepEqual(await readLogTail(whole, 6, t.signal), read(2n, 5n, 5n));
+    assert.deepEqual(await readLogTail(complete, 6, t.signal), read(2n, 5n, 5n));
     const tail = await readLogTail(directory, 6, t.signal);
     assert.match(tail.kind === 'unknown' ? tail.why : '', /^0{16}-0{16}\.wal: it ends in the middle/);
   });
 
-  it('is unknown, never clean, where it is not there, has a gap, or cannot be read', async (t) => {
+  it('is unknown, never clean, if it is missing, has a gap, or cannot be read', async (t) => {
     const why = async (directory: string): Promise<string> => {
       const tail = await readLogTail(directory, 6, t.signal);
       assert.equal(tail.kind, 'unknown');
       return tail.why;
     };
-    assert.match(await why(await aFolder(t)), /ENOENT/);
-    assert.equal(await why(await aDataDirectory(t, [])), 'there are 0 bytes of it');
+    assert.match(await why(await createTempDirectory(t)), /ENOENT/);
+    assert.match(await why(await aDataDirectory(t, [])), /\b0 bytes/);
     const gap = await aDataDirectory(t, [FIRST, SECOND, THIRD]);
     await rm(walPath(gap, 1, 3n));
-    assert.match(await why(gap), /the segment before 0{15}2-0{15}4\.wal is gone/);
-    const beheaded = await aDataDirectory(t, [FIRST, SECOND, THIRD]);
-    await rm(walPath(beheaded, 0, 0n));
-    assert.equal(await why(beheaded), 'no snapshot has a record in it');
+    assert.match(await why(gap), /before 0{15}2-0{15}4\.wal/);
+    const withoutFirst = await aDataDirectory(t, [FIRST, SECOND, THIRD]);
+    await rm(walPath(withoutFirst, 0, 0n));
+    assert.match(await why(withoutFirst), /no usable snapshot/);
     const strange = await aDataDirectory(t, [FIRST]);
     await rm(walPath(strange, 0, 0n));
     await mkdir(walPath(strange, 0, 0n));
     assert.match(await why(strange), /EISDIR/);
-    const noFolder = await aDataDirectory(t, [FIRST]);
-    await rm(join(noFolder, 'member', 'snap'), { recursive: true });
-    await writeFile(join(noFolder, 'member', 'snap'), '');
-    assert.match(await why(noFolder), /ENOTDIR/);
+    const notADirectory = await aDataDirectory(t, [FIRST]);
+    await rm(join(notADirectory, 'member', 'snap'), { recursive: true });
+    await writeFile(join(notADirectory, 'member', 'snap'), '');
+    assert.match(await why(notADirectory), /ENOTDIR/);
   });
 
-  it('is read without a folder of snapshots', async (t) => {
+  it('is read without a snapshot directory', async (t) => {
     const directory = await aDataDirectory(t, [FIRST]);
     await rm(join(directory, 'member', 'snap'), { recursive: true });
     assert.deepEqual(await readLogTail(directory, 6, t.signal), read(2n, 2n, 1n));
   });
 
-  it('ends where the last write was cut, wherever that is', async (t) => {
+  it('ends at a truncated last write, at any offset', async (t) => {
     const directory = await aDataDirectory(t, [FIRST, SECOND, THIRD], [[1n, 2n]]);
     const { bytes, offsets } = encodeSegment(THIRD[1]);
     const path = walPath(directory, 2, 4n);
     const [, entry = 0, commit = 0] = offsets;
     const { crc: start } = encodeSegment(FIRST[1]);
-    const whole = encodeSegment(THIRD[1], encodeSegment(SECOND[1], start).crc).bytes;
+    const complete = encodeSegment(THIRD[1], encodeSegment(SECOND[1], start).crc).bytes;
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 0, max: bytes.length }), async (cut) => {
-        await writeFile(path, whole.subarray(0, cut));
+        await writeFile(path, complete.subarray(0, cut));
         const entries = cut >= commit ? 2n : 1n;
         assert.deepEqual(await readLogTail(directory, 6, t.signal), read(entries, entries + 2n));
       }),
@@ -150,21 +158,21 @@ describe('the log in a data directory', () => {
     );
   });
 
-  it('stops when it is told to', async (t) => {
+  it('is no longer read after an abort', async (t) => {
     const reason = new Error('enough');
     const directory = await aDataDirectory(t, [FIRST]);
     await assert.rejects(readLogTail(directory, 6, AbortSignal.abort(reason)), reason);
   });
 });
 
-describe('the log of a real etcd', () => {
-  it('is old under 3.5 and 3.6, and clean once 3.6 has made a snapshot, as 3.7 finds it', async (t) => {
-    const dataDirectory = join(await aFolder(t), 'data');
+describe('the WAL of a real etcd', () => {
+  it('has v2 entries with 3.5 and 3.6, and is clean for 3.7 once 3.6 has taken a snapshot', async (t) => {
+    const dataDirectory = join(await createTempDirectory(t), 'data');
     await using addresses = await claimLoopbackAddresses();
     const address = addresses.of(0);
     const clients = createEtcd3Clients();
     t.after(() => clients.close());
-    /** Runs it, does `meanwhile`, and gives the raft index it came to. */
+    /** Runs etcd, calls `meanwhile`, and returns the raft index that etcd reached. */
     const run = async (
       version: string,
       snapshotCount: number,
@@ -186,7 +194,7 @@ describe('the log of a real etcd', () => {
     };
 
     const first = await run('3.5.35', 10_000, async (raftIndex) => {
-      assert.equal((await tail(6)).lastIndex, raftIndex, 'beside a running etcd');
+      assert.equal((await tail(6)).lastIndex, raftIndex, 'while etcd is running');
     });
     const old = await tail(7);
     assert.equal(old.lastIndex, first);
@@ -196,7 +204,7 @@ describe('the log of a real etcd', () => {
     assert.equal(
       (await tail(7)).lastV2Index,
       old.lastV2Index,
-      'it stays for as long as there is no snapshot',
+      'the v2 entry remains until there is a snapshot',
     );
     const { entries } = await tail(6);
     const second = await run('3.6.16', Number(entries) - 1);

@@ -11,13 +11,13 @@ import { makePipe, openForReader, writeAll } from '../../../src/adapters/etcd/na
 const FIRST = Buffer.from('{');
 
 describe('openForReader', () => {
-  it('finds nobody at a pipe that is not read', async (context) => {
+  it('reports a pipe without a reader', async (context) => {
     const path = join(await aDirectory(context), 'pipe');
     await makePipe(path, context.signal);
-    assert.deepEqual(openForReader(path, FIRST), { kind: 'nobody' });
+    assert.deepEqual(openForReader(path, FIRST), { kind: 'no-reader' });
   });
 
-  it('tells a missing name from one that is taken by something else', async (context) => {
+  it('distinguishes a missing path from a path that is not a pipe', async (context) => {
     const directory = await aDirectory(context);
     const path = join(directory, 'name');
     assert.deepEqual(openForReader(path, FIRST), { kind: 'missing' });
@@ -27,7 +27,7 @@ describe('openForReader', () => {
     assert.deepEqual(openForReader(`${path}-link`, FIRST), { kind: 'occupied' });
   });
 
-  it('leaves a file that is no pipe as it was', async (context) => {
+  it('leaves a regular file unchanged', async (context) => {
     const path = join(await aDirectory(context), 'file');
     await writeFile(path, 'theirs');
     assert.deepEqual(openForReader(path, FIRST), { kind: 'occupied' });
@@ -36,7 +36,7 @@ describe('openForReader', () => {
 });
 
 describe('writeAll', { timeout: 20_000 }, () => {
-  it('writes more than the pipe holds to a reader that empties it', async (context) => {
+  it('writes more than the pipe buffer holds if the reader drains it', async (context) => {
     const { fd, output, ended } = await aReader(context);
     const data = Buffer.alloc(1_000_000, 'x');
     assert.equal(await writeAll(fd, data, context.signal), true);
@@ -45,14 +45,14 @@ describe('writeAll', { timeout: 20_000 }, () => {
     assert.equal((await output).length, FIRST.length + data.length);
   });
 
-  it('gives up when the reader goes', async (context) => {
+  it('fails if the reader exits', async (context) => {
     const { fd, kill } = await aReader(context);
     await kill();
     assert.equal(await writeAll(fd, Buffer.alloc(10), context.signal), false);
     closeSync(fd);
   });
 
-  it('gives up when its time is over and the reader does not read', async (context) => {
+  it('fails at the timeout if the reader does not read', async (context) => {
     const { fd, pause } = await aReader(context);
     pause();
     assert.equal(await writeAll(fd, Buffer.alloc(1_000_000), AbortSignal.timeout(50)), false);

@@ -19,7 +19,7 @@ function answering(body: string, status = 200, clusterId = 'cdf818194e3a8c32'): 
 }
 
 describe('a peer port', () => {
-  it('answers with the version of its etcd', async (t) => {
+  it('reports the version of its etcd', async (t) => {
     const origin = await serveHttp(
       t,
       answering('{"etcdserver":"3.6.16","etcdcluster":"3.6.0","storage":"3.6.0"}'),
@@ -31,7 +31,7 @@ describe('a peer port', () => {
     });
   });
 
-  it('says the cluster version that its member has applied, once there is one', async (t) => {
+  it('reports the cluster version that its member has applied, once there is one', async (t) => {
     const versionAt = async (body: string, status = 200) =>
       peers(t).clusterVersion(await serveHttp(t, answering(body, status)), t.signal);
     assert.deepEqual(await versionAt('{"etcdserver":"3.7.3","etcdcluster":"3.6.0"}'), {
@@ -46,16 +46,16 @@ describe('a peer port', () => {
     assert.equal(await peers(t).clusterVersion(await serveTcp(t), t.signal), undefined);
   });
 
-  it('refuses, is silent, or belongs to somebody else', async (t) => {
-    const asked = peers(t);
-    assert.deepEqual(await asked.contact(await refusingOrigin(), t.signal), { kind: 'refuses' });
-    assert.deepEqual(await asked.contact(await serveTcp(t), t.signal), { kind: 'silent' });
-    const stranger = await asked.contact(await serveHttp(t, answering('404 page not found', 404)), t.signal);
+  it('can refuse connections, time out, or belong to another program', async (t) => {
+    const client = peers(t);
+    assert.deepEqual(await client.contact(await refusingOrigin(), t.signal), { kind: 'refuses' });
+    assert.deepEqual(await client.contact(await serveTcp(t), t.signal), { kind: 'silent' });
+    const stranger = await client.contact(await serveHttp(t, answering('404 page not found', 404)), t.signal);
     assert.ok(stranger.kind === 'misdirected');
-    assert.match(stranger.why, /answers 404 and is no etcd/);
+    assert.match(stranger.why, /not etcd.*404/);
   });
 
-  it('lists members under IDs that no double can hold', async (t) => {
+  it('lists members whose IDs do not fit in a double', async (t) => {
     const body =
       '[{"id":9372538179322589801,"peerURLs":["http://127.0.0.1:2380"],"name":"m0","clientURLs":["http://127.0.0.1:2379"]},' +
       '{"id":18446744073709551615,"peerURLs":["http://127.0.0.2:2380"],"isLearner":true}]\n';
@@ -84,7 +84,7 @@ describe('a peer port', () => {
     });
   });
 
-  it('takes no name that looks like an ID for one', async (t) => {
+  it('does not mistake a name that looks like an ID for an ID', async (t) => {
     const name = '"id":7';
     const body = JSON.stringify([{ id: 12, peerURLs: [], name, clientURLs: null }]);
     const answer = await peers(t).localMembers(await serveHttp(t, answering(body)), t.signal);
@@ -95,7 +95,7 @@ describe('a peer port', () => {
     );
   });
 
-  it('lists nobody where its answer is no list', async (t) => {
+  it('yields unknown if its response is not a member list', async (t) => {
     const member = '[{"id":1,"peerURLs":[]}]';
     const listeners = [
       answering(member, 500),

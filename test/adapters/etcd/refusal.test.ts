@@ -4,8 +4,8 @@ import { REFUSALS, type Refusal } from '../../../src/adapters/etcd/member-api.ts
 import { refusalIn } from '../../../src/adapters/etcd/refusal.ts';
 import { keysOf } from '../../support/keys-of.ts';
 
-/** etcd 3.5–3.7, `api/v3rpc/rpctypes/error.go`; the contract suite asks the binaries themselves. */
-const WORDS: Readonly<Record<Refusal, readonly string[]>> = {
+/** From `api/v3rpc/rpctypes/error.go` of etcd 3.5–3.7. The contract suite checks them against the binaries. */
+const MESSAGES: Readonly<Record<Refusal, readonly string[]>> = {
   'unhealthy-cluster': ['etcdserver: unhealthy cluster'],
   'learner-not-ready': ['etcdserver: can only promote a learner member which is in sync with leader'],
   'not-a-learner': ['etcdserver: can only promote a learner member'],
@@ -23,18 +23,18 @@ const WORDS: Readonly<Record<Refusal, readonly string[]>> = {
   other: ['etcdserver: user name is empty', 'etcdserver: mvcc: database space exceeded'],
 };
 
-describe('a refusal', () => {
-  for (const refusal of keysOf(WORDS)) {
-    for (const words of WORDS[refusal]) {
-      it(`"${words}" is ${refusal}`, () => {
-        assert.equal(refusalIn(words), refusal);
-        assert.equal(refusalIn(`9 FAILED_PRECONDITION: ${words}`), refusal);
+describe('error classification', () => {
+  for (const refusal of keysOf(MESSAGES)) {
+    for (const message of MESSAGES[refusal]) {
+      it(`"${message}" is ${refusal}`, () => {
+        assert.equal(refusalIn(message), refusal);
+        assert.equal(refusalIn(`9 FAILED_PRECONDITION: ${message}`), refusal);
       });
     }
   }
 
-  it('is none where etcd does not know what became of the change', () => {
-    const open = [
+  it('finds no rejection if etcd does not know the outcome of the change', () => {
+    const undecided = [
       'etcdserver: request timed out',
       'etcdserver: request timed out, possibly due to previous leader failure',
       'etcdserver: request timed out, possibly due to connection lost',
@@ -43,18 +43,18 @@ describe('a refusal', () => {
       'etcdserver: server stopped',
       'etcdserver: too many requests',
     ];
-    for (const text of open) {
+    for (const text of undecided) {
       assert.equal(refusalIn(text), undefined, text);
     }
   });
 
-  it('is none where nobody answered', () => {
+  it('finds no rejection if there was no response', () => {
     for (const text of ['4 DEADLINE_EXCEEDED: Deadline exceeded', '14 UNAVAILABLE: No connection', '']) {
       assert.equal(refusalIn(text), undefined, text);
     }
   });
 
-  it('has words for each of the closed list', () => {
-    assert.deepEqual(keysOf(WORDS).toSorted(), REFUSALS.toSorted());
+  it('is tested with a message for every kind of rejection', () => {
+    assert.deepEqual(keysOf(MESSAGES).toSorted(), REFUSALS.toSorted());
   });
 });

@@ -54,7 +54,7 @@ describe('renderConfig', () => {
     });
   }
 
-  it('has a start of its own number of entries to a snapshot, in place of the configured one', () => {
+  it('lets a start override the configured snapshot count', () => {
     const start = { kind: 'resume', maxLearners: 8, initialCorruptCheck: false } as const;
     const options = { snapshotCount: 5_000, extraArgs: {} };
     assert.equal(rendered({ start, options })['snapshot-count'], 5_000);
@@ -90,7 +90,7 @@ describe('renderConfig', () => {
     assert.equal(document['feature-gates'], 'InitialCorruptCheck=true,CompactHashCheck=true');
   });
 
-  it('leaves the comparison with the peers out of a resume on demand', () => {
+  it('can disable the initial corruption check for a resume', () => {
     const start = { kind: 'resume', maxLearners: 1, initialCorruptCheck: false } as const;
     assert.equal(rendered({ start })['feature-gates'], 'InitialCorruptCheck=false,CompactHashCheck=true');
     const on35 = rendered({ start, etcdVersion: versionOf('3.5.35') });
@@ -98,7 +98,7 @@ describe('renderConfig', () => {
     assert.equal(on35['experimental-compact-hash-check-enabled'], true);
   });
 
-  it('has a member that resumes write its database anew first, in MiB, where its owner says nothing else', () => {
+  it('sets the startup defragmentation threshold in MiB, unless the user has set it', () => {
     const key = 'bootstrap-defrag-threshold-megabytes';
     const start = {
       kind: 'resume',
@@ -108,7 +108,11 @@ describe('renderConfig', () => {
     } as const;
     assert.equal(rendered({ start })[key], 2_560);
     assert.equal(rendered({ start, etcdVersion: versionOf('3.5.35') })[`experimental-${key}`], 2_560);
-    assert.equal(rendered({ start: { ...start, defragFromBytes: 1_000 } })[key], 1, '0 would be never');
+    assert.equal(
+      rendered({ start: { ...start, defragFromBytes: 1_000 } })[key],
+      1,
+      '0 would disable defragmentation',
+    );
     assert.equal(rendered({ start, options: { extraArgs: { [key]: '7' } } })[key], 7);
   });
 
@@ -145,12 +149,12 @@ describe('renderConfig', () => {
     });
   });
 
-  it('refuses options that were not parsed for this version', () => {
+  it('rejects options that were not parsed for this version', () => {
     const options = { extraArgs: { 'initial-cluster-state': 'new' } };
     assert.throws(() => renderConfig(aRenderInput({ options })), TypeError);
   });
 
-  it('asks for certificates on both sides under https, and leaves the probes in plain HTTP', () => {
+  it('requires client certificates on both sides with https, and keeps the probes on plain HTTP', () => {
     const document = rendered({ names: HTTPS, tls: { ...TLS, takesPlainClients: false } });
     assert.deepEqual(
       [document['listen-peer-urls'], document['listen-client-urls'], document['listen-metrics-urls']],
@@ -169,14 +173,14 @@ describe('renderConfig', () => {
     ['3.5.15', ['root']],
     ['3.6.0', ['root']],
   ] as const) {
-    it(`names who may dial the peer port as etcd ${version} takes it`, () => {
+    it(`sets the allowed peer name in the format of etcd ${version}`, () => {
       const tls = { ...TLS, takesPlainClients: false, peerName: 'root' };
       const text = renderConfig(aRenderInput({ names: HTTPS, tls, etcdVersion: versionOf(version) }));
       assert.ok(text.includes(`"allowed-cn":${JSON.stringify(allowed)}}`), text);
     });
   }
 
-  it('on the way to TLS takes both kinds of clients, and has what it shows to peers that are there already', () => {
+  it('accepts both client schemes and has a peer certificate while TLS is being enabled', () => {
     const document = rendered({ tls: { ...TLS, takesPlainClients: false } });
     assert.equal(document['listen-client-urls'], 'http://127.0.0.10:2379,https://127.0.0.10:2379');
     assert.equal(document['advertise-client-urls'], 'http://127.0.0.10:2379');
@@ -184,17 +188,17 @@ describe('renderConfig', () => {
     assert.ok('peer-transport-security' in document);
   });
 
-  it('lets plain clients in beside the others for as long as that is wanted', () => {
+  it('accepts plain-text clients in addition to TLS clients if requested', () => {
     const document = rendered({ names: HTTPS, tls: { ...TLS, takesPlainClients: true } });
     assert.equal(document['listen-client-urls'], 'http://127.0.0.10:2379,https://127.0.0.10:2379');
     assert.equal(document['advertise-client-urls'], 'https://127.0.0.10:2379');
   });
 
-  it('speaks https on no side that has no files', () => {
+  it('rejects https on a side without TLS files', () => {
     const { client, peer } = TLS;
     for (const files of [{}, { client }, { peer }]) {
       const tls = { ...files, takesPlainClients: false };
-      assert.throws(() => renderConfig(aRenderInput({ names: HTTPS, tls })), /has no TLS files/);
+      assert.throws(() => renderConfig(aRenderInput({ names: HTTPS, tls })), /https.*TLS files/);
     }
   });
 });
@@ -203,8 +207,12 @@ const HTTPS = { ...aRenderInput().names, peerScheme: 'https', clientScheme: 'htt
 const TLS = { client: filesOf('client'), peer: filesOf('peer') };
 
 function filesOf(side: string): TlsFiles {
-  const folder = `/tls/${side}`;
-  return { certFile: `${folder}/tls.crt`, keyFile: `${folder}/tls.key`, trustedCaFile: `${folder}/ca.crt` };
+  const directory = `/tls/${side}`;
+  return {
+    certFile: `${directory}/tls.crt`,
+    keyFile: `${directory}/tls.key`,
+    trustedCaFile: `${directory}/ca.crt`,
+  };
 }
 
 function rendered(changes: Partial<RenderInput>): Record<string, unknown> {

@@ -14,7 +14,7 @@ import {
 
 const V2 = encodeV2Request();
 
-/** What a replay of these records would meet; or why they make no sense. */
+/** Returns what a replay of these records would encounter, or why they are invalid. */
 function tailOf(
   records: readonly LogRecord[],
   isUsable = (_index: bigint): boolean => true,
@@ -34,8 +34,8 @@ function read(entries: bigint, lastIndex: bigint, lastV2Index: bigint | null = n
   return { kind: 'read', entries, lastIndex, lastV2Index };
 }
 
-describe('what is replayed of a log', () => {
-  it('is all of it where there is no other snapshot than the empty one it begins with', () => {
+describe('the replayed part of a WAL', () => {
+  it('is the entire WAL if it has only the initial empty snapshot', () => {
     assert.deepEqual(
       tailOf([{ snapshot: 0n, term: 0n }, { entry: 1n }, { entry: 2n }, { commit: 2n }]),
       read(2n, 2n),
@@ -55,7 +55,7 @@ describe('what is replayed of a log', () => {
     assert.deepEqual(tailOf(records.slice(0, -1)), read(0n, 2n));
   });
 
-  it('begins after an older one where the newest is not committed, or not usable', () => {
+  it('begins after an older snapshot if the newest is not committed or not usable', () => {
     const records = [{ snapshot: 0n, term: 0n }, { entry: 1n, data: V2 }, { entry: 2n }, { snapshot: 2n }];
     assert.deepEqual(tailOf([...records, { commit: 1n }]), read(2n, 2n, 1n));
     assert.deepEqual(
@@ -64,24 +64,24 @@ describe('what is replayed of a log', () => {
     );
   });
 
-  it('cannot be told where no snapshot is left to begin with', () => {
+  it('is undefined if there is no snapshot to start from', () => {
     assert.equal(tailOf([{ entry: 7n }]), undefined);
   });
 
-  it('goes on from the snapshot that a leader sent, whatever was before', () => {
+  it('continues from a snapshot that a leader sent, ignoring earlier entries', () => {
     const sent = [{ snapshot: 0n, term: 0n }, { entry: 1n, data: V2 }, { snapshot: 500n }, { commit: 500n }];
     assert.deepEqual(tailOf([...sent, { entry: 501n }]), read(1n, 501n));
     assert.deepEqual(tailOf(sent), read(0n, 500n));
   });
 
-  it('is unknown where entries are missing', () => {
+  it('is unknown if entries are missing', () => {
     const why = 'entries are missing after the snapshot at index 0';
     const start = { snapshot: 0n, term: 0n };
     assert.deepEqual(tailOf([start, { entry: 1n }, { entry: 3n }]), { kind: 'unknown', why });
     assert.deepEqual(tailOf([start, { entry: 2n }]), { kind: 'unknown', why });
   });
 
-  it('leaves out what a later leader replaced', () => {
+  it('excludes entries that a later leader replaced', () => {
     const start = { snapshot: 0n, term: 0n };
     const lost = [start, { entry: 1n, data: V2 }, { entry: 2n, data: V2 }, { entry: 3n, data: V2 }];
     assert.deepEqual(tailOf([...lost, { entry: 2n }]), read(2n, 2n, 1n));
@@ -90,31 +90,34 @@ describe('what is replayed of a log', () => {
   });
 });
 
-describe('a request of etcd 2', () => {
+describe('v2 request detection', () => {
   const kinds: Readonly<
     Record<string, readonly [record: Omit<Extract<LogRecord, { entry: bigint }>, 'entry'>, isV2: boolean]>
   > = {
-    'is one by which a member publishes its name': [{ data: V2 }, true],
-    'is one that sets the cluster version': [{ data: encodeV2Request('PUT', '/0/version') }, true],
-    'is one without a method, which 3.5 writes all the same': [{ data: encodeV2Request('') }, true],
-    'is one within a request of etcd 3': [{ data: encodeFields([100, encodeFields([1, 1])], [2, V2]) }, true],
-    'is not a put': [{ data: encodePut(V2) }, false],
-    'is not a request that nobody knows yet': [{ data: encodeFields([100, ''], [9999, V2]) }, false],
-    'is not the empty entry of a new leader': [{ data: new Uint8Array() }, false],
-    'is not an entry without data': [{}, false],
-    'is not a change of the membership, whose second field is its kind': [
+    'detects a member publishing its name': [{ data: V2 }, true],
+    'detects a request that sets the cluster version': [{ data: encodeV2Request('PUT', '/0/version') }, true],
+    'detects a request with an empty method, which 3.5 still encodes': [{ data: encodeV2Request('') }, true],
+    'detects a v2 request nested in a v3 request': [
+      { data: encodeFields([100, encodeFields([1, 1])], [2, V2]) },
+      true,
+    ],
+    'ignores a put': [{ data: encodePut(V2) }, false],
+    'ignores a request of an unknown future type': [{ data: encodeFields([100, ''], [9999, V2]) }, false],
+    'ignores the empty entry of a new leader': [{ data: new Uint8Array() }, false],
+    'ignores an entry without data': [{}, false],
+    'ignores a membership change, whose second field is its type': [
       { type: 1, data: encodeFields([1, 1], [2, 0], [3, 7]) },
       false,
     ],
-    'is not a change of the membership of the second kind': [{ type: 2, data: encodeFields([2, V2]) }, false],
+    'ignores a membership change of entry type 2': [{ type: 2, data: encodeFields([2, V2]) }, false],
   };
-  for (const [behaviour, [record, isV2]] of Object.entries(kinds)) {
-    it(behaviour, () => {
+  for (const [title, [record, isV2]] of Object.entries(kinds)) {
+    it(title, () => {
       assert.deepEqual(tailOf([{ snapshot: 0n }, { entry: 1n, ...record }]), read(1n, 1n, isV2 ? 1n : null));
     });
   }
 
-  it('is told from every put, whatever its value', () => {
+  it('distinguishes v2 requests from puts with any value', () => {
     fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 300 }),
@@ -135,24 +138,24 @@ describe('a request of etcd 2', () => {
   });
 });
 
-describe('a record that makes no sense', () => {
-  const senseless: Readonly<Record<string, readonly [type: number, data: Uint8Array, why: RegExp]>> = {
-    'is of a type that there is not': [9, new Uint8Array(), /no record type 9/],
-    'is a garbled state': [3, Uint8Array.of(0xff), /a state is garbled/],
-    'is a state whose commit is no number': [3, encodeFields([3, 'x']), /a state is garbled/],
-    'is a garbled snapshot': [5, Uint8Array.of(0xff), /record of a snapshot is garbled/],
-    'is a snapshot whose index is no number': [5, encodeFields([1, 'x']), /record of a snapshot is garbled/],
-    'is a garbled entry': [2, Uint8Array.of(0xff), /an entry is garbled/],
-    'is an entry whose data is a number': [2, encodeFields([4, 1]), /an entry is garbled/],
-    'is an entry whose data is nothing at all': [
+describe('a record is invalid if it', () => {
+  const invalid: Readonly<Record<string, readonly [type: number, data: Uint8Array, why: RegExp]>> = {
+    'has an unknown type': [9, new Uint8Array(), /record type 9\b/],
+    'is a corrupt state': [3, Uint8Array.of(0xff), /state record/],
+    'is a state whose commit is not a number': [3, encodeFields([3, 'x']), /state record/],
+    'is a corrupt snapshot': [5, Uint8Array.of(0xff), /snapshot record/],
+    'is a snapshot whose index is not a number': [5, encodeFields([1, 'x']), /snapshot record/],
+    'is a corrupt entry': [2, Uint8Array.of(0xff), /^an entry /],
+    'is an entry whose data is a number': [2, encodeFields([4, 1]), /^an entry /],
+    'is an entry whose data cannot be parsed': [
       2,
       encodeFields([3, 5], [4, Uint8Array.of(0xff)]),
-      /index 5 is garbled/,
+      /entry at index 5\b/,
     ],
-    'is an old request with another checksum': [2, encodeFields([3, 5], [4, V2]), /index 5 is garbled/],
+    'is a v2 request with a wrong checksum': [2, encodeFields([3, 5], [4, V2]), /entry at index 5\b/],
   };
-  for (const [behaviour, [type, data, why]] of Object.entries(senseless)) {
-    it(behaviour, () => {
+  for (const [title, [type, data, why]] of Object.entries(invalid)) {
+    it(title, () => {
       assert.match(new ReplayScan().take({ type, crc: 1, data }, 0) ?? '', why);
     });
   }

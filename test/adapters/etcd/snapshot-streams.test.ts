@@ -4,7 +4,7 @@ import { snapshotsUnderWay } from '../../../src/adapters/etcd/snapshot-streams.t
 
 const labels = 'grpc_method="Snapshot",grpc_service="etcdserverpb.Maintenance",grpc_type="server_stream"';
 
-it('counts snapshots that are being sent, to clients and to members', () => {
+it('counts the snapshots in progress, to clients and to members', () => {
   const begun = `grpc_server_started_total{${labels}} 3\ngrpc_server_started_total{grpc_method="Range"} 700\n`;
   const ended = `grpc_server_handled_total{grpc_code="OK",${labels}} 1\ngrpc_server_handled_total{grpc_code="Canceled",${labels}} 1\n`;
   assert.equal(snapshotsUnderWay(begun + ended), 1);

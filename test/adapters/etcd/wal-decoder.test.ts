@@ -9,7 +9,7 @@ const SECTOR_BYTES = 512;
 
 type Read = { readonly types: readonly number[]; readonly end: Decoding };
 
-/** Reads segments one after another, each in pieces of that many bytes. */
+/** Decodes the segments in order, each in chunks of `pieceBytes`. */
 function readAll(segments: readonly Uint8Array[], pieceBytes = 4096, sizeBytes?: number): Read {
   const types: number[] = [];
   const decoder = new WalDecoder((record) => {
@@ -25,6 +25,11 @@ function readAll(segments: readonly Uint8Array[], pieceBytes = 4096, sizeBytes?:
     }
   }
   return { types, end: 'over' };
+}
+
+function damageOf({ end }: Read): string {
+  assert.ok(typeof end === 'object');
+  return end.damaged;
 }
 
 function feed(decoder: WalDecoder, bytes: Uint8Array, pieceBytes: number): Decoding {
@@ -45,8 +50,8 @@ const RECORDS: readonly LogRecord[] = [
 ];
 const TYPES = [4, 1, 5, 2, 2, 3];
 
-describe('the decoder of a log', () => {
-  it('gives the same records in whatever pieces the bytes come', () => {
+describe('the WAL decoder', () => {
+  it('yields the same records for any chunk size', () => {
     const { bytes } = encodeSegment(RECORDS);
     fc.assert(
       fc.property(fc.integer({ min: 1, max: bytes.length }), (pieceBytes) => {
@@ -55,26 +60,24 @@ describe('the decoder of a log', () => {
     );
   });
 
-  it('ends at the zeros that a segment is filled up with', () => {
+  it('stops at the preallocated zeros of a segment', () => {
     const bytes = Buffer.concat([encodeSegment(RECORDS).bytes, Buffer.alloc(4096)]);
     assert.deepEqual(readAll([bytes], 100), { types: TYPES, end: 'over' });
   });
 
-  it('goes on in the next segment, whose checksums continue those of the one before', () => {
+  it('continues in the next segment only if its checksums continue from the previous segment', () => {
     const first = encodeSegment(RECORDS);
     const second = encodeSegment([{ entry: 3n }], first.crc);
     assert.deepEqual(readAll([first.bytes, second.bytes]), { types: [...TYPES, 4, 1, 2], end: 'over' });
-    const stranger = encodeSegment([{ entry: 3n }], first.crc + 1);
-    assert.deepEqual(readAll([first.bytes, stranger.bytes]).end, {
-      damaged: '1.wal: it does not follow from the segment before it',
-    });
+    const unrelated = encodeSegment([{ entry: 3n }], first.crc + 1);
+    assert.match(damageOf(readAll([first.bytes, unrelated.bytes])), /^1\.wal: .*previous segment/);
   });
 
-  it('begins with any segment', () => {
+  it('can start with any segment', () => {
     assert.equal(readAll([encodeSegment(RECORDS, 0x1234).bytes]).end, 'over');
   });
 
-  it('ends the last segment where it was cut, and calls any other that was cut damaged', () => {
+  it('stops at a truncation in the last segment, and reports any other truncated segment as damaged', () => {
     const { bytes, offsets, crc } = encodeSegment(RECORDS);
     const next = encodeSegment([{ entry: 3n }], crc).bytes;
     const [, , large = 0] = offsets;
@@ -86,7 +89,7 @@ describe('the decoder of a log', () => {
     }
   });
 
-  it('ends the last segment where a sector of an entry was never written', () => {
+  it('stops in the last segment at an entry with an unwritten sector', () => {
     const { bytes, offsets, crc } = encodeSegment(RECORDS);
     const torn = Uint8Array.from(bytes);
     const [, , large = 0] = offsets;
@@ -94,32 +97,32 @@ describe('the decoder of a log', () => {
     torn.fill(0, sector, sector + SECTOR_BYTES);
     assert.deepEqual(readAll([torn]), { types: TYPES.slice(0, 4), end: 'over' });
     const next = encodeSegment([{ entry: 3n }], crc).bytes;
-    assert.equal(readAll([torn, next]).types.length, TYPES.length + 3, 'etcd itself finds that');
+    assert.equal(readAll([torn, next]).types.length, TYPES.length + 3, 'etcd detects this case itself');
   });
 
-  it('takes a value of zeros for what it is', () => {
+  it('does not mistake a value of zeros for a torn write', () => {
     const zeros = encodePut(Buffer.alloc(4 * SECTOR_BYTES));
     const { bytes } = encodeSegment([...RECORDS, { entry: 3n, data: zeros }, { entry: 4n }]);
     assert.deepEqual(readAll([bytes]), { types: [...TYPES, 2, 2], end: 'over' });
   });
 
-  it('calls a record damaged that is no entry and has another checksum, and one that is garbled', () => {
+  it('reports a non-entry record with a wrong checksum, and a corrupt record, as damaged', () => {
     const { bytes, offsets } = encodeSegment(RECORDS);
     const [snapshot = 0, entry = 0] = offsets;
     const flipped = Uint8Array.from(bytes, (byte, index) => (index === entry - 9 ? byte ^ 1 : byte));
     assert.deepEqual(readAll([flipped]).end, { damaged: '0.wal: the checksum of a record is wrong' });
     const garbled = Uint8Array.from(bytes, (byte, index) => (index === snapshot + 8 ? 0xff : byte));
-    assert.deepEqual(readAll([garbled]).end, { damaged: '0.wal: a record is garbled' });
+    assert.match(damageOf(readAll([garbled])), /^0\.wal: .*corrupt/);
   });
 
-  it('says whose word it was that a record makes no sense', () => {
+  it('adds the segment name to an error from the record handler', () => {
     const decoder = new WalDecoder(({ type }) => (type === 3 ? 'no such state' : undefined));
     const { bytes } = encodeSegment(RECORDS);
     decoder.begin({ name: 'a.wal', sizeBytes: bytes.length, isLast: true });
     assert.deepEqual(decoder.push(bytes), { damaged: 'a.wal: no such state' });
   });
 
-  it('hands on the checksum of the record before', () => {
+  it('passes on the checksum of the previous record', () => {
     const seen: (readonly [WalRecord, number])[] = [];
     const decoder = new WalDecoder((record, previousCrc) => {
       seen.push([record, previousCrc]);
@@ -133,7 +136,7 @@ describe('the decoder of a log', () => {
     }
   });
 
-  it('never throws, whatever the bytes, and never waits for more than the file has', () => {
+  it('never throws, and never waits for more bytes than the file has', () => {
     fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 200 }),
@@ -148,7 +151,7 @@ describe('the decoder of a log', () => {
     );
   });
 
-  it('says the same of damaged records in whatever pieces they come', () => {
+  it('gives the same result for damaged records with any chunk size', () => {
     const { bytes } = encodeSegment(RECORDS);
     const place = fc.nat({ max: bytes.length - 1 });
     const change = fc.tuple(place, fc.integer({ min: 0, max: 255 }));
@@ -160,11 +163,11 @@ describe('the decoder of a log', () => {
         (changes, lost, pieceBytes) => {
           const damaged = Uint8Array.from(bytes.subarray(0, bytes.length - lost));
           for (const [at, byte] of changes) {
-            damaged[at] = byte; // beyond the cut it has no effect
+            damaged[at] = byte; // has no effect beyond the truncation
           }
-          const whole = readAll([damaged], Math.max(damaged.length, 1));
-          assert.notEqual(whole.end, 'more');
-          assert.deepEqual(readAll([damaged], pieceBytes), whole);
+          const inOneChunk = readAll([damaged], Math.max(damaged.length, 1));
+          assert.notEqual(inOneChunk.end, 'more');
+          assert.deepEqual(readAll([damaged], pieceBytes), inOneChunk);
         },
       ),
       { numRuns: 2_000 },

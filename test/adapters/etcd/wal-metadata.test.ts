@@ -20,7 +20,7 @@ function whyDamaged(bytes: Uint8Array): string {
   return metadata.why;
 }
 
-test('reads the identity of a first segment, with or without what follows', () => {
+test('reads the identity of a first segment, with or without trailing bytes', () => {
   assert.deepEqual(decodeWalMetadata(head), identity);
   assert.deepEqual(decodeWalMetadata(Uint8Array.from([...head, 1, 2, 3])), identity);
 });
@@ -30,7 +30,7 @@ test('reads a view into a larger buffer', () => {
   assert.deepEqual(decodeWalMetadata(padded.subarray(3, -1)), identity);
 });
 
-test('reads every identity under every earlier checksum', () => {
+test('reads any identity with any previous checksum', () => {
   fc.assert(
     fc.property(id, id, uint32, (someMember, someCluster, previousCrc) => {
       const bytes = encodeSegmentHead({ memberId: someMember, clusterId: someCluster, previousCrc });
@@ -43,7 +43,7 @@ test('reads every identity under every earlier checksum', () => {
   );
 });
 
-test('never throws and never names anybody on random bytes', () => {
+test('never throws and never finds an identity in random bytes', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 256 }), (bytes) => {
       assert.equal(decodeWalMetadata(bytes).kind, 'damaged');
@@ -52,7 +52,7 @@ test('never throws and never names anybody on random bytes', () => {
   );
 });
 
-test('names nobody else where bytes of it were changed or lost', () => {
+test('never returns a wrong identity if bytes are changed or lost', () => {
   const place = fc.nat({ max: head.length - 1 });
   const changes = fc.array(fc.tuple(place, fc.integer({ min: 0, max: 255 })), { minLength: 1, maxLength: 4 });
   fc.assert(
@@ -68,7 +68,7 @@ test('names nobody else where bytes of it were changed or lost', () => {
   );
 });
 
-test('names somebody only when the checksum matches', () => {
+test('returns an identity only if the checksum matches', () => {
   fc.assert(
     fc.property(uint32, fc.option(uint32), (previousCrc, otherCrc) => {
       const right = encodeSegmentHead({ memberId, clusterId, previousCrc });
@@ -82,7 +82,7 @@ test('names somebody only when the checksum matches', () => {
   );
 });
 
-test('never names somebody else after any one byte has changed', () => {
+test('never returns a wrong identity after any single byte has changed', () => {
   for (let index = 0; index < head.length; index++) {
     for (let value = 0; value < 256; value++) {
       const bytes = Uint8Array.from(head);
@@ -95,17 +95,17 @@ test('never names somebody else after any one byte has changed', () => {
   }
 });
 
-test('says of a head cut anywhere that it is damaged', () => {
+test('reports a header that is truncated at any position as damaged', () => {
   for (let length = 0; length < head.length - 8; length++) {
     assert.equal(decodeWalMetadata(head.subarray(0, length)).kind, 'damaged', `cut at ${length}`);
   }
 });
 
-test('says what is wrong', () => {
+test('describes the damage', () => {
   assert.match(whyDamaged(new Uint8Array()), /ends before its crc record/);
   assert.match(whyDamaged(new Uint8Array(4096)), /zero-filled where its crc record should be/);
-  assert.match(whyDamaged(head.subarray(0, 10)), /crc record claims 4 bytes, of which 2 could be read/);
-  assert.match(whyDamaged(Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0, 0xff)), /crc record is garbled/);
+  assert.match(whyDamaged(head.subarray(0, 10)), /crc record\D+4 bytes\D+2\b/);
+  assert.match(whyDamaged(Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0, 0xff)), /crc record is corrupt/);
   const zeroTail = Uint8Array.from(head).fill(0, 16);
   assert.match(whyDamaged(zeroTail), /zero-filled where its metadata record should be/);
   const swapped = encodeSegmentHead({ memberId, clusterId, types: [1, 4] });
@@ -114,6 +114,6 @@ test('says what is wrong', () => {
   assert.match(whyDamaged(entry), /second record is of type 2, not metadata/);
   const wrong = encodeSegmentHead({ memberId, clusterId, metadataCrc: 1 });
   assert.match(whyDamaged(wrong), /checksum of its metadata record is wrong/);
-  const nobody = encodeSegmentHead({ memberId: 0n, clusterId });
-  assert.match(whyDamaged(nobody), /names no member or no cluster/);
+  const zeroId = encodeSegmentHead({ memberId: 0n, clusterId });
+  assert.match(whyDamaged(zeroId), /no member ID or no cluster ID/);
 });

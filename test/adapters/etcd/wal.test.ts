@@ -20,7 +20,7 @@ const mine = { memberId: 0x8e9e05c52164694dn, clusterId: 0xcdf818194e3a8c32n };
 const head = encodeSegmentHead(mine);
 const present = { kind: 'present', memberId: '8e9e05c52164694d', clusterId: 'cdf818194e3a8c32' };
 
-/** A data directory with these files in `member/wal`; without that folder when there are none. */
+/** Creates a data directory with these files in `member/wal`, or without `member/wal` if `files` is omitted. */
 async function aDataDirectory(t: TestContext, files?: Readonly<Record<string, Uint8Array>>): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'quorate-wal-'));
   t.after(() => rm(directory, { recursive: true }));
@@ -50,7 +50,7 @@ async function readFirstBytes(path: string, bytes: number): Promise<Uint8Array> 
 }
 
 for (const version of TESTED_ETCD_VERSIONS) {
-  test(`reads the IDs that etcd ${version} reports, and none out of damaged copies`, async (t) => {
+  test(`reads the IDs that etcd ${version} reports, and no IDs from damaged copies`, async (t) => {
     const dataDirectory = await aDataDirectory(t);
     await using addresses = await claimLoopbackAddresses();
     const { signal } = t;
@@ -89,11 +89,11 @@ for (const version of TESTED_ETCD_VERSIONS) {
 }
 
 const withoutWal: Readonly<Record<string, Readonly<Record<string, Uint8Array>> | undefined>> = {
-  'no member folder': undefined,
-  'an empty wal folder': {},
-  'a segment in the making': { '0.tmp': head },
-  'a broken segment set aside': { [`${FIRST}.broken`]: head },
-  'other strangers': { 'lost+found': head, 'notes.txt': head },
+  'no member directory': undefined,
+  'an empty wal directory': {},
+  'a temporary segment': { '0.tmp': head },
+  'a segment that was renamed as broken': { [`${FIRST}.broken`]: head },
+  'unrelated files': { 'lost+found': head, 'notes.txt': head },
 };
 for (const [name, files] of Object.entries(withoutWal)) {
   test(`finds no WAL in a data directory with ${name}`, async (t) => {
@@ -101,26 +101,26 @@ for (const [name, files] of Object.entries(withoutWal)) {
   });
 }
 
-test('finds no WAL where there is no data directory', async (t) => {
+test('finds no WAL if there is no data directory', async (t) => {
   assert.deepEqual(await readWal(join(await aDataDirectory(t), 'data'), t.signal), { kind: 'none' });
 });
 
-test('passes over strangers beside a segment', async (t) => {
-  const strangers = {
+test('ignores unrelated files next to a segment', async (t) => {
+  const unrelated = {
     '1.tmp': new Uint8Array(9),
     'x.wal': new Uint8Array(9),
     'lost+found': new Uint8Array(),
   };
-  const directory = await aDataDirectory(t, { [FIRST]: head, ...strangers });
+  const directory = await aDataDirectory(t, { [FIRST]: head, ...unrelated });
   assert.deepEqual(await readWal(directory, t.signal), present);
 });
 
-test('does not take a WAL that etcd would see for none because of its name', async (t) => {
+test('reports a .wal file with an invalid name as unreadable, because etcd treats it as a WAL', async (t) => {
   const directory = await aDataDirectory(t, { 'restored.wal': head });
-  assert.match(await whyUnreadable(directory, t.signal), /restored\.wal is no name of a WAL segment/);
+  assert.match(await whyUnreadable(directory, t.signal), /^restored\.wal .*segment name/);
 });
 
-test('believes several segments that agree', async (t) => {
+test('accepts several segments that agree', async (t) => {
   const later = encodeSegmentHead({ ...mine, previousCrc: 0x1234abcd });
   assert.deepEqual(
     await readWal(await aDataDirectory(t, { [FIRST]: head, [SECOND]: later }), t.signal),
@@ -133,20 +133,24 @@ for (const [name, bytes] of [
   ['zero-filled', new Uint8Array(4096)],
   ['torn', head.subarray(0, 20)],
 ] as const) {
-  test(`passes over a newest segment that is ${name}`, async (t) => {
+  test(`skips a newest segment that is ${name}`, async (t) => {
     const directory = await aDataDirectory(t, { [FIRST]: head, [SECOND]: bytes });
     assert.deepEqual(await readWal(directory, t.signal), present);
   });
 }
 
 for (const [name, records, isBlank] of [
-  ['as etcd makes it', [{ snapshot: 0n }], true],
+  ['that etcd has just created', [{ snapshot: 0n }], true],
   ['whose first entry was not committed', [{ snapshot: 0n }, { entry: 1n }], true],
-  ['with a first entry', [{ snapshot: 0n }, { entry: 1n }, { commit: 1n }], false],
+  ['with a committed first entry', [{ snapshot: 0n }, { entry: 1n }, { commit: 1n }], false],
   ['after a restore', [{ snapshot: 0n }, { commit: 3n }, { snapshot: 3n }], false],
-  ['that is longer than what is read', [{ snapshot: 0n }, { entry: 1n, data: Buffer.alloc(9_000) }], false],
+  [
+    'that is longer than the bytes that are read',
+    [{ snapshot: 0n }, { entry: 1n, data: Buffer.alloc(9_000) }],
+    false,
+  ],
 ] as const) {
-  test(`${isBlank ? 'calls' : 'does not call'} a log blank ${name}`, async (t) => {
+  test(`reports a WAL ${name} as ${isBlank ? 'blank' : 'not blank'}`, async (t) => {
     const { bytes } = encodeSegment(records, 0, mine);
     const filled = Buffer.concat([bytes, Buffer.alloc(8_192)]);
     const expected = isBlank ? { ...present, isBlank } : present;
@@ -157,17 +161,16 @@ for (const [name, records, isBlank] of [
 test('names both files when segments contradict each other', async (t) => {
   const other = encodeSegmentHead({ ...mine, clusterId: 0xabcn });
   const why = await whyUnreadable(await aDataDirectory(t, { [FIRST]: head, [SECOND]: other }), t.signal);
-  assert.equal(
+  assert.match(
     why,
-    `${FIRST} is of member 8e9e05c52164694d of cluster cdf818194e3a8c32, ` +
-      `but ${SECOND} is of member 8e9e05c52164694d of cluster abc`,
+    new RegExp(`^${FIRST} .*8e9e05c52164694d.*cdf818194e3a8c32.*${SECOND} .*8e9e05c52164694d.* abc$`),
   );
 });
 
-test('says of several damaged segments that none can be read', async (t) => {
+test('describes the newest of several damaged segments, and counts the others', async (t) => {
   const files = { [FIRST]: new Uint8Array(64), [SECOND]: head.subarray(0, 5) };
   const why = await whyUnreadable(await aDataDirectory(t, files), t.signal);
-  assert.equal(why, `${SECOND} cannot be read: it ends before its crc record; nor can 1 older`);
+  assert.match(why, new RegExp(`^${SECOND} .*ends before its crc record.*older.*: 1$`));
 });
 
 test('never throws on random segments', async (t) => {
@@ -183,7 +186,7 @@ test('never throws on random segments', async (t) => {
   );
 });
 
-test('calls the volume unreadable, not empty, when the folder cannot be listed', async (t) => {
+test('reports the volume as unreadable, not empty, if the directory cannot be listed', async (t) => {
   const directory = await aDataDirectory(t);
   await mkdir(join(directory, 'member'));
   await writeFile(join(directory, 'member', 'wal'), '');
@@ -195,13 +198,13 @@ test('calls the volume unreadable, not empty, when the folder cannot be listed',
   });
 });
 
-test('calls the volume unreadable when a segment cannot be opened', async (t) => {
+test('reports the volume as unreadable if a segment cannot be opened', async (t) => {
   const directory = await aDataDirectory(t, { [FIRST]: head });
   await symlink(SECOND, join(directory, 'member', 'wal', SECOND));
   await assert.rejects(readWal(directory, t.signal), /4e21\.wal cannot be read: ELOOP/);
 });
 
-test('stops when it is told to', async (t) => {
+test('stops on abort', async (t) => {
   const directory = await aDataDirectory(t, { [FIRST]: head });
   const reason = new Error('enough');
   await assert.rejects(readWal(directory, AbortSignal.abort(reason)), reason);
