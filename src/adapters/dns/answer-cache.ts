@@ -1,15 +1,15 @@
 import type { Lookup } from './resolver.ts';
 
 /**
- * How long an answer is used again. The TTL says more (CoreDNS: 5 s, with its cache 30 s), but after a
- * Pod moved, a stale address is worse than a question (F34, F57).
+ * How long an answer is cached. The TTL allows longer (CoreDNS: 5 s, or 30 s with its cache), but after a Pod moves, a
+ * stale address is worse than an extra query (F34, F57).
  */
 export const CACHE_TTL_MS_MAX = 1000;
 
-/** Nine members and their Services; the rest is room. */
+/** Enough for nine members and their Services, with headroom. */
 export const CACHE_ENTRIES_MAX = 64;
 
-/** Answers by canonical name. Only addresses that were found are kept, never an absence (F7). */
+/** Caches answers by canonical name. Negative answers are never cached (F7). */
 type AnswerCache = {
   find(name: string): Found | undefined;
   keep(name: string, answer: Found): void;
@@ -17,7 +17,7 @@ type AnswerCache = {
 
 type Found = Extract<Lookup, { kind: 'found' }>;
 
-/** An empty cache; `nowMs` is a monotonic clock in milliseconds. */
+/** Creates an empty cache. `nowMs` is a monotonic clock in milliseconds. */
 export function answerCache(nowMs: () => number): AnswerCache {
   const entries = new Map<string, { readonly answer: Found; readonly usableUntilMs: number }>();
   return {

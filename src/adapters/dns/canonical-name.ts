@@ -1,12 +1,12 @@
-/** The longest name in text form, without the dot at its end (RFC 1035 §2.3.4: 255 bytes on the wire). */
+/** The maximum length of a name in text form, without the trailing dot (RFC 1035 §2.3.4: 255 bytes on the wire). */
 const NAME_CHARS_MAX = 253;
 
-/** Host names and the `_port._protocol` labels of SRV names; a label has 63 bytes at most. */
+/** Matches the labels of host names and the `_port._protocol` labels of SRV names. A label has at most 63 bytes. */
 const LABEL = /^[a-z0-9_-]{1,63}$/;
 
 /**
- * `text` in lower case and without the dot at its end; undefined when it is no name. Whatever is sent
- * must have passed this: dns-packet 5.6 cuts a name at an empty label, and mis-encodes a long one.
+ * Returns `text` in lowercase without the trailing dot, or undefined if it is not a DNS name. Every queried name must
+ * pass this check: dns-packet 5.6 truncates a name at an empty label, and encodes long labels incorrectly.
  */
 export function canonicalName(text: string): string | undefined {
   const name = (text.endsWith('.') ? text.slice(0, -1) : text).toLowerCase();

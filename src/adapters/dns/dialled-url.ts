@@ -1,7 +1,7 @@
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Resolver } from './resolver.ts';
 
-/** `url` with the address of its host in place of the name. Rejects where that has none, or nobody says. */
+/** Returns `url` with its host name replaced by an address. Rejects if the host has no address or the lookup fails. */
 export async function dialledUrlOf(resolver: Resolver, url: string, signal: AbortSignal): Promise<string> {
   const { hostname } = new URL(url);
   const found = await resolver.addressesOf(hostname, signal);

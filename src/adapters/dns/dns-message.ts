@@ -1,35 +1,35 @@
-/** DNS messages (RFC 1035): the questions asked and what their answers mean. No I/O. */
+/** Encodes DNS queries and interprets their answers (RFC 1035). Does no I/O. */
 import { isIPv4, isIPv6 } from 'node:net';
 import { type Answer, type DecodedPacket, decode, encode, RECURSION_DESIRED } from 'dns-packet';
 import { canonicalAddress } from '../../runtime/ip-address.ts';
 import type { Lookup, NotFound } from './resolver.ts';
 
 /**
- * What fits one UDP answer (EDNS, RFC 6891). 1232 bytes cross every network unfragmented (DNS flag day
- * 2020), and it is what etcd's own resolver, Go's, asks for.
+ * The maximum size of a UDP answer (EDNS, RFC 6891). 1232 bytes cross every network unfragmented (DNS flag day 2020).
+ * Go's resolver, which etcd uses, requests the same size.
  */
 export const UDP_ANSWER_BYTES = 1232;
 
-/** Aliases followed within one answer; CoreDNS stops at 8 as well. */
+/** The maximum number of aliases followed within one answer. CoreDNS also stops at 8. */
 const ALIASES_MAX = 8;
 
 const HEADER_BYTES = 12;
-/** Type and class. */
+/** The type and class fields of a question. */
 const QUESTION_TAIL_BYTES = 4;
-/** An empty name, type, class, TTL and length. */
+/** The smallest record: an empty name, type, class, TTL and length. */
 const RECORD_BYTES_MIN = 11;
-/** RFC 2181 §8: a TTL with the highest bit set is zero. */
+/** RFC 2181 §8: a TTL with the highest bit set counts as zero. */
 const TTL_SECONDS_MAX = 2 ** 31 - 1;
 
 const NAME_ERROR = 3;
 const RCODES: Readonly<Record<number, string>> = { 1: 'FORMERR', 2: 'SERVFAIL', 4: 'NOTIMP', 5: 'REFUSED' };
 
-/** The records that hold addresses: those of IPv4 and those of IPv6. */
+/** The record types for IPv4 and IPv6 addresses. */
 export type AddressType = 'A' | 'AAAA';
 
 const MALFORMED: NotFound = { kind: 'unknown', why: 'its answer is malformed' };
 
-/** The query for the addresses of the canonical `name`; `id` is random, 0 to 65535. */
+/** Encodes a query for the addresses of the canonical `name`. `id` is a random number from 0 to 65535. */
 export function encodeQuery(id: number, name: string, type: AddressType): Buffer {
   return encode({
     type: 'query',
@@ -51,7 +51,7 @@ export function encodeQuery(id: number, name: string, type: AddressType): Buffer
   });
 }
 
-/** Whether `reply` answers exactly `query`: same id and question; everything else is noise or forged. */
+/** Returns whether `reply` has the same ID and question as `query`. Any other message is unrelated or forged. */
 export function isReplyTo(query: Buffer, name: string, reply: Buffer): boolean {
   const nameEnd = HEADER_BYTES + name.length + 2;
   const questionEnd = nameEnd + QUESTION_TAIL_BYTES;
@@ -66,20 +66,20 @@ export function isReplyTo(query: Buffer, name: string, reply: Buffer): boolean {
   );
 }
 
-/** Whether the server cut `reply`. Read from the header: what follows may stop in mid-record. */
+/** Returns whether the server truncated `reply`. Reads only the header, because the rest may end in mid-record. */
 export function isTruncated(reply: Buffer): boolean {
   return (reply.readUInt8(2) & 0b10) !== 0;
 }
 
-/** What `reply`, an answer to the question for the `type` records of `name`, says. */
+/** Interprets `reply`, the answer to a query for the `type` records of `name`. */
 export function readAddresses(name: string, type: AddressType, reply: Buffer): Lookup {
-  const said = recordsOf(name, type, reply);
-  if (said.kind !== 'found') {
-    return said;
+  const result = recordsOf(name, type, reply);
+  if (result.kind !== 'found') {
+    return result;
   }
-  const addresses = addressesIn(said.records);
+  const addresses = addressesIn(result.records);
   return addresses.every(type === 'A' ? isIPv4 : isIPv6)
-    ? { kind: 'found', addresses, ttlSeconds: ttlSecondsOf(said.records) }
+    ? { kind: 'found', addresses, ttlSeconds: ttlSecondsOf(result.records) }
     : MALFORMED;
 }
 
@@ -99,35 +99,37 @@ function recordsOf(name: string, type: AddressType, reply: Buffer): Records | No
     return { kind: 'no-such-name' };
   }
   if (rcode !== 0) {
-    return { kind: 'unknown', why: `it says ${RCODES[rcode] ?? `error ${rcode}`}` };
+    return { kind: 'unknown', why: `the server returned ${RCODES[rcode] ?? `error ${rcode}`}` };
   }
   const answers = packet.answers ?? [];
   const aliases = aliasesOf(name, type, answers);
   if (aliases.length > ALIASES_MAX) {
-    return { kind: 'unknown', why: `its answer has more than ${ALIASES_MAX} aliases, or a circle of them` };
+    return { kind: 'unknown', why: `its answer has more than ${ALIASES_MAX} aliases, or an alias loop` };
   }
   const records = ownedBy(ownerAfter(name, aliases), type, answers);
-  return records.length > 0 ? { kind: 'found', records: [...aliases, ...records] } : absence(packet);
+  return records.length > 0
+    ? { kind: 'found', records: [...aliases, ...records] }
+    : interpretNoRecords(packet);
 }
 
 /**
- * NOERROR is "no data" when a SOA says so, or when nothing else is said at all (RFC 2308 §2.2). Referrals,
- * records of other names and aliases whose end was not looked up do not say that there is nothing.
+ * Interprets a NOERROR answer without matching records. It means "no data" if it has an SOA record or is empty (RFC
+ * 2308 §2.2). Referrals, records for other names and unresolved aliases do not prove absence.
  */
-function absence(packet: DecodedPacket): NotFound {
+function interpretNoRecords(packet: DecodedPacket): NotFound {
   const { answers = [], authorities = [] } = packet;
-  const isSaid = authorities.some((record) => record.type === 'SOA');
-  const isSilent = answers.length === 0 && !authorities.some((record) => record.type === 'NS');
-  return isSaid || isSilent
+  const hasSoa = authorities.some((record) => record.type === 'SOA');
+  const isEmpty = answers.length === 0 && !authorities.some((record) => record.type === 'NS');
+  return hasSoa || isEmpty
     ? { kind: 'no-data' }
-    : { kind: 'unknown', why: 'its answer is about something else' };
+    : { kind: 'unknown', why: 'its answer does not cover the queried name' };
 }
 
-/** Undefined when `reply` is malformed. */
+/** Returns undefined if `reply` is malformed. */
 function decodeReply(reply: Buffer): DecodedPacket | undefined {
   const records = reply.readUInt16BE(6) + reply.readUInt16BE(8) + reply.readUInt16BE(10);
   if (records * RECORD_BYTES_MIN > reply.length) {
-    return undefined; // dns-packet would first reserve room for as many as are claimed
+    return undefined; // dns-packet would first allocate space for the declared number of records
   }
   try {
     return decode(reply);
@@ -136,14 +138,14 @@ function decodeReply(reply: Buffer): DecodedPacket | undefined {
   }
 }
 
-/** The 12-bit code: EDNS carries the upper eight bits, and BADVERS alone would read as NOERROR. */
+/** Returns the 12-bit response code. EDNS carries the upper eight bits; without them, BADVERS would read as NOERROR. */
 function rcodeOf(packet: DecodedPacket): number {
   const options = packet.additionals?.find((record) => record.type === 'OPT');
   const upper = options?.type === 'OPT' ? options.extendedRcode : 0;
   return upper * 16 + ((packet.flags ?? 0) & 0xf);
 }
 
-/** At most one more than may be followed. */
+/** Follows the alias chain. Returns at most one alias over the limit, so that the caller can detect the excess. */
 function aliasesOf(name: string, type: AddressType, answers: readonly Answer[]): readonly Answer[] {
   const aliases: Answer[] = [];
   let owner: string | undefined = name;

@@ -8,7 +8,7 @@ import { askOverTcp, askOverUdp, type Exchange, type Request } from './exchange.
 import { formatServer, type NameServer } from './resolv-conf.ts';
 import type { Lookup, NotFound, Resolver } from './resolver.ts';
 
-/** How long and how often the servers are asked before an answer is `unknown`. */
+/** The timeouts and the number of attempts before a lookup is `unknown`. */
 export type ResolverLimits = {
   readonly tryTimeoutMs: number;
   readonly triesMax: number;
@@ -16,34 +16,34 @@ export type ResolverLimits = {
 };
 
 /**
- * Cluster DNS answers from memory, within milliseconds, and a lost datagram shall not cost more than
- * 300 ms. Every further try waits twice as long, so that a loaded server is heard in the end: 2.1 s in
- * three tries, one for each of three servers; the rest of the total is for answers that need TCP.
+ * Cluster DNS answers from memory within milliseconds, and a lost datagram should cost at most 300 ms. Each retry
+ * doubles the timeout, so that an overloaded server still gets through: 2.1 s for three attempts, one for each of three
+ * servers. The rest of the total is for answers that need TCP.
  */
 export const RESOLVER_LIMITS: ResolverLimits = { tryTimeoutMs: 300, triesMax: 3, totalTimeoutMs: 2500 };
 
 const ID_COUNT = 65_536;
 
-const GIVEN_UP = 'the question was given up';
+const ABORTED = 'the query was aborted';
 const NO_SERVER = 'no name server is configured';
 
 type DnsPacketResolverDeps = {
-  /** Asked in turn, beginning with the one that answered last. */
+  /** Queried in order, starting with the server that answered last. */
   readonly servers: readonly NameServer[];
   /** Monotonic clock in milliseconds, for the cache. */
   readonly nowMs: () => number;
   readonly limits?: ResolverLimits;
   /**
-   * An address of this machine. A name that has addresses of both families is reached at that of the same family, and
-   * is not asked for the other.
+   * An address of this machine. Records of the same address family are queried first, so the other family is not
+   * queried for a dual-stack name.
    */
   readonly ownAddress?: string;
 };
 
-/** The resolver that asks `servers` by UDP, and by TCP where an answer was truncated. */
+/** Creates a resolver that queries `servers` over UDP, and over TCP if an answer is truncated. */
 export function dnsPacketResolver(deps: DnsPacketResolverDeps): Resolver {
   const types: Types = isIP(deps.ownAddress ?? '') === 6 ? ['AAAA', 'A'] : ['A', 'AAAA'];
-  const ask = asker(deps.servers, types, deps.limits ?? RESOLVER_LIMITS);
+  const lookUp = createLookup(deps.servers, types, deps.limits ?? RESOLVER_LIMITS);
   const cache = answerCache(deps.nowMs);
   return {
     addressesOf: async (text, signal, age) => {
@@ -55,11 +55,11 @@ export function dnsPacketResolver(deps: DnsPacketResolverDeps): Resolver {
       if (name === undefined) {
         return { kind: 'unknown', why: `'${text}' is not a DNS name` };
       }
-      const kept = age === 'fresh' ? undefined : cache.find(name);
-      if (kept !== undefined) {
-        return kept;
+      const cached = age === 'fresh' ? undefined : cache.find(name);
+      if (cached !== undefined) {
+        return cached;
       }
-      const answer = await ask(name, signal);
+      const answer = await lookUp(name, signal);
       if (answer.kind === 'found') {
         cache.keep(name, answer);
       }
@@ -68,39 +68,43 @@ export function dnsPacketResolver(deps: DnsPacketResolverDeps): Resolver {
   };
 }
 
-type Ask = (name: string, signal: AbortSignal) => Promise<Lookup>;
+type LookUpName = (name: string, signal: AbortSignal) => Promise<Lookup>;
 
-/** Which records are asked for, and which others where a name has none of those. */
+/** The preferred record type, and the fallback for a name without such records. */
 type Types = readonly [AddressType, AddressType];
 
 type Question = { readonly name: string; readonly type: AddressType };
 
-/** Asks the servers within all limits, and remembers which one answered last. */
-function asker(servers: readonly NameServer[], [wanted, other]: Types, limits: ResolverLimits): Ask {
+/** Returns a function that queries the servers within `limits`, and remembers which server answered last. */
+function createLookup(
+  servers: readonly NameServer[],
+  [preferred, fallback]: Types,
+  limits: ResolverLimits,
+): LookUpName {
   let first: NameServer | undefined;
   return async (name, signal) => {
-    const answer = await within(limits.totalTimeoutMs, signal, async (limited) => {
-      const ask = async (type: AddressType): Promise<Lookup> => {
-        const asked = await askInTurn(tries(servers, first, limits), { name, type }, limited);
-        first = asked.from ?? first;
-        return asked.answer;
+    const answer = await withTimeout(limits.totalTimeoutMs, signal, async (limited) => {
+      const lookUp = async (type: AddressType): Promise<Lookup> => {
+        const result = await queryInOrder(planAttempts(servers, first, limits), { name, type }, limited);
+        first = result.from ?? first;
+        return result.answer;
       };
-      const found = await ask(wanted);
-      return found.kind === 'no-data' ? ask(other) : found;
+      const found = await lookUp(preferred);
+      return found.kind === 'no-data' ? lookUp(fallback) : found;
     });
-    return answer.kind === 'unknown' && signal.aborted ? { kind: 'unknown', why: GIVEN_UP } : answer;
+    return answer.kind === 'unknown' && signal.aborted ? { kind: 'unknown', why: ABORTED } : answer;
   };
 }
 
-/** Asks one server after the other until one of them knows. */
-async function askInTurn(
-  turns: readonly Try[],
+/** Queries one server after another until one gives a definite answer. */
+async function queryInOrder(
+  attempts: readonly Attempt[],
   question: Question,
   signal: AbortSignal,
 ): Promise<{ readonly answer: Lookup; readonly from?: NameServer }> {
   const failures = new Set<string>();
-  for (const { server, timeoutMs } of turns) {
-    const outcome = await askServer(server, question, timeoutMs, signal);
+  for (const { server, timeoutMs } of attempts) {
+    const outcome = await queryServer(server, question, timeoutMs, signal);
     const answer =
       outcome.kind === 'answered' ? readAddresses(question.name, question.type, outcome.reply) : outcome;
     if (answer.kind !== 'unknown') {
@@ -114,14 +118,14 @@ async function askInTurn(
   return { answer: { kind: 'unknown', why: [...failures].join('; ') || NO_SERVER } };
 }
 
-type Try = { readonly server: NameServer; readonly timeoutMs: number };
+type Attempt = { readonly server: NameServer; readonly timeoutMs: number };
 
-/** The servers in turn, beginning with `first`. */
-function tries(
+/** Lists the attempts: each server in order, starting with `first`. */
+function planAttempts(
   servers: readonly NameServer[],
   first: NameServer | undefined,
   limits: ResolverLimits,
-): readonly Try[] {
+): readonly Attempt[] {
   const start = first === undefined ? 0 : servers.indexOf(first);
   return Array.from({ length: limits.triesMax }).flatMap((_, count) => {
     const server = servers[(start + count) % servers.length];
@@ -132,8 +136,8 @@ function tries(
 type Answered = Extract<Exchange, { readonly kind: 'answered' }>;
 type Unknown = Extract<NotFound, { readonly kind: 'unknown' }>;
 
-/** The whole answer of `server`, over TCP if it does not fit a datagram. */
-async function askServer(
+/** Returns the complete answer from `server`. Uses TCP if the answer does not fit in a datagram. */
+async function queryServer(
   server: NameServer,
   { name, type }: Question,
   timeoutMs: number,
@@ -141,9 +145,11 @@ async function askServer(
 ): Promise<Answered | Unknown> {
   const query = encodeQuery(randomInt(ID_COUNT), name, type);
   const request: Request = { server, query, isReply: (reply) => isReplyTo(query, name, reply) };
-  const brief = await within(timeoutMs, signal, (limited) => askOverUdp(request, limited));
-  const isCut = brief.kind === 'answered' && isTruncated(brief.reply);
-  const outcome = isCut ? await within(timeoutMs, signal, (limited) => askOverTcp(request, limited)) : brief;
+  const udpOutcome = await withTimeout(timeoutMs, signal, (limited) => askOverUdp(request, limited));
+  const needsTcp = udpOutcome.kind === 'answered' && isTruncated(udpOutcome.reply);
+  const outcome = needsTcp
+    ? await withTimeout(timeoutMs, signal, (limited) => askOverTcp(request, limited))
+    : udpOutcome;
   if (outcome.kind === 'answered' && isTruncated(outcome.reply)) {
     return { kind: 'unknown', why: 'its answer is truncated even over TCP' };
   }
@@ -155,8 +161,8 @@ function unanswered(outcome: Exclude<Exchange, Answered>, timeoutMs: number): Un
   return { kind: 'unknown', why };
 }
 
-/** Runs `work` under a signal that also ends it after `timeoutMs`. */
-async function within<T>(
+/** Runs `work` with a signal that also aborts after `timeoutMs`. */
+async function withTimeout<T>(
   timeoutMs: number,
   signal: AbortSignal,
   work: (limited: AbortSignal) => Promise<T>,

@@ -1,11 +1,11 @@
-/** One question to one server, over UDP or TCP. Time limits are the caller's, through the signal. */
+/** Sends one query to one server over UDP or TCP. The caller sets the timeout through the signal. */
 import { createSocket } from 'node:dgram';
 import { connect, isIPv6 } from 'node:net';
 import type { NameServer } from './resolv-conf.ts';
 
 /**
- * The longest answer taken. Nine members with SRV, A and long names stay under 4 KiB, and what is longer
- * would let a hostile answer cost more than some milliseconds to read.
+ * The largest accepted answer. Nine members with SRV and A records and long names need less than 4 KiB. With a higher
+ * limit, a malicious answer could take more than a few milliseconds to parse.
  */
 export const ANSWER_BYTES_MAX = 16_384;
 
@@ -14,7 +14,7 @@ const LENGTH_BYTES = 2;
 export type Exchange =
   | { readonly kind: 'answered'; readonly reply: Buffer }
   | { readonly kind: 'failed'; readonly why: string }
-  /** The signal ended it. */
+  /** The signal aborted the exchange. */
   | { readonly kind: 'ended' };
 
 export type Request = {
@@ -25,14 +25,14 @@ export type Request = {
 };
 
 /**
- * Asks by one datagram and waits for the answer. Datagrams that do not answer it are passed over: a
- * forged one must not keep the true one from being heard.
+ * Sends one datagram and waits for the answer. Ignores datagrams that do not match the query, so that a forged answer
+ * cannot block the real one.
  */
 export function askOverUdp(request: Request, signal: AbortSignal): Promise<Exchange> {
   const { server, query, isReply } = request;
   return untilSettled(signal, (settle) => {
     const socket = createSocket(isIPv6(server.address) ? 'udp6' : 'udp4');
-    // Connected, the kernel drops what comes from any other address or port, and reports a closed port.
+    // On a connected socket, the kernel drops datagrams from other addresses and ports, and reports a closed port.
     socket.on('connect', () => socket.send(query));
     socket.on('message', (reply) => {
       if (reply.length <= ANSWER_BYTES_MAX && isReply(reply)) {
@@ -45,7 +45,7 @@ export function askOverUdp(request: Request, signal: AbortSignal): Promise<Excha
   });
 }
 
-/** Asks over a connection of its own, for an answer that does not fit a datagram (RFC 7766). */
+/** Sends the query over a new TCP connection, for an answer that does not fit in a datagram (RFC 7766). */
 export function askOverTcp(request: Request, signal: AbortSignal): Promise<Exchange> {
   const { server, query, isReply } = request;
   return untilSettled(signal, (settle) => {
@@ -59,20 +59,22 @@ export function askOverTcp(request: Request, signal: AbortSignal): Promise<Excha
       }
     });
     socket.on('error', (error) => settle({ kind: 'failed', why: error.message }));
-    socket.on('close', () => settle({ kind: 'failed', why: 'it closed the connection without an answer' }));
+    socket.on('close', () =>
+      settle({ kind: 'failed', why: 'the server closed the connection without an answer' }),
+    );
     socket.write(withLength(query));
     return () => socket.destroy();
   });
 }
 
-/** `message` with its length before it, as TCP carries it (RFC 1035 §4.2.2). */
+/** Prefixes `message` with its length, as required over TCP (RFC 1035 §4.2.2). */
 export function withLength(message: Buffer): Buffer {
   const length = Buffer.alloc(LENGTH_BYTES);
   length.writeUInt16BE(message.length);
   return Buffer.concat([length, message]);
 }
 
-/** Undefined while more must come. */
+/** Returns undefined until the complete message has arrived. */
 function readStream(received: Buffer, isReply: (reply: Buffer) => boolean): Exchange | undefined {
   if (received.length < LENGTH_BYTES) {
     return undefined;
@@ -87,12 +89,12 @@ function readStream(received: Buffer, isReply: (reply: Buffer) => boolean): Exch
   const reply = received.subarray(LENGTH_BYTES, LENGTH_BYTES + length);
   return isReply(reply)
     ? { kind: 'answered', reply }
-    : { kind: 'failed', why: 'its answer is to another question' };
+    : { kind: 'failed', why: 'its answer does not match the query' };
 }
 
 /**
- * The first outcome that `start` settles on, or `ended` as soon as the signal says so. `start` returns
- * what closes its socket; that is called once, before the outcome is known to anybody.
+ * Resolves to the first outcome that `start` reports, or to `ended` when the signal aborts. `start` returns a function
+ * that closes its socket, which is called once before the promise resolves.
  */
 function untilSettled(
   signal: AbortSignal,

@@ -1,18 +1,18 @@
 import { isIPv4, isIPv6 } from 'node:net';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 
-/** A server to ask, by address: asking for a name's server must not need a name. */
+/** A name server. It is identified by address, so that reaching it needs no DNS lookup. */
 export type NameServer = { readonly address: string; readonly port: number };
 
-/** As many as resolv.conf(5) allows (MAXNS); further ones would get no try within the time limit. */
+/** The limit of resolv.conf(5) (MAXNS). Additional servers would not be tried within the timeout. */
 export const NAME_SERVERS_MAX = 3;
 
 const DNS_PORT = 53;
 const PORT_MAX = 65_535;
 
 /**
- * The name servers of a resolv.conf(5) text, in order. Lines that name no address are passed over, as
- * glibc does; search domains and options are none of our business. May be empty.
+ * Returns the name servers in a resolv.conf(5) file, in order; the list may be empty. Like glibc, skips lines without a
+ * valid address. Ignores search domains and options.
  */
 export function parseResolvConf(text: string): readonly NameServer[] {
   return text
@@ -23,7 +23,7 @@ export function parseResolvConf(text: string): readonly NameServer[] {
     .map((address) => ({ address, port: DNS_PORT }));
 }
 
-/** The servers in `127.0.0.1:5353,10.0.0.10,[fd00::a]:53`, or one clause on what is wrong. */
+/** Parses a list such as `127.0.0.1:5353,10.0.0.10,[fd00::a]:53`, or returns a clause that describes the error. */
 export function parseServers(text: string): readonly NameServer[] | { readonly invalid: string } {
   const servers: NameServer[] = [];
   for (const item of text.split(',')) {
@@ -35,10 +35,10 @@ export function parseServers(text: string): readonly NameServer[] | { readonly i
   }
   return servers.length <= NAME_SERVERS_MAX
     ? servers
-    : { invalid: `${servers.length} name servers, and at most ${NAME_SERVERS_MAX} are asked` };
+    : { invalid: `${servers.length} name servers are listed, but at most ${NAME_SERVERS_MAX} are supported` };
 }
 
-/** The form `parseServers` reads. */
+/** Formats a server in the syntax that `parseServers` accepts. */
 export function formatServer(server: NameServer): string {
   return `${urlHostOf(server.address)}:${server.port}`;
 }

@@ -1,4 +1,4 @@
-/** Brings the files of a data directory over, whole and as they were listed. */
+/** Downloads the files of a data directory, and verifies them against the file list. */
 import { createHash } from 'node:crypto';
 import { mkdir, open, rm } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
@@ -13,68 +13,76 @@ import { readCertificate } from '../pki/read-certificate.ts';
 import { flushDirectory } from '../volume/write-file-durably.ts';
 
 /**
- * Whoever serves the files sends something at least this often, in ms, or is given up: it may be gone without a word,
- * and whoever asks may know of its successor.
+ * The download is aborted if the server sends nothing for this long, in ms. The server may have disappeared without
+ * closing the connection, and the caller may know its replacement.
  */
-const SILENT_MS_MAX = 10_000;
-/** A dozen names, or a hundred of a log that is not cut. */
+const IDLE_MS_MAX = 10_000;
+/** The list has about a dozen names, or a hundred if the WAL has not been purged. */
 const LIST_BYTES_MAX = 64 * 1024;
-const FOLDER_MODE = 0o700;
+const DIRECTORY_MODE = 0o700;
 const FILE_MODE = 0o600;
 
 type DataSource = {
-  /** Of `serveData`. */
+  /** The URL of a server started by `serveData`. */
   readonly url: string;
-  /** SHA-256 of the list that is meant; undefined: whichever is served. */
+  /** The SHA-256 digest of the expected file list. If undefined, any list is accepted. */
   readonly listSha256?: string;
 };
 
 export type FetchDataOptions = {
   readonly identity: TlsMaterial | undefined;
-  /** Why there is no room for so many bytes, as a sentence with a remedy; undefined where there is. */
+  /** Returns a sentence with a remedy if there is not enough free disk space for `bytes`, and otherwise undefined. */
   readonly whyNoRoom: (bytes: number) => Promise<string | undefined>;
   readonly silentMsMax?: number;
 };
 
 /**
- * Makes `folder` anew. Resolves once all files are on the disk, or to why there is no room, and nothing is written then.
- * @throws Error where they cannot be had
+ * Re-creates `directory` and downloads the files into it. Resolves to undefined once all files are on disk. If there is
+ * not enough free space, writes nothing and resolves to the explanation.
+ * @throws Error if the download fails
  */
 export async function fetchData(
   source: DataSource,
-  folder: string,
+  directory: string,
   options: FetchDataOptions,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  // What somebody has left there who was killed: it would take the room of what comes.
-  await rm(folder, { recursive: true, force: true });
-  const list = await readAnswer(LIST_BYTES_MAX, await ask(source, 'list', options, signal));
+  // Delete anything left by an interrupted download, because it uses space that this download needs.
+  await rm(directory, { recursive: true, force: true });
+  const list = await readAnswer(LIST_BYTES_MAX, await sendRequest(source, 'list', options, signal));
   const digest = createHash('sha256').update(list).digest('hex');
   if (digest !== (source.listSha256 ?? digest)) {
-    throw new Error(`${source.url} serves other data than is noted beside the formation record`);
+    throw new Error(
+      `the data that ${source.url} serves does not match the digest recorded in the formation ConfigMap`,
+    );
   }
   const files = parseRestoredFiles(list);
   const why = await options.whyNoRoom(files.reduce((sum, { bytes }) => sum + bytes, 0));
   if (why !== undefined) {
     return why;
   }
-  const folders = new Set(files.map(({ path }) => join(folder, dirname(path))));
-  for (const each of folders) {
-    await mkdir(each, { recursive: true, mode: FOLDER_MODE });
+  const directories = new Set(files.map(({ path }) => join(directory, dirname(path))));
+  for (const each of directories) {
+    await mkdir(each, { recursive: true, mode: DIRECTORY_MODE });
   }
   for (const file of files) {
-    await fetchFile(folder, file, await ask(source, `files/${file.path}`, options, signal), signal);
+    await fetchFile(
+      directory,
+      file,
+      await sendRequest(source, `files/${file.path}`, options, signal),
+      signal,
+    );
   }
-  for (const each of [...folders, join(folder, 'member'), folder]) {
+  for (const each of [...directories, join(directory, 'member'), directory]) {
     await flushDirectory(each);
   }
   return undefined;
 }
 
-async function ask(
+async function sendRequest(
   { url }: DataSource,
   path: string,
-  { identity, silentMsMax = SILENT_MS_MAX }: FetchDataOptions,
+  { identity, silentMsMax = IDLE_MS_MAX }: FetchDataOptions,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   const tls = identity === undefined ? {} : tlsOf(identity);
@@ -83,35 +91,40 @@ async function ask(
   const request = open(target, { signal, agent: false, timeout: silentMsMax, ...tls });
   let response: IncomingMessage | undefined;
   request.on('timeout', () => {
-    // An answer that has begun would else only say that it was aborted.
-    (response ?? request).destroy(new Error(`${target} has sent nothing for ${silentMsMax / 1_000} s`));
+    // Destroy the response if it has started. Otherwise its error would only say "aborted".
+    (response ?? request).destroy(new Error(`${target} sent no data for ${silentMsMax / 1_000} s`));
   });
   response = await answerTo(request, undefined, signal);
   if (response.statusCode !== 200) {
     response.resume();
-    throw new Error(`${target} answers ${response.statusCode}`);
+    throw new Error(`${target} returned HTTP ${response.statusCode}`);
   }
   return response;
 }
 
-/** Whoever serves the data shows the name that agents have: its address is in nobody's certificate. */
+/**
+ * Returns TLS options that require the server to present the agents' common name, since no certificate lists its
+ * address.
+ */
 function tlsOf({ certificate, key, ca }: TlsMaterial): ConnectionOptions {
   const own = readCertificate(certificate)?.commonName;
   const checkServerIdentity = (_host: string, { subject }: PeerCertificate): Error | undefined =>
     own !== undefined && subject.CN === own
       ? undefined
-      : new Error(`it is served by ${subject.CN}, and not by ${own ?? 'an agent'}`);
+      : new Error(
+          `the data server's certificate has the common name ${subject.CN}; expected ${own ?? 'the name of an agent'}`,
+        );
   return { cert: certificate, key, ca, checkServerIdentity };
 }
 
 async function fetchFile(
-  folder: string,
+  directory: string,
   { path, bytes, sha256 }: RestoredFile,
   body: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
 ): Promise<void> {
   const hash = createHash('sha256');
-  const file = await open(join(folder, path), 'wx', FILE_MODE);
+  const file = await open(join(directory, path), 'wx', FILE_MODE);
   let count = 0;
   try {
     for await (const chunk of body) {
@@ -125,6 +138,8 @@ async function fetchFile(
     await file.close();
   }
   if (count !== bytes || hash.digest('hex') !== sha256) {
-    throw new Error(`${path} came with ${count} of ${bytes} bytes, or with other content`);
+    throw new Error(
+      `${path} does not match its size or checksum in the file list (received ${count} of ${bytes} bytes)`,
+    );
   }
 }

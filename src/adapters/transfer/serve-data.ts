@@ -1,4 +1,4 @@
-/** Serves a data directory that nobody writes to. */
+/** Serves a data directory that no process is writing to. */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
@@ -20,25 +20,25 @@ import { trustAnchors } from '../../runtime/trust-anchors.ts';
 import { readCertificate } from '../pki/read-certificate.ts';
 
 type ServedData = {
-  /** SHA-256 of the list of files, which the operator notes for whoever takes them. */
+  /** The SHA-256 digest of the file list. The operator records it for the agents that download the files. */
   readonly listSha256: string;
-  /** Bytes of all files. */
+  /** The total size of all files. */
   readonly bytes: number;
   readonly server: Server;
 };
 
 type ServeOptions = ListenAddress & {
-  /** Undefined for a cluster that speaks plain text, where anybody who reaches etcd reads all of it, too. */
+  /** Undefined for a cluster without TLS, in which any client that can reach etcd can already read all data. */
   readonly identity: TlsMaterial | undefined;
 };
 
-/** `/list`, and each file of it under `/files/`. Resolves once somebody can ask. */
+/** Serves `/list`, and each listed file under `/files/`. Resolves once the server is listening. */
 export async function serveData(dataDirectory: string, options: ServeOptions): Promise<ServedData> {
   const { identity } = options;
-  const pages = await dataPages(dataDirectory);
+  const endpoints = await dataPages(dataDirectory);
   const answer: RequestListener = (request, response) => {
     if (isAllowed(request, identity)) {
-      pages.answer(request.url ?? '', response);
+      endpoints.answer(request.url ?? '', response);
     } else {
       response.writeHead(403).end();
     }
@@ -57,15 +57,15 @@ export async function serveData(dataDirectory: string, options: ServeOptions): P
           answer,
         );
   await listenAt(server, options);
-  return { listSha256: pages.listSha256, bytes: pages.bytes, server };
+  return { listSha256: endpoints.listSha256, bytes: endpoints.bytes, server };
 }
 
-/** The same for a server that is there already. */
+/** The same endpoints, for use in an existing server. */
 export type DataPages = Omit<ServedData, 'server'> & {
   readonly answer: (path: string, response: ServerResponse) => void;
 };
 
-/** Reads all files in `dataDirectory`, which stay as they are for as long as anybody asks. */
+/** Lists and hashes all files in `dataDirectory`. The files must not change while they are served. */
 export async function dataPages(dataDirectory: string): Promise<DataPages> {
   const files = await listFiles(dataDirectory);
   const list = JSON.stringify(files);
@@ -102,7 +102,10 @@ async function listFiles(directory: string): Promise<readonly RestoredFile[]> {
   return files;
 }
 
-/** Under TLS only who goes by our own name, an agent: users of etcd have certificates of the same CA. */
+/**
+ * With TLS, allows only agents, which have the same common name as this server. etcd users have certificates from the
+ * same CA.
+ */
 function isAllowed({ socket }: IncomingMessage, identity: TlsMaterial | undefined): boolean {
   if (identity === undefined) {
     return true;
@@ -116,6 +119,6 @@ async function sendFile(path: string | undefined, response: ServerResponse): Pro
     response.writeHead(404).end();
     return;
   }
-  // Whoever takes it asks again when the connection breaks.
+  // The client retries if the connection breaks.
   await pipeline(createReadStream(path), response).catch(() => undefined);
 }

@@ -29,30 +29,33 @@ import { type CopyReader, createCopyReader } from './quarantined-copies.ts';
 import { type VolumeStore, VolumeUnwritableError } from './volume-store.ts';
 import { writeFileDurably } from './write-file-durably.ts';
 
-/** The volume mounted at `root`, which was asked to be `askedBytes` large: `quorate.json`, `data/` and `quarantine/`. */
-export function createFileVolumeStore(root: string, clock: Clock, askedBytes?: number): VolumeStore {
+/**
+ * Creates a store for the volume at `root`, which holds `quorate.json`, `data/` and `quarantine/`. `requestedBytes` is
+ * the requested size of the volume.
+ */
+export function createFileVolumeStore(root: string, clock: Clock, requestedBytes?: number): VolumeStore {
   const markerPath = join(root, MARKER_FILE);
   const databasePath = join(dataDirectoryOf(root), 'member/snap/db');
-  const measure = () => measureSpace(root, databasePath, askedBytes);
+  const measure = () => measureSpace(root, databasePath, requestedBytes);
   const copies = createCopyReader(join(root, QUARANTINE));
   return {
     read: (signal) => readVolume(root, markerPath, copies, measure, signal),
     measure: () => measure().catch(() => undefined),
     readLog: (minor, signal) => readLogTail(dataDirectoryOf(root), minor, signal),
     readLastEntry: (signal) => readLastEntry(dataDirectoryOf(root), signal),
-    writeMarker: (fields) => writing(root, () => replaceMarker(root, markerPath, clock, fields)),
+    writeMarker: (fields) => wrapWriteErrors(root, () => replaceMarker(root, markerPath, clock, fields)),
     setDataAside: (reason, message, place, generation) =>
-      writing(root, () =>
+      wrapWriteErrors(root, () =>
         quarantineData(root, clock, place, {
           reason,
           message,
           ...(generation === undefined ? {} : { generation }),
         }),
       ).finally(copies.forget),
-    takeInData: (place) => writing(root, () => takeIn(root, place)),
-    takeBackData: (place) => writing(root, () => takeBack(root, clock, place)).finally(copies.forget),
+    takeInData: (place) => wrapWriteErrors(root, () => takeIn(root, place)),
+    takeBackData: (place) => wrapWriteErrors(root, () => takeBack(root, clock, place)).finally(copies.forget),
     pruneQuarantine: (keep) =>
-      writing(root, () => prune(root, markerPath, copies, keep)).finally(copies.forget),
+      wrapWriteErrors(root, () => prune(root, markerPath, copies, keep)).finally(copies.forget),
   };
 }
 
@@ -64,24 +67,24 @@ async function readVolume(
   signal: AbortSignal,
 ): Promise<Volume> {
   try {
-    // A mount point that vanished, or may not be searched, must not look like an empty volume.
+    // A missing or inaccessible mount point must not look like an empty volume.
     await access(root, constants.R_OK | constants.W_OK | constants.X_OK);
     const marker = await readMarker(markerPath);
     const wal = await findWal(root, marker, signal);
     if (wal.kind === 'several') {
-      const why = `there is data of etcd in several places: ${wal.places.join(', ')}`;
+      const why = `etcd data exists in several directories: ${wal.places.join(', ')}`;
       return { kind: 'unreadable', why, holdsData: true };
     }
-    const aside = await copies.list(signal);
-    const prunable = ownCopiesIn(aside, clusterIn(marker)).length;
-    const discarded = discardedIn(aside);
-    const kept = discarded.length === 0 ? {} : { discarded };
+    const quarantined = await copies.list(signal);
+    const prunable = ownCopiesIn(quarantined, clusterIn(marker)).length;
+    const discarded = discardedIn(quarantined);
+    const discardedField = discarded.length === 0 ? {} : { discarded };
     return {
       kind: 'readable',
       marker,
       wal,
       prunable,
-      ...kept,
+      ...discardedField,
       ...(await peersOf(root, wal)),
       space: await measure(),
     };
@@ -91,7 +94,7 @@ async function readVolume(
   }
 }
 
-/** etcd judges a damaged database itself, and reports that better, so an error is not a finding here. */
+/** Reads the stored peer URLs. Ignores errors, because etcd detects a corrupt database itself and reports it better. */
 async function peersOf(root: string, wal: Wal): Promise<{ readonly peers?: ReadonlyMap<EtcdId, string> }> {
   if (wal.kind !== 'present') {
     return {};
@@ -103,7 +106,10 @@ async function peersOf(root: string, wal: Wal): Promise<{ readonly peers?: Reado
   );
 }
 
-/** An agent puts data nowhere but into `data/`, so only a volume without its marker is looked through. */
+/**
+ * Finds the WAL. An agent only puts data in `data/`, so other directories are searched only if the volume has no
+ * marker.
+ */
 async function findWal(root: string, marker: MarkerFinding, signal: AbortSignal): Promise<PlainData> {
   const wal = await readWal(dataDirectoryOf(root), signal);
   return wal.kind === 'none' && marker.kind === 'none' ? findPlainData(root, signal) : wal;
@@ -119,39 +125,42 @@ async function replaceMarker(
   const volumeId = found.kind === 'present' ? found.marker.volumeId : randomUUID();
   const marker: Marker = { volumeId, ...fields };
   if (found.kind === 'invalid') {
-    await keepInvalidMarker(root, path, clock);
+    await quarantineInvalidMarker(root, path, clock);
   }
   const before = found.kind === 'present' ? await readFile(path, 'utf8') : undefined;
   await writeFileDurably(path, formatMarker(marker, before));
   return marker;
 }
 
-async function keepInvalidMarker(root: string, markerPath: string, clock: Clock): Promise<void> {
+async function quarantineInvalidMarker(root: string, markerPath: string, clock: Clock): Promise<void> {
   const directory = await quarantineOf(root);
   await rename(markerPath, join(directory, `${fileTime(clock)}-quorate.json`));
 }
 
-/** How long it may take to see whose the copies are, in ms. */
-const PRUNING_LOOK_MS_MAX = 10_000;
+/** The time limit for identifying the quarantined copies, in ms. */
+const PRUNE_SCAN_MS_MAX = 10_000;
 
 async function prune(root: string, markerPath: string, copies: CopyReader, keep: number): Promise<number> {
   const own = clusterIn(await readMarker(markerPath));
-  const aside = await copies.list(AbortSignal.timeout(PRUNING_LOOK_MS_MAX));
-  return pruneOwnCopies(join(root, QUARANTINE), ownCopiesIn(aside, own), keep);
+  const quarantined = await copies.list(AbortSignal.timeout(PRUNE_SCAN_MS_MAX));
+  return pruneOwnCopies(join(root, QUARANTINE), ownCopiesIn(quarantined, own), keep);
 }
 
-/** The cluster that this volume is known to belong to. */
+/** Returns the ID of the cluster that this volume is known to belong to. */
 function clusterIn(marker: MarkerFinding): EtcdId | null {
   return marker.kind === 'present' ? marker.marker.clusterId : null;
 }
 
-async function writing<T>(root: string, write: () => Promise<T>): Promise<T> {
+async function wrapWriteErrors<T>(root: string, write: () => Promise<T>): Promise<T> {
   try {
     return await write();
   } catch (error) {
-    const remedy = errorCode(error) === 'ENOSPC' ? 'free or enlarge it' : 'check its mount and permissions';
+    const remedy =
+      errorCode(error) === 'ENOSPC'
+        ? 'free up space or expand the volume'
+        : 'check the mount and its permissions';
     throw new VolumeUnwritableError(
-      `The volume at ${root} refused a write (${errorText(error)}); ${remedy}.`,
+      `Failed to write to the volume at ${root} (${errorText(error)}); ${remedy}.`,
       {
         cause: error,
       },

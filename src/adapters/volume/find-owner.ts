@@ -5,13 +5,13 @@ import { errorCode } from '../../runtime/error-text.ts';
 
 const DENIED: ReadonlySet<string | undefined> = new Set(['EACCES', 'EPERM']);
 
-/** Whose files these are, where `error` says that this process may not use something on the volume at `root`. */
+/** Returns the owner of the files if `error` is a permission error on the volume at `root`. */
 export async function findOwner(root: string, error: unknown): Promise<Denial | undefined> {
   const user = process.getuid?.();
   if (user === undefined || !DENIED.has(errorCode(error))) {
     return undefined;
   }
-  // What is in a directory that may not be entered cannot be asked for its owner, and has the same one as a rule.
+  // Files in an inaccessible directory cannot be inspected, but usually have the same owner as the directory.
   for (let path = pathIn(error) ?? root; path.startsWith(root); path = dirname(path)) {
     const found = await stat(path).catch(() => undefined);
     if (found !== undefined) {
@@ -21,7 +21,7 @@ export async function findOwner(root: string, error: unknown): Promise<Denial | 
   return undefined;
 }
 
-/** What the system was asked for in vain. */
+/** Returns the path of the failed system call. */
 function pathIn(error: unknown): string | undefined {
   if (!(error instanceof Error)) {
     return undefined;

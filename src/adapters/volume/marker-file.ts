@@ -3,10 +3,13 @@ import { parseMarker } from '../../model/marker.ts';
 import type { MarkerFinding } from '../../model/volume.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 
-/** A marker is a few hundred bytes; anything larger is not one. */
+/** A marker has a few hundred bytes. A file over this limit is not a marker. */
 const MARKER_BYTES_MAX = 64 * 1024;
 
-/** The marker at `path`. @throws Error where it cannot be read, or only by a newer release: then it is not to be replaced */
+/**
+ * Reads the marker at `path`.
+ * @throws Error if the file is unreadable or needs a newer release. Such a marker must not be replaced.
+ */
 export async function readMarker(path: string): Promise<MarkerFinding> {
   try {
     const { size } = await stat(path);

@@ -4,56 +4,58 @@ import { join } from 'node:path';
 import type { VolumeSpace } from '../../model/volume.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 
-/** A file system keeps some of its volume to itself; one that is smaller still has not grown yet as it was asked to. */
+/**
+ * A file system uses part of its volume for overhead. If it is smaller than this share, it has not been expanded yet.
+ */
 const GROWN_SHARE_MIN = 3 / 4;
 
 /**
- * How full the volume at `root` is. It was asked to be `askedBytes` large, which nobody may hold it to: the file
- * system of an emptyDir is its node's. What lies on it then is counted, file by file.
+ * Measures the disk usage of the volume at `root`. The requested size, `requestedBytes`, may not be enforced: an
+ * emptyDir shares its node's file system. Usage is therefore summed file by file.
  */
 export async function measureSpace(
   root: string,
   databasePath: string,
-  askedBytes: number | undefined,
+  requestedBytes: number | undefined,
 ): Promise<VolumeSpace> {
   const { blocks, bavail, bsize } = await statfs(root);
-  const [wholeBytes, freeBytes] = [blocks * bsize, bavail * bsize];
+  const [totalBytes, freeBytes] = [blocks * bsize, bavail * bsize];
   const databaseBytes = await bytesOf(databasePath);
-  if (askedBytes === undefined || wholeBytes < askedBytes * GROWN_SHARE_MIN) {
-    return { sizeBytes: wholeBytes, freeBytes, leftBytes: freeBytes, databaseBytes };
+  if (requestedBytes === undefined || totalBytes < requestedBytes * GROWN_SHARE_MIN) {
+    return { sizeBytes: totalBytes, freeBytes, leftBytes: freeBytes, databaseBytes };
   }
-  const leftBytes = Math.max(0, Math.min(freeBytes, askedBytes - (await bytesBelow(root))));
-  return { sizeBytes: askedBytes, freeBytes, leftBytes, databaseBytes };
+  const leftBytes = Math.max(0, Math.min(freeBytes, requestedBytes - (await bytesBelow(root))));
+  return { sizeBytes: requestedBytes, freeBytes, leftBytes, databaseBytes };
 }
 
-/** etcd has a few dozen files, and a copy that was set aside as many. */
-async function bytesBelow(folder: string): Promise<number> {
-  const entries = await unlessGone(readdir(folder, { withFileTypes: true }), [] as Dirent[]);
+/** Sums the files recursively. etcd has only a few dozen files, and so does each quarantined copy. */
+async function bytesBelow(directory: string): Promise<number> {
+  const entries = await orIfMissing(readdir(directory, { withFileTypes: true }), [] as Dirent[]);
   const sizes = entries.map((entry) => {
-    const path = join(folder, entry.name);
+    const path = join(directory, entry.name);
     return entry.isDirectory() ? bytesBelow(path) : bytesOf(path);
   });
   return (await Promise.all(sizes)).reduce((sum, bytes) => sum + bytes, 0);
 }
 
-/** What a file takes on the disk: etcd's database is sparse, and its log is allotted ahead. */
+/** Returns a file's allocated size on disk. etcd's database is sparse, and its WAL is preallocated. */
 async function bytesOf(path: string): Promise<number> {
-  return unlessGone(
+  return orIfMissing(
     stat(path).then(({ blocks }) => blocks * STAT_BLOCK_BYTES),
     0,
   );
 }
 
-/** stat(2) counts in these, whatever the blocks of the file system are. */
+/** stat(2) counts in 512-byte blocks, regardless of the file system's block size. */
 const STAT_BLOCK_BYTES = 512;
 
-/** etcd renames and removes files while they are counted. */
-async function unlessGone<T>(asked: Promise<T>, otherwise: T): Promise<T> {
+/** Returns `fallback` for a missing file. etcd renames and deletes files while they are being counted. */
+async function orIfMissing<T>(operation: Promise<T>, fallback: T): Promise<T> {
   try {
-    return await asked;
+    return await operation;
   } catch (error) {
     if (errorCode(error) === 'ENOENT') {
-      return otherwise;
+      return fallback;
     }
     throw error;
   }

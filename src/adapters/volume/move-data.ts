@@ -1,4 +1,6 @@
-/** Moves data within a volume. Everything is a rename, so a crash leaves it at one of the two places. */
+/**
+ * Moves data within a volume. Every move is a rename, so after a crash the data is at either the source or the target.
+ */
 import { access, mkdir, readdir, readFile, rename, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MARKER_FILE } from '../../model/marker.ts';
@@ -12,30 +14,30 @@ import { flushDirectory, writeFileDurably } from './write-file-durably.ts';
 
 const DATA = 'data';
 export const QUARANTINE = 'quarantine';
-/** etcd complains of data that others than its own user may read (`TouchDirAll`, 3.5–3.7). */
+/** etcd warns if other users can read its data directory (`TouchDirAll`, 3.5–3.7). */
 const DATA_MODE = 0o700;
 
-/** Where etcd's own data directory lies on the volume at `root`. */
+/** Returns the path of etcd's data directory on the volume at `root`. */
 export function dataDirectoryOf(root: string): string {
   return join(root, DATA);
 }
 
-/** `generation`: the restored one that the data makes way for; then the marker is kept beside it, too. */
-type Why = { readonly reason: Reason; readonly message: string; readonly generation?: number };
+/** `generation` is the restored generation that replaces the data. If it is set, the marker is saved with the data. */
+type QuarantineCause = { readonly reason: Reason; readonly message: string; readonly generation?: number };
 
-/** Moves what lies at `from` into `quarantine/`, with a note; gives the folder that it is in. */
+/** Moves the data at `from` into `quarantine/`, records the reason in `note.json`, and returns the new directory. */
 export async function quarantineData(
   root: string,
   clock: Clock,
   from: string | undefined,
-  why: Why,
+  cause: QuarantineCause,
 ): Promise<string> {
-  const place = join(await quarantineOf(root), `${fileTime(clock)}-${why.reason}`);
+  const place = join(await quarantineOf(root), `${fileTime(clock)}-${cause.reason}`);
   await mkdir(place);
-  const note = { ...why, setAsideAt: clock.timestamp() };
-  await writeFileDurably(join(place, NOTE_FILE), `${JSON.stringify(note, null, 2)}\n`);
-  if (why.generation !== undefined) {
-    await keepMarker(root, place);
+  const record = { ...cause, setAsideAt: clock.timestamp() };
+  await writeFileDurably(join(place, NOTE_FILE), `${JSON.stringify(record, null, 2)}\n`);
+  if (cause.generation !== undefined) {
+    await copyMarker(root, place);
   }
   await moveDataDirectory(join(root, from ?? DATA), join(place, DATA), from === ROOT_PLACE);
   await flushDirectory(place);
@@ -44,38 +46,41 @@ export async function quarantineData(
   return place;
 }
 
-/** It says what else is known of the data, such as that its member was removed. */
-async function keepMarker(root: string, place: string): Promise<void> {
+/** Copies the marker, which has additional facts about the data, such as whether its member was removed. */
+async function copyMarker(root: string, place: string): Promise<void> {
   const marker = join(root, MARKER_FILE);
   if ((await readMarker(marker)).kind === 'present') {
     await writeFileDurably(join(place, MARKER_FILE), await readFile(marker, 'utf8'));
   }
 }
 
-/** Makes what lies at `place` into `data/`. */
+/** Moves the data at `place` to `data/`. */
 export async function takeIn(root: string, place: string): Promise<void> {
   await moveDataDirectory(join(root, place), dataDirectoryOf(root), place === ROOT_PLACE);
   await flushDirectory(root);
 }
 
-/** Makes the copy in the folder `place` into `data/` again; nothing else is left of that folder. */
+/** Moves the quarantined copy at `place` back to `data/`, and removes the rest of its directory. */
 export async function takeBack(root: string, clock: Clock, place: string): Promise<void> {
-  const folder = join(root, place);
-  await access(join(folder, DATA));
-  await clearTheWay(root, clock);
-  await rename(join(folder, DATA), dataDirectoryOf(root));
-  await flushDirectory(folder);
+  const copyDirectory = join(root, place);
+  await access(join(copyDirectory, DATA));
+  await quarantineLeftovers(root, clock);
+  await rename(join(copyDirectory, DATA), dataDirectoryOf(root));
+  await flushDirectory(copyDirectory);
   await flushDirectory(root);
-  await rm(join(folder, NOTE_FILE), { force: true });
-  await rm(join(folder, MARKER_FILE), { force: true });
-  // It stays where people have put something into it.
-  await rmdir(folder).catch(() => undefined);
-  // Files of a backup that nobody ever started, and that are fetched anew where they are wanted.
+  await rm(join(copyDirectory, NOTE_FILE), { force: true });
+  await rm(join(copyDirectory, MARKER_FILE), { force: true });
+  // The directory remains if a user has added files to it.
+  await rmdir(copyDirectory).catch(() => undefined);
+  // Delete restored files that etcd never started on. They are downloaded again if they are needed.
   await rm(join(root, FETCHED_PLACE), { recursive: true, force: true });
 }
 
-/** An etcd that was killed before it made its log has left a database, over which nothing can be renamed. */
-async function clearTheWay(root: string, clock: Clock): Promise<void> {
+/**
+ * Quarantines anything left in `data/`. An etcd that was killed before creating its WAL leaves a database, which would
+ * block the rename.
+ */
+async function quarantineLeftovers(root: string, clock: Clock): Promise<void> {
   const names = await readdir(dataDirectoryOf(root)).catch((error: unknown) => {
     if (errorCode(error) === 'ENOENT') {
       return [];
@@ -83,12 +88,15 @@ async function clearTheWay(root: string, clock: Clock): Promise<void> {
     throw error;
   });
   if (names.length > 0) {
-    const message = 'It was left without a log by a restore that was given up.';
+    const message = 'A restore that was rolled back left this data without a WAL.';
     await quarantineData(root, clock, undefined, { reason: 'ForeignData', message });
   }
 }
 
-/** A root stays where it is, and only what is etcd's goes: a crash in between leaves an empty directory at `to`. */
+/**
+ * Moves a data directory. If it is the volume root, only `member/` moves; a crash in between leaves an empty directory
+ * at `to`.
+ */
 async function moveDataDirectory(from: string, to: string, isRoot: boolean): Promise<void> {
   if (!isRoot) {
     await rename(from, to);
@@ -99,14 +107,16 @@ async function moveDataDirectory(from: string, to: string, isRoot: boolean): Pro
   await flushDirectory(to);
 }
 
-/** Never makes the root itself: a mount point that vanished would come back as an empty volume. */
+/**
+ * Creates `quarantine/` if needed. Never creates the root: a missing mount point would then look like an empty volume.
+ */
 export async function quarantineOf(root: string): Promise<string> {
   const directory = join(root, QUARANTINE);
   await makeDirectory(directory);
   return directory;
 }
 
-/** Makes the directory unless it is there. */
+/** Creates the directory if it does not exist. */
 async function makeDirectory(path: string, mode?: number): Promise<void> {
   await mkdir(path, { mode }).catch((error: unknown) => {
     if (errorCode(error) !== 'EEXIST') {
@@ -115,7 +125,7 @@ async function makeDirectory(path: string, mode?: number): Promise<void> {
   });
 }
 
-/** Sortable, and valid in a file name everywhere. */
+/** Returns the current time in a format that is sortable and valid in file names on every platform. */
 export function fileTime(clock: Clock): string {
   return clock.timestamp().replaceAll(':', '').replace('.', '-');
 }

@@ -5,21 +5,21 @@ import type { DiscardedCopy } from '../../model/volume.ts';
 import { QUARANTINE } from './move-data.ts';
 import type { QuarantinedCopy } from './quarantined-copies.ts';
 
-/** Why data was set aside that its cluster can do without. */
-const SPARE_NAME = /-(RemovedData|DataUnusable|DataRolledBack|DataTooOld)$/;
+/** Matches the quarantine reasons for data that its cluster no longer needs. */
+const PRUNABLE_NAME = /-(RemovedData|DataUnusable|DataRolledBack|DataTooOld)$/;
 
 /**
- * The spare ones among `copies` of the data of `clusterId`. A volume outlives clusters, so the copy itself has to say
- * whose it is: one of an earlier cluster may be the last there is.
+ * Returns the `copies` of `clusterId` that are safe to delete. Each copy's own cluster ID is checked, because a volume
+ * can outlive a cluster, and a copy from an earlier cluster may be the last one.
  */
 export function ownCopiesIn(
   copies: readonly QuarantinedCopy[],
   clusterId: EtcdId | null,
 ): readonly QuarantinedCopy[] {
-  return copies.filter((copy) => copy.clusterId === clusterId && SPARE_NAME.test(copy.name));
+  return copies.filter((copy) => copy.clusterId === clusterId && PRUNABLE_NAME.test(copy.name));
 }
 
-/** Deletes the oldest of `own` copies but the newest `keep`, and says how many. */
+/** Deletes all `own` copies except the newest `keep`, and returns the number deleted. */
 export async function pruneOwnCopies(
   quarantine: string,
   own: readonly QuarantinedCopy[],
@@ -32,7 +32,7 @@ export async function pruneOwnCopies(
   return old.length;
 }
 
-/** Those that a restore has set aside, by where they lie below the root of the volume. */
+/** Returns the copies that a restore quarantined, with their paths relative to the volume root. */
 export function discardedIn(copies: readonly QuarantinedCopy[]): readonly DiscardedCopy[] {
   return copies.flatMap(({ name, clusterId, memberId, discarded }) =>
     discarded === undefined ? [] : [{ place: `${QUARANTINE}/${name}`, clusterId, memberId, ...discarded }],

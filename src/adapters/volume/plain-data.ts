@@ -4,17 +4,17 @@ import type { Wal } from '../../model/volume.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import { readWal } from '../etcd/wal.ts';
 
-/** What a plain etcd left on a volume that no agent has ever written to. */
+/** The data that an unmanaged etcd left on a volume that no agent has written to. */
 export type PlainData = Wal | { readonly kind: 'several'; readonly places: readonly string[] };
 
-/** The volume itself as a data directory: etcd's `member/` lies at its root. */
+/** The volume root as a data directory: etcd's `member/` is directly at the root. */
 export const ROOT_PLACE = '.';
 
-/** Where the files of a backup are gathered before they become `data/`; they may be a part of it. */
+/** The directory that restored files are downloaded to before it becomes `data/`. Its contents may be incomplete. */
 export const FETCHED_PLACE = 'restored';
 
-/** Ours, and the file system's: what lies in them is not for starting. */
-const NEVER_A_PLACE: ReadonlySet<string> = new Set([
+/** Directories of quorate and of the file system. Their contents are never adopted. */
+const RESERVED_DIRECTORIES: ReadonlySet<string> = new Set([
   'data',
   'quarantine',
   'restore',
@@ -23,14 +23,13 @@ const NEVER_A_PLACE: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Looks for the data directory of a plain etcd at `root` and one level below it, under whatever name: etcd
- * calls its own `NAME.etcd` by default, and charts differ. `data/` itself is known to hold no write-ahead log.
- *
- * @throws {VolumeUnreadableError} and errors of the file system: what cannot be looked into is not empty
+ * Searches `root` and its direct subdirectories for the data of an unmanaged etcd. Any name is accepted: etcd's default
+ * is `NAME.etcd`, and Helm charts differ. The caller has checked that `data/` has no WAL.
+ * @throws {VolumeUnreadableError} or a file system error, because an unreadable directory does not count as empty
  */
 export async function findPlainData(root: string, signal: AbortSignal): Promise<PlainData> {
   const found: { readonly place: string; readonly wal: Exclude<Wal, { kind: 'none' }> }[] = [];
-  const names = (await readdir(root)).filter((name) => !NEVER_A_PLACE.has(name)).toSorted();
+  const names = (await readdir(root)).filter((name) => !RESERVED_DIRECTORIES.has(name)).toSorted();
   for (const place of [ROOT_PLACE, ...names]) {
     const wal = await dataAt(join(root, place), signal);
     if (wal.kind !== 'none') {
@@ -47,14 +46,16 @@ export async function findPlainData(root: string, signal: AbortSignal): Promise<
     : { ...only.wal, place: only.place };
 }
 
-/** A database without a log beside it is no empty volume, though etcd itself would take it for one. */
+/**
+ * Reads a candidate directory. A database without a WAL does not count as empty, although etcd would treat it that way.
+ */
 async function dataAt(directory: string, signal: AbortSignal): Promise<Wal> {
   if ((await typeAt(join(directory, 'member'))) !== 'directory') {
     return { kind: 'none' };
   }
   const wal = await readWal(directory, signal);
   return wal.kind === 'none' && (await typeAt(join(directory, 'member', 'snap', 'db'))) !== 'nothing'
-    ? { kind: 'unreadable', why: 'there is a database and no write-ahead log beside it' }
+    ? { kind: 'unreadable', why: 'the directory has a database but no WAL' }
     : wal;
 }
 

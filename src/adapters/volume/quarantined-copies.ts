@@ -1,4 +1,4 @@
-/** What lies in `quarantine/`: a folder for each copy, with `data/`, a note that says why, and a marker in some. */
+/** Reads `quarantine/`, which has one directory per copy, with `data/`, a `note.json` and sometimes a marker. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
@@ -8,58 +8,58 @@ import { errorCode } from '../../runtime/error-text.ts';
 import { readWal } from '../etcd/wal.ts';
 import { readMarker } from './marker-file.ts';
 
-/** Beside the data, for people, and for the agent that may have to take the data back. */
+/** Records why the data was quarantined, for users and for an agent that may have to move the data back. */
 export const NOTE_FILE = 'note.json';
 
 export type QuarantinedCopy = {
-  /** Its folder. It begins with the time, so the oldest come first. */
+  /** The name of the copy's directory. It starts with a timestamp, so the oldest copy sorts first. */
   readonly name: string;
   readonly clusterId: EtcdId;
   readonly memberId: EtcdId;
-  /** Only of data that a restore has set aside; see `DiscardedCopy`. */
+  /** Set only for data that a restore quarantined. See `DiscardedCopy`. */
   readonly discarded?: { readonly generation: number; readonly marker?: Marker };
 };
 
 export type CopyReader = {
-  /** All whose log says whose they are, oldest first. */
+  /** Lists all copies whose WAL identifies their cluster and member, oldest first. */
   readonly list: (signal: AbortSignal) => Promise<readonly QuarantinedCopy[]>;
-  /** To be called after one was moved or deleted. */
+  /** Clears the cache. Must be called after a copy is moved or deleted. */
   readonly forget: () => void;
 };
 
-/** Nobody writes to a copy once it is there, so each is read once and then known by its name. */
+/** Creates a reader that caches each copy by name. A quarantined copy never changes. */
 export function createCopyReader(quarantine: string): CopyReader {
-  const known = new Map<string, QuarantinedCopy>();
+  const cache = new Map<string, QuarantinedCopy>();
   return {
     list: async (signal) => {
       const copies: QuarantinedCopy[] = [];
       for (const name of (await namesIn(quarantine)).toSorted()) {
-        const copy = known.get(name) ?? (await readCopy(quarantine, name, signal));
+        const copy = cache.get(name) ?? (await readCopy(quarantine, name, signal));
         if (copy !== undefined) {
-          known.set(name, copy);
+          cache.set(name, copy);
           copies.push(copy);
         }
       }
       return copies;
     },
-    forget: () => known.clear(),
+    forget: () => cache.clear(),
   };
 }
 
-/** What cannot be read is nobody's; it may be legible at the next look. */
+/** Returns undefined for an unreadable copy, which belongs to no known cluster. The next listing tries again. */
 async function readCopy(
   quarantine: string,
   name: string,
   signal: AbortSignal,
 ): Promise<QuarantinedCopy | undefined> {
-  const folder = join(quarantine, name);
+  const copyDirectory = join(quarantine, name);
   try {
-    const wal = await readWal(join(folder, 'data'), signal);
+    const wal = await readWal(join(copyDirectory, 'data'), signal);
     if (wal.kind !== 'present') {
       return undefined;
     }
     const { clusterId, memberId } = wal;
-    const discarded = await readDiscarded(folder);
+    const discarded = await readDiscarded(copyDirectory);
     return { name, clusterId, memberId, ...(discarded === undefined ? {} : { discarded }) };
   } catch {
     signal.throwIfAborted();
@@ -67,16 +67,16 @@ async function readCopy(
   }
 }
 
-const noteSchema = v.object({ reason: v.literal('DataDiscarded'), generation: v.number() });
+const recordSchema = v.object({ reason: v.literal('DataDiscarded'), generation: v.number() });
 
-async function readDiscarded(folder: string): Promise<QuarantinedCopy['discarded']> {
-  const text = await readFile(join(folder, NOTE_FILE), 'utf8');
-  const note = v.safeParse(v.pipe(v.string(), v.parseJson(), noteSchema), text);
-  if (!note.success) {
+async function readDiscarded(copyDirectory: string): Promise<QuarantinedCopy['discarded']> {
+  const text = await readFile(join(copyDirectory, NOTE_FILE), 'utf8');
+  const record = v.safeParse(v.pipe(v.string(), v.parseJson(), recordSchema), text);
+  if (!record.success) {
     return undefined;
   }
-  const { generation } = note.output;
-  const found = await readMarker(join(folder, MARKER_FILE));
+  const { generation } = record.output;
+  const found = await readMarker(join(copyDirectory, MARKER_FILE));
   return found.kind === 'present' ? { generation, marker: found.marker } : { generation };
 }
 

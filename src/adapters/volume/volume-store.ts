@@ -4,50 +4,50 @@ import type { Marker } from '../../model/marker.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { Volume, VolumeSpace } from '../../model/volume.ts';
 
-/** One member's volume. Data is only ever moved within it, never deleted. */
+/** One member's volume. Data is moved within the volume; only `pruneQuarantine` deletes a copy. */
 export type VolumeStore = {
-  /** Reads the marker and the write-ahead log's identity; an unreadable volume is a value, not a throw. */
+  /** Reads the marker and the identity in the WAL. Reports an unreadable volume in the result instead of throwing. */
   read(signal: AbortSignal): Promise<Volume>;
-  /** How full it is right now, also while etcd writes to it; undefined where that cannot be told. */
+  /** Measures the current disk usage, also while etcd is writing. Returns undefined if the measurement fails. */
   measure(): Promise<VolumeSpace | undefined>;
-  /** Reads what an etcd 3.`minor` would replay of the log in `data/`; what cannot be read is `unknown`. */
+  /** Reads what etcd 3.`minor` would replay from the WAL in `data/`. Returns `unknown` if the WAL is unreadable. */
   readLog(minor: number, signal: AbortSignal): Promise<LogTail>;
-  /** Reads where the log in `data/` ends, also while etcd writes to it. */
+  /** Reads the last entry of the WAL in `data/`, also while etcd is writing. */
   readLastEntry(signal: AbortSignal): Promise<LogEnd>;
   /**
-   * Replaces the marker as a whole; `volumeId` stays, or is made up when there was no readable marker.
+   * Replaces the marker atomically. Keeps `volumeId`, or generates one if there was no readable marker.
    * @throws {VolumeUnwritableError}
    */
   writeMarker(marker: Omit<Marker, 'volumeId'>): Promise<Marker>;
   /**
-   * Moves the data into `quarantine/`, with a note that says why: `data/`, or the `place` where a plain etcd
-   * left it. Only while etcd waits at the gate. With the `generation` of the restore that it makes way for, it is
-   * found again as `discarded`.
-   * @returns where the data went
+   * Moves `data/`, or the data of an unmanaged etcd at `place`, into `quarantine/`, and records the reason. Call it
+   * only while etcd waits at the gate. With the `generation` of the restore that replaces the data, the copy is later
+   * listed as `discarded`.
+   * @returns the new location of the data
    * @throws {VolumeUnwritableError}
    */
   setDataAside(reason: Reason, message: string, place?: string, generation?: number): Promise<string>;
   /**
-   * Makes what a plain etcd left at `place` into `data/`, by renaming alone: a crash leaves it at one of the
-   * two. Only while etcd waits at the gate.
+   * Renames the data at `place`, such as that of an unmanaged etcd, to `data/`. After a crash, the data is at one of
+   * the two paths. Call it only while etcd waits at the gate.
    * @throws {VolumeUnwritableError}
    */
   takeInData(place: string): Promise<void>;
   /**
-   * Makes the discarded copy at `place` into `data/` again, by renaming; what an etcd without a log may have left there
-   * is set aside. Only while etcd waits at the gate.
+   * Renames the discarded copy at `place` back to `data/`. First quarantines anything that an etcd without a WAL left
+   * there. Call it only while etcd waits at the gate.
    * @throws {VolumeUnwritableError}
    */
   takeBackData(place: string): Promise<void>;
   /**
-   * Deletes the oldest set-aside copies of this cluster's own data but the newest `keep`; foreign data stays.
-   * @returns how many went
+   * Deletes the quarantined copies of this cluster's data, except the newest `keep`. Data of other clusters is kept.
+   * @returns the number of deleted copies
    * @throws {VolumeUnwritableError}
    */
   pruneQuarantine(keep: number): Promise<number>;
 };
 
-/** The volume refused a write: full, read-only, or gone. Nothing was half written. */
+/** A write failed because the volume is full, read-only or missing. Nothing was partially written. */
 export class VolumeUnwritableError extends Error {
   override readonly name = 'VolumeUnwritableError';
   readonly code = 'VOLUME_UNWRITABLE';

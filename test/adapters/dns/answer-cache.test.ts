@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { answerCache, CACHE_ENTRIES_MAX, CACHE_TTL_MS_MAX } from '../../../src/adapters/dns/answer-cache.ts';
 
-it('keeps an answer no longer than its own TTL', () => {
+it('caches an answer no longer than its TTL', () => {
   const clock = { nowMs: 0 };
   const cache = answerCache(() => clock.nowMs);
-  const [brief, none, long] = [lasting(0.5), lasting(0), lasting(86_400)];
+  const [brief, none, long] = [answerWithTtl(0.5), answerWithTtl(0), answerWithTtl(86_400)];
   cache.keep('brief', brief);
   cache.keep('none', none);
   cache.keep('long', long);
@@ -17,23 +17,23 @@ it('keeps an answer no longer than its own TTL', () => {
   assert.equal(cache.find('long'), undefined);
 });
 
-it('forgets an answer that a newer one, not to be kept, replaces', () => {
+it('drops a cached answer when a newer answer has a TTL of zero', () => {
   const cache = answerCache(() => 0);
-  cache.keep('name', lasting(5));
-  cache.keep('name', lasting(0));
+  cache.keep('name', answerWithTtl(5));
+  cache.keep('name', answerWithTtl(0));
   assert.equal(cache.find('name'), undefined);
 });
 
-it('forgets the oldest when it is full', () => {
+it('evicts the oldest entry when it is full', () => {
   const cache = answerCache(() => 0);
   for (let count = 0; count <= CACHE_ENTRIES_MAX; count++) {
-    cache.keep(`name-${count}`, lasting(1));
+    cache.keep(`name-${count}`, answerWithTtl(1));
   }
   assert.equal(cache.find('name-0'), undefined);
   assert.notEqual(cache.find('name-1'), undefined);
   assert.notEqual(cache.find(`name-${CACHE_ENTRIES_MAX}`), undefined);
 });
 
-function lasting(ttlSeconds: number) {
+function answerWithTtl(ttlSeconds: number) {
   return { kind: 'found', addresses: ['10.0.0.1'], ttlSeconds } as const;
 }

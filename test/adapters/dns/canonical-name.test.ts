@@ -4,13 +4,13 @@ import { decode, encode } from 'dns-packet';
 import { canonicalName } from '../../../src/adapters/dns/canonical-name.ts';
 import fc from '../../support/fast-check.ts';
 
-it('spells a name in lower case, without the dot at its end', () => {
+it('converts a name to lowercase and removes the trailing dot', () => {
   assert.equal(canonicalName('Demo-0.Peer.svc.'), 'demo-0.peer.svc');
   assert.equal(canonicalName('_peer._tcp.demo'), '_peer._tcp.demo');
   assert.equal(canonicalName('a'.repeat(63)), 'a'.repeat(63));
 });
 
-it('refuses what is no name', () => {
+it('rejects invalid names', () => {
   const longest = `${'a'.repeat(62)}.`.repeat(4); // 252 characters
   assert.equal(canonicalName(`${longest}a`)?.length, 253);
   for (const text of [
@@ -31,7 +31,7 @@ it('refuses what is no name', () => {
   }
 });
 
-it('lets only through what survives the way over the wire', () => {
+it('accepts only names that survive encoding and decoding', () => {
   const text = fc.oneof(fc.string({ unit: 'binary' }), fc.stringMatching(/^[a-zA-Z0-9_.-]*$/), fc.domain());
   const property = fc.property(text, (any) => {
     const name = canonicalName(any);

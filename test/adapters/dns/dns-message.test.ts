@@ -20,7 +20,7 @@ const SOA: Answer = {
 };
 
 describe('a query', () => {
-  it('asks one question, recursively, and offers room for the answer', () => {
+  it('has one question, requests recursion, and advertises the UDP payload size', () => {
     const query = decode(encodeQuery(4711, NAME, 'A'));
     assert.equal(query.id, 4711);
     assert.equal(query.flags, RECURSION_DESIRED);
@@ -29,10 +29,10 @@ describe('a query', () => {
     assert.equal(options?.type === 'OPT' && options.udpPayloadSize, UDP_ANSWER_BYTES);
   });
 
-  it('is answered by the same id and question, in whatever case', () => {
+  it('matches only a reply with the same ID and question, ignoring case', () => {
     const query = encodeQuery(1, NAME, 'A');
-    const shouted = encodeQuery(1, NAME.toUpperCase(), 'A');
-    assert.ok(isReplyTo(query, NAME, responseTo(shouted, {})));
+    const uppercase = encodeQuery(1, NAME.toUpperCase(), 'A');
+    assert.ok(isReplyTo(query, NAME, responseTo(uppercase, {})));
     assert.ok(!isReplyTo(query, NAME, query));
     assert.ok(!isReplyTo(query, NAME, responseTo(encodeQuery(2, NAME, 'A'), {})));
     assert.ok(
@@ -46,117 +46,117 @@ describe('a query', () => {
   });
 });
 
-describe('the answer to an A question', () => {
-  const says = (contents: Contents) => readAddresses(NAME, 'A', replyTo(contents));
+describe('the answer to an A query', () => {
+  const parse = (contents: Contents) => readAddresses(NAME, 'A', replyTo(contents));
 
   it('has every address once, and the smallest TTL', () => {
     const answers = [a(NAME, '10.0.0.1', 9), a(NAME, '10.0.0.2', 4), a(NAME, '10.0.0.1', 9)];
-    assert.deepEqual(says({ answers }), {
+    assert.deepEqual(parse({ answers }), {
       kind: 'found',
       addresses: ['10.0.0.1', '10.0.0.2'],
       ttlSeconds: 4,
     });
   });
 
-  it('is heard only for the name and the class that were asked for', () => {
-    const why = 'its answer is about something else';
+  it('is unknown if its records have another name or class', () => {
+    const why = /does not cover the queried name/;
     const chaos: Answer = { type: 'A', name: NAME, class: 'CH', data: '6.6.6.6' };
     for (const other of [a('other.cluster.local', '6.6.6.6'), chaos]) {
-      assert.deepEqual(says({ answers: [other] }), { kind: 'unknown', why });
+      assert.match(whyUnknown(parse({ answers: [other] })), why);
     }
   });
 
-  it('may come by way of aliases', () => {
+  it('may contain aliases', () => {
     const answers = [
       a('c.local', '10.0.0.1', 60),
       cname('B.local', 'C.local', 3),
       cname(NAME, 'b.LOCAL', 60),
     ];
-    assert.deepEqual(says({ answers }), { kind: 'found', addresses: ['10.0.0.1'], ttlSeconds: 3 });
+    assert.deepEqual(parse({ answers }), { kind: 'found', addresses: ['10.0.0.1'], ttlSeconds: 3 });
   });
 
-  it('is unknown when aliases go in a circle or on for too long', () => {
-    const circle = [cname(NAME, 'b.local'), cname('b.local', NAME)];
+  it('is unknown if the aliases loop or the chain is too long', () => {
+    const loop = [cname(NAME, 'b.local'), cname('b.local', NAME)];
     const chain = Array.from({ length: 9 }, (_, at) =>
       cname(at === 0 ? NAME : `n${at}.local`, `n${at + 1}.local`),
     );
-    assert.equal(says({ answers: circle }).kind, 'unknown');
-    assert.equal(says({ answers: [...chain, a('n9.local', '10.0.0.1')] }).kind, 'unknown');
-    assert.equal(says({ answers: [...chain.slice(0, 8), a('n8.local', '10.0.0.1')] }).kind, 'found');
+    assert.equal(parse({ answers: loop }).kind, 'unknown');
+    assert.equal(parse({ answers: [...chain, a('n9.local', '10.0.0.1')] }).kind, 'unknown');
+    assert.equal(parse({ answers: [...chain.slice(0, 8), a('n8.local', '10.0.0.1')] }).kind, 'found');
   });
 
   it('is no-data when the name has no such record, with or without SOA', () => {
-    assert.deepEqual(says({ authorities: [SOA] }), { kind: 'no-data' });
-    assert.deepEqual(says({}), { kind: 'no-data' });
-    assert.deepEqual(says({ answers: [cname(NAME, 'b.local')], authorities: [SOA] }), { kind: 'no-data' });
+    assert.deepEqual(parse({ authorities: [SOA] }), { kind: 'no-data' });
+    assert.deepEqual(parse({}), { kind: 'no-data' });
+    assert.deepEqual(parse({ answers: [cname(NAME, 'b.local')], authorities: [SOA] }), { kind: 'no-data' });
   });
 
-  it('is unknown when it only refers elsewhere', () => {
-    assert.equal(says({ authorities: [{ type: 'NS', name: 'local', data: 'ns.local' }] }).kind, 'unknown');
-    assert.equal(says({ answers: [cname(NAME, 'elsewhere.example')] }).kind, 'unknown');
+  it('is unknown if it is only a referral', () => {
+    assert.equal(parse({ authorities: [{ type: 'NS', name: 'local', data: 'ns.local' }] }).kind, 'unknown');
+    assert.equal(parse({ answers: [cname(NAME, 'elsewhere.example')] }).kind, 'unknown');
   });
 
-  it('is no-such-name for NXDOMAIN alone, and unknown for every other error', () => {
-    assert.deepEqual(says({ rcode: 3, authorities: [SOA] }), { kind: 'no-such-name' });
+  it('is no-such-name only for NXDOMAIN, and unknown for every other error', () => {
+    assert.deepEqual(parse({ rcode: 3, authorities: [SOA] }), { kind: 'no-such-name' });
     for (const rcode of [1, 2, 4, 5, 6, 7, 8, 9, 10, 15]) {
-      assert.equal(says({ rcode, answers: [a(NAME, '10.0.0.1')] }).kind, 'unknown', `rcode ${rcode}`);
+      assert.equal(parse({ rcode, answers: [a(NAME, '10.0.0.1')] }).kind, 'unknown', `rcode ${rcode}`);
     }
-    assert.deepEqual(says({ rcode: 2 }), { kind: 'unknown', why: 'it says SERVFAIL' });
+    assert.match(whyUnknown(parse({ rcode: 2 })), /SERVFAIL/);
   });
 
-  it('is unknown for errors that only EDNS can tell, such as BADVERS and BADCOOKIE', () => {
-    assert.deepEqual(says({ additionals: [opt(1)] }), { kind: 'unknown', why: 'it says error 16' });
-    assert.deepEqual(says({ rcode: 3, additionals: [opt(1)] }), { kind: 'unknown', why: 'it says error 19' });
+  it('is unknown for extended EDNS errors, such as BADVERS and BADCOOKIE', () => {
+    assert.match(whyUnknown(parse({ additionals: [opt(1)] })), /error 16$/);
+    assert.match(whyUnknown(parse({ rcode: 3, additionals: [opt(1)] })), /error 19$/);
   });
 
   it('counts a TTL beyond 31 bits as zero', () => {
-    assert.deepEqual(says({ answers: [a(NAME, '10.0.0.1', 2 ** 31)] }), {
+    assert.deepEqual(parse({ answers: [a(NAME, '10.0.0.1', 2 ** 31)] }), {
       kind: 'found',
       addresses: ['10.0.0.1'],
       ttlSeconds: 0,
     });
   });
 
-  it('is unknown when it is cut anywhere', () => {
-    const whole = replyTo({ answers: [a(NAME, '10.0.0.1'), a(NAME, '10.0.0.2')] });
+  it('is unknown if it is truncated at any position', () => {
+    const complete = replyTo({ answers: [a(NAME, '10.0.0.1'), a(NAME, '10.0.0.2')] });
     const query = encodeQuery(1, NAME, 'A');
-    for (let length = 0; length < whole.length; length++) {
-      const part = whole.subarray(0, length);
+    for (let length = 0; length < complete.length; length++) {
+      const part = complete.subarray(0, length);
       const isUnknown = !isReplyTo(query, NAME, part) || readAddresses(NAME, 'A', part).kind === 'unknown';
       assert.ok(isUnknown, `${length} bytes`);
     }
   });
 });
 
-describe('the answer to an AAAA question', () => {
+describe('the answer to an AAAA query', () => {
   const query = encodeQuery(1, NAME, 'AAAA');
-  const says = (answers: Answer[]) => readAddresses(NAME, 'AAAA', responseTo(query, { answers }));
+  const parse = (answers: Answer[]) => readAddresses(NAME, 'AAAA', responseTo(query, { answers }));
 
-  it('is its addresses, each written as Kubernetes writes it', () => {
+  it('has its addresses in the format that Kubernetes uses', () => {
     const answers = ['FD71:0:0:0:0:0:0:1', 'fd71:0:0:1:0:0:0:2'].map((data) => aaaa(NAME, data));
     assert.deepEqual(decode(query).questions, [{ type: 'AAAA', name: NAME, class: 'IN' }]);
-    assert.deepEqual(says(answers), {
+    assert.deepEqual(parse(answers), {
       kind: 'found',
       addresses: ['fd71::1', 'fd71:0:0:1::2'],
       ttlSeconds: 5,
     });
   });
 
-  it('may come by way of aliases, and has no address of the other family', () => {
+  it('may contain aliases, and ignores addresses of the other family', () => {
     const answers = [cname(NAME, 'b.local'), aaaa('b.local', 'fd71::1'), a('b.local', '10.0.0.1')];
-    assert.deepEqual(says(answers), { kind: 'found', addresses: ['fd71::1'], ttlSeconds: 5 });
-    assert.equal(says([a(NAME, '10.0.0.1')]).kind, 'unknown');
+    assert.deepEqual(parse(answers), { kind: 'found', addresses: ['fd71::1'], ttlSeconds: 5 });
+    assert.equal(parse([a(NAME, '10.0.0.1')]).kind, 'unknown');
   });
 });
 
-describe('whatever bytes are read', () => {
-  it('give a value, and never addresses that are none', () => {
+describe('parsing arbitrary bytes', () => {
+  it('never throws and never returns invalid addresses', () => {
     const bytes = fc.uint8Array({ minLength: 12, maxLength: 600 });
-    fc.assert(fc.property(bytes, (garbage) => isSound(readAddresses(NAME, 'A', Buffer.from(garbage)))));
+    fc.assert(fc.property(bytes, (garbage) => isValid(readAddresses(NAME, 'A', Buffer.from(garbage)))));
   });
 
-  it('give a value when a true answer was damaged', () => {
-    const whole = replyTo({
+  it('never throws on a corrupted answer', () => {
+    const complete = replyTo({
       answers: [
         cname(NAME, 'b.local'),
         a('b.local', '10.0.0.1'),
@@ -166,24 +166,27 @@ describe('whatever bytes are read', () => {
       authorities: [SOA],
       additionals: [a('b.local', '10.0.0.2'), opt(0)],
     });
-    const damage = fc.array(fc.tuple(fc.nat(whole.length - 1), fc.nat(255)), { minLength: 1, maxLength: 6 });
-    const property = fc.property(damage, fc.nat(whole.length - 12), (changes, cut) => {
-      const bytes = Buffer.from(whole.subarray(0, whole.length - cut));
+    const damage = fc.array(fc.tuple(fc.nat(complete.length - 1), fc.nat(255)), {
+      minLength: 1,
+      maxLength: 6,
+    });
+    const property = fc.property(damage, fc.nat(complete.length - 12), (changes, cut) => {
+      const bytes = Buffer.from(complete.subarray(0, complete.length - cut));
       for (const [at, value] of changes) {
-        bytes[at] = value; // beyond the cut it has no effect
+        bytes[at] = value; // has no effect beyond the truncation
       }
-      return isSound(readAddresses(NAME, 'A', bytes));
+      return isValid(readAddresses(NAME, 'A', bytes));
     });
     fc.assert(property, { numRuns: 2000 });
   });
 
-  it('give a value at once when more records are claimed than there is room for', () => {
+  it('rejects a message that declares more records than it can hold', () => {
     const bytes = replyTo({});
     bytes.writeUInt16BE(65_535, 6);
     assert.deepEqual(readAddresses(NAME, 'A', bytes), { kind: 'unknown', why: 'its answer is malformed' });
   });
 
-  it('tell by the header whether it was truncated', () => {
+  it('detects truncation from the header', () => {
     const bytes = replyTo({});
     assert.ok(!isTruncated(bytes));
     bytes.writeUInt8(bytes.readUInt8(2) | 0b10, 2);
@@ -195,7 +198,12 @@ function replyTo(contents: Contents): Buffer {
   return responseTo(encodeQuery(1, NAME, 'A'), contents);
 }
 
-function isSound(answer: ReturnType<typeof readAddresses>): boolean {
+function whyUnknown(answer: ReturnType<typeof readAddresses>): string {
+  assert.equal(answer.kind, 'unknown');
+  return answer.why;
+}
+
+function isValid(answer: ReturnType<typeof readAddresses>): boolean {
   return answer.kind !== 'found' || (answer.addresses.length > 0 && answer.addresses.every(isIPv4));
 }
 

@@ -2,11 +2,11 @@ import { dnsPacketResolver } from '../../../src/adapters/dns/dns-packet-resolver
 import { startDnsServer } from '../../../src/playground/local/dns-server.ts';
 import { PUBLISHED, resolverContract } from '../../contract/resolver-contract.ts';
 
-/** On a loaded machine an answer may take its time. */
-const PATIENT = { tryTimeoutMs: 5000, triesMax: 2, totalTimeoutMs: 10_000 };
-const IMPATIENT = { tryTimeoutMs: 30, triesMax: 2, totalTimeoutMs: 1000 };
+/** Responses can be slow on a loaded machine. */
+const LONG_TIMEOUTS = { tryTimeoutMs: 5000, triesMax: 2, totalTimeoutMs: 10_000 };
+const SHORT_TIMEOUTS = { tryTimeoutMs: 30, triesMax: 2, totalTimeoutMs: 1000 };
 
-resolverContract('dnsPacketResolver, asking the local DNS server,', async (t) => {
+resolverContract('dnsPacketResolver with the local DNS server', async (t) => {
   const server = await startDnsServer({
     records: () => PUBLISHED.map((pod) => ({ ...pod, service: 'demo-peer', namespace: 'default' })),
     domain: 'cluster.local',
@@ -20,8 +20,8 @@ resolverContract('dnsPacketResolver, asking the local DNS server,', async (t) =>
   t.after(() => server.close());
   const deps = { servers: [server], nowMs: () => performance.now() };
   return {
-    resolver: dnsPacketResolver({ ...deps, limits: PATIENT }),
-    impatient: dnsPacketResolver({ ...deps, limits: IMPATIENT }),
+    resolver: dnsPacketResolver({ ...deps, limits: LONG_TIMEOUTS }),
+    impatient: dnsPacketResolver({ ...deps, limits: SHORT_TIMEOUTS }),
     failServers: () => server.setFault({ kind: 'servfail' }),
     silenceServers: () => server.setFault({ kind: 'silent' }),
   };

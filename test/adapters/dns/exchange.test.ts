@@ -13,11 +13,11 @@ import { responseTo, type Script, scriptedNameServer } from '../../support/scrip
 const NAME = 'demo-0.demo-peer.default.svc.cluster.local';
 const NEVER = new AbortController().signal;
 
-/** Tries that are meant to end by an answer, on however slow a machine. */
-const PATIENT = { tryTimeoutMs: 5000, triesMax: 3, totalTimeoutMs: 20_000 };
+/** Timeouts that are long enough for every attempt to get its answer, even on a slow machine. */
+const LONG_TIMEOUTS = { tryTimeoutMs: 5000, triesMax: 3, totalTimeoutMs: 20_000 };
 
-describe('forged and mistaken answers', () => {
-  it('are passed over when the id or the question is another', async (t) => {
+describe('forged and mismatched answers', () => {
+  it('are ignored if the ID or the question differs', async (t) => {
     const server = await scriptedNameServer(t, {
       udp: (query, send) => {
         const forged = responseTo(query, { answers: [aRecord('6.6.6.6')] });
@@ -34,7 +34,7 @@ describe('forged and mistaken answers', () => {
     assert.deepEqual(await addressesFrom(server), ['127.80.9.10']);
   });
 
-  it('are passed over when they come from another address', async (t) => {
+  it('are ignored if they come from another address', async (t) => {
     const stranger = createSocket('udp4').bind({ address: '127.0.0.2', port: 0 });
     await once(stranger, 'listening');
     t.after(() => {
@@ -51,7 +51,7 @@ describe('forged and mistaken answers', () => {
     assert.deepEqual(await addressesFrom(server), ['127.80.9.10']);
   });
 
-  it('lead to unknown, never to a throw, whatever comes over the wire', async (t) => {
+  it('result in unknown and never throw, whatever bytes arrive', async (t) => {
     let garbage: Uint8Array = new Uint8Array();
     const server = await scriptedNameServer(t, {
       udp: (query, send) => {
@@ -63,26 +63,26 @@ describe('forged and mistaken answers', () => {
     });
     const property = fc.asyncProperty(fc.uint8Array({ maxLength: 9 }), async (bytes) => {
       garbage = bytes; // too short for a record
-      const answer = await aResolver([server], { ...PATIENT, triesMax: 1 }).addressesOf(NAME, NEVER);
+      const answer = await aResolver([server], { ...LONG_TIMEOUTS, triesMax: 1 }).addressesOf(NAME, NEVER);
       assert.equal(answer.kind, 'unknown');
     });
     await fc.assert(property, { numRuns: 40 });
   });
 });
 
-describe('an answer that does not fit a datagram', () => {
-  const cut: Script['udp'] = (query, send) => {
+describe('an answer that does not fit in a datagram', () => {
+  const truncated: Script['udp'] = (query, send) => {
     send(responseTo(query, { isTruncated: true, answers: [aRecord('6.6.6.6')] }).subarray(0, -3));
   };
 
-  it('is asked for over TCP, in whatever pieces it comes', async (t) => {
+  it('is fetched over TCP, even if it arrives in fragments', async (t) => {
     const server = await scriptedNameServer(t, {
-      udp: cut,
+      udp: truncated,
       tcp: (socket) => {
         socket.once('data', (sent) => {
-          const whole = withLength(responseTo(sent.subarray(2), { answers: [aRecord('127.80.9.10')] }));
-          socket.write(whole.subarray(0, 1), () =>
-            socket.write(whole.subarray(1, 20), () => socket.write(whole.subarray(20))),
+          const framed = withLength(responseTo(sent.subarray(2), { answers: [aRecord('127.80.9.10')] }));
+          socket.write(framed.subarray(0, 1), () =>
+            socket.write(framed.subarray(1, 20), () => socket.write(framed.subarray(20))),
           );
         });
       },
@@ -90,7 +90,7 @@ describe('an answer that does not fit a datagram', () => {
     assert.deepEqual(await addressesFrom(server), ['127.80.9.10']);
   });
 
-  it('is unknown when TCP is refused, closed early, cut again, too long or about something else', async (t) => {
+  it('is unknown if TCP is refused or closed early, or the answer is truncated, too long or mismatched', async (t) => {
     const onQuery = (answer: (query: Buffer) => Buffer): Script['tcp'] => {
       return (socket) => socket.once('data', (sent) => socket.end(answer(sent.subarray(2))));
     };
@@ -104,13 +104,16 @@ describe('an answer that does not fit a datagram', () => {
       onQuery(() => Buffer.alloc(2)),
     ];
     for (const tcp of scripts) {
-      const server = await scriptedNameServer(t, tcp === undefined ? { udp: cut } : { udp: cut, tcp });
+      const server = await scriptedNameServer(
+        t,
+        tcp === undefined ? { udp: truncated } : { udp: truncated, tcp },
+      );
       assert.equal((await aResolver([server]).addressesOf(NAME, NEVER)).kind, 'unknown');
     }
   });
 });
 
-function aResolver(servers: readonly NameServer[], limits = PATIENT): Resolver {
+function aResolver(servers: readonly NameServer[], limits = LONG_TIMEOUTS): Resolver {
   return dnsPacketResolver({ servers, limits, nowMs: () => 0 });
 }
 

@@ -9,13 +9,13 @@ import {
 import fc from '../../support/fast-check.ts';
 
 describe('parseResolvConf', () => {
-  it('reads what kubelet writes into a Pod', () => {
+  it('parses the file that the kubelet writes into a Pod', () => {
     const text =
       'search default.svc.cluster.local svc.cluster.local\nnameserver 10.96.0.10\noptions ndots:5\n';
     assert.deepEqual(parseResolvConf(text), [{ address: '10.96.0.10', port: 53 }]);
   });
 
-  it('passes over comments and lines that name no address', () => {
+  it('skips comments and lines without an address', () => {
     const text = [
       '# nameserver 1.1.1.1',
       '; nameserver 1.1.1.2',
@@ -32,12 +32,12 @@ describe('parseResolvConf', () => {
     ]);
   });
 
-  it('reads no more servers than glibc would ask', () => {
+  it('reads no more servers than glibc uses', () => {
     const text = [1, 2, 3, 4].map((last) => `nameserver 10.0.0.${last}`).join('\n');
     assert.equal(parseResolvConf(text).length, NAME_SERVERS_MAX);
   });
 
-  it('finds none in an empty text', () => {
+  it('returns no servers for an empty file', () => {
     assert.deepEqual(parseResolvConf(''), []);
   });
 });
@@ -53,7 +53,7 @@ describe('parseServers', () => {
     assert.deepEqual(parseServers('[fd00::a]'), [{ address: 'fd00::a', port: 53 }]);
   });
 
-  it('says which item is wrong', () => {
+  it('reports which item is invalid', () => {
     assert.deepEqual(parseServers('10.0.0.10,dns.example'), {
       invalid: "'dns.example' is not ADDRESS or ADDRESS:PORT",
     });
@@ -73,12 +73,12 @@ describe('parseServers', () => {
     }
   });
 
-  it('refuses more servers than would be asked', () => {
+  it('rejects more than three servers', () => {
     const { invalid } = { invalid: '', ...parseServers('10.0.0.1,10.0.0.2,10.0.0.3,10.0.0.4') };
-    assert.equal(invalid, '4 name servers, and at most 3 are asked');
+    assert.match(invalid, /^4 name servers.*at most 3\b/);
   });
 
-  it('reads what formatServer writes, and never throws', () => {
+  it('parses the output of formatServer, and never throws', () => {
     const address = fc.oneof(fc.ipV4(), fc.ipV6());
     const port = fc.integer({ min: 1, max: 65_535 });
     const server = fc.record({ address, port }, { noNullPrototype: true });

@@ -1,4 +1,4 @@
-/** What a restore serves to the agent that takes it, each of them as it is in a cluster that speaks TLS. */
+/** Tests the transfer of restored data to an agent, with both sides configured as in a cluster with TLS. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,21 +17,21 @@ const DAY_MS = 86_400_000;
 const PORT = 2384;
 const ca = await issueCa('ca', Date.now(), DAY_MS);
 
-/** As agents have it: for both sides of a connection, and without the name of any host. */
+/** Issues a certificate like an agent's: valid as client and as server, and without host names. */
 async function identityOf(commonName: string): Promise<TlsMaterial> {
   const names = { commonName, dnsNames: [], ipAddresses: [] };
   const leaf = await issueLeaf(ca, { ...names, usages: ['server', 'client'], lifeMs: DAY_MS }, Date.now());
   return { ...leaf, ca: ca.certificate };
 }
 
-function aFolder(t: TestContext): string {
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-serve-'));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
+function createTempDirectory(t: TestContext): string {
+  const directory = mkdtempSync(join(tmpdir(), 'quorate-serve-'));
+  t.after(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }
 
 async function servedBy(t: TestContext, commonName: string): Promise<RestoreSource> {
-  const data = aFolder(t);
+  const data = createTempDirectory(t);
   mkdirSync(join(data, 'member', 'snap'), { recursive: true });
   mkdirSync(join(data, 'member', 'wal'));
   writeFileSync(join(data, 'member', 'snap', 'db'), 'all the keys');
@@ -47,28 +47,28 @@ async function servedBy(t: TestContext, commonName: string): Promise<RestoreSour
 }
 
 async function fetchedBy(t: TestContext, commonName: string, source: RestoreSource): Promise<string> {
-  const volume = aFolder(t);
+  const volume = createTempDirectory(t);
   const options = { volume, identity: await identityOf(commonName), whyNoRoom: async () => undefined };
   const fetched = await fetchRestored(source, options, t.signal);
   assert.ok(fetched.kind === 'fetched');
   return readFileSync(join(volume, fetched.place, 'member', 'snap', 'db'), 'utf8');
 }
 
-describe('the data of a restore, over TLS', () => {
-  it('is for agents, who know one another by name, whatever the address', async (t) => {
+describe('restored data over TLS', () => {
+  it('is served to agents, which verify each other by common name, not by address', async (t) => {
     assert.equal(await fetchedBy(t, 'root', await servedBy(t, 'root')), 'all the keys');
   });
 
-  it('is not for users of etcd, whose certificates are of the same CA', async (t) => {
+  it('is not served to etcd users, whose certificates are from the same CA', async (t) => {
     const { url } = await servedBy(t, 'root');
     const { certificate: cert, key, ca: trusted } = await identityOf('reader');
-    const asker = { cert, key, ca: trusted, agent: false, checkServerIdentity: () => undefined };
-    const [answer] = await once(get(`${url}/list`, asker), 'response');
+    const clientOptions = { cert, key, ca: trusted, agent: false, checkServerIdentity: () => undefined };
+    const [answer] = await once(get(`${url}/list`, clientOptions), 'response');
     answer.resume();
     assert.equal(answer.statusCode, 403);
   });
 
-  it('is not taken from a user who serves some', async (t) => {
-    await assert.rejects(fetchedBy(t, 'root', await servedBy(t, 'reader')), /it is served by reader/);
+  it('is not accepted from a server with a user’s certificate', async (t) => {
+    await assert.rejects(fetchedBy(t, 'root', await servedBy(t, 'reader')), /common name reader\b.*\broot\b/);
   });
 });

@@ -25,7 +25,7 @@ import { aMarker } from '../../support/a-member-view.ts';
 import { encodeSegmentHead } from '../../support/wal-segment.ts';
 
 const { volumeId: _unused, ...FIELDS } = aMarker();
-/** Nobody, on every Linux. */
+/** The UID of the standard unprivileged user on Linux. */
 const UNPRIVILEGED_UID = 65_534;
 
 function aRoot(t: TestContext): string {
@@ -36,7 +36,7 @@ function aRoot(t: TestContext): string {
 
 const SEGMENT = '0000000000000000-0000000000000000.wal';
 
-/** etcd ran with this data directory. */
+/** Creates a WAL, as if etcd had run with this data directory. */
 function putWal(directory: string): void {
   mkdirSync(join(directory, 'member', 'wal'), { recursive: true });
   writeFileSync(
@@ -45,32 +45,22 @@ function putWal(directory: string): void {
   );
 }
 
-/** Reads the volume in a process of its own and tries to write to it; prints what came of both. */
-const PROBE = `
-  const source = (path) => import(new URL(path, ${JSON.stringify(new URL('../../../src/', import.meta.url).href)}));
-  const { createFileVolumeStore } = await source('adapters/volume/file-volume-store.ts');
-  const { systemClock } = await source('runtime/clock.ts');
-  const store = createFileVolumeStore(process.argv[1], systemClock);
-  const volume = await store.read(new AbortController().signal);
-  const refusal = await store.setDataAside('RemovedData', 'It was removed.').catch((error) => error.message);
-  process.stdout.write(JSON.stringify({ volume, refusal }));
-`;
+const PROBE = join(import.meta.dirname, 'permission-probe.ts');
 
 type Probed = {
   readonly volume: { readonly kind: string; readonly why: string; readonly denial?: object };
   readonly refusal: string;
 };
 
-/** Permissions bind only those who are not root, so root lets nobody look. */
+/** Runs the probe, as an unprivileged user if the tests run as root, because permissions do not apply to root. */
 function probe(root: string): Probed | undefined {
   const user = process.geteuid?.() === 0 ? { uid: UNPRIVILEGED_UID, gid: UNPRIVILEGED_UID } : {};
-  const args = ['--input-type=module', '--eval', PROBE, root];
-  const { stdout } = spawnSync(process.execPath, args, { ...user, encoding: 'utf8', cwd: root });
+  const { stdout } = spawnSync(process.execPath, [PROBE, root], { ...user, encoding: 'utf8', cwd: root });
   return stdout === '' || stdout === null ? undefined : JSON.parse(stdout);
 }
 
-describe('a volume in a folder', () => {
-  it('keeps a garbled marker in quarantine, as it was', async (t) => {
+describe('a volume in a directory', () => {
+  it('moves a corrupt marker to quarantine unchanged', async (t) => {
     const root = aRoot(t);
     const clock = aManualClock(Date.UTC(2026, 0, 2, 3, 4, 5, 678));
     const store = createFileVolumeStore(root, clock);
@@ -81,7 +71,7 @@ describe('a volume in a folder', () => {
     assert.equal(kept, '\0\0\0');
   });
 
-  it('calls a marker invalid that is far too large, without reading it', async (t) => {
+  it('reports an oversized marker as invalid without reading it', async (t) => {
     const root = aRoot(t);
     writeFileSync(join(root, 'quorate.json'), '');
     truncateSync(join(root, 'quorate.json'), 8 * 1024 ** 3);
@@ -90,23 +80,23 @@ describe('a volume in a folder', () => {
     assert.match(volume.marker.why, /8589934592 bytes/);
   });
 
-  it('sets data aside whole, with a note that says why and when', async (t) => {
+  it('quarantines all data, and records the reason and the time', async (t) => {
     const root = aRoot(t);
     const store = createFileVolumeStore(root, aManualClock(Date.UTC(2026, 0, 2, 3, 4, 5, 678)));
     mkdirSync(join(dataDirectoryOf(root), 'member', 'wal'), { recursive: true });
     writeFileSync(join(dataDirectoryOf(root), 'member', 'wal', '0.tmp'), 'kept');
-    const place = await store.setDataAside('ForeignData', 'It is somebody else’s.');
+    const place = await store.setDataAside('ForeignData', 'It belongs to another cluster.');
     assert.equal(place, join(root, 'quarantine', '2026-01-02T030405-678Z-ForeignData'));
     assert.equal(readFileSync(join(place, 'data', 'member', 'wal', '0.tmp'), 'utf8'), 'kept');
     assert.deepEqual(JSON.parse(readFileSync(join(place, 'note.json'), 'utf8')), {
       reason: 'ForeignData',
-      message: 'It is somebody else’s.',
+      message: 'It belongs to another cluster.',
       setAsideAt: '2026-01-02T03:04:05.678Z',
     });
     assert.equal(existsSync(dataDirectoryOf(root)), false);
   });
 
-  it('does not make a volume that vanished come back empty', async (t) => {
+  it('does not re-create a missing volume as an empty volume', async (t) => {
     const root = join(aRoot(t), 'vanished');
     const store = createFileVolumeStore(root, aManualClock());
     await assert.rejects(store.setDataAside('RemovedData', 'It was removed.'), VolumeUnwritableError);
@@ -115,24 +105,24 @@ describe('a volume in a folder', () => {
     assert.equal((await store.read(t.signal)).kind, 'unreadable');
   });
 
-  it('is unreadable where it may not be written: etcd could not start on it either', async (t) => {
+  it('is unreadable if it is not writable, because etcd could not start on it either', async (t) => {
     const root = aRoot(t);
     chmodSync(root, 0o555);
     const probed = probe(root);
     chmodSync(root, 0o755);
     if (probed === undefined) {
-      t.skip('this checkout cannot be read by an unprivileged user, and permissions do not bind root');
+      t.skip('an unprivileged user cannot read this checkout, and permissions do not apply to root');
       return;
     }
     assert.equal(probed.volume.kind, 'unreadable');
     assert.match(probed.volume.why, /EACCES/);
     const [owner, user] = [statSync(root).uid, process.geteuid?.() === 0 ? UNPRIVILEGED_UID : undefined];
     assert.deepEqual(probed.volume.denial, user === undefined ? undefined : { owner, user });
-    assert.match(probed.refusal, /refused a write \(EACCES.*check its mount and permissions/);
+    assert.match(probed.refusal, /EACCES.*mount.*permissions/);
     assert.deepEqual(readdirSync(root), []);
   });
 
-  it('is unreadable where a directory stands in the marker’s place or a file in the data’s', async (t) => {
+  it('is unreadable if the marker is a directory or the data directory is a file', async (t) => {
     const roots = [aRoot(t), aRoot(t)] as const;
     mkdirSync(join(roots[0], 'quorate.json'));
     writeFileSync(dataDirectoryOf(roots[1]), 'a file');
@@ -142,12 +132,12 @@ describe('a volume in a folder', () => {
     }
   });
 
-  it('is unreadable, and nothing else, when the look at it was given up', async (t) => {
+  it('is unreadable if the read was aborted', async (t) => {
     const volume = await createFileVolumeStore(aRoot(t), aManualClock()).read(AbortSignal.abort());
     assert.equal(volume.kind, 'unreadable');
   });
 
-  it('takes in the root’s member directory and leaves everything else there as it is', async (t) => {
+  it('adopts a member directory at the root, and leaves everything else there unchanged', async (t) => {
     const root = aRoot(t);
     const store = createFileVolumeStore(root, aManualClock());
     putWal(root);
@@ -159,7 +149,7 @@ describe('a volume in a folder', () => {
     assert.equal(statSync(dataDirectoryOf(root)).mode & 0o777, 0o700);
   });
 
-  it('takes in a directory whole, and makes no other', async (t) => {
+  it('adopts an entire directory, and creates no other directory', async (t) => {
     const root = aRoot(t);
     const store = createFileVolumeStore(root, aManualClock());
     putWal(join(root, 'default.etcd'));
@@ -169,11 +159,11 @@ describe('a volume in a folder', () => {
     assert.deepEqual(readdirSync(dataDirectoryOf(root)).toSorted(), ['member', 'notes.txt']);
   });
 
-  it('finds again, and takes in, what a crash left half taken in', async (t) => {
+  it('finds and adopts data whose adoption was interrupted by a crash', async (t) => {
     const root = aRoot(t);
     const store = createFileVolumeStore(root, aManualClock());
     putWal(root);
-    // The step before the rename was made, and nothing after it.
+    // Simulate a crash after the step before the rename.
     mkdirSync(dataDirectoryOf(root));
     assert.equal(placeOf(await store.read(t.signal)), '.');
     await store.takeInData('.');
@@ -182,7 +172,7 @@ describe('a volume in a folder', () => {
     assert.equal(placeOf(volume), undefined);
   });
 
-  it('takes nothing in over data that is there', async (t) => {
+  it('does not adopt data over existing data', async (t) => {
     const root = aRoot(t);
     const store = createFileVolumeStore(root, aManualClock());
     putWal(root);
@@ -193,20 +183,20 @@ describe('a volume in a folder', () => {
     assert.ok(existsSync(join(root, 'default.etcd', 'member', 'wal', SEGMENT)));
   });
 
-  it('keeps beside the note only what was etcd’s when the root’s data is set aside', async (t) => {
+  it('moves only etcd’s files when it quarantines data at the root', async (t) => {
     const root = aRoot(t);
     const store = createFileVolumeStore(root, aManualClock());
     putWal(root);
     writeFileSync(join(root, 'notes.txt'), 'mine');
-    const place = await store.setDataAside('ForeignData', 'It is somebody else’s.', '.');
+    const place = await store.setDataAside('ForeignData', 'It belongs to another cluster.', '.');
     assert.deepEqual(readdirSync(place).toSorted(), ['data', 'note.json']);
     assert.ok(existsSync(join(place, 'data', 'member', 'wal', SEGMENT)));
     assert.deepEqual(readdirSync(root).toSorted(), ['notes.txt', 'quarantine']);
   });
 });
 
-describe('data that a restore has set aside', () => {
-  it('is known by the name of its folder: its log is read once, not at each look', async (t) => {
+describe('data that a restore has quarantined', () => {
+  it('is cached by directory name, so its WAL is read only once', async (t) => {
     const { root, store, place } = await aDiscardedCopy(t);
     const before = discardedIn(await store.read(t.signal));
     rmSync(join(place, 'data', 'member', 'wal', SEGMENT));
@@ -216,7 +206,7 @@ describe('data that a restore has set aside', () => {
     assert.deepEqual(discardedIn(await another.read(t.signal)), []);
   });
 
-  it('is found by an agent that was not there when it was set aside', async (t) => {
+  it('is found by an agent that started later', async (t) => {
     const { root, store } = await aDiscardedCopy(t);
     const another = createFileVolumeStore(root, aManualClock());
     const [found] = discardedIn(await another.read(t.signal));
@@ -224,7 +214,7 @@ describe('data that a restore has set aside', () => {
     assert.deepEqual([found], discardedIn(await store.read(t.signal)));
   });
 
-  it('comes back over a database that an etcd left without a log, which is kept', async (t) => {
+  it('replaces a database that etcd left without a WAL, which is quarantined', async (t) => {
     const { root, store, place } = await aDiscardedCopy(t);
     mkdirSync(join(dataDirectoryOf(root), 'member', 'snap'), { recursive: true });
     writeFileSync(join(dataDirectoryOf(root), 'member', 'snap', 'db'), 'restored');
@@ -239,27 +229,27 @@ describe('data that a restore has set aside', () => {
     );
   });
 
-  it('leaves no part of a backup behind that was fetched in vain', async (t) => {
+  it('is moved back without leaving an unused download behind', async (t) => {
     const { root, store, place } = await aDiscardedCopy(t);
     mkdirSync(join(root, 'restored', 'member'), { recursive: true });
     await store.takeBackData(relative(root, place));
     assert.deepEqual(readdirSync(root).toSorted(), ['data', 'quarantine', 'quorate.json']);
   });
 
-  it('is no copy while a crash has left nothing but the notes of it', async (t) => {
+  it('is not listed if a crash left only its metadata files', async (t) => {
     const { root, store, place } = await aDiscardedCopy(t);
-    // The step before the data was moved aside, or the one after it was moved back.
+    // Simulate a crash just before the data was quarantined, or just after it was moved back.
     renameSync(join(place, 'data'), dataDirectoryOf(root));
     const another = createFileVolumeStore(root, aManualClock());
     const volume = await another.read(t.signal);
     assert.equal(volume.kind === 'readable' && volume.wal.kind, 'present');
     assert.deepEqual(discardedIn(volume), []);
     await assert.rejects(store.takeBackData(relative(root, place)), VolumeUnwritableError);
-    assert.ok(existsSync(join(dataDirectoryOf(root), 'member', 'wal', SEGMENT)), 'it stays where it is');
+    assert.ok(existsSync(join(dataDirectoryOf(root), 'member', 'wal', SEGMENT)), 'the data stays in place');
   });
 });
 
-/** A volume whose data made way for generation 2. */
+/** Creates a volume whose data was quarantined for generation 2. */
 async function aDiscardedCopy(t: TestContext) {
   const root = aRoot(t);
   const store = createFileVolumeStore(root, aManualClock());

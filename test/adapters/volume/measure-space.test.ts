@@ -7,7 +7,7 @@ import { measureSpace } from '../../../src/adapters/volume/measure-space.ts';
 
 const MEBIBYTE = 1024 ** 2;
 
-/** A volume with a database of 1 MiB, in a file that says it is larger, and 1 MiB of log. */
+/** Creates a volume with a sparse database that uses 1 MiB, and a WAL of 1 MiB. */
 function aVolume(t: TestContext): { readonly root: string; readonly database: string } {
   const root = mkdtempSync(join(tmpdir(), 'quorate-space-'));
   t.after(() => rmSync(root, { recursive: true }));
@@ -21,7 +21,7 @@ function aVolume(t: TestContext): { readonly root: string; readonly database: st
 }
 
 describe('the space on a volume', () => {
-  it('is what its file system says, where nobody asked for a size', async (t) => {
+  it('is that of the file system if no size was requested', async (t) => {
     const { root, database } = aVolume(t);
     const { blocks, bsize } = statfsSync(root);
     const space = await measureSpace(root, database, undefined);
@@ -29,7 +29,7 @@ describe('the space on a volume', () => {
     assert.equal(space.leftBytes, space.freeBytes);
   });
 
-  it('is what was asked for, less every file, where the file system is somebody else’s', async (t) => {
+  it('is the requested size minus all files if the file system is shared', async (t) => {
     const { root, database } = aVolume(t);
     const space = await measureSpace(root, database, 8 * MEBIBYTE);
     assert.equal(space.sizeBytes, 8 * MEBIBYTE);
@@ -37,18 +37,18 @@ describe('the space on a volume', () => {
     assert.ok(taken >= 2 * MEBIBYTE && taken < 3 * MEBIBYTE, String(taken));
   });
 
-  it('is never less than none', async (t) => {
+  it('is never negative', async (t) => {
     const { root, database } = aVolume(t);
     assert.equal((await measureSpace(root, database, MEBIBYTE)).leftBytes, 0);
   });
 
-  it('is what the file system says while that has not grown as it was asked to', async (t) => {
+  it('is that of the file system until it has been expanded to the requested size', async (t) => {
     const { root, database } = aVolume(t);
     const { blocks, bsize } = statfsSync(root);
     assert.equal((await measureSpace(root, database, 2 * blocks * bsize)).sizeBytes, blocks * bsize);
   });
 
-  it('counts what a database takes, not what its file says, and none as nothing', async (t) => {
+  it('counts the allocated size of a sparse database, and 0 for a missing database', async (t) => {
     const { root, database } = aVolume(t);
     const { databaseBytes } = await measureSpace(root, database, undefined);
     assert.ok(databaseBytes >= MEBIBYTE && databaseBytes < 2 * MEBIBYTE, String(databaseBytes));

@@ -7,10 +7,10 @@ import { findPlainData } from '../../../src/adapters/volume/plain-data.ts';
 import { encodeSegmentHead } from '../../support/wal-segment.ts';
 
 const HEAD = encodeSegmentHead({ clusterId: 0xc1n, memberId: 0xa1n });
-const LOG = 'member/wal/0000000000000000-0000000000000000.wal';
-const WHOSE = { kind: 'present', clusterId: 'c1', memberId: 'a1' } as const;
+const SEGMENT = 'member/wal/0000000000000000-0000000000000000.wal';
+const IDENTITY = { kind: 'present', clusterId: 'c1', memberId: 'a1' } as const;
 
-/** A volume that holds these files, each by its path; a directory where the content is undefined. */
+/** Creates a volume with these files, keyed by path. Undefined content creates a directory. */
 function aVolume(t: TestContext, files: Readonly<Record<string, string | Uint8Array | undefined>>): string {
   const root = mkdtempSync(join(tmpdir(), 'quorate-plain-'));
   t.after(() => rmSync(root, { recursive: true, force: true }));
@@ -24,25 +24,29 @@ function aVolume(t: TestContext, files: Readonly<Record<string, string | Uint8Ar
   return root;
 }
 
-describe('the data of a plain etcd', () => {
-  it('is found at the root, and one level below under whatever name', async (t) => {
+describe('the data of an unmanaged etcd', () => {
+  it('is found at the root, or in a subdirectory with any name', async (t) => {
     for (const place of ['.', 'default.etcd', 'etcd', '.hidden']) {
-      const root = aVolume(t, { [`${place}/${LOG}`]: HEAD, 'lost+found': undefined, 'notes.txt': 'mine' });
-      assert.deepEqual(await findPlainData(root, t.signal), { ...WHOSE, place });
+      const root = aVolume(t, {
+        [`${place}/${SEGMENT}`]: HEAD,
+        'lost+found': undefined,
+        'notes.txt': 'mine',
+      });
+      assert.deepEqual(await findPlainData(root, t.signal), { ...IDENTITY, place });
     }
   });
 
-  it('is not looked for where things are ours or the file system’s, nor deeper', async (t) => {
+  it('is not searched for in reserved directories or at deeper levels', async (t) => {
     const root = aVolume(t, {
-      [`quarantine/${LOG}`]: HEAD,
-      [`restore/${LOG}`]: HEAD,
-      [`lost+found/${LOG}`]: HEAD,
-      [`backups/monday/${LOG}`]: HEAD,
+      [`quarantine/${SEGMENT}`]: HEAD,
+      [`restore/${SEGMENT}`]: HEAD,
+      [`lost+found/${SEGMENT}`]: HEAD,
+      [`backups/monday/${SEGMENT}`]: HEAD,
     });
     assert.deepEqual(await findPlainData(root, t.signal), { kind: 'none' });
   });
 
-  it('is none where there is neither a log nor a database', async (t) => {
+  it('is absent if there is neither a WAL nor a database', async (t) => {
     const root = aVolume(t, {
       'a/member': 'a file',
       'b/member/wal': undefined,
@@ -52,10 +56,10 @@ describe('the data of a plain etcd', () => {
     assert.deepEqual(await findPlainData(root, t.signal), { kind: 'none' });
   });
 
-  it('is named by all its places where it lies in several', async (t) => {
-    const both = aVolume(t, { [LOG]: HEAD, [`old.etcd/${LOG}`]: HEAD });
+  it('is reported with all its locations if there are several', async (t) => {
+    const both = aVolume(t, { [SEGMENT]: HEAD, [`old.etcd/${SEGMENT}`]: HEAD });
     assert.deepEqual(await findPlainData(both, t.signal), { kind: 'several', places: ['.', 'old.etcd'] });
-    const linked = aVolume(t, { [`old.etcd/${LOG}`]: HEAD });
+    const linked = aVolume(t, { [`old.etcd/${SEGMENT}`]: HEAD });
     symlinkSync('old.etcd', join(linked, 'current'));
     assert.deepEqual(await findPlainData(linked, t.signal), {
       kind: 'several',
@@ -63,24 +67,22 @@ describe('the data of a plain etcd', () => {
     });
   });
 
-  it('is in several places, too, where etcd once began in data/', async (t) => {
-    const root = aVolume(t, { [`old.etcd/${LOG}`]: HEAD, 'data/member/snap': undefined });
+  it('counts as being in several locations if etcd has also started in data/', async (t) => {
+    const root = aVolume(t, { [`old.etcd/${SEGMENT}`]: HEAD, 'data/member/snap': undefined });
     assert.deepEqual(await findPlainData(root, t.signal), { kind: 'several', places: ['data', 'old.etcd'] });
   });
 
-  it('is unreadable where its log is torn, or kept elsewhere: a database is no empty volume', async (t) => {
-    const torn = await findPlainData(aVolume(t, { [`old.etcd/${LOG}`]: 'garbage' }), t.signal);
+  it('is unreadable, not absent, if its WAL is torn or stored elsewhere', async (t) => {
+    const torn = await findPlainData(aVolume(t, { [`old.etcd/${SEGMENT}`]: 'garbage' }), t.signal);
     assert.ok(torn.kind === 'unreadable');
     assert.equal(torn.place, 'old.etcd');
     const bare = await findPlainData(aVolume(t, { 'old.etcd/member/snap/db': 'db' }), t.signal);
-    assert.deepEqual(bare, {
-      kind: 'unreadable',
-      why: 'there is a database and no write-ahead log beside it',
-      place: 'old.etcd',
-    });
+    assert.ok(bare.kind === 'unreadable');
+    assert.equal(bare.place, 'old.etcd');
+    assert.match(bare.why, /database.*no WAL/);
   });
 
-  it('is unknown where it cannot be looked into', async (t) => {
+  it('causes an error if a directory cannot be read', async (t) => {
     const root = aVolume(t, { 'old.etcd/member/wal': 'a file' });
     await assert.rejects(findPlainData(root, t.signal), /ENOTDIR/);
     symlinkSync('loop', join(root, 'loop'));

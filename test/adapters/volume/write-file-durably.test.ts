@@ -16,7 +16,7 @@ import { createInterface } from 'node:readline';
 import { describe, it, type TestContext } from 'node:test';
 import { writeFileDurably } from '../../../src/adapters/volume/write-file-durably.ts';
 
-/** Writes its number over and over, a page's worth each time, and says so; until it is killed. */
+/** A script that keeps writing an increasing number, padded to 64 KiB, and prints each number, until it is killed. */
 const WRITER = `
   import { writeFileDurably } from ${JSON.stringify(new URL('../../../src/adapters/volume/write-file-durably.ts', import.meta.url).href)};
   for (let number = 0; ; number++) {
@@ -26,41 +26,41 @@ const WRITER = `
 `;
 const KILLS = 4;
 
-function aFolder(t: TestContext): string {
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-durably-'));
-  t.after(() => rmSync(folder, { recursive: true }));
-  return folder;
+function createTempDirectory(t: TestContext): string {
+  const directory = mkdtempSync(join(tmpdir(), 'quorate-durably-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  return directory;
 }
 
 describe('a file written durably', () => {
-  it('is replaced as a whole and readable by its owner alone', async (t) => {
-    const path = join(aFolder(t), 'file');
+  it('is replaced completely, and is readable only by its owner', async (t) => {
+    const path = join(createTempDirectory(t), 'file');
     await writeFileDurably(path, 'a long first text');
     await writeFileDurably(path, 'second');
     assert.equal(readFileSync(path, 'utf8'), 'second');
     assert.equal(statSync(path).mode & 0o777, 0o600);
   });
 
-  it('does not care what a crash left beside it', async (t) => {
-    const folder = aFolder(t);
-    writeFileSync(join(folder, 'file.tmp'), 'half of a much longer tex');
-    await writeFileDurably(join(folder, 'file'), 'whole');
-    assert.deepEqual(readdirSync(folder), ['file']);
-    assert.equal(readFileSync(join(folder, 'file'), 'utf8'), 'whole');
+  it('ignores a temporary file left by a crash', async (t) => {
+    const directory = createTempDirectory(t);
+    writeFileSync(join(directory, 'file.tmp'), 'half of a much longer tex');
+    await writeFileDurably(join(directory, 'file'), 'whole');
+    assert.deepEqual(readdirSync(directory), ['file']);
+    assert.equal(readFileSync(join(directory, 'file'), 'utf8'), 'whole');
   });
 
-  it('holds the old text, and nothing lies beside it, when no space is left', async (t) => {
-    const folder = aFolder(t);
-    const path = join(folder, 'file');
+  it('keeps the old text and leaves no temporary file if the disk is full', async (t) => {
+    const directory = createTempDirectory(t);
+    const path = join(directory, 'file');
     await writeFileDurably(path, 'old');
     symlinkSync('/dev/full', `${path}.tmp`);
     await assert.rejects(writeFileDurably(path, 'new'), { code: 'ENOSPC' });
-    assert.deepEqual(readdirSync(folder), ['file']);
+    assert.deepEqual(readdirSync(directory), ['file']);
     assert.equal(readFileSync(path, 'utf8'), 'old');
   });
 
-  it('holds one whole text, no older than the last that was acknowledged, when its writer is killed', async (t) => {
-    const path = join(aFolder(t), 'file');
+  it('has a complete text, no older than the last acknowledged write, if its writer is killed', async (t) => {
+    const path = join(createTempDirectory(t), 'file');
     for (let kill = 1; kill <= KILLS; kill++) {
       const acknowledged = await writeAndKill(path, kill * 3, t.signal);
       const text = readFileSync(path, 'utf8');
@@ -71,7 +71,7 @@ describe('a file written durably', () => {
   });
 });
 
-/** Kills a writer after its `writes`-th acknowledgement; returns the last one that was seen. */
+/** Kills a writer after `writes` acknowledgments, and returns the last acknowledged number. */
 async function writeAndKill(path: string, writes: number, signal: AbortSignal): Promise<number> {
   const writer = spawn(process.execPath, ['--input-type=module', '--eval', WRITER, path], {
     stdio: ['ignore', 'pipe', 'inherit'],
