@@ -57,9 +57,8 @@ async function makeBackup(
 }
 
 function untilOver(access: Access, name: string, signal: AbortSignal): Promise<KeptBackup> {
-  const place = { namespace: access.namespace, name };
-  const isOver = ({ status: { phase } }: KeptBackup): boolean => phase === 'Completed' || phase === 'Failed';
-  return followObject(access, ETCD_BACKUP, place, readBackup, isOver, signal);
+  const isDone = ({ status: { phase } }: KeptBackup): boolean => phase === 'Completed' || phase === 'Failed';
+  return followObject(access, { type: ETCD_BACKUP, name, read: readBackup, isDone }, signal);
 }
 
 function textOf(name: string, backup: KeptBackup | undefined): string {
