@@ -1,6 +1,6 @@
 # What the API server refuses of quorate's kinds that no schema can say; for Kubernetes 1.30 and newer.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:156a19d616e21611ac6a06993bdf3c5fb3378a5a8cc8d001f440b20c7001053b
+# Sources: sha256:3cd2b90fcba840a2187dc0e60901aa07d5577c521d71e348c7cc2e9de628882c
 #
 #   kubectl apply --server-side -f admission.yaml
 ---
@@ -49,9 +49,9 @@ spec:
         'activeDeadlineSeconds', 'hostname', 'subdomain', 'terminationGracePeriodSeconds',
         'serviceAccount'].all(name, !(name in object.spec.podTemplate.spec)))
       message: "podTemplate.spec must not set restartPolicy, activeDeadlineSeconds, hostname, subdomain,
-        terminationGracePeriodSeconds, serviceAccount, by which members are found, stopped and started again:
-        remove them; podTemplate.terminationGracePeriodSeconds and podTemplate.spec.serviceAccountName can be
-        set"
+        terminationGracePeriodSeconds, serviceAccount, because these fields control how members are discovered,
+        stopped and restarted: remove them; you can set podTemplate.terminationGracePeriodSeconds and
+        podTemplate.spec.serviceAccountName instead"
       reason: Invalid
     - expression: request.kind.kind != 'EtcdCluster' || object == null || !(has(object.spec) &&
         has(object.spec.podTemplate) && has(object.spec.podTemplate.spec)) || (oldObject != null &&
@@ -66,8 +66,9 @@ spec:
         'agent', 'gate']) || ['command', 'args', 'workingDir', 'image', 'lifecycle', 'restartPolicy',
         'restartPolicyRules', 'startupProbe', 'readinessProbe'].all(name, !(name in item)))))
       message: "podTemplate.spec must not set command, args, workingDir, image, lifecycle, restartPolicy,
-        restartPolicyRules, startupProbe, readinessProbe of the containers etcd, agent, gate, by which etcd
-        starts only as its agent has decided: remove them; image sets that of etcd, and etcd its options"
+        restartPolicyRules, startupProbe, readinessProbe on the containers etcd, agent, gate, because the agent
+        must control how etcd starts: remove these fields, and use spec.image for the etcd image and spec.etcd
+        for etcd options"
       reason: Invalid
     - expression: request.kind.kind != 'EtcdCluster' || object == null || !(has(object.spec) &&
         has(object.spec.podTemplate) && has(object.spec.podTemplate.spec)) || (oldObject != null &&
@@ -76,36 +77,36 @@ spec:
         ((!has(object.spec.podTemplate.spec.volumes) || object.spec.podTemplate.spec.volumes == null ||
         object.spec.podTemplate.spec.volumes.all(item, !has(item.name) || !(item.name in ['data', 'gate',
         'api-access', 'tls-client', 'tls-peer', 'tls-agent']))))
-      message: "podTemplate.spec.volumes must not name data, gate, api-access, tls-client, tls-peer, tls-agent,
-        which are the members’ own: choose other names"
+      message: "podTemplate.spec.volumes must not use the reserved names data, gate, api-access, tls-client,
+        tls-peer, tls-agent: choose other volume names"
       reason: Invalid
     - expression: request.kind.kind != 'EtcdCluster' || object == null || !(has(object.metadata.annotations) &&
         'etcd.etcd.io/adopt' in object.metadata.annotations && has(object.metadata.annotations) &&
         'etcd.etcd.io/discard' in object.metadata.annotations) || (oldObject != null &&
         has(oldObject.metadata.annotations) && 'etcd.etcd.io/adopt' in oldObject.metadata.annotations &&
         has(oldObject.metadata.annotations) && 'etcd.etcd.io/discard' in oldObject.metadata.annotations)
-      message: "the annotations etcd.etcd.io/adopt and etcd.etcd.io/discard contradict each other: data is either
-        taken up or set aside; remove one of them"
+      message: "the annotations etcd.etcd.io/adopt and etcd.etcd.io/discard must not both be set, because existing
+        data is either adopted or quarantined: remove one of them"
       reason: Invalid
     - expression: request.kind.kind != 'EtcdCluster' || object != null || !(has(oldObject.metadata.annotations) &&
         'etcd.etcd.io/delete-protection' in oldObject.metadata.annotations &&
         oldObject.metadata.annotations['etcd.etcd.io/delete-protection'] == 'true')
-      message: "the annotation etcd.etcd.io/delete-protection keeps this cluster from being deleted: remove the
-        annotation first, if you mean it"
+      message: "the cluster is protected from deletion by the annotation etcd.etcd.io/delete-protection: to delete
+        the cluster, remove the annotation first"
       reason: Invalid
     - expression: request.kind.kind != 'EtcdBackup' || object == null || !(has(object.spec) &&
         has(object.spec.clusterNamespace)) || object.spec.clusterNamespace == request.namespace || (oldObject !=
         null && has(oldObject.spec) && has(oldObject.spec.clusterNamespace) && object.spec.clusterNamespace ==
         oldObject.spec.clusterNamespace)
-      message: "clusterNamespace must be the namespace of this object: references never leave a namespace; remove
-        it, or create this object there"
+      message: "clusterNamespace must be the namespace of this object, because cross-namespace references are not
+        supported: remove clusterNamespace, or create this object in that namespace"
       reason: Invalid
     - expression: request.kind.kind != 'EtcdRestore' || object == null || !(has(object.spec) &&
         has(object.spec.backupNamespace)) || object.spec.backupNamespace == request.namespace || (oldObject !=
         null && has(oldObject.spec) && has(oldObject.spec.backupNamespace) && object.spec.backupNamespace ==
         oldObject.spec.backupNamespace)
-      message: "backupNamespace must be the namespace of this object: references never leave a namespace; remove it,
-        or create this object there"
+      message: "backupNamespace must be the namespace of this object, because cross-namespace references are not
+        supported: remove backupNamespace, or create this object in that namespace"
       reason: Invalid
     - expression: request.kind.kind != 'EtcdRestore' || object == null || !has(object.spec.clusterTemplate) ||
         !(has(object.spec) && has(object.spec.clusterTemplate.podTemplate) &&
@@ -115,9 +116,9 @@ spec:
         (['restartPolicy', 'activeDeadlineSeconds', 'hostname', 'subdomain', 'terminationGracePeriodSeconds',
         'serviceAccount'].all(name, !(name in object.spec.clusterTemplate.podTemplate.spec)))
       message: "podTemplate.spec must not set restartPolicy, activeDeadlineSeconds, hostname, subdomain,
-        terminationGracePeriodSeconds, serviceAccount, by which members are found, stopped and started again:
-        remove them; podTemplate.terminationGracePeriodSeconds and podTemplate.spec.serviceAccountName can be
-        set"
+        terminationGracePeriodSeconds, serviceAccount, because these fields control how members are discovered,
+        stopped and restarted: remove them; you can set podTemplate.terminationGracePeriodSeconds and
+        podTemplate.spec.serviceAccountName instead"
       reason: Invalid
     - expression: request.kind.kind != 'EtcdRestore' || object == null || !has(object.spec.clusterTemplate) ||
         !(has(object.spec) && has(object.spec.clusterTemplate.podTemplate) &&
@@ -135,8 +136,9 @@ spec:
         ['etcd', 'agent', 'gate']) || ['command', 'args', 'workingDir', 'image', 'lifecycle', 'restartPolicy',
         'restartPolicyRules', 'startupProbe', 'readinessProbe'].all(name, !(name in item)))))
       message: "podTemplate.spec must not set command, args, workingDir, image, lifecycle, restartPolicy,
-        restartPolicyRules, startupProbe, readinessProbe of the containers etcd, agent, gate, by which etcd
-        starts only as its agent has decided: remove them; image sets that of etcd, and etcd its options"
+        restartPolicyRules, startupProbe, readinessProbe on the containers etcd, agent, gate, because the agent
+        must control how etcd starts: remove these fields, and use spec.image for the etcd image and spec.etcd
+        for etcd options"
       reason: Invalid
     - expression: request.kind.kind != 'EtcdRestore' || object == null || !has(object.spec.clusterTemplate) ||
         !(has(object.spec) && has(object.spec.clusterTemplate.podTemplate) &&
@@ -147,8 +149,8 @@ spec:
         object.spec.clusterTemplate.podTemplate.spec.volumes == null ||
         object.spec.clusterTemplate.podTemplate.spec.volumes.all(item, !has(item.name) || !(item.name in
         ['data', 'gate', 'api-access', 'tls-client', 'tls-peer', 'tls-agent']))))
-      message: "podTemplate.spec.volumes must not name data, gate, api-access, tls-client, tls-peer, tls-agent,
-        which are the members’ own: choose other names"
+      message: "podTemplate.spec.volumes must not use the reserved names data, gate, api-access, tls-client,
+        tls-peer, tls-agent: choose other volume names"
       reason: Invalid
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -245,8 +247,8 @@ spec:
   validations:
     - expression: variables.maxSize == '' || (oldObject != null && variables.size <= variables.oldSize) ||
         (variables.maxSize.matches('^[0-9]{1,3}$') && variables.size <= int(variables.maxSize))
-      message: "size must not grow beyond the limit that an administrator has set for this namespace (max-size, a
-        whole number): choose a smaller size, or ask for a higher limit"
+      message: "size must not exceed the limit that an administrator set for this namespace (max-size, an integer):
+        choose a smaller size, or ask for a higher limit"
       reason: Invalid
     - expression: "variables.maxVolumeSize == '' || (oldObject != null && variables.volumeSize <=
         variables.oldVolumeSize) ||
@@ -258,8 +260,8 @@ spec:
         1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti':
         1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
         1152921504606847000.0}[variables.maxVolumeSize.find('[a-zA-Z]*$')]))"
-      message: "storage.size (10Gi when absent) must not grow beyond the limit that an administrator has set for
-        this namespace (max-volume-size, a quantity): choose smaller volumes, or ask for a higher limit"
+      message: "storage.size (default 10Gi) must not exceed the limit that an administrator set for this namespace
+        (max-volume-size, a quantity): choose a smaller volume size, or ask for a higher limit"
       reason: Invalid
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -1,6 +1,6 @@
 # The operator of quorate, and the kinds it serves. On Kubernetes 1.30 and newer, apply admission.yaml, too.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:156a19d616e21611ac6a06993bdf3c5fb3378a5a8cc8d001f440b20c7001053b
+# Sources: sha256:3cd2b90fcba840a2187dc0e60901aa07d5577c521d71e348c7cc2e9de628882c
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -67,7 +67,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: "A backup of an EtcdCluster in the same namespace: one now, or one at each time of a schedule."
+          description: A one-time or scheduled backup of an EtcdCluster in the same namespace.
           type: object
           required:
             - spec
@@ -79,25 +79,25 @@ spec:
             metadata:
               type: object
             spec:
-              description: What is backed up, when, and where it is stored.
+              description: The cluster to back up, the schedule, and the storage location.
               type: object
               required:
                 - clusterName
                 - storageType
               properties:
                 clusterName:
-                  description: Name of the EtcdCluster.
+                  description: The name of the EtcdCluster to back up.
                   type: string
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                   maxLength: 52
                 clusterNamespace:
-                  description: Accepted for compatibility; must be the namespace of this object, since references never leave
-                    it.
+                  description: Accepted for compatibility. If set, it must be the namespace of this object, because
+                    cross-namespace references are not supported.
                   type: string
                   maxLength: 63
                 schedule:
-                  description: "When backups are taken: a cron line of five fields, a word such as `@daily`, or an interval such
-                    as `@every 6h`. Without a schedule, one backup is taken at once."
+                  description: "When to take backups: a five-field cron expression, a macro such as `@daily`, or an interval
+                    such as `@every 6h`. If not set, one backup is taken immediately."
                   type: string
                   maxLength: 128
                   x-kubernetes-validations:
@@ -105,8 +105,8 @@ spec:
                         +)?(@yearly|@annually|@monthly|@weekly|@daily|@midnight|@hourly|@every
                         +0*[1-9][0-9]{0,4}[wdhm]([0-9]{1,5}[dhms])*|[^ @=]+( +[^ ]+){4}) *$')
                       message: 'schedule must have five fields (minute, hour, day of month, month, day of week) such as "0 2 * * *",
-                        or be a word such as @daily, or an interval of at least a minute such as "@every 6h":
-                        if it has a field for seconds or years, remove that field'
+                        or be a macro such as @daily, or an interval of at least one minute such as "@every
+                        6h": remove any field for seconds or years'
                     - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ @=]+( +[^ ]+){4} *$') || self.matches('(?i)^
                         *((CRON_)?TZ=[^ ]+
                         +)?([*?]|(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([1-\
@@ -123,40 +123,41 @@ spec:
                         +([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri|sat)(-(0*([0-7])|sun|mon|tue|wed|thu|fri|sa\
                         t))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri|sat)(-(0*([0-7]\
                         )|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]{0,3})?)*,* *$')"
-                      message: "schedule has a value that cron does not know: use 0-59 for minutes, 0-23 for hours, 1-31 for days,
-                        1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for weekdays; L, W and # are not
-                        supported"
+                      message: "schedule contains an invalid cron value (L, W and # are not supported): use 0-59 for minutes, 0-23
+                        for hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for weekdays"
                     - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ ]+ +[^ ]+ +((3[01][,-]?)+ +(0?2|feb)|31
                         +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
-                      message: "schedule names a day that its month never has, so it would never run: choose another day, or set
-                        suspend to true to pause a schedule"
+                      message: "schedule specifies a day that does not exist in its month, so it would never run: choose another
+                        day, or set suspend to true to pause a backup schedule"
                     - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
                         timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
-                      message: "CRON_TZ in schedule must be an IANA time zone with its exact capitalisation, such as Europe/Berlin,
-                        Asia/Shanghai or UTC; offsets such as UTC+8 and abbreviations such as CEST are not
-                        zones: correct it"
+                      message: "CRON_TZ in schedule must be an IANA time zone with exact capitalization, such as Europe/Berlin,
+                        Asia/Shanghai or UTC, and not an offset such as UTC+8 or an abbreviation such as CEST:
+                        correct the time zone"
                 timeZone:
-                  description: Time zone of the schedule, such as `Europe/Berlin`; UTC when absent.
+                  description: The time zone of the schedule, such as `Europe/Berlin`. Defaults to UTC.
                   type: string
                   maxLength: 64
                   x-kubernetes-validations:
                     - rule: self.matches('^[A-Z][A-Za-z0-9+_-]*(\\/[A-Za-z0-9+_-]+)*$') && self != 'Local' &&
                         timestamp('2020-01-01T00:00:00Z').getHours(self) >= 0
-                      message: "timeZone must be an IANA time zone with its exact capitalisation, such as Europe/Berlin,
-                        Asia/Shanghai or UTC; offsets such as UTC+8 and abbreviations such as CEST are not
-                        zones: correct it"
+                      message: "timeZone must be an IANA time zone with exact capitalization, such as Europe/Berlin, Asia/Shanghai
+                        or UTC, and not an offset such as UTC+8 or an abbreviation such as CEST: correct the
+                        time zone"
                 suspend:
-                  description: Makes no further scheduled backups until false again.
+                  description: If true, no further scheduled backups are taken.
                   type: boolean
                   default: false
                 drill:
-                  description: Restores the newest backup of a schedule now and then, to see that it can be done.
+                  description: Periodically restores the newest backup as a test, to verify that it can be restored. Requires
+                    `schedule`.
                   type: object
                   required:
                     - schedule
                   properties:
                     schedule:
-                      description: A cron line of five fields, or a word such as `@weekly`, in the time zone of the schedule.
+                      description: "When to run the test: a five-field cron expression or a macro such as `@weekly`, in the time
+                        zone of the backup schedule."
                       type: string
                       maxLength: 128
                       x-kubernetes-validations:
@@ -164,8 +165,8 @@ spec:
                             +)?(@yearly|@annually|@monthly|@weekly|@daily|@midnight|@hourly|@every
                             +0*[1-9][0-9]{0,4}[wdhm]([0-9]{1,5}[dhms])*|[^ @=]+( +[^ ]+){4}) *$')
                           message: 'drill.schedule must have five fields (minute, hour, day of month, month, day of week) such as "0 2 *
-                            * *", or be a word such as @daily, or an interval of at least a minute such as
-                            "@every 6h": if it has a field for seconds or years, remove that field'
+                            * *", or be a macro such as @daily, or an interval of at least one minute such as
+                            "@every 6h": remove any field for seconds or years'
                         - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ @=]+( +[^ ]+){4} *$') || self.matches('(?i)^
                             *((CRON_)?TZ=[^ ]+
                             +)?([*?]|(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*\
@@ -183,102 +184,105 @@ spec:
                             +([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri|sat)(-(0*([0-7])|sun|mon|tue|wed|thu|fr\
                             i|sat))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri|sat)(-(\
                             0*([0-7])|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]{0,3})?)*,* *$')"
-                          message: "drill.schedule has a value that cron does not know: use 0-59 for minutes, 0-23 for hours, 1-31 for
-                            days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for weekdays; L, W and # are
-                            not supported"
+                          message: "drill.schedule contains an invalid cron value (L, W and # are not supported): use 0-59 for minutes,
+                            0-23 for hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for
+                            weekdays"
                         - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ ]+ +[^ ]+ +((3[01][,-]?)+ +(0?2|feb)|31
                             +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
-                          message: "drill.schedule names a day that its month never has, so it would never run: choose another day, or
-                            set suspend to true to pause a schedule"
+                          message: "drill.schedule specifies a day that does not exist in its month, so it would never run: choose
+                            another day, or set suspend to true to pause a backup schedule"
                         - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
                             timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
-                          message: "CRON_TZ in drill.schedule must be an IANA time zone with its exact capitalisation, such as
-                            Europe/Berlin, Asia/Shanghai or UTC; offsets such as UTC+8 and abbreviations such
-                            as CEST are not zones: correct it"
+                          message: "CRON_TZ in drill.schedule must be an IANA time zone with exact capitalization, such as
+                            Europe/Berlin, Asia/Shanghai or UTC, and not an offset such as UTC+8 or an
+                            abbreviation such as CEST: correct the time zone"
                 retentionPolicy:
-                  description: Which backups of a schedule are kept; all of them when absent.
+                  description: Which scheduled backups to keep. If not set, all backups are kept. If several limits are set, a
+                    backup must meet all of them to be kept. Requires `schedule`.
                   type: object
                   properties:
                     maxBackups:
-                      description: At most this many.
+                      description: The maximum number of backups to keep.
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 10000
                     maxAge:
-                      description: At most this old, such as `30d`.
+                      description: The maximum age of a backup, such as `30d`.
                       type: string
                       maxLength: 16
                       x-kubernetes-validations:
                         - rule: self.matches('^([0-9]+[smhdw])+$')
-                          message: "retentionPolicy.maxAge must be whole numbers with the units s, m, h, d or w, such as 30s, 1h30m or
-                            90d: use 365d for a year, and 30d for a month"
+                          message: "retentionPolicy.maxAge must be a duration of integers with the units s, m, h, d or w, such as 30s,
+                            1h30m or 90d: use 365d for a year, and 30d for a month"
                     keep:
-                      description: "Thins out: of the newest hours, days, weeks and months the last backup of each is kept, and no
-                        other."
+                      description: Keeps only the last backup of each of the most recent hours, days, weeks and months, and deletes
+                        all other backups.
                       type: object
                       properties:
                         hourly:
-                          description: Hours.
+                          description: The number of hourly backups to keep.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 1000
                         daily:
-                          description: Days.
+                          description: The number of daily backups to keep.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 1000
                         weekly:
-                          description: Weeks, from Monday.
+                          description: The number of weekly backups to keep. A week starts on Monday.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 1000
                         monthly:
-                          description: Months.
+                          description: The number of monthly backups to keep.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 1000
                 continuous:
-                  description: "Stores every change between the backups of a schedule, too, so that a restore can go to any
-                    revision or time since the oldest backup that is kept. Users and roles are no changes: a
-                    restore has those of the backup before."
+                  description: "Enables continuous backup for point-in-time recovery (PITR). Every change between scheduled
+                    backups is also stored, so you can restore any revision or time since the oldest retained
+                    backup. Changes to users and roles are not stored: a restore has the users and roles of
+                    the preceding backup. Requires `schedule`."
                   type: object
                   properties:
                     maxLag:
-                      description: How much of the latest past may be missing after a restore, such as `10s`; less than a second
-                        counts as one.
+                      description: The maximum period of recent changes that a restore may lose, such as `10s`. Values below one
+                        second are treated as one second.
                       type: string
                       maxLength: 16
                       default: 10s
                       x-kubernetes-validations:
                         - rule: self.matches('^([0-9]+[smhdw])+$')
-                          message: "continuous.maxLag must be whole numbers with the units s, m, h, d or w, such as 30s, 1h30m or 90d:
-                            use 365d for a year, and 30d for a month"
+                          message: "continuous.maxLag must be a duration of integers with the units s, m, h, d or w, such as 30s, 1h30m
+                            or 90d: use 365d for a year, and 30d for a month"
                 compression:
                   description: Compresses the snapshot with zstd.
                   type: boolean
                   default: false
                 rateLimit:
-                  description: How many bytes a second go to the store at most, and come back to be checked, such as `20Mi`; at
-                    least `1Mi`. As many as it takes when absent.
+                  description: The maximum number of bytes per second for uploading the backup and for reading it back for
+                    verification, such as `20Mi`. Must be at least `1Mi`. If not set, there is no limit.
                   anyOf:
                     - type: integer
                     - type: string
                   pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                   x-kubernetes-int-or-string: true
                 encryption:
-                  description: Encrypts the snapshot before it leaves the cluster.
+                  description: Encrypts the snapshot before it is uploaded.
                   type: object
                   required:
                     - keySecret
                   properties:
                     keySecret:
-                      description: "The Secret with the key `key`: 32 bytes in base64. Further lines may hold earlier keys, which
-                        only decrypt."
+                      description: "The Secret with the encryption key: 32 bytes, base64-encoded. The default key name is `key`.
+                        Additional lines can hold previous encryption keys, which are used only for
+                        decryption."
                       type: object
                       required:
                         - name
@@ -290,27 +294,28 @@ spec:
                           minLength: 1
                           maxLength: 253
                         name:
-                          description: Name of the object.
+                          description: The name of the object.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                 serviceAccountName:
-                  description: ServiceAccount of the backup's Pod, such as one that a cloud gives access to the store; one of
-                    its own when absent. It is allowed to report how the backup goes.
+                  description: The ServiceAccount of the backup Pod, such as one that a cloud provider grants access to the
+                    store. The operator grants it permission to report the backup's status. If not set, the
+                    operator creates a ServiceAccount.
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
                 podTemplate:
-                  description: Settings for the Pods of this backup, on top of `jobPodTemplate` of the cluster. Its restores
-                    inherit them.
+                  description: Settings for the Pods of this backup, applied on top of the cluster's `jobPodTemplate`. Restores
+                    of this backup inherit them.
                   type: object
                   properties:
                     metadata:
-                      description: Labels and annotations of the Pods.
+                      description: Labels and annotations to add to the Pods.
                       type: object
                       properties:
                         labels:
-                          description: Beside those of the operator.
+                          description: Labels to add, in addition to those that the operator sets.
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -319,12 +324,12 @@ spec:
                             maxLength: 63
                           maxProperties: 64
                         annotations:
-                          description: Added as they are.
+                          description: Annotations to add.
                           type: object
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: "Nodes that the Pods may run on. When absent: that of the members."
+                      description: "The node selector of the Pods. When absent: that of the members."
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -333,35 +338,37 @@ spec:
                         maxLength: 63
                       maxProperties: 64
                     affinity:
-                      description: "Affinity of the Pods. When absent: the node affinity of the members."
+                      description: "The affinity rules of the Pods. When absent: the node affinity of the members."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: "Taints that the Pods tolerate. When absent: those of the members."
+                      description: "The tolerations of the Pods. When absent: those of the members."
                       type: array
                       items:
-                        description: A Kubernetes object that is handed on unchanged.
+                        description: A Kubernetes structure that is passed through unchanged.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     priorityClassName:
-                      description: "PriorityClass of the Pods. When absent: that of the members."
+                      description: "The PriorityClass of the Pods. When absent: that of the members."
                       type: string
                       maxLength: 253
                     spec:
-                      description: A part of a Pod spec, merged like `podTemplate.spec` of an EtcdCluster. The container name `job`
-                        stands for the main container of every Pod. The names `backup`, `archive`, `check`,
-                        `drill`, `restore` and `defrag` apply to one kind of Pod.
+                      description: A partial Pod spec, merged in the same way as `podTemplate.spec` of an EtcdCluster. The container
+                        name `job` matches the main container of every Job Pod. The names `backup`, `archive`,
+                        `check`, `drill`, `restore` and `defrag` each match the main container of one kind of
+                        Pod.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 resources:
-                  description: "Compute resources of each container of the backup's Pods, just as they are given. When absent:
-                    what each of them needs, and a limit of the CPU where the cluster has one for etcd."
+                  description: "The compute resources of each container in the backup Pods. They replace the defaults and are
+                    not merged with them. When absent: what each of them needs, and a limit of the CPU where
+                    the cluster has one for etcd."
                   type: object
                   properties:
                     requests:
-                      description: What is reserved.
+                      description: The minimum amount of each resource to reserve.
                       type: object
                       additionalProperties:
                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -372,7 +379,7 @@ spec:
                         x-kubernetes-int-or-string: true
                       maxProperties: 16
                     limits:
-                      description: The most that may be used.
+                      description: The maximum amount of each resource that may be used.
                       type: object
                       additionalProperties:
                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -397,8 +404,8 @@ spec:
                         1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0,
                         'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0,
                         'Ei': 1152921504606847000.0}[self.limits['cpu'].find('[a-zA-Z]*$')])"
-                      message: "resources.requests.cpu must not be more than resources.limits.cpu, or no Pod can be made: raise the
-                        limit or lower the request"
+                      message: "resources.requests.cpu must not exceed resources.limits.cpu, or Kubernetes cannot create the Pod:
+                        increase the limit, or decrease the request"
                     - rule: "!(has(self.requests) && has(self.limits) && 'memory' in self.requests && 'memory' in self.limits) ||
                         (type(self.requests['memory']) == int ? double(self.requests['memory']) :
                         double(self.requests['memory'].find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9,
@@ -414,19 +421,19 @@ spec:
                         1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi':
                         1125899906842624.0, 'Ei':
                         1152921504606847000.0}[self.limits['memory'].find('[a-zA-Z]*$')])"
-                      message: "resources.requests.memory must not be more than resources.limits.memory, or no Pod can be made:
-                        raise the limit or lower the request"
+                      message: "resources.requests.memory must not exceed resources.limits.memory, or Kubernetes cannot create the
+                        Pod: increase the limit, or decrease the request"
                 ttl:
-                  description: Deletes the object of a backup this long after it completed, such as `72h`; of a schedule, the
-                    objects of its runs. The stored backup stays.
+                  description: How long to keep the EtcdBackup object after the backup completes, such as `72h`. For a schedule,
+                    it applies to the object of each run. The stored backup is not deleted.
                   type: string
                   maxLength: 16
                   x-kubernetes-validations:
                     - rule: self.matches('^([0-9]+[smhdw])+$')
-                      message: "ttl must be whole numbers with the units s, m, h, d or w, such as 30s, 1h30m or 90d: use 365d for a
-                        year, and 30d for a month"
+                      message: "ttl must be a duration of integers with the units s, m, h, d or w, such as 30s, 1h30m or 90d: use
+                        365d for a year, and 30d for a month"
                 storageType:
-                  description: Which kind of place. `Local` is a volume in the same namespace.
+                  description: The type of storage. `Local` is a PersistentVolumeClaim in the same namespace.
                   type: string
                   enum:
                     - S3
@@ -434,42 +441,42 @@ spec:
                     - Azure
                     - Local
                 s3:
-                  description: The bucket, for `S3`.
+                  description: The S3 bucket. Required if `storageType` is `S3`.
                   type: object
                   required:
                     - bucket
                   properties:
                     bucket:
-                      description: Name of the bucket.
+                      description: The name of the bucket.
                       type: string
                       minLength: 3
                       maxLength: 63
                     region:
-                      description: Region of the bucket.
+                      description: The region of the bucket.
                       type: string
                       maxLength: 63
                     endpoint:
-                      description: URL of a store other than AWS, such as `https://minio.storage:9000`.
+                      description: The URL of an S3-compatible store other than AWS, such as `https://minio.storage:9000`.
                       type: string
                       maxLength: 2048
                     path:
-                      description: Prefix of the objects' names.
+                      description: The prefix of the object names.
                       type: string
                       maxLength: 512
                     forcePathStyle:
-                      description: Addresses the bucket in the path rather than in the host name, as most stores other than AWS want
-                        it.
+                      description: Uses path-style URLs, with the bucket in the path instead of the host name. Most stores other
+                        than AWS need this.
                       type: boolean
                       default: false
                     credentialsSecret:
-                      description: The Secret with the access key and the secret key. Without any Secret, the cloud identity of the
-                        Pod is used.
+                      description: The Secret with the access key ID and the secret access key. If no Secret is set, the Pod's cloud
+                        identity is used.
                       type: object
                       required:
                         - name
                       properties:
                         keys:
-                          description: The keys of the Secret, if they have other names than the usual ones.
+                          description: The key names in the Secret, if they differ from the defaults.
                           type: object
                           properties:
                             accessKey:
@@ -491,23 +498,25 @@ spec:
                               minLength: 1
                               maxLength: 253
                         name:
-                          description: Name of the object.
+                          description: The name of the object.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                     accessKeySecret:
-                      description: Secret with the key `accessKey`, together with `secretKeySecret`; `credentialsSecret` is the
-                        shorter way.
+                      description: The name of a Secret with the access key ID in the key `accessKey`. Requires `secretKeySecret`.
+                        To use one Secret for both values, set `credentialsSecret` instead.
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                     secretKeySecret:
-                      description: Secret with the key `secretKey`, together with `accessKeySecret`.
+                      description: The name of a Secret with the secret access key in the key `secretKey`. Requires
+                        `accessKeySecret`.
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                     caSecret:
-                      description: Secret with `ca.crt` of a store with its own authority.
+                      description: The Secret with the CA certificate of a store that uses a private CA. The default key is
+                        `ca.crt`.
                       type: object
                       required:
                         - name
@@ -519,7 +528,7 @@ spec:
                           minLength: 1
                           maxLength: 253
                         name:
-                          description: Name of the object.
+                          description: The name of the object.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
@@ -538,39 +547,41 @@ spec:
                   x-kubernetes-validations:
                     - rule: has(self.accessKeySecret) == has(self.secretKeySecret) && !(has(self.credentialsSecret) &&
                         has(self.accessKeySecret))
-                      message: "s3 takes credentialsSecret alone, or accessKeySecret and secretKeySecret together, or none of them
-                        for the Pod's own identity: remove or add what is too much or too little"
+                      message: "s3 has an incomplete or conflicting set of credentials: set only credentialsSecret, set both
+                        accessKeySecret and secretKeySecret, or set none of them to use the Pod's cloud
+                        identity"
                     - rule: "!has(self.endpoint) ||
                         self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:\
                         [0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
                       message: "s3.endpoint must be a URL without credentials or a query, such as https://storage.example.com:9000:
-                        add https:// or http://, and remove the rest"
+                        start it with https:// or http://, and remove any credentials or query"
                     - rule: "!has(self.bucket) || self.bucket.matches('^(arn:[^ ]+|[A-Za-z0-9._:-]+)$')"
-                      message: "s3.bucket is only the name of the bucket, such as etcd-backups: remove s3://, and move a prefix to
+                      message: "s3.bucket must be only the bucket name, such as etcd-backups: remove s3://, and move any prefix to
                         s3.path"
                     - rule: "!has(self.region) || self.region.matches('^[A-Za-z0-9._-]*$')"
-                      message: "s3.region is the code of a region, such as eu-central-1: use the code, and move a URL to
+                      message: "s3.region must be a region code, such as eu-central-1: use the code, and move any URL to
                         s3.endpoint"
                     - rule: "!has(self.kmsKeyID) || !has(self.serverSideEncryption) || self.serverSideEncryption != 'AES256'"
                       message: "s3.kmsKeyID has no effect with serverSideEncryption AES256: use aws:kms, or remove kmsKeyID"
                 gcs:
-                  description: The bucket, for `GCS`.
+                  description: The Google Cloud Storage bucket. Required if `storageType` is `GCS`.
                   type: object
                   required:
                     - bucket
                   properties:
                     bucket:
-                      description: Name of the bucket.
+                      description: The name of the bucket.
                       type: string
                       minLength: 3
                       maxLength: 222
                     path:
-                      description: Prefix of the objects' names.
+                      description: The prefix of the object names.
                       type: string
                       maxLength: 512
                     credentialsSecret:
-                      description: The Secret with the key `serviceAccount`, `credentials.json` or `key.json`. Without it, the cloud
-                        identity of the Pod is used.
+                      description: The Secret with the service account credentials. The default key is `serviceAccount`,
+                        `credentials.json` or `key.json`. If no Secret is set, the Pod's cloud identity is
+                        used.
                       type: object
                       required:
                         - name
@@ -582,12 +593,12 @@ spec:
                           minLength: 1
                           maxLength: 253
                         name:
-                          description: Name of the object.
+                          description: The name of the object.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                     endpoint:
-                      description: The URL of a private or regional endpoint below `googleapis.com`, or of an emulator.
+                      description: The URL of a private or regional endpoint under `googleapis.com`, or of an emulator.
                       type: string
                       maxLength: 2048
                     kmsKeyName:
@@ -599,39 +610,40 @@ spec:
                         self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:\
                         [0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
                       message: "gcs.endpoint must be a URL without credentials or a query, such as https://storage.example.com:9000:
-                        add https:// or http://, and remove the rest"
+                        start it with https:// or http://, and remove any credentials or query"
                     - rule: "!has(self.bucket) || self.bucket.matches('^[a-z0-9._-]+$')"
-                      message: "gcs.bucket is only the name of the bucket, in lower case: remove gs://, and move a prefix to
+                      message: "gcs.bucket must be only the bucket name, in lowercase: remove gs://, and move any prefix to
                         gcs.path"
                 azure:
-                  description: The container, for `Azure`.
+                  description: The Azure Blob Storage container. Required if `storageType` is `Azure`.
                   type: object
                   required:
                     - account
                     - container
                   properties:
                     account:
-                      description: Storage account.
+                      description: The name of the storage account.
                       type: string
                       minLength: 3
                       maxLength: 24
                     container:
-                      description: Name of the container.
+                      description: The name of the container.
                       type: string
                       minLength: 3
                       maxLength: 63
                     path:
-                      description: Prefix of the blobs' names.
+                      description: The prefix of the blob names.
                       type: string
                       maxLength: 512
                     credentialsSecret:
-                      description: The Secret with an account key or a SAS. Without it, the cloud identity of the Pod is used.
+                      description: The Secret with an account key or a SAS token. If no Secret is set, the Pod's cloud identity is
+                        used.
                       type: object
                       required:
                         - name
                       properties:
                         keys:
-                          description: The keys of the Secret, if they have other names than the usual ones.
+                          description: The key names in the Secret, if they differ from the defaults.
                           type: object
                           properties:
                             accountKey:
@@ -646,7 +658,7 @@ spec:
                               minLength: 1
                               maxLength: 253
                         name:
-                          description: Name of the object.
+                          description: The name of the object.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
@@ -664,59 +676,59 @@ spec:
                         self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:\
                         [0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
                       message: "azure.endpoint must be a URL without credentials or a query, such as
-                        https://storage.example.com:9000: add https:// or http://, and remove the rest"
+                        https://storage.example.com:9000: start it with https:// or http://, and remove any
+                        credentials or query"
                     - rule: "!has(self.account) || self.account.matches('^[A-Za-z0-9]+$')"
-                      message: "azure.account is only the name of the storage account, with letters and digits: move a URL to
+                      message: "azure.account must be only the storage account name, with letters and digits: move any URL to
                         azure.endpoint"
                     - rule: "!has(self.container) || self.container.matches('^[$]?[a-z0-9-]+$')"
-                      message: "azure.container is only the name of the container, with lower-case letters, digits and hyphens: move
-                        a prefix to azure.path"
+                      message: "azure.container must be only the container name, with lowercase letters, digits and hyphens: move
+                        any prefix to azure.path"
                 local:
-                  description: The volume, for `Local`.
+                  description: The volume. Required if `storageType` is `Local`.
                   type: object
                   required:
                     - claimName
                   properties:
                     claimName:
-                      description: Name of the PersistentVolumeClaim.
+                      description: The name of the PersistentVolumeClaim.
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                     path:
-                      description: Folder on the volume.
+                      description: The directory on the volume.
                       type: string
                       maxLength: 512
                   x-kubernetes-validations:
                     - rule: "!has(self.path) || !self.path.matches('(^|/)[.][.](/|$)')"
-                      message: 'local.path must stay on the volume: remove ".." from it'
+                      message: 'local.path must not point outside the volume: remove ".." from the path'
               x-kubernetes-validations:
                 - rule: has(self.s3) == (self.storageType == 'S3') && has(self.gcs) == (self.storageType == 'GCS') &&
                     has(self.azure) == (self.storageType == 'Azure') && has(self.local) == (self.storageType
                     == 'Local')
-                  message: "storageType S3 needs s3, GCS needs gcs, Azure needs azure, Local needs local, and no other of them:
-                    add the one, remove the others"
+                  message: "exactly one store must be set, and it must match storageType: set s3 for S3, gcs for GCS, azure for
+                    Azure or local for Local, and remove the others"
                 - rule: "!has(self.timeZone) || !has(self.schedule) || !self.schedule.contains('=')"
-                  message: "both timeZone and CRON_TZ in schedule name a time zone: remove one of them"
+                  message: "timeZone and CRON_TZ in schedule must not both be set: remove one of them"
                 - rule: "!has(self.rateLimit) || (type(self.rateLimit) == int ? double(self.rateLimit) :
                     double(self.rateLimit.find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9, 'u':
                     0.000001, 'm': 0.001, '': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G': 1000000000.0, 'T':
                     1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi':
                     1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                     1152921504606847000.0}[self.rateLimit.find('[a-zA-Z]*$')]) >= 1048576.0"
-                  message: "rateLimit is less than 1Mi, with which a large backup would not end within the six hours that it
-                    has: give it 1Mi or more"
+                  message: "rateLimit must be at least 1Mi, or a large backup cannot finish within its six-hour deadline: set it
+                    to 1Mi or more"
                 - rule: "!has(self.suspend) || !self.suspend || has(self.schedule)"
-                  message: "suspend is about a schedule, and this backup has none: remove suspend, or add a schedule"
+                  message: "suspend applies only to scheduled backups: remove suspend, or set schedule"
                 - rule: "!has(self.timeZone) || has(self.schedule)"
-                  message: "timeZone is about a schedule, and this backup has none: remove timeZone, or add a schedule"
+                  message: "timeZone applies only to scheduled backups: remove timeZone, or set schedule"
                 - rule: "!has(self.continuous) || has(self.schedule)"
-                  message: "continuous stores what changes between the backups of a schedule, and this backup has none: remove
-                    continuous, or add a schedule"
+                  message: "continuous requires a schedule, because it stores the changes between scheduled backups: remove
+                    continuous, or set schedule"
                 - rule: "!has(self.drill) || has(self.schedule)"
-                  message: "drill is about the backups of a schedule, and this backup has none: remove drill, or add a schedule"
+                  message: "drill (restore tests) applies only to scheduled backups: remove drill, or set schedule"
                 - rule: "!has(self.retentionPolicy) || has(self.schedule)"
-                  message: "retentionPolicy is about the backups of a schedule, and this backup has none: remove
-                    retentionPolicy, or add a schedule"
+                  message: "retentionPolicy applies only to scheduled backups: remove retentionPolicy, or set schedule"
                 - rule: "has(oldSelf.schedule) || ((has(self.clusterName) ? has(oldSelf.clusterName) && self.clusterName ==
                     oldSelf.clusterName : !(has(oldSelf.clusterName))) && (has(self.schedule) ?
                     has(oldSelf.schedule) && self.schedule == oldSelf.schedule : !(has(oldSelf.schedule))) &&
@@ -730,16 +742,17 @@ spec:
                     oldSelf.compression : !(has(oldSelf.compression))) && (has(self.encryption) ?
                     has(oldSelf.encryption) && self.encryption == oldSelf.encryption :
                     !(has(oldSelf.encryption))))"
-                  message: "a backup without a schedule is made once and cannot be changed: create another EtcdBackup"
+                  message: "the cluster, schedule, store, compression and encryption of a one-time backup cannot be changed,
+                    because it runs only once: create another EtcdBackup"
                 - rule: "!has(oldSelf.schedule) || (has(self.schedule) && self.clusterName == oldSelf.clusterName)"
-                  message: "a schedule stays one, and of the same cluster: set suspend to true to end it, or create another
-                    EtcdBackup"
+                  message: "schedule cannot be removed from a scheduled backup, and clusterName cannot be changed: set suspend
+                    to true to stop the backups, or create another EtcdBackup"
             status:
-              description: How it went.
+              description: The observed state of the backup.
               type: object
               properties:
                 phase:
-                  description: Where the backup stands.
+                  description: The phase of the backup.
                   type: string
                   enum:
                     - Pending
@@ -747,10 +760,10 @@ spec:
                     - Completed
                     - Failed
                 conditions:
-                  description: What holds and what does not.
+                  description: The conditions of the backup.
                   type: array
                   items:
-                    description: One observation about an object, as `kubectl wait` reads it.
+                    description: A standard Kubernetes status condition, which `kubectl wait` can wait for.
                     type: object
                     required:
                       - type
@@ -760,32 +773,32 @@ spec:
                       - lastTransitionTime
                     properties:
                       type:
-                        description: What is observed.
+                        description: The type of the condition.
                         type: string
                         minLength: 1
                         maxLength: 316
                       status:
-                        description: Whether it holds.
+                        description: The status of the condition.
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       reason:
-                        description: Why, in one word.
+                        description: A CamelCase reason for the status.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: "Why, in a sentence: what was seen and what is done about it."
+                        description: A human-readable explanation of what was observed and what action is taken or needed.
                         type: string
                         maxLength: 32768
                       lastTransitionTime:
-                        description: Since when.
+                        description: When the status last changed.
                         type: string
                         format: date-time
                       observedGeneration:
-                        description: The generation of the object that was observed.
+                        description: The `metadata.generation` that this condition describes.
                         type: integer
                         format: int64
                         minimum: 0
@@ -793,39 +806,39 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                 backupSize:
-                  description: Bytes stored.
+                  description: The size of the stored backup, in bytes.
                   type: integer
                   format: int64
                 snapshotSize:
-                  description: Bytes of the snapshot before compression and encryption.
+                  description: The size of the snapshot before compression and encryption, in bytes.
                   type: integer
                   format: int64
                 progressBytes:
-                  description: Bytes done so far.
+                  description: The number of bytes processed so far.
                   type: integer
                   format: int64
                 sha256:
-                  description: SHA-256 of what is stored, in hexadecimal.
+                  description: The SHA-256 of the stored backup, in hexadecimal.
                   type: string
                 storagePath:
-                  description: Where it is stored.
+                  description: The location of the stored backup.
                   type: string
                 etcdVersion:
-                  description: Version of the etcd it was taken from.
+                  description: The version of the etcd member that the snapshot was taken from.
                   type: string
                 etcdRevision:
-                  description: Revision it holds.
+                  description: The etcd revision of the snapshot.
                   type: integer
                   format: int64
                 memberID:
-                  description: Member it was taken from, in hexadecimal.
+                  description: The ID of the member that the snapshot was taken from, in hexadecimal.
                   type: string
                 startTime:
-                  description: When it began.
+                  description: When the backup started.
                   type: string
                   format: date-time
                 completionTime:
-                  description: When it was stored and verified.
+                  description: When the backup was stored and verified.
                   type: string
                   format: date-time
                 lastSuccessfulTime:
@@ -833,23 +846,23 @@ spec:
                   type: string
                   format: date-time
                 lastVerifiedTime:
-                  description: When a backup of this schedule was last restored to see that it can be done.
+                  description: When a backup of this schedule last passed a restore test.
                   type: string
                   format: date-time
                 observedGeneration:
-                  description: The generation of the object this status is about.
+                  description: The `metadata.generation` that this status describes.
                   type: integer
                   format: int64
                 archive:
-                  description: Up to where a restore can go, for a schedule with `continuous`.
+                  description: The progress of continuous backup. Set only for a schedule with `continuous`.
                   type: object
                   properties:
                     history:
-                      description: The history that the archive writes to.
+                      description: The ID of the history that changes are written to.
                       type: string
                     reportTime:
-                      description: When the archive wrote this status. If it stops reporting, the operator sets `Archiving` to
-                        False.
+                      description: When the archive Pod wrote this status. If the Pod stops reporting, the operator sets the
+                        `Archiving` condition to False.
                       type: string
                       format: date-time
                     confirmedTime:
@@ -857,19 +870,19 @@ spec:
                       type: string
                       format: date-time
                     newestRevision:
-                      description: The newest revision that a restore can go to.
+                      description: The newest revision that can be restored.
                       type: integer
                       format: int64
                     newestTime:
-                      description: When the last change that is stored was made.
+                      description: When the newest stored change was made.
                       type: string
                       format: date-time
                     segments:
-                      description: How many objects in the store hold changes.
+                      description: The number of objects in the store that hold changes.
                       type: integer
                       format: int64
                     lagSeconds:
-                      description: How much of the latest past was not stored yet when this was written.
+                      description: How many seconds of recent changes were not yet stored when this status was written.
                       type: integer
                       format: int64
                 recoveryPoint:
@@ -877,7 +890,7 @@ spec:
                   type: string
                   format: date-time
                 catalog:
-                  description: What the store holds. `kubectl etcd backups` shows it as a table.
+                  description: The backups in the store. `kubectl etcd backups` shows them as a table.
                   type: object
                   required:
                     - time
@@ -894,19 +907,19 @@ spec:
                       description: The URL or directory that was listed.
                       type: string
                     observedGeneration:
-                      description: The generation of the EtcdBackup that the Pod was created from.
+                      description: The `metadata.generation` of the EtcdBackup that the listing Pod was created from.
                       type: integer
                       format: int64
                     clusterUID:
-                      description: The UID of the EtcdCluster that the Pod was created for.
+                      description: The UID of the EtcdCluster that the listing Pod was created for.
                       type: string
                     lastBackupTime:
-                      description: When the newest snapshot of this schedule and this cluster was taken.
+                      description: When this schedule took its newest snapshot of this cluster.
                       type: string
                       format: date-time
                     predecessor:
-                      description: The newest history of another cluster of this name, unless this cluster was restored from that
-                        cluster.
+                      description: The ID of the newest history of another cluster with the same name. Not set if this cluster was
+                        restored from that cluster.
                       type: string
                     retentionError:
                       description: Why expired backups could not be deleted.
@@ -931,7 +944,7 @@ spec:
                               rollback."
                             type: string
                           path:
-                            description: The folder of the cluster below the location.
+                            description: The directory of the cluster, relative to `location`.
                             type: string
                           clusterID:
                             description: etcd's cluster ID, in hexadecimal.
@@ -940,7 +953,7 @@ spec:
                             description: The UID of the EtcdCluster.
                             type: string
                           parent:
-                            description: The history that this one was restored or rolled back from.
+                            description: The ID of the history that this history was restored or rolled back from.
                             type: string
                           snapshots:
                             description: The number of snapshots.
@@ -951,10 +964,10 @@ spec:
                             type: integer
                             format: int64
                           ranges:
-                            description: What can be restored, oldest first.
+                            description: The ranges of revisions that can be restored, oldest first.
                             type: array
                             items:
-                              description: Consecutive revisions that can be restored. A snapshot without changes is a range of one
+                              description: Consecutive revisions that can be restored. A snapshot with no archived changes is a range of one
                                 revision.
                               type: object
                               required:
@@ -973,7 +986,7 @@ spec:
                                       type: integer
                                       format: int64
                                     time:
-                                      description: When the snapshot was taken, or when the archive received the change.
+                                      description: When the snapshot was taken, or when continuous backup received the change.
                                       type: string
                                       format: date-time
                                 to:
@@ -988,7 +1001,7 @@ spec:
                                       type: integer
                                       format: int64
                                     time:
-                                      description: When the snapshot was taken, or when the archive received the change.
+                                      description: When the snapshot was taken, or when continuous backup received the change.
                                       type: string
                                       format: date-time
                                 keyID:
@@ -996,10 +1009,11 @@ spec:
                                   type: string
                             x-kubernetes-list-type: atomic
                           gaps:
-                            description: The outages of the archive, oldest first.
+                            description: The outages of continuous backup, oldest first.
                             type: array
                             items:
-                              description: An interval in which the archive did not work. Its bounds can be restored.
+                              description: An interval in which continuous backup did not work. The revisions at its start and end can be
+                                restored.
                               type: object
                               required:
                                 - from
@@ -1018,7 +1032,7 @@ spec:
                                       type: integer
                                       format: int64
                                     time:
-                                      description: When the snapshot was taken, or when the archive received the change.
+                                      description: When the snapshot was taken, or when continuous backup received the change.
                                       type: string
                                       format: date-time
                                 to:
@@ -1033,11 +1047,12 @@ spec:
                                       type: integer
                                       format: int64
                                     time:
-                                      description: When the snapshot was taken, or when the archive received the change.
+                                      description: When the snapshot was taken, or when continuous backup received the change.
                                       type: string
                                       format: date-time
                                 cause:
-                                  description: With `TimesUnknown`, the revisions in between can be restored by revision, but not by time.
+                                  description: The kind of gap. With `ChangesMissing`, the revisions inside the gap cannot be restored. With
+                                    `TimesUnknown`, they can be restored by revision, but not by time.
                                   type: string
                                   enum:
                                     - ChangesMissing
@@ -1050,20 +1065,20 @@ spec:
                       x-kubernetes-list-type: atomic
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 52
-              message: "the name of an EtcdBackup has at most 52 characters, since Kubernetes appends to it in labels:
-                choose a shorter one"
+              message: "the name of an EtcdBackup must be at most 52 characters long, because Kubernetes appends a suffix to
+                it in labels: choose a shorter name"
             - rule: has(self.status) || !(has(self.spec) && has(self.spec.s3)) || (!has(self.spec.s3.path) ||
                 !self.spec.s3.path.matches(':\\/\\/|(^|\\/)[.][.]?(\\/|$)|[^/]\\/\\/+[^/]'))
-              message: 's3.path is a prefix inside the bucket or container, such as etcd/production: remove the URL, "." and
-                "..", and doubled slashes'
+              message: 's3.path must be a prefix inside the bucket or container, such as etcd/production: remove any URL,
+                "." or ".." segments, and double slashes'
             - rule: has(self.status) || !(has(self.spec) && has(self.spec.gcs)) || (!has(self.spec.gcs.path) ||
                 !self.spec.gcs.path.matches(':\\/\\/|(^|\\/)[.][.]?(\\/|$)|[^/]\\/\\/+[^/]'))
-              message: 'gcs.path is a prefix inside the bucket or container, such as etcd/production: remove the URL, "."
-                and "..", and doubled slashes'
+              message: 'gcs.path must be a prefix inside the bucket or container, such as etcd/production: remove any URL,
+                "." or ".." segments, and double slashes'
             - rule: has(self.status) || !(has(self.spec) && has(self.spec.azure)) || (!has(self.spec.azure.path) ||
                 !self.spec.azure.path.matches(':\\/\\/|(^|\\/)[.][.]?(\\/|$)|[^/]\\/\\/+[^/]'))
-              message: 'azure.path is a prefix inside the bucket or container, such as etcd/production: remove the URL, "."
-                and "..", and doubled slashes'
+              message: 'azure.path must be a prefix inside the bucket or container, such as etcd/production: remove any URL,
+                "." or ".." segments, and double slashes'
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -1122,7 +1137,7 @@ spec:
           labelSelectorPath: .status.selector
       schema:
         openAPIV3Schema:
-          description: An etcd cluster that forms, scales and heals by itself.
+          description: An etcd cluster that bootstraps, scales and repairs itself automatically.
           type: object
           properties:
             apiVersion:
@@ -1132,12 +1147,13 @@ spec:
             metadata:
               type: object
             spec:
-              description: What the cluster should be. Every field has a default.
+              description: The desired state of the cluster. Every field has a default.
               type: object
               properties:
                 size:
-                  description: "How many members. Odd, because an even number survives no more failures than one less. 0
-                    hibernates the cluster: no Pods, all data and the whole membership kept."
+                  description: "The number of members. It must be odd, because an even-sized cluster tolerates no more failures
+                    than a cluster with one member fewer. Set it to 0 to hibernate the cluster: no Pods run,
+                    and all data and the membership are preserved."
                   type: integer
                   default: 3
                   format: int32
@@ -1145,99 +1161,102 @@ spec:
                   maximum: 9
                   x-kubernetes-validations:
                     - rule: self == 0 || self % 2 == 1
-                      message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate: an even number survives no more failures than
-                        one member less; use the next odd number"
+                      message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate, because an even-sized cluster tolerates no more
+                        failures than a cluster with one member fewer: use the next odd number"
                 version:
-                  description: etcd's version, with or without a leading `v`. 3.5, 3.6 and 3.7 are supported, one minor up at a
-                    time.
+                  description: The etcd version, with or without a leading `v`. Versions 3.5, 3.6 and 3.7 are supported. Upgrade
+                    one minor version at a time.
                   type: string
                   default: v3.6.16
                   pattern: ^v?3\.[0-9]+\.[0-9]+$
                   maxLength: 16
                   x-kubernetes-validations:
                     - rule: self.matches('^v?3\\.[567]\\.')
-                      message: version must be 3.5, 3.6 or 3.7; upgrade an older cluster to 3.5 by its own means before bringing it
-                        here
+                      message: "version must be 3.5, 3.6 or 3.7: upgrade an older cluster to 3.5 before you migrate it to this
+                        operator"
                 repository:
-                  description: "Image repository of etcd, without a tag: `version` says which."
+                  description: The repository of the etcd image, without a tag. The tag is derived from `version`.
                   type: string
                   default: quay.io/coreos/etcd
                   pattern: ^[A-Za-z0-9][A-Za-z0-9._:/@-]*$
                   maxLength: 255
                   x-kubernetes-validations:
                     - rule: "!self.matches('@|:[^/]*$')"
-                      message: "repository must not carry a tag or a digest, since version says which image is meant: remove it, and
-                        set version; or use image, which takes a whole reference"
+                      message: "repository must not include a tag or digest, because version selects the tag: remove the tag or
+                        digest and set version, or use image for a full image reference"
                 image:
-                  description: A whole reference to an image of etcd, in place of `repository`, such as
-                    `registry.example:5000/mirror/etcd@sha256:…` or one with a tag of your own. `version` says
-                    what is in it.
+                  description: A full etcd image reference to use instead of `repository`, such as
+                    `registry.example:5000/mirror/etcd@sha256:…` or a reference with a custom tag. `version`
+                    must match the etcd version in the image.
                   type: string
                   minLength: 1
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches('^(([a-zA-Z0-9]([-.a-zA-Z0-9]*[a-zA-Z0-9])?|\\[[0-9a-fA-F:]+\\])(:[0-9]{1,5})?\\/)?[a-z0-9]+((\\.|_|__|-+)[a-z0-9]+)*(\\/[a-z0-9]+((\\.|_|__|-+)[a-z0-9]+)*)*(:[a-zA-Z0-9_][-.a-zA-Z0-9_]{0,127})?(@[a-z0-9]+:[0-9a-f]{32,128})?$')
-                      message: "image must be a reference that a registry knows, such as registry.example:5000/mirror/etcd:v3.6.16
-                        or one that ends with @sha256: and the digest: correct it"
+                      message: "image is not a valid image reference: use a reference such as
+                        registry.example:5000/mirror/etcd:v3.6.16, or one that ends with @sha256: and the
+                        digest"
                 storage:
-                  description: Where members keep their data.
+                  description: The storage for member data.
                   type: object
                   properties:
                     size:
-                      description: "Size of each member's volume, from 512Mi on. Growing it expands the volumes; it cannot shrink
-                        once the cluster is formed. For `Ephemeral` it is what etcd keeps to; the emptyDir may
-                        take 4Gi more. When absent: what `volumeClaimTemplate` requests, else 10Gi."
+                      description: "The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot
+                        be decreased after the cluster has formed. With `medium: Ephemeral`, etcd is
+                        configured to stay within this size, and the emptyDir size limit is 4Gi higher. When
+                        absent: what `volumeClaimTemplate` requests, else 10Gi."
                       anyOf:
                         - type: integer
                         - type: string
                       pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                       x-kubernetes-int-or-string: true
                     storageClassName:
-                      description: "StorageClass of the volumes. It cannot change once the cluster is formed. When absent: what
-                        `volumeClaimTemplate` names, else the default of the Kubernetes cluster."
+                      description: "The StorageClass of the volumes. It cannot be changed after the cluster has formed. When absent:
+                        what `volumeClaimTemplate` names, else the default of the Kubernetes cluster."
                       type: string
                       maxLength: 253
                     medium:
-                      description: "`Persistent` volumes survive their Pod; `Ephemeral` data lives in an emptyDir and goes with it,
-                        so that a member that is rescheduled joins anew. It cannot change once the cluster is
-                        formed."
+                      description: "`Persistent` stores data in PersistentVolumeClaims, which outlive their Pods. `Ephemeral` stores
+                        data in an emptyDir, which is deleted with its Pod, so a rescheduled member rejoins as
+                        a new member. The medium cannot be changed after the cluster has formed."
                       type: string
                       enum:
                         - Persistent
                         - Ephemeral
                       default: Persistent
                     retentionPolicy:
-                      description: What becomes of the volumes of members that are gone. Hibernation never deletes any.
+                      description: What happens to the volumes of removed members. Hibernation never deletes volumes.
                       type: object
                       properties:
                         whenDeleted:
-                          description: When the EtcdCluster is deleted.
+                          description: Whether to retain or delete the volumes when the EtcdCluster is deleted.
                           type: string
                           enum:
                             - Retain
                             - Delete
                           default: Retain
                         whenScaled:
-                          description: When a member is scaled away. `Delete` deletes once all that stay are healthy voters and it is no
-                            longer listed.
+                          description: Whether to retain or delete the volume of a member that a scale-down removes. With `Delete`, the
+                            volume is deleted after the member has left the member list and all remaining
+                            members are healthy voting members.
                           type: string
                           enum:
                             - Retain
                             - Delete
                           default: Retain
                     volumeClaimTemplate:
-                      description: A whole claim template, for what `size` and `storageClassName` cannot say; those win where both
-                        speak.
+                      description: A full PersistentVolumeClaim template, for settings other than `size` and `storageClassName`.
+                        Those two fields take precedence over the template.
                       type: object
                       required:
                         - spec
                       properties:
                         metadata:
-                          description: Labels and annotations of the claims.
+                          description: Labels and annotations to add to the PersistentVolumeClaims.
                           type: object
                           properties:
                             labels:
-                              description: Beside those of the operator.
+                              description: Labels to add, in addition to those that the operator sets.
                               type: object
                               additionalProperties:
                                 description: The value of a label.
@@ -1251,19 +1270,20 @@ spec:
                                     'app.kubernetes.io/managed-by', 'app.kubernetes.io/version']))
                                   message: "storage.volumeClaimTemplate.metadata.labels must not set etcd.etcd.io/* or app.kubernetes.io/name,
                                     app.kubernetes.io/instance, app.kubernetes.io/component,
-                                    app.kubernetes.io/managed-by, app.kubernetes.io/version, by which the
-                                    operator finds its objects: remove them"
+                                    app.kubernetes.io/managed-by, app.kubernetes.io/version, because the
+                                    operator uses these labels to find its objects: remove them"
                             annotations:
-                              description: Added as they are.
+                              description: Annotations to add.
                               type: object
                               additionalProperties:
                                 type: string
                         spec:
-                          description: Spec of the claims. Beside the size it cannot change once the cluster is formed.
+                          description: The spec of the PersistentVolumeClaims. After the cluster has formed, only the size can be
+                            changed.
                           type: object
                           properties:
                             accessModes:
-                              description: 'How a volume may be mounted. When absent: ["ReadWriteOnce"].'
+                              description: 'The access modes of the volumes. When absent: ["ReadWriteOnce"].'
                               type: array
                               items:
                                 type: string
@@ -1275,11 +1295,11 @@ spec:
                               x-kubernetes-list-type: atomic
                               maxItems: 4
                             resources:
-                              description: "`requests.storage` is the size."
+                              description: The storage resources of the volumes. `requests.storage` is the volume size.
                               type: object
                               properties:
                                 requests:
-                                  description: What is reserved.
+                                  description: The minimum amount of each resource to reserve.
                                   type: object
                                   additionalProperties:
                                     description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -1290,7 +1310,7 @@ spec:
                                     x-kubernetes-int-or-string: true
                                   maxProperties: 16
                                 limits:
-                                  description: The most that may be used.
+                                  description: The maximum amount of each resource that may be used.
                                   type: object
                                   additionalProperties:
                                     description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -1301,20 +1321,20 @@ spec:
                                     x-kubernetes-int-or-string: true
                                   maxProperties: 16
                             storageClassName:
-                              description: StorageClass of the volumes.
+                              description: The StorageClass of the volumes.
                               type: string
                               maxLength: 253
                             volumeMode:
-                              description: etcd needs a file system.
+                              description: The volume mode. etcd requires `Filesystem`.
                               type: string
                               enum:
                                 - Filesystem
                             selector:
-                              description: Which existing volumes may be taken.
+                              description: Selects the existing PersistentVolumes that can be bound.
                               type: object
                               properties:
                                 matchLabels:
-                                  description: Labels an object must have.
+                                  description: The labels that an object must have.
                                   type: object
                                   additionalProperties:
                                     description: The value of a label.
@@ -1323,21 +1343,21 @@ spec:
                                     maxLength: 63
                                   maxProperties: 64
                                 matchExpressions:
-                                  description: Conditions on an object's labels; all must hold.
+                                  description: Label selector requirements. An object must meet all of them.
                                   type: array
                                   items:
-                                    description: One condition on an object's labels.
+                                    description: A label selector requirement.
                                     type: object
                                     required:
                                       - key
                                       - operator
                                     properties:
                                       key:
-                                        description: Name of the label.
+                                        description: The label key.
                                         type: string
                                         maxLength: 317
                                       operator:
-                                        description: What must be true of it.
+                                        description: The relationship between the label and `values`.
                                         type: string
                                         enum:
                                           - In
@@ -1357,87 +1377,90 @@ spec:
                                   x-kubernetes-list-type: atomic
                                   maxItems: 16
                             volumeAttributesClassName:
-                              description: VolumeAttributesClass of the volumes.
+                              description: The VolumeAttributesClass of the volumes.
                               type: string
                               maxLength: 253
                   x-kubernetes-validations:
                     - rule: "!has(self.medium) || self.medium != 'Ephemeral' || !(has(self.storageClassName) ||
                         has(self.volumeClaimTemplate) || has(self.retentionPolicy))"
-                      message: "storage.medium Ephemeral has no claims: remove storageClassName, volumeClaimTemplate and
-                        retentionPolicy, or use Persistent"
+                      message: "storage.medium Ephemeral does not use PersistentVolumeClaims: remove storageClassName,
+                        volumeClaimTemplate and retentionPolicy, or set medium to Persistent"
                 security:
-                  description: TLS, etcd's own authentication, and who may reach the cluster.
+                  description: TLS, etcd authentication and network access settings.
                   type: object
                   properties:
                     tls:
-                      description: "Encryption. Absent: plain text, which a condition says aloud."
+                      description: TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports this.
                       type: object
                       properties:
                         enabled:
-                          description: Whether traffic is encrypted and both ends are authenticated.
+                          description: Whether to use mutual TLS, which encrypts traffic and authenticates both ends.
                           type: boolean
                           default: true
                         clientTLSEnabled:
-                          description: "Encrypts the client side. When absent: what `enabled` says."
+                          description: "Whether to use TLS for client traffic. When absent: what `enabled` says."
                           type: boolean
                         peerTLSEnabled:
-                          description: "Encrypts the peer side. When absent: what `enabled` says."
+                          description: "Whether to use TLS for peer traffic between members. When absent: what `enabled` says."
                           type: boolean
                         autoTLS:
-                          description: "The operator issues and renews all certificates. When absent: true unless `certificateSecret` or
-                            `issuerRef` is given."
+                          description: "Whether the operator issues and renews all certificates. When absent: true unless
+                            `certificateSecret` or `issuerRef` is given."
                           type: boolean
                         certificateSecret:
-                          description: A Secret with `tls.crt` and `tls.key` of the members, in place of `autoTLS`; `caSecret` belongs
-                            to it. The certificate is for all members and both sides, with their names behind
-                            the headless Service. What is put there is taken over within a minute, once
-                            members could use it.
+                          description: The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an
+                            alternative to `autoTLS`. Requires `caSecret`. All members use this certificate
+                            for both client and peer traffic, so it must cover their DNS names under the
+                            headless Service. An updated Secret is loaded within a minute, provided that the
+                            members can use its contents.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         caSecret:
-                          description: "A Secret with `ca.crt`: beside `certificateSecret` or `issuerRef` the authorities that signed;
-                            alone, with `tls.key`, an authority that the operator issues from."
+                          description: The name of a Secret with `ca.crt`. With `certificateSecret` or `issuerRef`, it holds the CAs
+                            that signed the certificates. Without them, it must also contain `tls.key`, and
+                            the operator issues certificates from this CA.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         issuerRef:
-                          description: A cert-manager issuer that signs the members' certificates, in place of `autoTLS`.
+                          description: A cert-manager issuer that signs the members' certificates, as an alternative to `autoTLS`.
                           type: object
                           required:
                             - name
                           properties:
                             name:
-                              description: Name of the issuer.
+                              description: The name of the issuer.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                             kind:
-                              description: "Kind of the issuer: `Issuer`, `ClusterIssuer`, or what the issuers of `group` are called."
+                              description: "The kind of the issuer: `Issuer`, `ClusterIssuer`, or the kind of an external issuer in
+                                `group`."
                               type: string
                               default: Issuer
                               pattern: ^[A-Z][A-Za-z0-9]*$
                               maxLength: 63
                             group:
-                              description: API group of the issuer, for those that are not cert-manager's own.
+                              description: The API group of the issuer. Set it for an external issuer.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                               default: cert-manager.io
                         extraSANs:
-                          description: "Further names and addresses under which clients reach the cluster: DNS names, also with `*.`
-                            before them, and IPv4 and IPv6 addresses. They stand in the certificates that etcd
-                            shows to clients."
+                          description: "Additional subject alternative names (SANs) for the server certificates that etcd presents to
+                            clients: DNS names, wildcard names that start with `*.`, and IPv4 or IPv6
+                            addresses."
                           type: array
                           items:
-                            description: A name or an address in a certificate.
+                            description: A DNS name or an IP address in a certificate.
                             type: string
                             minLength: 1
                             maxLength: 253
                           x-kubernetes-list-type: set
                           maxItems: 64
                         autoRotate:
-                          description: Renews certificates that the operator or an issuer made before they expire.
+                          description: Whether to renew certificates from the operator or from a cert-manager issuer before they expire.
                           type: boolean
                           default: true
                         rotationPeriod:
@@ -1448,27 +1471,27 @@ spec:
                       x-kubernetes-validations:
                         - rule: "[has(self.certificateSecret), has(self.issuerRef), (has(self.autoTLS) && self.autoTLS)].filter(source,
                             source).size() <= 1"
-                          message: "security.tls must name one source of certificates: autoTLS, certificateSecret (with caSecret), or
-                            issuerRef; remove the others"
+                          message: "security.tls must have only one source of certificates: set one of autoTLS, certificateSecret (with
+                            caSecret) and issuerRef, and remove the others"
                         - rule: "!(!has(self.enabled) || self.enabled) || !has(self.autoTLS) || self.autoTLS ||
                             has(self.certificateSecret) || has(self.issuerRef)"
-                          message: "security.tls has no source of certificates: set autoTLS to true, or name certificateSecret and
-                            caSecret, or issuerRef, or set enabled to false"
+                          message: "security.tls has no source of certificates: set autoTLS to true, set certificateSecret and caSecret,
+                            set issuerRef, or set enabled to false"
                         - rule: "!has(self.certificateSecret) || has(self.caSecret)"
-                          message: "security.tls.certificateSecret needs caSecret beside it: without the authority nobody can check the
-                            certificates"
+                          message: "security.tls.certificateSecret requires caSecret, because certificates cannot be verified without
+                            their CA: set caSecret"
                         - rule: (!has(self.enabled) || self.enabled) || !((has(self.clientTLSEnabled) && self.clientTLSEnabled) ||
                             (has(self.peerTLSEnabled) && self.peerTLSEnabled))
-                          message: "security.tls.enabled is false while clientTLSEnabled or peerTLSEnabled is true: set enabled to true,
-                            or remove the other two"
+                          message: "security.tls.enabled is false, but clientTLSEnabled or peerTLSEnabled is true: set enabled to true,
+                            or remove clientTLSEnabled and peerTLSEnabled"
                         - rule: "!(!has(self.enabled) || self.enabled) || !has(self.clientTLSEnabled) || self.clientTLSEnabled ||
                             !has(self.peerTLSEnabled) || self.peerTLSEnabled"
-                          message: "security.tls.enabled is true while clientTLSEnabled and peerTLSEnabled are both false: set one of
-                            them to true, or enabled to false"
+                          message: "security.tls.enabled is true, but clientTLSEnabled and peerTLSEnabled are both false: set one of
+                            them to true, or set enabled to false"
                         - rule: "!has(self.issuerRef) || (has(self.issuerRef.group) && self.issuerRef.group != 'cert-manager.io') ||
                             !has(self.issuerRef.kind) || self.issuerRef.kind in ['Issuer', 'ClusterIssuer']"
-                          message: "security.tls.issuerRef.kind must be Issuer or ClusterIssuer, which are all that cert-manager has:
-                            correct it, or name in issuerRef.group the API group that has this kind"
+                          message: "security.tls.issuerRef.kind must be Issuer or ClusterIssuer for the API group cert-manager.io:
+                            correct the kind, or set issuerRef.group to the API group of the external issuer"
                         - rule: "!has(self.extraSANs) || self.extraSANs.all(name,
                             name.matches('^((\\\\*\\\\.)?([a-zA-Z0-9]([-a-zA-Z0-9]{0,61}[a-zA-Z0-9])?\\\\.)*[\
                             a-zA-Z]([-a-zA-Z0-9]{0,61}[a-zA-Z0-9])?|((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[\
@@ -1478,78 +1501,82 @@ spec:
                             ,3}|([0-9a-fA-F]{1,4}:){1,3}(:[0-9a-fA-F]{1,4}){1,4}|([0-9a-fA-F]{1,4}:){1,2}(:[0\
                             -9a-fA-F]{1,4}){1,5}|([0-9a-fA-F]{1,4}:){1,1}(:[0-9a-fA-F]{1,4}){1,6}|([0-9a-fA-F\
                             ]{1,4}:){1,7}:|:((:[0-9a-fA-F]{1,4}){1,7}|:)))$'))"
-                          message: "security.tls.extraSANs must hold DNS names such as etcd.example.com or *.example.com, and IP
-                            addresses such as 192.0.2.7 or 2001:db8::7, without port or scheme: correct them"
+                          message: "security.tls.extraSANs must contain only DNS names such as etcd.example.com or *.example.com, and IP
+                            addresses such as 192.0.2.7 or 2001:db8::7, without a port or scheme: correct the
+                            invalid entries"
                         - rule: "!has(self.extraSANs) || self.extraSANs.size() == 0 || !has(self.certificateSecret)"
-                          message: "security.tls.extraSANs is about certificates that are issued here, and certificateSecret has one
-                            that is finished: have it issued with those names, and remove extraSANs"
+                          message: "security.tls.extraSANs cannot be used with certificateSecret, because the operator cannot add names
+                            to a user-provided certificate: issue the certificate with those names, and remove
+                            extraSANs"
                         - rule: "!has(self.rotationPeriod) || (!has(self.certificateSecret) && (!has(self.autoRotate) ||
                             self.autoRotate))"
-                          message: "security.tls.rotationPeriod is about certificates that are issued here: remove it, or remove
-                            certificateSecret (its content is taken up whenever it changes) and set autoRotate
-                            to true"
+                          message: "security.tls.rotationPeriod applies only to automatically renewed certificates, and a
+                            certificateSecret is reloaded whenever it changes: remove rotationPeriod, or
+                            remove certificateSecret and set autoRotate to true"
                     auth:
-                      description: "etcd's own authentication: whom it knows, and what each of them may do."
+                      description: "etcd authentication and role-based access control: users, roles and permissions."
                       type: object
                       properties:
                         enabled:
-                          description: "Whether etcd asks clients who they are. From then on what `users` and `roles` say is kept up:
-                            whatever was changed of them by hand is changed back within a minute. Users and
-                            roles stay when it is turned off."
+                          description: Whether etcd requires clients to authenticate. While authentication is enabled, the operator
+                            enforces `users` and `roles`, and reverts manual changes to them within a minute.
+                            Disabling authentication does not delete users or roles.
                           type: boolean
                           default: false
                         unmanaged:
-                          description: "What becomes of users and roles that are not listed here, whoever made them: `Remove` removes
-                            them within a minute, `Keep` leaves them to others."
+                          description: What to do with users and roles that are not listed here, regardless of how they were created.
+                            `Remove` deletes them within a minute. `Keep` leaves them unchanged.
                           type: string
                           enum:
                             - Remove
                             - Keep
                           default: Remove
                         rootPasswordSecret:
-                          description: Secret with the key `password` for etcd's root user; when absent, one is made up and kept in
-                            Secret `NAME-root`.
+                          description: The Secret with the password of the etcd root user in the key `password`. If not set, the
+                            operator generates a password and stores it in the Secret `NAME-root`.
                           type: object
                           required:
                             - name
                           properties:
                             name:
-                              description: Name of the object.
+                              description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                         users:
-                          description: Users beside root.
+                          description: The etcd users, in addition to root.
                           type: array
                           items:
-                            description: One user of etcd.
+                            description: An etcd user.
                             type: object
                             required:
                               - name
                             properties:
                               name:
-                                description: Name, which is also the common name of the user's client certificate.
+                                description: The name of the user. It is also the common name (CN) of the user's client certificate.
                                 type: string
                                 minLength: 1
                                 maxLength: 64
                               passwordSecret:
-                                description: "Secret with the key `password`: up to 72 bytes, taken as they are. Without it the user has no
-                                  password, and authenticates by certificate alone: the operator issues it and
-                                  keeps it in Secret `NAME-user-USER-tls`."
+                                description: The Secret with the user's password in the key `password`. The value is used verbatim and can be
+                                  up to 72 bytes long. If not set, the user has no password and authenticates
+                                  only with a client certificate, which the operator issues and stores in the
+                                  Secret `NAME-user-USER-tls`.
                                 type: object
                                 required:
                                   - name
                                 properties:
                                   name:
-                                    description: Name of the object.
+                                    description: The name of the object.
                                     type: string
                                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                     maxLength: 253
                               roles:
-                                description: "Roles the user has: those of `roles`, and etcd's own `root`."
+                                description: "The roles granted to the user: roles defined in `security.auth.roles`, or etcd's built-in `root`
+                                  role."
                                 type: array
                                 items:
-                                  description: Name of a role of etcd.
+                                  description: The name of an etcd role.
                                   type: string
                                   minLength: 1
                                   maxLength: 64
@@ -1560,42 +1587,42 @@ spec:
                             - name
                           maxItems: 64
                         roles:
-                          description: Roles that users have.
+                          description: The etcd roles that can be granted to users.
                           type: array
                           items:
-                            description: One role of etcd.
+                            description: An etcd role.
                             type: object
                             required:
                               - name
                             properties:
                               name:
-                                description: Name of the role.
+                                description: The name of the role.
                                 type: string
                                 minLength: 1
                                 maxLength: 64
                               permissions:
-                                description: What the role may do.
+                                description: The permissions that the role grants.
                                 type: array
                                 items:
-                                  description: What a role may do with one range of keys.
+                                  description: A permission for one key or key prefix.
                                   type: object
                                   required:
                                     - access
                                     - key
                                   properties:
                                     access:
-                                      description: Read, write, or both.
+                                      description: The type of access to grant.
                                       type: string
                                       enum:
                                         - Read
                                         - Write
                                         - ReadWrite
                                     key:
-                                      description: The key, or the prefix; empty only for a prefix, and then all keys are meant.
+                                      description: The key or key prefix. It can be empty only if `prefix` is true, which matches all keys.
                                       type: string
                                       maxLength: 1024
                                     prefix:
-                                      description: Whether all keys with this prefix are meant.
+                                      description: If true, the permission applies to all keys that start with `key`.
                                       type: boolean
                                       default: false
                                 x-kubernetes-list-type: atomic
@@ -1606,40 +1633,43 @@ spec:
                           maxItems: 64
                       x-kubernetes-validations:
                         - rule: "!has(self.users) || self.users.all(user, user.name != 'root')"
-                          message: "security.auth.users must not name root: it always exists, and rootPasswordSecret is its password"
+                          message: "security.auth.users must not include root, because that user always exists: remove the entry, and
+                            use rootPasswordSecret to set its password"
                         - rule: "!has(self.users) || self.users.all(user, user.name != 'quorate-operator')"
-                          message: "security.auth.users must not name quorate-operator: a certificate of that name opens the agents’
-                            pages; choose another name"
+                          message: "security.auth.users must not include quorate-operator, because a certificate with that name grants
+                            access to the agent API: choose another name"
                         - rule: "!has(self.roles) || self.roles.all(role, role.name != 'root')"
-                          message: "security.auth.roles must not define root: etcd has that role, which may do everything; give it to
-                            users as it is, or choose another name"
+                          message: "security.auth.roles must not define root, because etcd has a built-in root role with full access:
+                            grant the built-in role to users, or choose another name"
                         - rule: "!has(self.users) || self.users.all(user, !has(user.roles) || user.roles.all(wanted, wanted == 'root' ||
                             (has(self.roles) && self.roles.exists(role, role.name == wanted))))"
-                          message: security.auth.users must only have roles that security.auth.roles defines, or root; add the role
-                            there
+                          message: "security.auth.users can have only the role root and roles that are defined in security.auth.roles:
+                            define the missing role there"
                         - rule: "!has(self.roles) || self.roles.all(role, !has(role.permissions) || role.permissions.all(each, each.key
                             != '' || (has(each.prefix) && each.prefix)))"
-                          message: "security.auth.roles must name a key in each permission: there is none of an empty name; for all keys
-                            set prefix to true"
+                          message: "each permission in security.auth.roles must have a non-empty key unless prefix is true: set key, or
+                            set prefix to true to match all keys"
                     networkPolicy:
-                      description: "Renders NetworkPolicies: peers only among members, agents only from members and operator."
+                      description: Creates a NetworkPolicy for the member Pods. Only members can reach the peer port. Only members,
+                        the operator and the cluster's restore Jobs can reach the agent API. The client and
+                        metrics ports stay open.
                       type: boolean
                       default: false
                   x-kubernetes-validations:
                     - rule: "!(has(self.auth) && has(self.auth.enabled)) || !self.auth.enabled || (has(self.tls) &&
                         (!has(self.tls.enabled) || self.tls.enabled) && (!has(self.tls.clientTLSEnabled) ||
                         self.tls.clientTLSEnabled))"
-                      message: "security.auth.enabled needs TLS for clients: passwords would cross the network in the clear, and
-                        agents prove by certificate that they are root; set security.tls (autoTLS: true makes
-                        all certificates), or auth.enabled to false"
+                      message: "security.auth.enabled requires client TLS, because passwords would be sent in plain text and agents
+                        authenticate as root with a certificate: set security.tls (autoTLS: true issues all
+                        certificates), or set security.auth.enabled to false"
                 resources:
-                  description: "Compute resources of the etcd containers, just as they are given: what is left out beside a
-                    request or a limit is not set, such as the limit of the CPU. When absent: requests of 100m
-                    and 128Mi, limits of 1000m and 1Gi."
+                  description: "The compute resources of the etcd containers. They replace the defaults and are not merged with
+                    them: if you set any request or limit, the values that you omit, such as the CPU limit,
+                    stay unset. When absent: requests of 100m and 128Mi, limits of 1000m and 1Gi."
                   type: object
                   properties:
                     requests:
-                      description: What is reserved.
+                      description: The minimum amount of each resource to reserve.
                       type: object
                       additionalProperties:
                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -1650,7 +1680,7 @@ spec:
                         x-kubernetes-int-or-string: true
                       maxProperties: 16
                     limits:
-                      description: The most that may be used.
+                      description: The maximum amount of each resource that may be used.
                       type: object
                       additionalProperties:
                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -1675,8 +1705,8 @@ spec:
                         1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0,
                         'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0,
                         'Ei': 1152921504606847000.0}[self.limits['cpu'].find('[a-zA-Z]*$')])"
-                      message: "resources.requests.cpu must not be more than resources.limits.cpu, or no Pod can be made: raise the
-                        limit or lower the request"
+                      message: "resources.requests.cpu must not exceed resources.limits.cpu, or Kubernetes cannot create the Pod:
+                        increase the limit, or decrease the request"
                     - rule: "!(has(self.requests) && has(self.limits) && 'memory' in self.requests && 'memory' in self.limits) ||
                         (type(self.requests['memory']) == int ? double(self.requests['memory']) :
                         double(self.requests['memory'].find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9,
@@ -1692,20 +1722,21 @@ spec:
                         1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi':
                         1125899906842624.0, 'Ei':
                         1152921504606847000.0}[self.limits['memory'].find('[a-zA-Z]*$')])"
-                      message: "resources.requests.memory must not be more than resources.limits.memory, or no Pod can be made:
-                        raise the limit or lower the request"
+                      message: "resources.requests.memory must not exceed resources.limits.memory, or Kubernetes cannot create the
+                        Pod: increase the limit, or decrease the request"
                 agent:
-                  description: The agents that run beside etcd.
+                  description: Settings for the agent, the sidecar that manages etcd in each member Pod.
                   type: object
                   properties:
                     resources:
-                      description: "Compute resources of the agents' containers, and of the one that prepares the Pod where sidecars
-                        are ordinary containers; just as they are given. When absent: requests of 20m and
-                        96Mi, a limit of 192Mi, and one of 500m where `resources` limits the CPU of etcd."
+                      description: "The compute resources of the agent containers. If the agent does not run as a native sidecar,
+                        they also apply to the init container that prepares the Pod. They replace the defaults
+                        and are not merged with them. When absent: requests of 20m and 96Mi, a limit of 192Mi,
+                        and one of 500m where `resources` limits the CPU of etcd."
                       type: object
                       properties:
                         requests:
-                          description: What is reserved.
+                          description: The minimum amount of each resource to reserve.
                           type: object
                           additionalProperties:
                             description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -1716,7 +1747,7 @@ spec:
                             x-kubernetes-int-or-string: true
                           maxProperties: 16
                         limits:
-                          description: The most that may be used.
+                          description: The maximum amount of each resource that may be used.
                           type: object
                           additionalProperties:
                             description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -1742,8 +1773,8 @@ spec:
                             1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti':
                             1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                             1152921504606847000.0}[self.limits['cpu'].find('[a-zA-Z]*$')])"
-                          message: "agent.resources.requests.cpu must not be more than agent.resources.limits.cpu, or no Pod can be
-                            made: raise the limit or lower the request"
+                          message: "agent.resources.requests.cpu must not exceed agent.resources.limits.cpu, or Kubernetes cannot create
+                            the Pod: increase the limit, or decrease the request"
                         - rule: "!(has(self.requests) && has(self.limits) && 'memory' in self.requests && 'memory' in self.limits) ||
                             (type(self.requests['memory']) == int ? double(self.requests['memory']) :
                             double(self.requests['memory'].find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n':
@@ -1759,66 +1790,68 @@ spec:
                             1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti':
                             1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                             1152921504606847000.0}[self.limits['memory'].find('[a-zA-Z]*$')])"
-                          message: "agent.resources.requests.memory must not be more than agent.resources.limits.memory, or no Pod can
-                            be made: raise the limit or lower the request"
+                          message: "agent.resources.requests.memory must not exceed agent.resources.limits.memory, or Kubernetes cannot
+                            create the Pod: increase the limit, or decrease the request"
                 etcd:
-                  description: How etcd itself is tuned.
+                  description: etcd configuration options.
                   type: object
                   properties:
                     quotaBackendBytes:
-                      description: "Size of the database at which etcd refuses writes, such as `4Gi`. The volume has to hold it
-                        twice, and etcd's log; etcd advises against more than 8Gi. When absent: 2Gi, or what
-                        the volume holds."
+                      description: "The database size at which etcd rejects writes, such as `4Gi`. The volume must hold twice this
+                        size plus the WAL. etcd recommends at most 8Gi. When absent: 2Gi, or what the volume
+                        holds."
                       anyOf:
                         - type: integer
                         - type: string
                       pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                       x-kubernetes-int-or-string: true
                     autoCompactionMode:
-                      description: "How history is compacted by itself. When absent: periodic."
+                      description: "The mode of automatic history compaction. Requires `autoCompactionRetention`. When absent:
+                        periodic."
                       type: string
                       enum:
                         - periodic
                         - revision
                     autoCompactionRetention:
-                      description: "How much history stays: a duration such as `30m` for `periodic`, a number for `revision`. All of
-                        it when absent."
+                      description: "How much history automatic compaction retains: a duration such as `30m` in `periodic` mode, or a
+                        number of revisions in `revision` mode. If not set, all history is retained."
                       type: string
                       maxLength: 32
                     corruptionChecks:
-                      description: "When the data of members is compared. `Always`: after each compaction, whenever a member starts,
-                        and after a change of the voters or the leader, except for starts that defragment a
-                        large database. Only the first holds no client up, so `AfterCompaction` is for
-                        databases of gigabytes that are compacted regularly. When absent: Always."
+                      description: "When the members' data is compared to detect corruption. `Always` checks after each compaction,
+                        whenever a member starts (unless that start defragments a large database), and after
+                        the voting members or the leader change. `AfterCompaction` checks only after each
+                        compaction, which is the only check that does not block clients. Use it for
+                        multi-gigabyte databases that are compacted regularly. When absent: Always."
                       type: string
                       enum:
                         - Always
                         - AfterCompaction
                     snapshotCount:
-                      description: "Committed entries between two snapshots of the raft log. When absent: 100000 in etcd 3.5, 10000
-                        since 3.6."
+                      description: "The number of committed entries between two raft snapshots. When absent: 100000 in etcd 3.5,
+                        10000 since 3.6."
                       type: integer
                       format: int64
                       minimum: 1
                     heartbeatIntervalMs:
-                      description: "Milliseconds between two heartbeats of the leader. When absent: 100."
+                      description: "The interval between leader heartbeats, in milliseconds. When absent: 100."
                       type: integer
                       format: int32
                       minimum: 10
                       maximum: 5000
                     electionTimeoutMs:
-                      description: "Milliseconds without a heartbeat until a follower stands for election; at least five heartbeats.
-                        When absent: 1000."
+                      description: "How long a follower waits without a heartbeat before it starts an election, in milliseconds.
+                        Must be at least five times `heartbeatIntervalMs`. When absent: 1000."
                       type: integer
                       format: int32
                       minimum: 50
                       maximum: 50000
                     extraArgs:
-                      description: Further options by etcd's own names, such as `max-request-bytes`. What the agent owns is refused
-                        by name.
+                      description: Additional etcd options, keyed by etcd flag name, such as `max-request-bytes`. Options that the
+                        agent manages are rejected.
                       type: object
                       additionalProperties:
-                        description: The value of an option, as on etcd's command line.
+                        description: The value of an etcd option, written as on the etcd command line.
                         type: string
                         maxLength: 1000
                       maxProperties: 64
@@ -1837,7 +1870,7 @@ spec:
                             'metrics', 'snapshot-catchup-entries', 'tls-max-version', 'tls-min-version',
                             'warning-apply-duration', 'warning-unary-request-duration',
                             'watch-progress-notify-interval'])
-                          message: "etcd.extraArgs may hold only auth-token, auth-token-ttl, backend-batch-interval,
+                          message: "etcd.extraArgs supports only auth-token, auth-token-ttl, backend-batch-interval,
                             backend-batch-limit, backend-bbolt-freelist-type, bcrypt-cost,
                             bootstrap-defrag-threshold-megabytes, cipher-suites, compact-hash-check-time,
                             compaction-batch-limit, compaction-sleep-interval, corrupt-check-time, cors,
@@ -1849,44 +1882,45 @@ spec:
                             max-concurrent-streams, max-request-bytes, max-snapshots, max-txn-ops, max-wals,
                             memory-mlock, metrics, snapshot-catchup-entries, tls-max-version, tls-min-version,
                             warning-apply-duration, warning-unary-request-duration,
-                            watch-progress-notify-interval; everything else is set by the agent, is a field of
-                            its own, or is unknown to etcd: remove it"
+                            watch-progress-notify-interval; any other option is managed by the agent, has its
+                            own field, or is unknown to etcd: remove the unsupported option"
                         - rule: self.all(name, !(name in ['enable-distributed-tracing', 'enable-grpc-gateway', 'enable-pprof',
                             'memory-mlock']) || self[name].matches('^(true|false)$'))
-                          message: "etcd.extraArgs: each of enable-distributed-tracing, enable-grpc-gateway, enable-pprof, memory-mlock
-                            is true or false; correct the value"
+                          message: "in etcd.extraArgs, the value of enable-distributed-tracing, enable-grpc-gateway, enable-pprof,
+                            memory-mlock must be true or false: correct the value"
                         - rule: self.all(name, !(name in ['auth-token-ttl', 'backend-batch-limit', 'bcrypt-cost',
                             'bootstrap-defrag-threshold-megabytes', 'compaction-batch-limit',
                             'distributed-tracing-sampling-rate', 'max-concurrent-streams',
                             'max-request-bytes', 'max-snapshots', 'max-txn-ops', 'max-wals',
                             'snapshot-catchup-entries']) || self[name].matches('^[0-9]{1,15}$'))
-                          message: "etcd.extraArgs: each of auth-token-ttl, backend-batch-limit, bcrypt-cost,
+                          message: "in etcd.extraArgs, the value of auth-token-ttl, backend-batch-limit, bcrypt-cost,
                             bootstrap-defrag-threshold-megabytes, compaction-batch-limit,
                             distributed-tracing-sampling-rate, max-concurrent-streams, max-request-bytes,
-                            max-snapshots, max-txn-ops, max-wals, snapshot-catchup-entries is a whole number;
-                            correct the value"
+                            max-snapshots, max-txn-ops, max-wals, snapshot-catchup-entries must be a
+                            non-negative integer: correct the value"
                         - rule: self.all(name, !(name in ['backend-batch-interval', 'compact-hash-check-time',
                             'compaction-sleep-interval', 'corrupt-check-time', 'downgrade-check-time',
                             'grpc-keepalive-interval', 'grpc-keepalive-min-time', 'grpc-keepalive-timeout',
                             'warning-apply-duration', 'warning-unary-request-duration',
                             'watch-progress-notify-interval']) ||
                             self[name].matches('^([0-9]{1,9}(\\.[0-9]{1,9})?(ns|us|ms)|[0-9]{1,6}(\\.[0-9]{1,9})?s|[0-9]{1,4}(\\.[0-9]{1,9})?m|[0-9]{1,3}(\\.[0-9]{1,9})?h){1,2}$'))
-                          message: "etcd.extraArgs: each of backend-batch-interval, compact-hash-check-time, compaction-sleep-interval,
-                            corrupt-check-time, downgrade-check-time, grpc-keepalive-interval,
-                            grpc-keepalive-min-time, grpc-keepalive-timeout, warning-apply-duration,
-                            warning-unary-request-duration, watch-progress-notify-interval is a duration such
-                            as 500ms or 1m30s; correct the value"
+                          message: "in etcd.extraArgs, the value of backend-batch-interval, compact-hash-check-time,
+                            compaction-sleep-interval, corrupt-check-time, downgrade-check-time,
+                            grpc-keepalive-interval, grpc-keepalive-min-time, grpc-keepalive-timeout,
+                            warning-apply-duration, warning-unary-request-duration,
+                            watch-progress-notify-interval must be a duration such as 500ms or 1m30s: correct
+                            the value"
                         - rule: self.all(name, !(name in ['auth-token', 'backend-bbolt-freelist-type', 'cors',
                             'distributed-tracing-address', 'distributed-tracing-instance-id',
                             'distributed-tracing-service-name', 'host-whitelist', 'log-format', 'log-level',
                             'metrics', 'tls-max-version', 'tls-min-version']) || self[name].matches('^[
                             -~]{1,1000}$'))
-                          message: "etcd.extraArgs: each of auth-token, backend-bbolt-freelist-type, cors, distributed-tracing-address,
-                            distributed-tracing-instance-id, distributed-tracing-service-name, host-whitelist,
-                            log-format, log-level, metrics, tls-max-version, tls-min-version is a text of one
-                            line; correct the value"
+                          message: "in etcd.extraArgs, the value of auth-token, backend-bbolt-freelist-type, cors,
+                            distributed-tracing-address, distributed-tracing-instance-id,
+                            distributed-tracing-service-name, host-whitelist, log-format, log-level, metrics,
+                            tls-max-version, tls-min-version must be a single line of text: correct the value"
                         - rule: self.all(name, !(name in ['cipher-suites']) || self[name].matches('^[ -~]{1,1000}$'))
-                          message: "etcd.extraArgs: each of cipher-suites is a list with commas; correct the value"
+                          message: "in etcd.extraArgs, the value of cipher-suites must be a comma-separated list: correct the value"
                         - rule: (!('backend-bbolt-freelist-type' in self) || self['backend-bbolt-freelist-type'] in ['array', 'map']) &&
                             (!('log-format' in self) || self['log-format'] in ['json', 'console']) &&
                             (!('log-level' in self) || self['log-level'] in ['debug', 'info', 'warn', 'error',
@@ -1894,15 +1928,15 @@ spec:
                             'extensive']) && (!('tls-max-version' in self) || self['tls-max-version'] in
                             ['TLS1.2', 'TLS1.3']) && (!('tls-min-version' in self) || self['tls-min-version']
                             in ['TLS1.2', 'TLS1.3'])
-                          message: "etcd.extraArgs: backend-bbolt-freelist-type is one of array, map; log-format is one of json,
-                            console; log-level is one of debug, info, warn, error, panic, fatal; metrics is
-                            one of basic, extensive; tls-max-version is one of TLS1.2, TLS1.3; tls-min-version
-                            is one of TLS1.2, TLS1.3; correct the value"
+                          message: "in etcd.extraArgs, backend-bbolt-freelist-type must be one of array, map; log-format must be one of
+                            json, console; log-level must be one of debug, info, warn, error, panic, fatal;
+                            metrics must be one of basic, extensive; tls-max-version must be one of TLS1.2,
+                            TLS1.3; tls-min-version must be one of TLS1.2, TLS1.3: correct the value"
                   x-kubernetes-validations:
                     - rule: "(has(self.electionTimeoutMs) ? self.electionTimeoutMs : 1000) >= 5 * (has(self.heartbeatIntervalMs) ?
                         self.heartbeatIntervalMs : 100)"
-                      message: "etcd.electionTimeoutMs must be at least five times etcd.heartbeatIntervalMs (defaults 1000 and 100),
-                        or etcd does not start: raise the one or lower the other"
+                      message: "etcd.electionTimeoutMs (default 1000) must be at least five times etcd.heartbeatIntervalMs (default
+                        100), or etcd does not start: increase the timeout, or decrease the interval"
                     - rule: "(has(self.quotaBackendBytes) ? (type(self.quotaBackendBytes) == int ? double(self.quotaBackendBytes) :
                         double(self.quotaBackendBytes.find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9,
                         'u': 0.000001, 'm': 0.001, '': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G': 1000000000.0,
@@ -1911,25 +1945,27 @@ spec:
                         1125899906842624.0, 'Ei':
                         1152921504606847000.0}[self.quotaBackendBytes.find('[a-zA-Z]*$')]) >= 1048576.0 :
                         true)"
-                      message: etcd.quotaBackendBytes must be at least 1Mi; leave it out for what the volume holds, up to 2Gi
+                      message: "etcd.quotaBackendBytes must be at least 1Mi: increase it, or omit it to use the largest quota that
+                        fits the volume, up to 2Gi"
                     - rule: "!has(self.autoCompactionMode) || has(self.autoCompactionRetention)"
-                      message: "etcd.autoCompactionMode does nothing by itself: say in etcd.autoCompactionRetention how much history
-                        stays"
+                      message: "etcd.autoCompactionMode has no effect without etcd.autoCompactionRetention: set
+                        etcd.autoCompactionRetention to the amount of history to retain"
                     - rule: "!has(self.autoCompactionRetention) || (has(self.autoCompactionMode) && self.autoCompactionMode ==
                         'revision' ? self.autoCompactionRetention.matches('^[0-9]{1,15}$') :
                         self.autoCompactionRetention.matches('^([0-9]{1,6}|([0-9]{1,6}(s|m|h)){1,3})$'))"
-                      message: etcd.autoCompactionRetention must be a number of revisions for the mode revision, such as 10000, and
-                        a duration or hours for periodic, such as 30m or 1
+                      message: "etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such
+                        as 10000 for revision, and a duration such as 30m or a number of hours such as 1 for
+                        periodic"
                 podTemplate:
-                  description: What the members' Pods get beside what the operator sets.
+                  description: Settings for the member Pods, in addition to those that the operator sets.
                   type: object
                   properties:
                     metadata:
-                      description: Labels and annotations of the Pods.
+                      description: Labels and annotations to add to the Pods.
                       type: object
                       properties:
                         labels:
-                          description: Beside those of the operator.
+                          description: Labels to add, in addition to those that the operator sets.
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -1943,15 +1979,15 @@ spec:
                                 'app.kubernetes.io/managed-by', 'app.kubernetes.io/version']))
                               message: "podTemplate.metadata.labels must not set etcd.etcd.io/* or app.kubernetes.io/name,
                                 app.kubernetes.io/instance, app.kubernetes.io/component,
-                                app.kubernetes.io/managed-by, app.kubernetes.io/version, by which the operator
-                                finds its objects: remove them"
+                                app.kubernetes.io/managed-by, app.kubernetes.io/version, because the operator
+                                uses these labels to find its objects: remove them"
                         annotations:
-                          description: Added as they are.
+                          description: Annotations to add.
                           type: object
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: Nodes the Pods may run on.
+                      description: The node selector of the Pods.
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -1960,79 +1996,81 @@ spec:
                         maxLength: 63
                       maxProperties: 64
                     affinity:
-                      description: "Affinity of the Pods. When absent: apart from each other by node, if possible."
+                      description: "The affinity rules of the Pods. They replace the default Pod anti-affinity. When absent: apart
+                        from each other by node, if possible."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: Taints the Pods tolerate.
+                      description: The tolerations of the Pods.
                       type: array
                       items:
-                        description: A Kubernetes object that is handed on unchanged.
+                        description: A Kubernetes structure that is passed through unchanged.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     topologySpreadConstraints:
-                      description: "How the Pods are spread. When absent: over zones, if possible."
+                      description: "The topology spread constraints of the Pods. When absent: over zones, if possible."
                       type: array
                       items:
-                        description: A Kubernetes object that is handed on unchanged.
+                        description: A Kubernetes structure that is passed through unchanged.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                       maxItems: 16
                     priorityClassName:
-                      description: PriorityClass of the Pods.
+                      description: The PriorityClass of the Pods.
                       type: string
                       maxLength: 253
                     imagePullSecrets:
-                      description: Secrets to pull images with.
+                      description: The Secrets to use for pulling images.
                       type: array
                       items:
-                        description: Names another object in the same namespace.
+                        description: A reference to another object in the same namespace.
                         type: object
                         required:
                           - name
                         properties:
                           name:
-                            description: Name of the object.
+                            description: The name of the object.
                             type: string
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                             maxLength: 253
                       x-kubernetes-list-type: atomic
                       maxItems: 16
                     securityContext:
-                      description: "Security context of the Pods, laid over the assumed one. When absent: what Pod Security's
-                        `restricted` wants."
+                      description: "The security context of the Pods. Each field that you set overrides the default for that field.
+                        When absent: what Pod Security's `restricted` wants."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     terminationGracePeriodSeconds:
-                      description: Seconds a Pod has to stop; half of them may be spent on leaving.
+                      description: How long a Pod may take to stop, in seconds. A member can use all but the last 2 seconds to leave
+                        the cluster or transfer leadership.
                       type: integer
                       default: 60
                       format: int64
                       minimum: 20
                       maximum: 3600
                     env:
-                      description: Environment of the etcd containers; `ETCD_*` is refused, since `etcd` above is the place for
-                        options.
+                      description: Environment variables of the etcd containers. `ETCD_*` variables are rejected; set etcd options
+                        in `spec.etcd` instead.
                       type: array
                       items:
-                        description: One variable of a container's environment.
+                        description: An environment variable of a container.
                         type: object
                         required:
                           - name
                         properties:
                           name:
-                            description: Its name.
+                            description: The name of the variable.
                             type: string
                             minLength: 1
                             maxLength: 253
                           value:
-                            description: Its value.
+                            description: The value of the variable.
                             type: string
                           valueFrom:
-                            description: Where its value comes from, as Kubernetes has it.
+                            description: The source of the variable's value, as in a Kubernetes container spec.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: map
@@ -2041,15 +2079,16 @@ spec:
                       maxItems: 64
                       x-kubernetes-validations:
                         - rule: self.all(variable, !variable.name.startsWith('ETCD_'))
-                          message: "podTemplate.env must not set ETCD_*, which etcd ignores when it has a configuration file: use the
-                            fields of etcd, or etcd.extraArgs"
+                          message: "podTemplate.env must not set ETCD_* variables, because etcd ignores them when it uses a
+                            configuration file: set the options in spec.etcd or spec.etcd.extraArgs"
                     spec:
-                      description: "A piece of a Pod's spec, merged into that of the Pods as `kubectl patch` does it: lists by their
-                        keys, such as the names of containers, volumes and variables. The containers are
-                        `etcd` and `agent`. `$patch: delete` removes, and `$patch: replace` keeps nothing of
-                        what was there; `null` removes, too, but `kubectl apply` drops it without
-                        `--server-side`. What keeps the data safe is refused by name. Jobs of backups and
-                        restores take from it where, and as which user, Pods run."
+                      description: "A partial Pod spec that is merged into the member Pods as a strategic merge patch, as with
+                        `kubectl patch`. Lists such as containers, volumes and environment variables are
+                        merged by key. The containers are named `etcd` and `agent`. `$patch: delete` removes a
+                        value, and `$patch: replace` replaces it completely. `null` also removes a value, but
+                        `kubectl apply` drops it unless you use `--server-side`. Changes to settings that
+                        protect the data are rejected. Backup and restore Jobs inherit the settings that
+                        control where their Pods run and as which user."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 jobPodTemplate:
@@ -2058,11 +2097,11 @@ spec:
                   type: object
                   properties:
                     metadata:
-                      description: Labels and annotations of the Pods.
+                      description: Labels and annotations to add to the Pods.
                       type: object
                       properties:
                         labels:
-                          description: Beside those of the operator.
+                          description: Labels to add, in addition to those that the operator sets.
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -2071,12 +2110,12 @@ spec:
                             maxLength: 63
                           maxProperties: 64
                         annotations:
-                          description: Added as they are.
+                          description: Annotations to add.
                           type: object
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: "Nodes that the Pods may run on. When absent: that of the members."
+                      description: "The node selector of the Pods. When absent: that of the members."
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -2085,34 +2124,35 @@ spec:
                         maxLength: 63
                       maxProperties: 64
                     affinity:
-                      description: "Affinity of the Pods. When absent: the node affinity of the members."
+                      description: "The affinity rules of the Pods. When absent: the node affinity of the members."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: "Taints that the Pods tolerate. When absent: those of the members."
+                      description: "The tolerations of the Pods. When absent: those of the members."
                       type: array
                       items:
-                        description: A Kubernetes object that is handed on unchanged.
+                        description: A Kubernetes structure that is passed through unchanged.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     priorityClassName:
-                      description: "PriorityClass of the Pods. When absent: that of the members."
+                      description: "The PriorityClass of the Pods. When absent: that of the members."
                       type: string
                       maxLength: 253
                     spec:
-                      description: A part of a Pod spec, merged like `podTemplate.spec` of an EtcdCluster. The container name `job`
-                        stands for the main container of every Pod. The names `backup`, `archive`, `check`,
-                        `drill`, `restore` and `defrag` apply to one kind of Pod.
+                      description: A partial Pod spec, merged in the same way as `podTemplate.spec` of an EtcdCluster. The container
+                        name `job` matches the main container of every Job Pod. The names `backup`, `archive`,
+                        `check`, `drill`, `restore` and `defrag` each match the main container of one kind of
+                        Pod.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 clientService:
-                  description: The Service that clients use.
+                  description: Settings for the Service that clients connect to.
                   type: object
                   properties:
                     type:
-                      description: Type of the Service.
+                      description: The type of the Service.
                       type: string
                       enum:
                         - ClusterIP
@@ -2120,18 +2160,19 @@ spec:
                         - LoadBalancer
                       default: ClusterIP
                     annotations:
-                      description: Annotations of the Service.
+                      description: Annotations to add to the Service.
                       type: object
                       additionalProperties:
                         type: string
                     loadBalancerClass:
-                      description: "Which implementation makes the load balancer. When absent: the default of the Kubernetes
-                        cluster."
+                      description: "The load balancer implementation to use. Requires type `LoadBalancer`. When absent: the default
+                        of the Kubernetes cluster."
                       type: string
                       minLength: 1
                       maxLength: 317
                     loadBalancerSourceRanges:
-                      description: "Networks whose clients the load balancer lets in, such as `10.0.0.0/8`. When absent: all."
+                      description: "The client networks that the load balancer accepts traffic from, such as `10.0.0.0/8`. Requires
+                        type `LoadBalancer`. When absent: all."
                       type: array
                       items:
                         description: A network in CIDR notation.
@@ -2140,25 +2181,26 @@ spec:
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     nodePort:
-                      description: "The port on every node. When absent: one that Kubernetes picks."
+                      description: "The port on each node on which the Service is exposed. Requires type `NodePort` or
+                        `LoadBalancer`. When absent: one that Kubernetes picks."
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 65535
                   x-kubernetes-validations:
                     - rule: "!has(self.nodePort) || (has(self.type) && self.type != 'ClusterIP')"
-                      message: "clientService.nodePort needs a Service with ports on nodes: set clientService.type to NodePort or
-                        LoadBalancer, or remove nodePort"
+                      message: "clientService.nodePort requires a Service type with node ports: set clientService.type to NodePort
+                        or LoadBalancer, or remove nodePort"
                     - rule: "!(has(self.loadBalancerClass) || (has(self.loadBalancerSourceRanges) &&
                         self.loadBalancerSourceRanges.size() > 0)) || (has(self.type) && self.type ==
                         'LoadBalancer')"
-                      message: "clientService.loadBalancerClass and loadBalancerSourceRanges do nothing without a load balancer: set
+                      message: "clientService.loadBalancerClass and loadBalancerSourceRanges apply only to a load balancer: set
                         clientService.type to LoadBalancer, or remove them"
                     - rule: "!has(self.loadBalancerClass) ||
                         self.loadBalancerClass.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\\\\/)?[A-Za-z0-9]([-\
                         A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')"
-                      message: "clientService.loadBalancerClass must look like the name of a label, such as service.k8s.aws/nlb:
-                        correct it"
+                      message: "clientService.loadBalancerClass must have the format of a label key, such as service.k8s.aws/nlb:
+                        correct the value"
                     - rule: "!has(self.loadBalancerSourceRanges) || self.loadBalancerSourceRanges.all(range,
                         range.matches('^(((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\\\\.){3}(25[0-5]|2[0-\
                         4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\\\\/(3[0-2]|[12]?[0-9])|(([0-9a-fA-F]{1,4}:){7}[0-9a\
@@ -2167,17 +2209,17 @@ spec:
                         ]{1,4}:){1,3}(:[0-9a-fA-F]{1,4}){1,4}|([0-9a-fA-F]{1,4}:){1,2}(:[0-9a-fA-F]{1,4}){1,5\
                         }|([0-9a-fA-F]{1,4}:){1,1}(:[0-9a-fA-F]{1,4}){1,6}|([0-9a-fA-F]{1,4}:){1,7}:|:((:[0-9\
                         a-fA-F]{1,4}){1,7}|:))\\\\/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))$'))"
-                      message: clientService.loadBalancerSourceRanges must hold networks such as 10.0.0.0/8 or 2001:db8::/32; for
-                        one address add /32, or /128 for IPv6
+                      message: "clientService.loadBalancerSourceRanges must contain CIDR ranges such as 10.0.0.0/8 or 2001:db8::/32:
+                        for a single address, append /32 (IPv4) or /128 (IPv6)"
                     - rule: "self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || (has(self.loadBalancerClass) ?
                         has(oldSelf.loadBalancerClass) && self.loadBalancerClass == oldSelf.loadBalancerClass
                         : !(has(oldSelf.loadBalancerClass)))"
-                      message: "clientService.loadBalancerClass of a load balancer that exists cannot change: set clientService.type
-                        to ClusterIP first, then to LoadBalancer with the other class"
+                      message: "clientService.loadBalancerClass cannot be changed on an existing load balancer: set
+                        clientService.type to ClusterIP first, and then to LoadBalancer with the new class"
                 ipFamilies:
-                  description: "IP families of the Services of the cluster. The first one of a Service that has an address
-                    cannot change: delete the Service `NAME-client`, which is then made anew. When absent:
-                    that of the Kubernetes cluster."
+                  description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
+                    Service with a cluster IP to change. To change it, delete the Service `NAME-client`; the
+                    operator re-creates it. When absent: that of the Kubernetes cluster."
                   type: array
                   items:
                     type: string
@@ -2187,24 +2229,24 @@ spec:
                   x-kubernetes-list-type: atomic
                   maxItems: 2
                 ipFamilyPolicy:
-                  description: "Whether those Services have one family or both. When absent: SingleStack, or RequireDualStack
-                    where `ipFamilies` names both."
+                  description: "Whether the cluster's Services are single-stack or dual-stack. When absent: SingleStack, or
+                    RequireDualStack where `ipFamilies` names both."
                   type: string
                   enum:
                     - SingleStack
                     - PreferDualStack
                     - RequireDualStack
                 maintenance:
-                  description: Regular upkeep.
+                  description: Scheduled maintenance.
                   type: object
                   properties:
                     defrag:
-                      description: Gives back space that compaction freed.
+                      description: Defragmentation, which returns the space freed by compaction to the file system.
                       type: object
                       properties:
                         schedule:
-                          description: "When, as a cron line of five fields in UTC, or a word such as `@weekly`. When absent: only when
-                            etcd has run out of space."
+                          description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. When
+                            absent: only when etcd has run out of space."
                           type: string
                           maxLength: 128
                           x-kubernetes-validations:
@@ -2212,9 +2254,8 @@ spec:
                                 +)?(@yearly|@annually|@monthly|@weekly|@daily|@midnight|@hourly|@every
                                 +0*[1-9][0-9]{0,4}[wdhm]([0-9]{1,5}[dhms])*|[^ @=]+( +[^ ]+){4}) *$')
                               message: 'maintenance.defrag.schedule must have five fields (minute, hour, day of month, month, day of week)
-                                such as "0 2 * * *", or be a word such as @daily, or an interval of at least a
-                                minute such as "@every 6h": if it has a field for seconds or years, remove
-                                that field'
+                                such as "0 2 * * *", or be a macro such as @daily, or an interval of at least
+                                one minute such as "@every 6h": remove any field for seconds or years'
                             - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ @=]+( +[^ ]+){4} *$') || self.matches('(?i)^
                                 *((CRON_)?TZ=[^ ]+
                                 +)?([*?]|(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?(,+([*?]\
@@ -2233,57 +2274,61 @@ spec:
                                 u|fri|sat))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri\
                                 |sat)(-(0*([0-7])|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]{0,3})?)*,*
                                 *$')"
-                              message: "maintenance.defrag.schedule has a value that cron does not know: use 0-59 for minutes, 0-23 for
-                                hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for
-                                weekdays; L, W and # are not supported"
+                              message: "maintenance.defrag.schedule contains an invalid cron value (L, W and # are not supported): use 0-59
+                                for minutes, 0-23 for hours, 1-31 for days, 1-12 or JAN-DEC for months, and
+                                0-7 or SUN-SAT for weekdays"
                             - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ ]+ +[^ ]+ +((3[01][,-]?)+ +(0?2|feb)|31
                                 +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
-                              message: "maintenance.defrag.schedule names a day that its month never has, so it would never run: choose
-                                another day, or set suspend to true to pause a schedule"
+                              message: "maintenance.defrag.schedule specifies a day that does not exist in its month, so it would never run:
+                                choose another day, or set suspend to true to pause a backup schedule"
                             - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
                                 timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
-                              message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with its exact capitalisation, such
-                                as Europe/Berlin, Asia/Shanghai or UTC; offsets such as UTC+8 and
-                                abbreviations such as CEST are not zones: correct it"
+                              message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with exact capitalization, such as
+                                Europe/Berlin, Asia/Shanghai or UTC, and not an offset such as UTC+8 or an
+                                abbreviation such as CEST: correct the time zone"
                         freeRatio:
-                          description: Share of a database that must be free before it is worth the stand-still.
+                          description: The fraction of a database that must be unused before it is defragmented. A member does not serve
+                            requests during defragmentation.
                           type: number
                           default: 0.3
                           minimum: 0.01
                           maximum: 0.99
                 backupBeforeDelete:
-                  description: Makes a last backup before the cluster is deleted, for up to 15 minutes.
+                  description: Takes a final backup before the cluster is deleted. Deletion waits up to 15 minutes for the
+                    backup.
                   type: object
                   required:
                     - backupName
                   properties:
                     backupName:
-                      description: "Name of an EtcdBackup in the same namespace: it is stored where, and as, that one stores its
-                        own."
+                      description: The name of an EtcdBackup in the same namespace. The final backup uses the same store and
+                        settings.
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                 recovery:
-                  description: The one explicit way out of a lost quorum. Nothing else ever recovers by itself.
+                  description: Requests a recovery from quorum loss. The operator never starts such a recovery automatically.
                   type: object
                   required:
                     - generation
                     - from
                   properties:
                     generation:
-                      description: One more than `status.generation`; anything else does nothing. It only grows.
+                      description: Must be `status.generation` plus 1; any other value has no effect. The value cannot be decreased.
                       type: integer
                       format: int32
                       minimum: 2
                     attempt:
-                      description: "A recovery runs at most once. Raise this number to try again after a recovery failed or was
-                        cancelled; `status.quorumLoss.nextRecovery` has the values to use. When absent: 1."
+                      description: "The attempt number. Each attempt runs at most once, so increase this number to retry a recovery
+                        that failed or was canceled. `status.quorumLoss.nextRecovery` shows the values to use.
+                        When absent: 1."
                       type: integer
                       format: int32
                       minimum: 1
                     from:
-                      description: "Where the new generation's data comes from: a member that is left, a backup, or a point in time
-                        of a `continuous` one. `Snapshot` is another word for `Backup`."
+                      description: "The source of the recovered data: a surviving member (`Survivor`), a backup (`Backup`), or a
+                        point in time of a continuous backup (`PointInTime`). `Snapshot` is an alias for
+                        `Backup`."
                       type: string
                       enum:
                         - Survivor
@@ -2291,68 +2336,74 @@ spec:
                         - PointInTime
                         - Snapshot
                     survivor:
-                      description: "The member whose data counts, such as `demo-2`. When absent: the one with the newest log."
+                      description: "The surviving member to recover from, such as `demo-2`. Used only with `from: Survivor`. When
+                        absent: the one with the newest log."
                       type: string
                       maxLength: 63
                     backupName:
-                      description: "Name of the EtcdBackup. When absent: one that backs up this cluster regularly."
+                      description: "The name of the EtcdBackup to recover from. Not used with `from: Survivor`. When absent: one
+                        that backs up this cluster regularly."
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                     pointInTime:
-                      description: The state of this moment, where every change was stored.
+                      description: "The point to recover to. With continuous backup, exactly this point is restored. Otherwise, the
+                        newest scheduled backup at or before this point is restored. Not used with `from:
+                        Survivor`."
                       type: object
                       properties:
                         time:
-                          description: At this time or before.
+                          description: The time to restore to. Changes made after this time are not restored.
                           type: string
                           format: date-time
                         revision:
-                          description: At this revision or before.
+                          description: The revision to restore to. Later revisions are not restored.
                           type: integer
                           format: int64
                           minimum: 1
                     history:
-                      description: Selects a history if the store has several that fit.
+                      description: The history to recover from, if several histories in the store match.
                       type: string
                       maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.generation >= oldSelf.generation
-                      message: "recovery.generation can only grow: a smaller number was already used up; to correct one that was too
-                        high, remove recovery, then set it anew"
+                      message: "recovery.generation cannot be decreased, because lower values are treated as already used: to
+                        correct a value that is too high, remove recovery and then add it again"
                 pause:
-                  description: "Leaves everything as it is until false again: the operator only observes."
+                  description: If true, the operator makes no changes to the cluster and only observes it.
                   type: boolean
                   default: false
               default: {}
               x-kubernetes-validations:
                 - rule: "!has(self.image) || !has(self.repository) || self.repository == 'quay.io/coreos/etcd'"
-                  message: "image is a whole reference, and repository is a part of one: remove either"
+                  message: "image and repository must not both be set, because image already includes the repository: remove one
+                    of them"
                 - rule: "!has(self.image) || !self.image.matches(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$') ||
                     self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$').find('3\\\\.[0-9]+\\\\.[0-9]\
                     +') == (has(self.version) ? self.version : '3.6.16').find('3\\\\.[0-9]+\\\\.[0-9]+')"
-                  message: "version (the newest 3.6 when absent) must say which etcd is in image, whose tag names another one:
-                    agents go by it; correct version or image"
+                  message: "version (default: the newest 3.6) must match the etcd version in the tag of image, because the
+                    agents rely on version: correct version or image"
                 - rule: "!(has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral' &&
                     has(self.agent) && has(self.agent.resources) && has(self.agent.resources.limits) &&
                     'ephemeral-storage' in self.agent.resources.limits) || (has(self.resources) &&
                     has(self.resources.limits) && 'ephemeral-storage' in self.resources.limits)"
-                  message: "agent.resources.limits.ephemeral-storage alone would be the limit of the whole Pod, the data of
-                    storage.medium Ephemeral included: set resources.limits.ephemeral-storage, too, or remove
-                    it"
+                  message: "agent.resources.limits.ephemeral-storage alone would limit the entire Pod, including the etcd data
+                    with storage.medium Ephemeral: also set resources.limits.ephemeral-storage, or remove the
+                    agent limit"
                 - rule: "!(has(self.size) && self.size == 0 && has(self.storage) && has(self.storage.medium) &&
                     self.storage.medium == 'Ephemeral')"
-                  message: "size 0 would lose all data with storage.medium Ephemeral, which lives as long as the Pods: keep at
+                  message: "size 0 would lose all data, because storage.medium Ephemeral deletes the data with the Pods: keep at
                     least 1 member, or delete the cluster"
                 - rule: "!has(self.ipFamilies) || self.ipFamilies.size() < 2 || (self.ipFamilies[0] != self.ipFamilies[1] &&
                     (!has(self.ipFamilyPolicy) || self.ipFamilyPolicy != 'SingleStack'))"
-                  message: "ipFamilies with two entries means IPv4 and IPv6 at once, each named once, and no ipFamilyPolicy
-                    SingleStack: keep one family, or set the policy to PreferDualStack or RequireDualStack"
+                  message: "ipFamilies with two entries must list IPv4 and IPv6 once each, and cannot be used with
+                    ipFamilyPolicy SingleStack: list one family, or list both and set ipFamilyPolicy to
+                    PreferDualStack or RequireDualStack"
                 - rule: "!has(self.version) || !self.version.matches('^v?3\\\\.5\\\\.') || !(has(self.etcd) &&
                     has(self.etcd.extraArgs)) || ['log-format', 'warning-unary-request-duration'].all(name,
                     !(name in self.etcd.extraArgs))"
-                  message: "etcd 3.5 does not read log-format and warning-unary-request-duration from its configuration: remove
-                    them from etcd.extraArgs, or upgrade first"
+                  message: "etcd 3.5 does not read log-format and warning-unary-request-duration from its configuration file:
+                    remove these options from etcd.extraArgs, or upgrade etcd first"
                 - rule: "(has(self.etcd) && has(self.etcd.quotaBackendBytes) ? has(oldSelf.etcd) &&
                     has(oldSelf.etcd.quotaBackendBytes) && self.etcd.quotaBackendBytes ==
                     oldSelf.etcd.quotaBackendBytes : !(has(oldSelf.etcd) &&
@@ -2383,15 +2434,16 @@ spec:
                     1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi':
                     1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                     1152921504606847000.0}[self.etcd.quotaBackendBytes.find('[a-zA-Z]*$')]) : true)"
-                  message: "etcd.quotaBackendBytes is too large for storage.size (10Gi when absent), which has to hold the
-                    database twice and its log: leave the quota out to have what fits, or make storage.size
-                    2.3 times the quota and 436Mi more, such as 5Gi for 2Gi and 19Gi for 8Gi"
+                  message: "etcd.quotaBackendBytes is too large for storage.size (default 10Gi), because the volume must hold
+                    two copies of the database and the WAL: omit the quota to use a value that fits, or set
+                    storage.size to 2.3 times the quota plus 436Mi, such as 5Gi for a 2Gi quota or 19Gi for an
+                    8Gi quota"
             status:
-              description: What the cluster is.
+              description: The observed state of the cluster.
               type: object
               properties:
                 phase:
-                  description: Where the cluster stands, derived anew in each reconcile.
+                  description: A summary of the cluster's state. The operator recomputes it on every reconciliation.
                   type: string
                   enum:
                     - Creating
@@ -2404,55 +2456,55 @@ spec:
                     - Deleting
                     - Stopped
                 size:
-                  description: Size that was asked for.
+                  description: The desired number of members.
                   type: integer
                   format: int32
                 currentReplicas:
-                  description: Pods that exist.
+                  description: The number of member Pods that exist.
                   type: integer
                   format: int32
                 readyReplicas:
-                  description: Members that serve clients.
+                  description: The number of members that are serving clients.
                   type: integer
                   format: int32
                 leaderID:
-                  description: Member ID of the leader, in hexadecimal.
+                  description: The member ID of the leader, in hexadecimal.
                   type: string
                 leader:
-                  description: Name of the leader's Pod.
+                  description: The name of the leader's Pod.
                   type: string
                 clusterID:
-                  description: etcd's cluster ID, in hexadecimal.
+                  description: The etcd cluster ID, in hexadecimal.
                   type: string
                 clientEndpoints:
-                  description: Where clients connect.
+                  description: The endpoints that clients connect to.
                   type: array
                   items:
                     type: string
                   x-kubernetes-list-type: atomic
                 members:
-                  description: The members, by what they and the leader say.
+                  description: The status of each member, as reported by the member and by the leader.
                   type: array
                   items:
-                    description: One member, as last heard of.
+                    description: The last reported state of one member.
                     type: object
                     required:
                       - name
                     properties:
                       name:
-                        description: Name of the Pod and of the member.
+                        description: The name of the member and of its Pod.
                         type: string
                       id:
-                        description: Member ID in hexadecimal; empty before it is registered.
+                        description: The member ID, in hexadecimal. Empty until the member is registered in the cluster.
                         type: string
                       peerURL:
-                        description: The URL other members use.
+                        description: The URL that other members connect to.
                         type: string
                       clientURL:
-                        description: The URL clients use.
+                        description: The URL that clients connect to.
                         type: string
                       role:
-                        description: What the member is to the cluster.
+                        description: The role of the member in the cluster.
                         type: string
                         enum:
                           - Leader
@@ -2460,41 +2512,41 @@ spec:
                           - Learner
                           - Unstarted
                       ready:
-                        description: Whether it serves clients.
+                        description: Whether the member is serving clients.
                         type: boolean
                       version:
-                        description: etcd's version.
+                        description: The etcd version that the member runs.
                         type: string
                       dbSizeBytes:
-                        description: Size of its database in bytes.
+                        description: The size of the member's database, in bytes.
                         type: integer
                         format: int64
                       raftIndex:
-                        description: Its raft index.
+                        description: The member's raft index.
                         type: string
                       lagEntries:
-                        description: Raft entries it is behind the leader.
+                        description: The number of raft entries by which the member lags behind the leader.
                         type: integer
                         format: int64
                       reason:
-                        description: Why its agent does what it does, in one word.
+                        description: A CamelCase reason for what the member's agent is currently doing, or for why its Pod cannot run.
                         type: string
                       message:
-                        description: Why its agent does what it does, in a sentence.
+                        description: A human-readable explanation of `reason`.
                         type: string
                       observedAt:
-                        description: When it was last heard of.
+                        description: When the member's state was last observed.
                         type: string
                         format: date-time
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
                 conditions:
-                  description: "What holds and what does not: Available, Ready, Progressing, Degraded, QuorumLost, TLSReady,
-                    AuthReady, BackupReady, UpgradeBlocked, DataLost."
+                  description: "The conditions of the cluster: Available, Ready, Progressing, Degraded, QuorumLost, TLSReady,
+                    AuthReady, BackupReady, PredecessorFound, UpgradeBlocked and DataLost."
                   type: array
                   items:
-                    description: One observation about an object, as `kubectl wait` reads it.
+                    description: A standard Kubernetes status condition, which `kubectl wait` can wait for.
                     type: object
                     required:
                       - type
@@ -2504,32 +2556,32 @@ spec:
                       - lastTransitionTime
                     properties:
                       type:
-                        description: What is observed.
+                        description: The type of the condition.
                         type: string
                         minLength: 1
                         maxLength: 316
                       status:
-                        description: Whether it holds.
+                        description: The status of the condition.
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       reason:
-                        description: Why, in one word.
+                        description: A CamelCase reason for the status.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: "Why, in a sentence: what was seen and what is done about it."
+                        description: A human-readable explanation of what was observed and what action is taken or needed.
                         type: string
                         maxLength: 32768
                       lastTransitionTime:
-                        description: Since when.
+                        description: When the status last changed.
                         type: string
                         format: date-time
                       observedGeneration:
-                        description: The generation of the object that was observed.
+                        description: The `metadata.generation` that this condition describes.
                         type: integer
                         format: int64
                         minimum: 0
@@ -2562,13 +2614,13 @@ spec:
                           - message
                         properties:
                           name:
-                            description: Name of the Pod and of the member.
+                            description: The name of the member and of its Pod.
                             type: string
                           message:
                             description: Why the member is lost.
                             type: string
                           node:
-                            description: The node of its Pod.
+                            description: The node of the member's Pod.
                             type: string
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
@@ -2583,19 +2635,20 @@ spec:
                           - name
                         properties:
                           name:
-                            description: Name of the Pod and of the member.
+                            description: The name of the member and of its Pod.
                             type: string
                           raftTerm:
-                            description: The term of the last entry in its raft log.
+                            description: The term of the last entry in the member's raft log.
                             type: string
                           raftIndex:
-                            description: The index of the last entry in its raft log.
+                            description: The index of the last entry in the member's raft log.
                             type: string
                           rolledBackFrom:
-                            description: The index that it had applied, if its volume was rolled back.
+                            description: The index that the member had applied before its volume was rolled back. Set only after such a
+                              rollback.
                             type: string
                           error:
-                            description: Why its raft log cannot be read.
+                            description: Why the member's raft log cannot be read.
                             type: string
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
@@ -2604,7 +2657,7 @@ spec:
                       description: "Whether a recovery with `from: Survivor` is possible."
                       type: boolean
                     restore:
-                      description: Name of the EtcdRestore of a recovery that is running or about to start.
+                      description: The name of the EtcdRestore for a recovery that is running or about to start.
                       type: string
                     nextRecovery:
                       description: The values of `spec.recovery` that start a recovery. Absent while a recovery is running.
@@ -2622,23 +2675,24 @@ spec:
                           type: integer
                           format: int32
                 message:
-                  description: The message of the worst condition, for one line of `kubectl get -o wide`.
+                  description: The message of the most severe condition. `kubectl get -o wide` shows it.
                   type: string
                 version:
-                  description: The lowest version any member runs.
+                  description: The lowest etcd version that any member runs.
                   type: string
                 targetVersion:
-                  description: The version being rolled out.
+                  description: The etcd version that is being rolled out.
                   type: string
                 generation:
-                  description: "Incarnation of the data: 1, and one more for each restore or declared recovery."
+                  description: The generation of the cluster's data. It starts at 1 and increases by 1 with each restore or
+                    recovery. It is unrelated to `metadata.generation`.
                   type: integer
                   format: int32
                 selector:
-                  description: Label selector of the members' Pods, for the scale subresource.
+                  description: The label selector of the member Pods, for the scale subresource.
                   type: string
                 lastBackupTime:
-                  description: When a backup last completed.
+                  description: When the last backup completed.
                   type: string
                   format: date-time
                 lastUpdateTime:
@@ -2646,16 +2700,16 @@ spec:
                   type: string
                   format: date-time
                 observedGeneration:
-                  description: The generation of the object this status is about.
+                  description: The `metadata.generation` that this status describes.
                   type: integer
                   format: int64
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 52
-              message: "the name of an EtcdCluster has at most 52 characters, since Kubernetes appends to it in labels:
-                choose a shorter one"
+              message: "the name of an EtcdCluster must be at most 52 characters long, because Kubernetes appends a suffix
+                to it in labels: choose a shorter name"
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
-              message: "the name of an EtcdCluster begins with a letter and has only lower-case letters, digits and hyphens,
-                since Services are named after it: choose such a name"
+              message: "the name of an EtcdCluster must start with a letter and contain only lowercase letters, digits and
+                hyphens, because its Services are named after it: choose another name"
             - rule: "has(self.status) || !(has(self.spec)) || ((has(self.spec.storage) && has(self.spec.storage.size) ?
                 (type(self.spec.storage.size) == int ? double(self.spec.storage.size) :
                 double(self.spec.storage.size.find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9, 'u':
@@ -2677,8 +2731,8 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.storage.volumeClaimTemplate.spec.resources.requests['storage\
                 '].find('[a-zA-Z]*$')]) : 10737418240.0)) >= 536870912.0)"
-              message: "storage.size must be at least 512Mi: the log of an etcd takes 192 MB whatever it stores, and the
-                same again where a member joins anew"
+              message: "storage.size must be at least 512Mi, because the WAL takes 192 MB regardless of the amount of data,
+                and another 192 MB when a member rejoins as a new member: increase storage.size"
             - rule: "has(self.status) || !(has(self.spec)) || ((has(self.spec.etcd) && has(self.spec.etcd.quotaBackendBytes)
                 ? (has(self.spec.storage) && has(self.spec.storage.size) ? (type(self.spec.storage.size) ==
                 int ? double(self.spec.storage.size) :
@@ -2707,9 +2761,10 @@ spec:
                 1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi':
                 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.etcd.quotaBackendBytes.find('[a-zA-Z]*$')]) : true))"
-              message: "etcd.quotaBackendBytes is too large for storage.size (10Gi when absent), which has to hold the
-                database twice and its log: leave the quota out to have what fits, or make storage.size 2.3
-                times the quota and 436Mi more, such as 5Gi for 2Gi and 19Gi for 8Gi"
+              message: "etcd.quotaBackendBytes is too large for storage.size (default 10Gi), because the volume must hold
+                two copies of the database and the WAL: omit the quota to use a value that fits, or set
+                storage.size to 2.3 times the quota plus 436Mi, such as 5Gi for a 2Gi quota or 19Gi for an 8Gi
+                quota"
             - rule: "has(self.status) || !(has(self.spec)) || (!(has(self.spec.storage) && has(self.spec.storage.medium) &&
                 self.spec.storage.medium == 'Ephemeral' && has(self.spec.resources) &&
                 has(self.spec.resources.limits) && 'ephemeral-storage' in self.spec.resources.limits) ||
@@ -2742,8 +2797,9 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.storage.volumeClaimTemplate.spec.resources.requests['storage\
                 '].find('[a-zA-Z]*$')]) : 10737418240.0)) + 4294967296.0)"
-              message: "resources.limits.ephemeral-storage counts the data of storage.medium Ephemeral, too, and Kubernetes
-                evicts the Pod beyond it: make it storage.size and 4Gi, or remove it"
+              message: "resources.limits.ephemeral-storage is too low, because it includes the etcd data with storage.medium
+                Ephemeral and Kubernetes evicts a Pod that exceeds it: set it to at least storage.size plus
+                4Gi, or remove it"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) && has(self.spec.storage.size) ?
                 (type(self.spec.storage.size) == int ? double(self.spec.storage.size) :
@@ -2787,14 +2843,14 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[oldSelf.spec.storage.volumeClaimTemplate.spec.resources.requests['stor\
                 age'].find('[a-zA-Z]*$')]) : 10737418240.0)))"
-              message: "storage.size can only grow, since volumes cannot shrink (10Gi is assumed when absent): keep the
+              message: "storage.size (default 10Gi) cannot be decreased, because volumes cannot shrink: keep the current
                 size, or restore a backup into a new cluster with smaller volumes"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) && has(self.spec.storage.medium) ?
                 self.spec.storage.medium : 'Persistent') == (has(oldSelf.spec.storage) &&
                 has(oldSelf.spec.storage.medium) ? oldSelf.spec.storage.medium : 'Persistent'))"
-              message: "storage.medium cannot change on a living cluster: restore a backup into a new cluster that has the
-                other medium"
+              message: "storage.medium cannot be changed after the cluster has formed: restore a backup into a new cluster
+                that uses the other medium"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) &&
                 has(self.spec.storage.storageClassName) ? [self.spec.storage.storageClassName] :
@@ -2808,8 +2864,8 @@ spec:
                 has(oldSelf.spec.storage.volumeClaimTemplate.spec) &&
                 has(oldSelf.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
                 [oldSelf.spec.storage.volumeClaimTemplate.spec.storageClassName] : [])))"
-              message: "storage.storageClassName cannot change once the cluster is formed, since volumes keep their class:
-                restore a backup into a new cluster that names the other class"
+              message: "storage.storageClassName cannot be changed after the cluster has formed, because existing volumes
+                keep their class: restore a backup into a new cluster that uses the other class"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) &&
                 has(self.spec.storage.volumeClaimTemplate) && has(self.spec.storage.volumeClaimTemplate.spec)
@@ -2852,8 +2908,8 @@ spec:
                 !(has(oldSelf.spec.storage) && has(oldSelf.spec.storage.volumeClaimTemplate) &&
                 has(oldSelf.spec.storage.volumeClaimTemplate.spec) &&
                 has(oldSelf.spec.storage.volumeClaimTemplate.spec.volumeAttributesClassName))))"
-              message: "storage.volumeClaimTemplate.spec cannot change but for its size: restore a backup into a new cluster
-                whose volumes are as you want them"
+              message: "storage.volumeClaimTemplate.spec cannot be changed after the cluster has formed, except for the
+                size: restore a backup into a new cluster with the desired volume settings"
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -2901,8 +2957,9 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: "Brings the data of a backup into a cluster, as a new generation. It cannot be changed, and it
-            runs at most once: to repeat it, create another one under a new name."
+          description: Restores a backup into a cluster, which starts a new generation of the cluster's data. An
+            EtcdRestore is immutable and runs at most once. To repeat a restore, create another EtcdRestore
+            with a new name.
           type: object
           required:
             - spec
@@ -2914,44 +2971,45 @@ spec:
             metadata:
               type: object
             spec:
-              description: Which backup goes where.
+              description: The data to restore and the target cluster.
               type: object
               required:
                 - clusterName
               properties:
                 backupName:
-                  description: Name of the EtcdBackup; or use `source`.
+                  description: The name of the EtcdBackup to restore. Set exactly one of `backupName`, `source` and `survivor`.
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
                 backupNamespace:
-                  description: Accepted for compatibility; must be the namespace of this object, since references never leave
-                    it.
+                  description: Accepted for compatibility. If set, it must be the namespace of this object, because
+                    cross-namespace references are not supported.
                   type: string
                   maxLength: 63
                 source:
-                  description: A backup that has no object, by where it is stored.
+                  description: The storage location of the backup to restore. Use it for a backup that has no EtcdBackup object.
                   type: object
                   required:
                     - path
                     - storageType
                   properties:
                     path:
-                      description: "The stored backup: as `status.storagePath` of its EtcdBackup shows it, or relative to the path
-                        of the store. A folder, such as `NAMESPACE/CLUSTER/`, selects its newest backup. With
-                        `pointInTime`, it must be a folder."
+                      description: The path of the backup, either as shown in `status.storagePath` of its EtcdBackup or relative to
+                        the path of the store. A directory, such as `NAMESPACE/CLUSTER/`, selects the newest
+                        backup in that directory. With `pointInTime`, the path must be a directory.
                       type: string
                       minLength: 1
                       maxLength: 1024
                     encryption:
-                      description: How it was encrypted; absent for one that was not.
+                      description: The encryption settings of the backup. Omit this field if the backup is not encrypted.
                       type: object
                       required:
                         - keySecret
                       properties:
                         keySecret:
-                          description: "The Secret with the key `key`: 32 bytes in base64. Further lines may hold earlier keys, which
-                            only decrypt."
+                          description: "The Secret with the encryption key: 32 bytes, base64-encoded. The default key name is `key`.
+                            Additional lines can hold previous encryption keys, which are used only for
+                            decryption."
                           type: object
                           required:
                             - name
@@ -2963,12 +3021,12 @@ spec:
                               minLength: 1
                               maxLength: 253
                             name:
-                              description: Name of the object.
+                              description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                     storageType:
-                      description: Which kind of place. `Local` is a volume in the same namespace.
+                      description: The type of storage. `Local` is a PersistentVolumeClaim in the same namespace.
                       type: string
                       enum:
                         - S3
@@ -2976,42 +3034,42 @@ spec:
                         - Azure
                         - Local
                     s3:
-                      description: The bucket, for `S3`.
+                      description: The S3 bucket. Required if `storageType` is `S3`.
                       type: object
                       required:
                         - bucket
                       properties:
                         bucket:
-                          description: Name of the bucket.
+                          description: The name of the bucket.
                           type: string
                           minLength: 3
                           maxLength: 63
                         region:
-                          description: Region of the bucket.
+                          description: The region of the bucket.
                           type: string
                           maxLength: 63
                         endpoint:
-                          description: URL of a store other than AWS, such as `https://minio.storage:9000`.
+                          description: The URL of an S3-compatible store other than AWS, such as `https://minio.storage:9000`.
                           type: string
                           maxLength: 2048
                         path:
-                          description: Prefix of the objects' names.
+                          description: The prefix of the object names.
                           type: string
                           maxLength: 512
                         forcePathStyle:
-                          description: Addresses the bucket in the path rather than in the host name, as most stores other than AWS want
-                            it.
+                          description: Uses path-style URLs, with the bucket in the path instead of the host name. Most stores other
+                            than AWS need this.
                           type: boolean
                           default: false
                         credentialsSecret:
-                          description: The Secret with the access key and the secret key. Without any Secret, the cloud identity of the
-                            Pod is used.
+                          description: The Secret with the access key ID and the secret access key. If no Secret is set, the Pod's cloud
+                            identity is used.
                           type: object
                           required:
                             - name
                           properties:
                             keys:
-                              description: The keys of the Secret, if they have other names than the usual ones.
+                              description: The key names in the Secret, if they differ from the defaults.
                               type: object
                               properties:
                                 accessKey:
@@ -3033,23 +3091,25 @@ spec:
                                   minLength: 1
                                   maxLength: 253
                             name:
-                              description: Name of the object.
+                              description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                         accessKeySecret:
-                          description: Secret with the key `accessKey`, together with `secretKeySecret`; `credentialsSecret` is the
-                            shorter way.
+                          description: The name of a Secret with the access key ID in the key `accessKey`. Requires `secretKeySecret`.
+                            To use one Secret for both values, set `credentialsSecret` instead.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         secretKeySecret:
-                          description: Secret with the key `secretKey`, together with `accessKeySecret`.
+                          description: The name of a Secret with the secret access key in the key `secretKey`. Requires
+                            `accessKeySecret`.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         caSecret:
-                          description: Secret with `ca.crt` of a store with its own authority.
+                          description: The Secret with the CA certificate of a store that uses a private CA. The default key is
+                            `ca.crt`.
                           type: object
                           required:
                             - name
@@ -3061,7 +3121,7 @@ spec:
                               minLength: 1
                               maxLength: 253
                             name:
-                              description: Name of the object.
+                              description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
@@ -3080,39 +3140,41 @@ spec:
                       x-kubernetes-validations:
                         - rule: has(self.accessKeySecret) == has(self.secretKeySecret) && !(has(self.credentialsSecret) &&
                             has(self.accessKeySecret))
-                          message: "s3 takes credentialsSecret alone, or accessKeySecret and secretKeySecret together, or none of them
-                            for the Pod's own identity: remove or add what is too much or too little"
+                          message: "s3 has an incomplete or conflicting set of credentials: set only credentialsSecret, set both
+                            accessKeySecret and secretKeySecret, or set none of them to use the Pod's cloud
+                            identity"
                         - rule: "!has(self.endpoint) ||
                             self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\\
                             ])(:[0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
                           message: "s3.endpoint must be a URL without credentials or a query, such as https://storage.example.com:9000:
-                            add https:// or http://, and remove the rest"
+                            start it with https:// or http://, and remove any credentials or query"
                         - rule: "!has(self.bucket) || self.bucket.matches('^(arn:[^ ]+|[A-Za-z0-9._:-]+)$')"
-                          message: "s3.bucket is only the name of the bucket, such as etcd-backups: remove s3://, and move a prefix to
+                          message: "s3.bucket must be only the bucket name, such as etcd-backups: remove s3://, and move any prefix to
                             s3.path"
                         - rule: "!has(self.region) || self.region.matches('^[A-Za-z0-9._-]*$')"
-                          message: "s3.region is the code of a region, such as eu-central-1: use the code, and move a URL to
+                          message: "s3.region must be a region code, such as eu-central-1: use the code, and move any URL to
                             s3.endpoint"
                         - rule: "!has(self.kmsKeyID) || !has(self.serverSideEncryption) || self.serverSideEncryption != 'AES256'"
                           message: "s3.kmsKeyID has no effect with serverSideEncryption AES256: use aws:kms, or remove kmsKeyID"
                     gcs:
-                      description: The bucket, for `GCS`.
+                      description: The Google Cloud Storage bucket. Required if `storageType` is `GCS`.
                       type: object
                       required:
                         - bucket
                       properties:
                         bucket:
-                          description: Name of the bucket.
+                          description: The name of the bucket.
                           type: string
                           minLength: 3
                           maxLength: 222
                         path:
-                          description: Prefix of the objects' names.
+                          description: The prefix of the object names.
                           type: string
                           maxLength: 512
                         credentialsSecret:
-                          description: The Secret with the key `serviceAccount`, `credentials.json` or `key.json`. Without it, the cloud
-                            identity of the Pod is used.
+                          description: The Secret with the service account credentials. The default key is `serviceAccount`,
+                            `credentials.json` or `key.json`. If no Secret is set, the Pod's cloud identity is
+                            used.
                           type: object
                           required:
                             - name
@@ -3124,12 +3186,12 @@ spec:
                               minLength: 1
                               maxLength: 253
                             name:
-                              description: Name of the object.
+                              description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                         endpoint:
-                          description: The URL of a private or regional endpoint below `googleapis.com`, or of an emulator.
+                          description: The URL of a private or regional endpoint under `googleapis.com`, or of an emulator.
                           type: string
                           maxLength: 2048
                         kmsKeyName:
@@ -3141,39 +3203,40 @@ spec:
                             self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\\
                             ])(:[0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
                           message: "gcs.endpoint must be a URL without credentials or a query, such as https://storage.example.com:9000:
-                            add https:// or http://, and remove the rest"
+                            start it with https:// or http://, and remove any credentials or query"
                         - rule: "!has(self.bucket) || self.bucket.matches('^[a-z0-9._-]+$')"
-                          message: "gcs.bucket is only the name of the bucket, in lower case: remove gs://, and move a prefix to
+                          message: "gcs.bucket must be only the bucket name, in lowercase: remove gs://, and move any prefix to
                             gcs.path"
                     azure:
-                      description: The container, for `Azure`.
+                      description: The Azure Blob Storage container. Required if `storageType` is `Azure`.
                       type: object
                       required:
                         - account
                         - container
                       properties:
                         account:
-                          description: Storage account.
+                          description: The name of the storage account.
                           type: string
                           minLength: 3
                           maxLength: 24
                         container:
-                          description: Name of the container.
+                          description: The name of the container.
                           type: string
                           minLength: 3
                           maxLength: 63
                         path:
-                          description: Prefix of the blobs' names.
+                          description: The prefix of the blob names.
                           type: string
                           maxLength: 512
                         credentialsSecret:
-                          description: The Secret with an account key or a SAS. Without it, the cloud identity of the Pod is used.
+                          description: The Secret with an account key or a SAS token. If no Secret is set, the Pod's cloud identity is
+                            used.
                           type: object
                           required:
                             - name
                           properties:
                             keys:
-                              description: The keys of the Secret, if they have other names than the usual ones.
+                              description: The key names in the Secret, if they differ from the defaults.
                               type: object
                               properties:
                                 accountKey:
@@ -3188,7 +3251,7 @@ spec:
                                   minLength: 1
                                   maxLength: 253
                             name:
-                              description: Name of the object.
+                              description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
@@ -3206,73 +3269,76 @@ spec:
                             self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\\
                             ])(:[0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
                           message: "azure.endpoint must be a URL without credentials or a query, such as
-                            https://storage.example.com:9000: add https:// or http://, and remove the rest"
+                            https://storage.example.com:9000: start it with https:// or http://, and remove
+                            any credentials or query"
                         - rule: "!has(self.account) || self.account.matches('^[A-Za-z0-9]+$')"
-                          message: "azure.account is only the name of the storage account, with letters and digits: move a URL to
+                          message: "azure.account must be only the storage account name, with letters and digits: move any URL to
                             azure.endpoint"
                         - rule: "!has(self.container) || self.container.matches('^[$]?[a-z0-9-]+$')"
-                          message: "azure.container is only the name of the container, with lower-case letters, digits and hyphens: move
-                            a prefix to azure.path"
+                          message: "azure.container must be only the container name, with lowercase letters, digits and hyphens: move
+                            any prefix to azure.path"
                     local:
-                      description: The volume, for `Local`.
+                      description: The volume. Required if `storageType` is `Local`.
                       type: object
                       required:
                         - claimName
                       properties:
                         claimName:
-                          description: Name of the PersistentVolumeClaim.
+                          description: The name of the PersistentVolumeClaim.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         path:
-                          description: Folder on the volume.
+                          description: The directory on the volume.
                           type: string
                           maxLength: 512
                       x-kubernetes-validations:
                         - rule: "!has(self.path) || !self.path.matches('(^|/)[.][.](/|$)')"
-                          message: 'local.path must stay on the volume: remove ".." from it'
+                          message: 'local.path must not point outside the volume: remove ".." from the path'
                   x-kubernetes-validations:
                     - rule: has(self.s3) == (self.storageType == 'S3') && has(self.gcs) == (self.storageType == 'GCS') &&
                         has(self.azure) == (self.storageType == 'Azure') && has(self.local) ==
                         (self.storageType == 'Local')
-                      message: "storageType S3 needs s3, GCS needs gcs, Azure needs azure, Local needs local, and no other of them:
-                        add the one, remove the others"
+                      message: "exactly one store must be set, and it must match storageType: set s3 for S3, gcs for GCS, azure for
+                        Azure or local for Local, and remove the others"
                 survivor:
-                  description: "Takes the data of a member that is left after the quorum was lost, in place of a backup:
-                    `Newest`, or the name of a member such as `demo-2`. Only with `restoreType: Replace`."
+                  description: "Restores the data of a member that survived a quorum loss, instead of a backup. Set it to
+                    `Newest` or to the name of a member, such as `demo-2`. Requires `restoreType: Replace`."
                   type: string
                   pattern: ^(Newest|[a-z][-a-z0-9]*-[0-9])$
                   maxLength: 63
                 clusterName:
-                  description: Name of the EtcdCluster that is replaced, or made.
+                  description: The name of the EtcdCluster to create, or whose data to replace.
                   type: string
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                   maxLength: 52
                 clusterID:
-                  description: "Replaces the data only if the cluster has this ID, as `status.clusterID` of the EtcdCluster
-                    shows it. Every restore changes the ID, so set this field in manifests that you keep in
-                    Git. Only with `restoreType: Replace`."
+                  description: "Replaces the data only if `status.clusterID` of the EtcdCluster has this value. Every restore
+                    changes the cluster ID, so set this field in manifests that you keep in Git. Requires
+                    `restoreType: Replace`."
                   type: string
                   pattern: ^[0-9a-fA-F]{1,16}$
                   maxLength: 16
                 requireQuorumLoss:
-                  description: "Fails without any change if the cluster has a quorum. `survivor` implies this. Only with
-                    `restoreType: Replace`. When absent: false."
+                  description: "If true, the restore fails without changing anything if the cluster has a quorum. `survivor`
+                    implies this setting. Requires `restoreType: Replace`. When absent: false."
                   type: boolean
                 restoreType:
-                  description: "`Replace` gives an existing cluster the backup's data; `New` makes a cluster of it."
+                  description: "`New` creates a cluster from the backup. `Replace` replaces the data of an existing cluster."
                   type: string
                   enum:
                     - Replace
                     - New
                   default: New
                 clusterTemplate:
-                  description: Spec of the cluster that `New` makes; every field's default when absent.
+                  description: "The spec of the cluster that `restoreType: New` creates. If not set, every field has its
+                    default."
                   type: object
                   properties:
                     size:
-                      description: "How many members. Odd, because an even number survives no more failures than one less. 0
-                        hibernates the cluster: no Pods, all data and the whole membership kept."
+                      description: "The number of members. It must be odd, because an even-sized cluster tolerates no more failures
+                        than a cluster with one member fewer. Set it to 0 to hibernate the cluster: no Pods
+                        run, and all data and the membership are preserved."
                       type: integer
                       default: 3
                       format: int32
@@ -3280,99 +3346,103 @@ spec:
                       maximum: 9
                       x-kubernetes-validations:
                         - rule: self == 0 || self % 2 == 1
-                          message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate: an even number survives no more failures than
-                            one member less; use the next odd number"
+                          message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate, because an even-sized cluster tolerates no more
+                            failures than a cluster with one member fewer: use the next odd number"
                     version:
-                      description: etcd's version, with or without a leading `v`. 3.5, 3.6 and 3.7 are supported, one minor up at a
-                        time.
+                      description: The etcd version, with or without a leading `v`. Versions 3.5, 3.6 and 3.7 are supported. Upgrade
+                        one minor version at a time.
                       type: string
                       default: v3.6.16
                       pattern: ^v?3\.[0-9]+\.[0-9]+$
                       maxLength: 16
                       x-kubernetes-validations:
                         - rule: self.matches('^v?3\\.[567]\\.')
-                          message: version must be 3.5, 3.6 or 3.7; upgrade an older cluster to 3.5 by its own means before bringing it
-                            here
+                          message: "version must be 3.5, 3.6 or 3.7: upgrade an older cluster to 3.5 before you migrate it to this
+                            operator"
                     repository:
-                      description: "Image repository of etcd, without a tag: `version` says which."
+                      description: The repository of the etcd image, without a tag. The tag is derived from `version`.
                       type: string
                       default: quay.io/coreos/etcd
                       pattern: ^[A-Za-z0-9][A-Za-z0-9._:/@-]*$
                       maxLength: 255
                       x-kubernetes-validations:
                         - rule: "!self.matches('@|:[^/]*$')"
-                          message: "repository must not carry a tag or a digest, since version says which image is meant: remove it, and
-                            set version; or use image, which takes a whole reference"
+                          message: "repository must not include a tag or digest, because version selects the tag: remove the tag or
+                            digest and set version, or use image for a full image reference"
                     image:
-                      description: A whole reference to an image of etcd, in place of `repository`, such as
-                        `registry.example:5000/mirror/etcd@sha256:…` or one with a tag of your own. `version`
-                        says what is in it.
+                      description: A full etcd image reference to use instead of `repository`, such as
+                        `registry.example:5000/mirror/etcd@sha256:…` or a reference with a custom tag.
+                        `version` must match the etcd version in the image.
                       type: string
                       minLength: 1
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self.matches('^(([a-zA-Z0-9]([-.a-zA-Z0-9]*[a-zA-Z0-9])?|\\[[0-9a-fA-F:]+\\])(:[0-9]{1,5})?\\/)?[a-z0-9]+((\\.|_|__|-+)[a-z0-9]+)*(\\/[a-z0-9]+((\\.|_|__|-+)[a-z0-9]+)*)*(:[a-zA-Z0-9_][-.a-zA-Z0-9_]{0,127})?(@[a-z0-9]+:[0-9a-f]{32,128})?$')
-                          message: "image must be a reference that a registry knows, such as registry.example:5000/mirror/etcd:v3.6.16
-                            or one that ends with @sha256: and the digest: correct it"
+                          message: "image is not a valid image reference: use a reference such as
+                            registry.example:5000/mirror/etcd:v3.6.16, or one that ends with @sha256: and the
+                            digest"
                     storage:
-                      description: Where members keep their data.
+                      description: The storage for member data.
                       type: object
                       properties:
                         size:
-                          description: "Size of each member's volume, from 512Mi on. Growing it expands the volumes; it cannot shrink
-                            once the cluster is formed. For `Ephemeral` it is what etcd keeps to; the emptyDir
-                            may take 4Gi more. When absent: what `volumeClaimTemplate` requests, else 10Gi."
+                          description: "The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot
+                            be decreased after the cluster has formed. With `medium: Ephemeral`, etcd is
+                            configured to stay within this size, and the emptyDir size limit is 4Gi higher.
+                            When absent: what `volumeClaimTemplate` requests, else 10Gi."
                           anyOf:
                             - type: integer
                             - type: string
                           pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                           x-kubernetes-int-or-string: true
                         storageClassName:
-                          description: "StorageClass of the volumes. It cannot change once the cluster is formed. When absent: what
-                            `volumeClaimTemplate` names, else the default of the Kubernetes cluster."
+                          description: "The StorageClass of the volumes. It cannot be changed after the cluster has formed. When absent:
+                            what `volumeClaimTemplate` names, else the default of the Kubernetes cluster."
                           type: string
                           maxLength: 253
                         medium:
-                          description: "`Persistent` volumes survive their Pod; `Ephemeral` data lives in an emptyDir and goes with it,
-                            so that a member that is rescheduled joins anew. It cannot change once the cluster
-                            is formed."
+                          description: "`Persistent` stores data in PersistentVolumeClaims, which outlive their Pods. `Ephemeral` stores
+                            data in an emptyDir, which is deleted with its Pod, so a rescheduled member
+                            rejoins as a new member. The medium cannot be changed after the cluster has
+                            formed."
                           type: string
                           enum:
                             - Persistent
                             - Ephemeral
                           default: Persistent
                         retentionPolicy:
-                          description: What becomes of the volumes of members that are gone. Hibernation never deletes any.
+                          description: What happens to the volumes of removed members. Hibernation never deletes volumes.
                           type: object
                           properties:
                             whenDeleted:
-                              description: When the EtcdCluster is deleted.
+                              description: Whether to retain or delete the volumes when the EtcdCluster is deleted.
                               type: string
                               enum:
                                 - Retain
                                 - Delete
                               default: Retain
                             whenScaled:
-                              description: When a member is scaled away. `Delete` deletes once all that stay are healthy voters and it is no
-                                longer listed.
+                              description: Whether to retain or delete the volume of a member that a scale-down removes. With `Delete`, the
+                                volume is deleted after the member has left the member list and all remaining
+                                members are healthy voting members.
                               type: string
                               enum:
                                 - Retain
                                 - Delete
                               default: Retain
                         volumeClaimTemplate:
-                          description: A whole claim template, for what `size` and `storageClassName` cannot say; those win where both
-                            speak.
+                          description: A full PersistentVolumeClaim template, for settings other than `size` and `storageClassName`.
+                            Those two fields take precedence over the template.
                           type: object
                           required:
                             - spec
                           properties:
                             metadata:
-                              description: Labels and annotations of the claims.
+                              description: Labels and annotations to add to the PersistentVolumeClaims.
                               type: object
                               properties:
                                 labels:
-                                  description: Beside those of the operator.
+                                  description: Labels to add, in addition to those that the operator sets.
                                   type: object
                                   additionalProperties:
                                     description: The value of a label.
@@ -3386,19 +3456,20 @@ spec:
                                         'app.kubernetes.io/managed-by', 'app.kubernetes.io/version']))
                                       message: "storage.volumeClaimTemplate.metadata.labels must not set etcd.etcd.io/* or app.kubernetes.io/name,
                                         app.kubernetes.io/instance, app.kubernetes.io/component,
-                                        app.kubernetes.io/managed-by, app.kubernetes.io/version, by which the
-                                        operator finds its objects: remove them"
+                                        app.kubernetes.io/managed-by, app.kubernetes.io/version, because the
+                                        operator uses these labels to find its objects: remove them"
                                 annotations:
-                                  description: Added as they are.
+                                  description: Annotations to add.
                                   type: object
                                   additionalProperties:
                                     type: string
                             spec:
-                              description: Spec of the claims. Beside the size it cannot change once the cluster is formed.
+                              description: The spec of the PersistentVolumeClaims. After the cluster has formed, only the size can be
+                                changed.
                               type: object
                               properties:
                                 accessModes:
-                                  description: 'How a volume may be mounted. When absent: ["ReadWriteOnce"].'
+                                  description: 'The access modes of the volumes. When absent: ["ReadWriteOnce"].'
                                   type: array
                                   items:
                                     type: string
@@ -3410,11 +3481,11 @@ spec:
                                   x-kubernetes-list-type: atomic
                                   maxItems: 4
                                 resources:
-                                  description: "`requests.storage` is the size."
+                                  description: The storage resources of the volumes. `requests.storage` is the volume size.
                                   type: object
                                   properties:
                                     requests:
-                                      description: What is reserved.
+                                      description: The minimum amount of each resource to reserve.
                                       type: object
                                       additionalProperties:
                                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -3425,7 +3496,7 @@ spec:
                                         x-kubernetes-int-or-string: true
                                       maxProperties: 16
                                     limits:
-                                      description: The most that may be used.
+                                      description: The maximum amount of each resource that may be used.
                                       type: object
                                       additionalProperties:
                                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -3436,20 +3507,20 @@ spec:
                                         x-kubernetes-int-or-string: true
                                       maxProperties: 16
                                 storageClassName:
-                                  description: StorageClass of the volumes.
+                                  description: The StorageClass of the volumes.
                                   type: string
                                   maxLength: 253
                                 volumeMode:
-                                  description: etcd needs a file system.
+                                  description: The volume mode. etcd requires `Filesystem`.
                                   type: string
                                   enum:
                                     - Filesystem
                                 selector:
-                                  description: Which existing volumes may be taken.
+                                  description: Selects the existing PersistentVolumes that can be bound.
                                   type: object
                                   properties:
                                     matchLabels:
-                                      description: Labels an object must have.
+                                      description: The labels that an object must have.
                                       type: object
                                       additionalProperties:
                                         description: The value of a label.
@@ -3458,21 +3529,21 @@ spec:
                                         maxLength: 63
                                       maxProperties: 64
                                     matchExpressions:
-                                      description: Conditions on an object's labels; all must hold.
+                                      description: Label selector requirements. An object must meet all of them.
                                       type: array
                                       items:
-                                        description: One condition on an object's labels.
+                                        description: A label selector requirement.
                                         type: object
                                         required:
                                           - key
                                           - operator
                                         properties:
                                           key:
-                                            description: Name of the label.
+                                            description: The label key.
                                             type: string
                                             maxLength: 317
                                           operator:
-                                            description: What must be true of it.
+                                            description: The relationship between the label and `values`.
                                             type: string
                                             enum:
                                               - In
@@ -3492,87 +3563,90 @@ spec:
                                       x-kubernetes-list-type: atomic
                                       maxItems: 16
                                 volumeAttributesClassName:
-                                  description: VolumeAttributesClass of the volumes.
+                                  description: The VolumeAttributesClass of the volumes.
                                   type: string
                                   maxLength: 253
                       x-kubernetes-validations:
                         - rule: "!has(self.medium) || self.medium != 'Ephemeral' || !(has(self.storageClassName) ||
                             has(self.volumeClaimTemplate) || has(self.retentionPolicy))"
-                          message: "storage.medium Ephemeral has no claims: remove storageClassName, volumeClaimTemplate and
-                            retentionPolicy, or use Persistent"
+                          message: "storage.medium Ephemeral does not use PersistentVolumeClaims: remove storageClassName,
+                            volumeClaimTemplate and retentionPolicy, or set medium to Persistent"
                     security:
-                      description: TLS, etcd's own authentication, and who may reach the cluster.
+                      description: TLS, etcd authentication and network access settings.
                       type: object
                       properties:
                         tls:
-                          description: "Encryption. Absent: plain text, which a condition says aloud."
+                          description: TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports this.
                           type: object
                           properties:
                             enabled:
-                              description: Whether traffic is encrypted and both ends are authenticated.
+                              description: Whether to use mutual TLS, which encrypts traffic and authenticates both ends.
                               type: boolean
                               default: true
                             clientTLSEnabled:
-                              description: "Encrypts the client side. When absent: what `enabled` says."
+                              description: "Whether to use TLS for client traffic. When absent: what `enabled` says."
                               type: boolean
                             peerTLSEnabled:
-                              description: "Encrypts the peer side. When absent: what `enabled` says."
+                              description: "Whether to use TLS for peer traffic between members. When absent: what `enabled` says."
                               type: boolean
                             autoTLS:
-                              description: "The operator issues and renews all certificates. When absent: true unless `certificateSecret` or
-                                `issuerRef` is given."
+                              description: "Whether the operator issues and renews all certificates. When absent: true unless
+                                `certificateSecret` or `issuerRef` is given."
                               type: boolean
                             certificateSecret:
-                              description: A Secret with `tls.crt` and `tls.key` of the members, in place of `autoTLS`; `caSecret` belongs
-                                to it. The certificate is for all members and both sides, with their names
-                                behind the headless Service. What is put there is taken over within a minute,
-                                once members could use it.
+                              description: The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an
+                                alternative to `autoTLS`. Requires `caSecret`. All members use this
+                                certificate for both client and peer traffic, so it must cover their DNS names
+                                under the headless Service. An updated Secret is loaded within a minute,
+                                provided that the members can use its contents.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                             caSecret:
-                              description: "A Secret with `ca.crt`: beside `certificateSecret` or `issuerRef` the authorities that signed;
-                                alone, with `tls.key`, an authority that the operator issues from."
+                              description: The name of a Secret with `ca.crt`. With `certificateSecret` or `issuerRef`, it holds the CAs
+                                that signed the certificates. Without them, it must also contain `tls.key`,
+                                and the operator issues certificates from this CA.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                             issuerRef:
-                              description: A cert-manager issuer that signs the members' certificates, in place of `autoTLS`.
+                              description: A cert-manager issuer that signs the members' certificates, as an alternative to `autoTLS`.
                               type: object
                               required:
                                 - name
                               properties:
                                 name:
-                                  description: Name of the issuer.
+                                  description: The name of the issuer.
                                   type: string
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   maxLength: 253
                                 kind:
-                                  description: "Kind of the issuer: `Issuer`, `ClusterIssuer`, or what the issuers of `group` are called."
+                                  description: "The kind of the issuer: `Issuer`, `ClusterIssuer`, or the kind of an external issuer in
+                                    `group`."
                                   type: string
                                   default: Issuer
                                   pattern: ^[A-Z][A-Za-z0-9]*$
                                   maxLength: 63
                                 group:
-                                  description: API group of the issuer, for those that are not cert-manager's own.
+                                  description: The API group of the issuer. Set it for an external issuer.
                                   type: string
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   maxLength: 253
                                   default: cert-manager.io
                             extraSANs:
-                              description: "Further names and addresses under which clients reach the cluster: DNS names, also with `*.`
-                                before them, and IPv4 and IPv6 addresses. They stand in the certificates that
-                                etcd shows to clients."
+                              description: "Additional subject alternative names (SANs) for the server certificates that etcd presents to
+                                clients: DNS names, wildcard names that start with `*.`, and IPv4 or IPv6
+                                addresses."
                               type: array
                               items:
-                                description: A name or an address in a certificate.
+                                description: A DNS name or an IP address in a certificate.
                                 type: string
                                 minLength: 1
                                 maxLength: 253
                               x-kubernetes-list-type: set
                               maxItems: 64
                             autoRotate:
-                              description: Renews certificates that the operator or an issuer made before they expire.
+                              description: Whether to renew certificates from the operator or from a cert-manager issuer before they expire.
                               type: boolean
                               default: true
                             rotationPeriod:
@@ -3583,28 +3657,29 @@ spec:
                           x-kubernetes-validations:
                             - rule: "[has(self.certificateSecret), has(self.issuerRef), (has(self.autoTLS) && self.autoTLS)].filter(source,
                                 source).size() <= 1"
-                              message: "security.tls must name one source of certificates: autoTLS, certificateSecret (with caSecret), or
-                                issuerRef; remove the others"
+                              message: "security.tls must have only one source of certificates: set one of autoTLS, certificateSecret (with
+                                caSecret) and issuerRef, and remove the others"
                             - rule: "!(!has(self.enabled) || self.enabled) || !has(self.autoTLS) || self.autoTLS ||
                                 has(self.certificateSecret) || has(self.issuerRef)"
-                              message: "security.tls has no source of certificates: set autoTLS to true, or name certificateSecret and
-                                caSecret, or issuerRef, or set enabled to false"
+                              message: "security.tls has no source of certificates: set autoTLS to true, set certificateSecret and caSecret,
+                                set issuerRef, or set enabled to false"
                             - rule: "!has(self.certificateSecret) || has(self.caSecret)"
-                              message: "security.tls.certificateSecret needs caSecret beside it: without the authority nobody can check the
-                                certificates"
+                              message: "security.tls.certificateSecret requires caSecret, because certificates cannot be verified without
+                                their CA: set caSecret"
                             - rule: (!has(self.enabled) || self.enabled) || !((has(self.clientTLSEnabled) && self.clientTLSEnabled) ||
                                 (has(self.peerTLSEnabled) && self.peerTLSEnabled))
-                              message: "security.tls.enabled is false while clientTLSEnabled or peerTLSEnabled is true: set enabled to true,
-                                or remove the other two"
+                              message: "security.tls.enabled is false, but clientTLSEnabled or peerTLSEnabled is true: set enabled to true,
+                                or remove clientTLSEnabled and peerTLSEnabled"
                             - rule: "!(!has(self.enabled) || self.enabled) || !has(self.clientTLSEnabled) || self.clientTLSEnabled ||
                                 !has(self.peerTLSEnabled) || self.peerTLSEnabled"
-                              message: "security.tls.enabled is true while clientTLSEnabled and peerTLSEnabled are both false: set one of
-                                them to true, or enabled to false"
+                              message: "security.tls.enabled is true, but clientTLSEnabled and peerTLSEnabled are both false: set one of
+                                them to true, or set enabled to false"
                             - rule: "!has(self.issuerRef) || (has(self.issuerRef.group) && self.issuerRef.group != 'cert-manager.io') ||
                                 !has(self.issuerRef.kind) || self.issuerRef.kind in ['Issuer',
                                 'ClusterIssuer']"
-                              message: "security.tls.issuerRef.kind must be Issuer or ClusterIssuer, which are all that cert-manager has:
-                                correct it, or name in issuerRef.group the API group that has this kind"
+                              message: "security.tls.issuerRef.kind must be Issuer or ClusterIssuer for the API group cert-manager.io:
+                                correct the kind, or set issuerRef.group to the API group of the external
+                                issuer"
                             - rule: "!has(self.extraSANs) || self.extraSANs.all(name,
                                 name.matches('^((\\\\*\\\\.)?([a-zA-Z0-9]([-a-zA-Z0-9]{0,61}[a-zA-Z0-9])?\\\\\
                                 .)*[a-zA-Z]([-a-zA-Z0-9]{0,61}[a-zA-Z0-9])?|((25[0-5]|2[0-4][0-9]|1[0-9][0-9]\
@@ -3615,79 +3690,82 @@ spec:
                                 9a-fA-F]{1,4}:){1,2}(:[0-9a-fA-F]{1,4}){1,5}|([0-9a-fA-F]{1,4}:){1,1}(:[0-9a-\
                                 fA-F]{1,4}){1,6}|([0-9a-fA-F]{1,4}:){1,7}:|:((:[0-9a-fA-F]{1,4}){1,7}|:)))$')\
                                 )"
-                              message: "security.tls.extraSANs must hold DNS names such as etcd.example.com or *.example.com, and IP
-                                addresses such as 192.0.2.7 or 2001:db8::7, without port or scheme: correct
-                                them"
+                              message: "security.tls.extraSANs must contain only DNS names such as etcd.example.com or *.example.com, and IP
+                                addresses such as 192.0.2.7 or 2001:db8::7, without a port or scheme: correct
+                                the invalid entries"
                             - rule: "!has(self.extraSANs) || self.extraSANs.size() == 0 || !has(self.certificateSecret)"
-                              message: "security.tls.extraSANs is about certificates that are issued here, and certificateSecret has one
-                                that is finished: have it issued with those names, and remove extraSANs"
+                              message: "security.tls.extraSANs cannot be used with certificateSecret, because the operator cannot add names
+                                to a user-provided certificate: issue the certificate with those names, and
+                                remove extraSANs"
                             - rule: "!has(self.rotationPeriod) || (!has(self.certificateSecret) && (!has(self.autoRotate) ||
                                 self.autoRotate))"
-                              message: "security.tls.rotationPeriod is about certificates that are issued here: remove it, or remove
-                                certificateSecret (its content is taken up whenever it changes) and set
-                                autoRotate to true"
+                              message: "security.tls.rotationPeriod applies only to automatically renewed certificates, and a
+                                certificateSecret is reloaded whenever it changes: remove rotationPeriod, or
+                                remove certificateSecret and set autoRotate to true"
                         auth:
-                          description: "etcd's own authentication: whom it knows, and what each of them may do."
+                          description: "etcd authentication and role-based access control: users, roles and permissions."
                           type: object
                           properties:
                             enabled:
-                              description: "Whether etcd asks clients who they are. From then on what `users` and `roles` say is kept up:
-                                whatever was changed of them by hand is changed back within a minute. Users
-                                and roles stay when it is turned off."
+                              description: Whether etcd requires clients to authenticate. While authentication is enabled, the operator
+                                enforces `users` and `roles`, and reverts manual changes to them within a
+                                minute. Disabling authentication does not delete users or roles.
                               type: boolean
                               default: false
                             unmanaged:
-                              description: "What becomes of users and roles that are not listed here, whoever made them: `Remove` removes
-                                them within a minute, `Keep` leaves them to others."
+                              description: What to do with users and roles that are not listed here, regardless of how they were created.
+                                `Remove` deletes them within a minute. `Keep` leaves them unchanged.
                               type: string
                               enum:
                                 - Remove
                                 - Keep
                               default: Remove
                             rootPasswordSecret:
-                              description: Secret with the key `password` for etcd's root user; when absent, one is made up and kept in
-                                Secret `NAME-root`.
+                              description: The Secret with the password of the etcd root user in the key `password`. If not set, the
+                                operator generates a password and stores it in the Secret `NAME-root`.
                               type: object
                               required:
                                 - name
                               properties:
                                 name:
-                                  description: Name of the object.
+                                  description: The name of the object.
                                   type: string
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   maxLength: 253
                             users:
-                              description: Users beside root.
+                              description: The etcd users, in addition to root.
                               type: array
                               items:
-                                description: One user of etcd.
+                                description: An etcd user.
                                 type: object
                                 required:
                                   - name
                                 properties:
                                   name:
-                                    description: Name, which is also the common name of the user's client certificate.
+                                    description: The name of the user. It is also the common name (CN) of the user's client certificate.
                                     type: string
                                     minLength: 1
                                     maxLength: 64
                                   passwordSecret:
-                                    description: "Secret with the key `password`: up to 72 bytes, taken as they are. Without it the user has no
-                                      password, and authenticates by certificate alone: the operator issues it
-                                      and keeps it in Secret `NAME-user-USER-tls`."
+                                    description: The Secret with the user's password in the key `password`. The value is used verbatim and can be
+                                      up to 72 bytes long. If not set, the user has no password and
+                                      authenticates only with a client certificate, which the operator issues
+                                      and stores in the Secret `NAME-user-USER-tls`.
                                     type: object
                                     required:
                                       - name
                                     properties:
                                       name:
-                                        description: Name of the object.
+                                        description: The name of the object.
                                         type: string
                                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                         maxLength: 253
                                   roles:
-                                    description: "Roles the user has: those of `roles`, and etcd's own `root`."
+                                    description: "The roles granted to the user: roles defined in `security.auth.roles`, or etcd's built-in `root`
+                                      role."
                                     type: array
                                     items:
-                                      description: Name of a role of etcd.
+                                      description: The name of an etcd role.
                                       type: string
                                       minLength: 1
                                       maxLength: 64
@@ -3698,42 +3776,42 @@ spec:
                                 - name
                               maxItems: 64
                             roles:
-                              description: Roles that users have.
+                              description: The etcd roles that can be granted to users.
                               type: array
                               items:
-                                description: One role of etcd.
+                                description: An etcd role.
                                 type: object
                                 required:
                                   - name
                                 properties:
                                   name:
-                                    description: Name of the role.
+                                    description: The name of the role.
                                     type: string
                                     minLength: 1
                                     maxLength: 64
                                   permissions:
-                                    description: What the role may do.
+                                    description: The permissions that the role grants.
                                     type: array
                                     items:
-                                      description: What a role may do with one range of keys.
+                                      description: A permission for one key or key prefix.
                                       type: object
                                       required:
                                         - access
                                         - key
                                       properties:
                                         access:
-                                          description: Read, write, or both.
+                                          description: The type of access to grant.
                                           type: string
                                           enum:
                                             - Read
                                             - Write
                                             - ReadWrite
                                         key:
-                                          description: The key, or the prefix; empty only for a prefix, and then all keys are meant.
+                                          description: The key or key prefix. It can be empty only if `prefix` is true, which matches all keys.
                                           type: string
                                           maxLength: 1024
                                         prefix:
-                                          description: Whether all keys with this prefix are meant.
+                                          description: If true, the permission applies to all keys that start with `key`.
                                           type: boolean
                                           default: false
                                     x-kubernetes-list-type: atomic
@@ -3744,40 +3822,43 @@ spec:
                               maxItems: 64
                           x-kubernetes-validations:
                             - rule: "!has(self.users) || self.users.all(user, user.name != 'root')"
-                              message: "security.auth.users must not name root: it always exists, and rootPasswordSecret is its password"
+                              message: "security.auth.users must not include root, because that user always exists: remove the entry, and
+                                use rootPasswordSecret to set its password"
                             - rule: "!has(self.users) || self.users.all(user, user.name != 'quorate-operator')"
-                              message: "security.auth.users must not name quorate-operator: a certificate of that name opens the agents’
-                                pages; choose another name"
+                              message: "security.auth.users must not include quorate-operator, because a certificate with that name grants
+                                access to the agent API: choose another name"
                             - rule: "!has(self.roles) || self.roles.all(role, role.name != 'root')"
-                              message: "security.auth.roles must not define root: etcd has that role, which may do everything; give it to
-                                users as it is, or choose another name"
+                              message: "security.auth.roles must not define root, because etcd has a built-in root role with full access:
+                                grant the built-in role to users, or choose another name"
                             - rule: "!has(self.users) || self.users.all(user, !has(user.roles) || user.roles.all(wanted, wanted == 'root' ||
                                 (has(self.roles) && self.roles.exists(role, role.name == wanted))))"
-                              message: security.auth.users must only have roles that security.auth.roles defines, or root; add the role
-                                there
+                              message: "security.auth.users can have only the role root and roles that are defined in security.auth.roles:
+                                define the missing role there"
                             - rule: "!has(self.roles) || self.roles.all(role, !has(role.permissions) || role.permissions.all(each, each.key
                                 != '' || (has(each.prefix) && each.prefix)))"
-                              message: "security.auth.roles must name a key in each permission: there is none of an empty name; for all keys
-                                set prefix to true"
+                              message: "each permission in security.auth.roles must have a non-empty key unless prefix is true: set key, or
+                                set prefix to true to match all keys"
                         networkPolicy:
-                          description: "Renders NetworkPolicies: peers only among members, agents only from members and operator."
+                          description: Creates a NetworkPolicy for the member Pods. Only members can reach the peer port. Only members,
+                            the operator and the cluster's restore Jobs can reach the agent API. The client
+                            and metrics ports stay open.
                           type: boolean
                           default: false
                       x-kubernetes-validations:
                         - rule: "!(has(self.auth) && has(self.auth.enabled)) || !self.auth.enabled || (has(self.tls) &&
                             (!has(self.tls.enabled) || self.tls.enabled) && (!has(self.tls.clientTLSEnabled)
                             || self.tls.clientTLSEnabled))"
-                          message: "security.auth.enabled needs TLS for clients: passwords would cross the network in the clear, and
-                            agents prove by certificate that they are root; set security.tls (autoTLS: true
-                            makes all certificates), or auth.enabled to false"
+                          message: "security.auth.enabled requires client TLS, because passwords would be sent in plain text and agents
+                            authenticate as root with a certificate: set security.tls (autoTLS: true issues
+                            all certificates), or set security.auth.enabled to false"
                     resources:
-                      description: "Compute resources of the etcd containers, just as they are given: what is left out beside a
-                        request or a limit is not set, such as the limit of the CPU. When absent: requests of
-                        100m and 128Mi, limits of 1000m and 1Gi."
+                      description: "The compute resources of the etcd containers. They replace the defaults and are not merged with
+                        them: if you set any request or limit, the values that you omit, such as the CPU
+                        limit, stay unset. When absent: requests of 100m and 128Mi, limits of 1000m and 1Gi."
                       type: object
                       properties:
                         requests:
-                          description: What is reserved.
+                          description: The minimum amount of each resource to reserve.
                           type: object
                           additionalProperties:
                             description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -3788,7 +3869,7 @@ spec:
                             x-kubernetes-int-or-string: true
                           maxProperties: 16
                         limits:
-                          description: The most that may be used.
+                          description: The maximum amount of each resource that may be used.
                           type: object
                           additionalProperties:
                             description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -3814,8 +3895,8 @@ spec:
                             1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti':
                             1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                             1152921504606847000.0}[self.limits['cpu'].find('[a-zA-Z]*$')])"
-                          message: "resources.requests.cpu must not be more than resources.limits.cpu, or no Pod can be made: raise the
-                            limit or lower the request"
+                          message: "resources.requests.cpu must not exceed resources.limits.cpu, or Kubernetes cannot create the Pod:
+                            increase the limit, or decrease the request"
                         - rule: "!(has(self.requests) && has(self.limits) && 'memory' in self.requests && 'memory' in self.limits) ||
                             (type(self.requests['memory']) == int ? double(self.requests['memory']) :
                             double(self.requests['memory'].find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n':
@@ -3831,20 +3912,21 @@ spec:
                             1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti':
                             1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                             1152921504606847000.0}[self.limits['memory'].find('[a-zA-Z]*$')])"
-                          message: "resources.requests.memory must not be more than resources.limits.memory, or no Pod can be made:
-                            raise the limit or lower the request"
+                          message: "resources.requests.memory must not exceed resources.limits.memory, or Kubernetes cannot create the
+                            Pod: increase the limit, or decrease the request"
                     agent:
-                      description: The agents that run beside etcd.
+                      description: Settings for the agent, the sidecar that manages etcd in each member Pod.
                       type: object
                       properties:
                         resources:
-                          description: "Compute resources of the agents' containers, and of the one that prepares the Pod where sidecars
-                            are ordinary containers; just as they are given. When absent: requests of 20m and
-                            96Mi, a limit of 192Mi, and one of 500m where `resources` limits the CPU of etcd."
+                          description: "The compute resources of the agent containers. If the agent does not run as a native sidecar,
+                            they also apply to the init container that prepares the Pod. They replace the
+                            defaults and are not merged with them. When absent: requests of 20m and 96Mi, a
+                            limit of 192Mi, and one of 500m where `resources` limits the CPU of etcd."
                           type: object
                           properties:
                             requests:
-                              description: What is reserved.
+                              description: The minimum amount of each resource to reserve.
                               type: object
                               additionalProperties:
                                 description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -3855,7 +3937,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               maxProperties: 16
                             limits:
-                              description: The most that may be used.
+                              description: The maximum amount of each resource that may be used.
                               type: object
                               additionalProperties:
                                 description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -3881,8 +3963,8 @@ spec:
                                 1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0,
                                 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                                 1152921504606847000.0}[self.limits['cpu'].find('[a-zA-Z]*$')])"
-                              message: "agent.resources.requests.cpu must not be more than agent.resources.limits.cpu, or no Pod can be
-                                made: raise the limit or lower the request"
+                              message: "agent.resources.requests.cpu must not exceed agent.resources.limits.cpu, or Kubernetes cannot create
+                                the Pod: increase the limit, or decrease the request"
                             - rule: "!(has(self.requests) && has(self.limits) && 'memory' in self.requests && 'memory' in self.limits) ||
                                 (type(self.requests['memory']) == int ? double(self.requests['memory']) :
                                 double(self.requests['memory'].find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) *
@@ -3898,66 +3980,68 @@ spec:
                                 1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0,
                                 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                                 1152921504606847000.0}[self.limits['memory'].find('[a-zA-Z]*$')])"
-                              message: "agent.resources.requests.memory must not be more than agent.resources.limits.memory, or no Pod can
-                                be made: raise the limit or lower the request"
+                              message: "agent.resources.requests.memory must not exceed agent.resources.limits.memory, or Kubernetes cannot
+                                create the Pod: increase the limit, or decrease the request"
                     etcd:
-                      description: How etcd itself is tuned.
+                      description: etcd configuration options.
                       type: object
                       properties:
                         quotaBackendBytes:
-                          description: "Size of the database at which etcd refuses writes, such as `4Gi`. The volume has to hold it
-                            twice, and etcd's log; etcd advises against more than 8Gi. When absent: 2Gi, or
-                            what the volume holds."
+                          description: "The database size at which etcd rejects writes, such as `4Gi`. The volume must hold twice this
+                            size plus the WAL. etcd recommends at most 8Gi. When absent: 2Gi, or what the
+                            volume holds."
                           anyOf:
                             - type: integer
                             - type: string
                           pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                           x-kubernetes-int-or-string: true
                         autoCompactionMode:
-                          description: "How history is compacted by itself. When absent: periodic."
+                          description: "The mode of automatic history compaction. Requires `autoCompactionRetention`. When absent:
+                            periodic."
                           type: string
                           enum:
                             - periodic
                             - revision
                         autoCompactionRetention:
-                          description: "How much history stays: a duration such as `30m` for `periodic`, a number for `revision`. All of
-                            it when absent."
+                          description: "How much history automatic compaction retains: a duration such as `30m` in `periodic` mode, or a
+                            number of revisions in `revision` mode. If not set, all history is retained."
                           type: string
                           maxLength: 32
                         corruptionChecks:
-                          description: "When the data of members is compared. `Always`: after each compaction, whenever a member starts,
-                            and after a change of the voters or the leader, except for starts that defragment
-                            a large database. Only the first holds no client up, so `AfterCompaction` is for
-                            databases of gigabytes that are compacted regularly. When absent: Always."
+                          description: "When the members' data is compared to detect corruption. `Always` checks after each compaction,
+                            whenever a member starts (unless that start defragments a large database), and
+                            after the voting members or the leader change. `AfterCompaction` checks only after
+                            each compaction, which is the only check that does not block clients. Use it for
+                            multi-gigabyte databases that are compacted regularly. When absent: Always."
                           type: string
                           enum:
                             - Always
                             - AfterCompaction
                         snapshotCount:
-                          description: "Committed entries between two snapshots of the raft log. When absent: 100000 in etcd 3.5, 10000
-                            since 3.6."
+                          description: "The number of committed entries between two raft snapshots. When absent: 100000 in etcd 3.5,
+                            10000 since 3.6."
                           type: integer
                           format: int64
                           minimum: 1
                         heartbeatIntervalMs:
-                          description: "Milliseconds between two heartbeats of the leader. When absent: 100."
+                          description: "The interval between leader heartbeats, in milliseconds. When absent: 100."
                           type: integer
                           format: int32
                           minimum: 10
                           maximum: 5000
                         electionTimeoutMs:
-                          description: "Milliseconds without a heartbeat until a follower stands for election; at least five heartbeats.
-                            When absent: 1000."
+                          description: "How long a follower waits without a heartbeat before it starts an election, in milliseconds.
+                            Must be at least five times `heartbeatIntervalMs`. When absent: 1000."
                           type: integer
                           format: int32
                           minimum: 50
                           maximum: 50000
                         extraArgs:
-                          description: Further options by etcd's own names, such as `max-request-bytes`. What the agent owns is refused
-                            by name.
+                          description: Additional etcd options, keyed by etcd flag name, such as `max-request-bytes`. Options that the
+                            agent manages are rejected.
                           type: object
                           additionalProperties:
-                            description: The value of an option, as on etcd's command line.
+                            description: The value of an etcd option, written as on the etcd command line.
                             type: string
                             maxLength: 1000
                           maxProperties: 64
@@ -3976,7 +4060,7 @@ spec:
                                 'max-wals', 'memory-mlock', 'metrics', 'snapshot-catchup-entries',
                                 'tls-max-version', 'tls-min-version', 'warning-apply-duration',
                                 'warning-unary-request-duration', 'watch-progress-notify-interval'])
-                              message: "etcd.extraArgs may hold only auth-token, auth-token-ttl, backend-batch-interval,
+                              message: "etcd.extraArgs supports only auth-token, auth-token-ttl, backend-batch-interval,
                                 backend-batch-limit, backend-bbolt-freelist-type, bcrypt-cost,
                                 bootstrap-defrag-threshold-megabytes, cipher-suites, compact-hash-check-time,
                                 compaction-batch-limit, compaction-sleep-interval, corrupt-check-time, cors,
@@ -3988,44 +4072,46 @@ spec:
                                 max-concurrent-streams, max-request-bytes, max-snapshots, max-txn-ops,
                                 max-wals, memory-mlock, metrics, snapshot-catchup-entries, tls-max-version,
                                 tls-min-version, warning-apply-duration, warning-unary-request-duration,
-                                watch-progress-notify-interval; everything else is set by the agent, is a
-                                field of its own, or is unknown to etcd: remove it"
+                                watch-progress-notify-interval; any other option is managed by the agent, has
+                                its own field, or is unknown to etcd: remove the unsupported option"
                             - rule: self.all(name, !(name in ['enable-distributed-tracing', 'enable-grpc-gateway', 'enable-pprof',
                                 'memory-mlock']) || self[name].matches('^(true|false)$'))
-                              message: "etcd.extraArgs: each of enable-distributed-tracing, enable-grpc-gateway, enable-pprof, memory-mlock
-                                is true or false; correct the value"
+                              message: "in etcd.extraArgs, the value of enable-distributed-tracing, enable-grpc-gateway, enable-pprof,
+                                memory-mlock must be true or false: correct the value"
                             - rule: self.all(name, !(name in ['auth-token-ttl', 'backend-batch-limit', 'bcrypt-cost',
                                 'bootstrap-defrag-threshold-megabytes', 'compaction-batch-limit',
                                 'distributed-tracing-sampling-rate', 'max-concurrent-streams',
                                 'max-request-bytes', 'max-snapshots', 'max-txn-ops', 'max-wals',
                                 'snapshot-catchup-entries']) || self[name].matches('^[0-9]{1,15}$'))
-                              message: "etcd.extraArgs: each of auth-token-ttl, backend-batch-limit, bcrypt-cost,
+                              message: "in etcd.extraArgs, the value of auth-token-ttl, backend-batch-limit, bcrypt-cost,
                                 bootstrap-defrag-threshold-megabytes, compaction-batch-limit,
                                 distributed-tracing-sampling-rate, max-concurrent-streams, max-request-bytes,
-                                max-snapshots, max-txn-ops, max-wals, snapshot-catchup-entries is a whole
-                                number; correct the value"
+                                max-snapshots, max-txn-ops, max-wals, snapshot-catchup-entries must be a
+                                non-negative integer: correct the value"
                             - rule: self.all(name, !(name in ['backend-batch-interval', 'compact-hash-check-time',
                                 'compaction-sleep-interval', 'corrupt-check-time', 'downgrade-check-time',
                                 'grpc-keepalive-interval', 'grpc-keepalive-min-time',
                                 'grpc-keepalive-timeout', 'warning-apply-duration',
                                 'warning-unary-request-duration', 'watch-progress-notify-interval']) ||
                                 self[name].matches('^([0-9]{1,9}(\\.[0-9]{1,9})?(ns|us|ms)|[0-9]{1,6}(\\.[0-9]{1,9})?s|[0-9]{1,4}(\\.[0-9]{1,9})?m|[0-9]{1,3}(\\.[0-9]{1,9})?h){1,2}$'))
-                              message: "etcd.extraArgs: each of backend-batch-interval, compact-hash-check-time, compaction-sleep-interval,
-                                corrupt-check-time, downgrade-check-time, grpc-keepalive-interval,
-                                grpc-keepalive-min-time, grpc-keepalive-timeout, warning-apply-duration,
-                                warning-unary-request-duration, watch-progress-notify-interval is a duration
-                                such as 500ms or 1m30s; correct the value"
+                              message: "in etcd.extraArgs, the value of backend-batch-interval, compact-hash-check-time,
+                                compaction-sleep-interval, corrupt-check-time, downgrade-check-time,
+                                grpc-keepalive-interval, grpc-keepalive-min-time, grpc-keepalive-timeout,
+                                warning-apply-duration, warning-unary-request-duration,
+                                watch-progress-notify-interval must be a duration such as 500ms or 1m30s:
+                                correct the value"
                             - rule: self.all(name, !(name in ['auth-token', 'backend-bbolt-freelist-type', 'cors',
                                 'distributed-tracing-address', 'distributed-tracing-instance-id',
                                 'distributed-tracing-service-name', 'host-whitelist', 'log-format',
                                 'log-level', 'metrics', 'tls-max-version', 'tls-min-version']) ||
                                 self[name].matches('^[ -~]{1,1000}$'))
-                              message: "etcd.extraArgs: each of auth-token, backend-bbolt-freelist-type, cors, distributed-tracing-address,
-                                distributed-tracing-instance-id, distributed-tracing-service-name,
-                                host-whitelist, log-format, log-level, metrics, tls-max-version,
-                                tls-min-version is a text of one line; correct the value"
+                              message: "in etcd.extraArgs, the value of auth-token, backend-bbolt-freelist-type, cors,
+                                distributed-tracing-address, distributed-tracing-instance-id,
+                                distributed-tracing-service-name, host-whitelist, log-format, log-level,
+                                metrics, tls-max-version, tls-min-version must be a single line of text:
+                                correct the value"
                             - rule: self.all(name, !(name in ['cipher-suites']) || self[name].matches('^[ -~]{1,1000}$'))
-                              message: "etcd.extraArgs: each of cipher-suites is a list with commas; correct the value"
+                              message: "in etcd.extraArgs, the value of cipher-suites must be a comma-separated list: correct the value"
                             - rule: (!('backend-bbolt-freelist-type' in self) || self['backend-bbolt-freelist-type'] in ['array', 'map']) &&
                                 (!('log-format' in self) || self['log-format'] in ['json', 'console']) &&
                                 (!('log-level' in self) || self['log-level'] in ['debug', 'info', 'warn',
@@ -4033,15 +4119,16 @@ spec:
                                 ['basic', 'extensive']) && (!('tls-max-version' in self) ||
                                 self['tls-max-version'] in ['TLS1.2', 'TLS1.3']) && (!('tls-min-version' in
                                 self) || self['tls-min-version'] in ['TLS1.2', 'TLS1.3'])
-                              message: "etcd.extraArgs: backend-bbolt-freelist-type is one of array, map; log-format is one of json,
-                                console; log-level is one of debug, info, warn, error, panic, fatal; metrics
-                                is one of basic, extensive; tls-max-version is one of TLS1.2, TLS1.3;
-                                tls-min-version is one of TLS1.2, TLS1.3; correct the value"
+                              message: "in etcd.extraArgs, backend-bbolt-freelist-type must be one of array, map; log-format must be one of
+                                json, console; log-level must be one of debug, info, warn, error, panic,
+                                fatal; metrics must be one of basic, extensive; tls-max-version must be one of
+                                TLS1.2, TLS1.3; tls-min-version must be one of TLS1.2, TLS1.3: correct the
+                                value"
                       x-kubernetes-validations:
                         - rule: "(has(self.electionTimeoutMs) ? self.electionTimeoutMs : 1000) >= 5 * (has(self.heartbeatIntervalMs) ?
                             self.heartbeatIntervalMs : 100)"
-                          message: "etcd.electionTimeoutMs must be at least five times etcd.heartbeatIntervalMs (defaults 1000 and 100),
-                            or etcd does not start: raise the one or lower the other"
+                          message: "etcd.electionTimeoutMs (default 1000) must be at least five times etcd.heartbeatIntervalMs (default
+                            100), or etcd does not start: increase the timeout, or decrease the interval"
                         - rule: "(has(self.quotaBackendBytes) ? (type(self.quotaBackendBytes) == int ? double(self.quotaBackendBytes) :
                             double(self.quotaBackendBytes.find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n':
                             1e-9, 'u': 0.000001, 'm': 0.001, '': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G':
@@ -4050,25 +4137,27 @@ spec:
                             1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                             1152921504606847000.0}[self.quotaBackendBytes.find('[a-zA-Z]*$')]) >= 1048576.0 :
                             true)"
-                          message: etcd.quotaBackendBytes must be at least 1Mi; leave it out for what the volume holds, up to 2Gi
+                          message: "etcd.quotaBackendBytes must be at least 1Mi: increase it, or omit it to use the largest quota that
+                            fits the volume, up to 2Gi"
                         - rule: "!has(self.autoCompactionMode) || has(self.autoCompactionRetention)"
-                          message: "etcd.autoCompactionMode does nothing by itself: say in etcd.autoCompactionRetention how much history
-                            stays"
+                          message: "etcd.autoCompactionMode has no effect without etcd.autoCompactionRetention: set
+                            etcd.autoCompactionRetention to the amount of history to retain"
                         - rule: "!has(self.autoCompactionRetention) || (has(self.autoCompactionMode) && self.autoCompactionMode ==
                             'revision' ? self.autoCompactionRetention.matches('^[0-9]{1,15}$') :
                             self.autoCompactionRetention.matches('^([0-9]{1,6}|([0-9]{1,6}(s|m|h)){1,3})$'))"
-                          message: etcd.autoCompactionRetention must be a number of revisions for the mode revision, such as 10000, and
-                            a duration or hours for periodic, such as 30m or 1
+                          message: "etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such
+                            as 10000 for revision, and a duration such as 30m or a number of hours such as 1
+                            for periodic"
                     podTemplate:
-                      description: What the members' Pods get beside what the operator sets.
+                      description: Settings for the member Pods, in addition to those that the operator sets.
                       type: object
                       properties:
                         metadata:
-                          description: Labels and annotations of the Pods.
+                          description: Labels and annotations to add to the Pods.
                           type: object
                           properties:
                             labels:
-                              description: Beside those of the operator.
+                              description: Labels to add, in addition to those that the operator sets.
                               type: object
                               additionalProperties:
                                 description: The value of a label.
@@ -4082,15 +4171,15 @@ spec:
                                     'app.kubernetes.io/managed-by', 'app.kubernetes.io/version']))
                                   message: "podTemplate.metadata.labels must not set etcd.etcd.io/* or app.kubernetes.io/name,
                                     app.kubernetes.io/instance, app.kubernetes.io/component,
-                                    app.kubernetes.io/managed-by, app.kubernetes.io/version, by which the
-                                    operator finds its objects: remove them"
+                                    app.kubernetes.io/managed-by, app.kubernetes.io/version, because the
+                                    operator uses these labels to find its objects: remove them"
                             annotations:
-                              description: Added as they are.
+                              description: Annotations to add.
                               type: object
                               additionalProperties:
                                 type: string
                         nodeSelector:
-                          description: Nodes the Pods may run on.
+                          description: The node selector of the Pods.
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -4099,79 +4188,81 @@ spec:
                             maxLength: 63
                           maxProperties: 64
                         affinity:
-                          description: "Affinity of the Pods. When absent: apart from each other by node, if possible."
+                          description: "The affinity rules of the Pods. They replace the default Pod anti-affinity. When absent: apart
+                            from each other by node, if possible."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         tolerations:
-                          description: Taints the Pods tolerate.
+                          description: The tolerations of the Pods.
                           type: array
                           items:
-                            description: A Kubernetes object that is handed on unchanged.
+                            description: A Kubernetes structure that is passed through unchanged.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: atomic
                           maxItems: 64
                         topologySpreadConstraints:
-                          description: "How the Pods are spread. When absent: over zones, if possible."
+                          description: "The topology spread constraints of the Pods. When absent: over zones, if possible."
                           type: array
                           items:
-                            description: A Kubernetes object that is handed on unchanged.
+                            description: A Kubernetes structure that is passed through unchanged.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: atomic
                           maxItems: 16
                         priorityClassName:
-                          description: PriorityClass of the Pods.
+                          description: The PriorityClass of the Pods.
                           type: string
                           maxLength: 253
                         imagePullSecrets:
-                          description: Secrets to pull images with.
+                          description: The Secrets to use for pulling images.
                           type: array
                           items:
-                            description: Names another object in the same namespace.
+                            description: A reference to another object in the same namespace.
                             type: object
                             required:
                               - name
                             properties:
                               name:
-                                description: Name of the object.
+                                description: The name of the object.
                                 type: string
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                 maxLength: 253
                           x-kubernetes-list-type: atomic
                           maxItems: 16
                         securityContext:
-                          description: "Security context of the Pods, laid over the assumed one. When absent: what Pod Security's
-                            `restricted` wants."
+                          description: "The security context of the Pods. Each field that you set overrides the default for that field.
+                            When absent: what Pod Security's `restricted` wants."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         terminationGracePeriodSeconds:
-                          description: Seconds a Pod has to stop; half of them may be spent on leaving.
+                          description: How long a Pod may take to stop, in seconds. A member can use all but the last 2 seconds to leave
+                            the cluster or transfer leadership.
                           type: integer
                           default: 60
                           format: int64
                           minimum: 20
                           maximum: 3600
                         env:
-                          description: Environment of the etcd containers; `ETCD_*` is refused, since `etcd` above is the place for
-                            options.
+                          description: Environment variables of the etcd containers. `ETCD_*` variables are rejected; set etcd options
+                            in `spec.etcd` instead.
                           type: array
                           items:
-                            description: One variable of a container's environment.
+                            description: An environment variable of a container.
                             type: object
                             required:
                               - name
                             properties:
                               name:
-                                description: Its name.
+                                description: The name of the variable.
                                 type: string
                                 minLength: 1
                                 maxLength: 253
                               value:
-                                description: Its value.
+                                description: The value of the variable.
                                 type: string
                               valueFrom:
-                                description: Where its value comes from, as Kubernetes has it.
+                                description: The source of the variable's value, as in a Kubernetes container spec.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: map
@@ -4180,15 +4271,16 @@ spec:
                           maxItems: 64
                           x-kubernetes-validations:
                             - rule: self.all(variable, !variable.name.startsWith('ETCD_'))
-                              message: "podTemplate.env must not set ETCD_*, which etcd ignores when it has a configuration file: use the
-                                fields of etcd, or etcd.extraArgs"
+                              message: "podTemplate.env must not set ETCD_* variables, because etcd ignores them when it uses a
+                                configuration file: set the options in spec.etcd or spec.etcd.extraArgs"
                         spec:
-                          description: "A piece of a Pod's spec, merged into that of the Pods as `kubectl patch` does it: lists by their
-                            keys, such as the names of containers, volumes and variables. The containers are
-                            `etcd` and `agent`. `$patch: delete` removes, and `$patch: replace` keeps nothing
-                            of what was there; `null` removes, too, but `kubectl apply` drops it without
-                            `--server-side`. What keeps the data safe is refused by name. Jobs of backups and
-                            restores take from it where, and as which user, Pods run."
+                          description: "A partial Pod spec that is merged into the member Pods as a strategic merge patch, as with
+                            `kubectl patch`. Lists such as containers, volumes and environment variables are
+                            merged by key. The containers are named `etcd` and `agent`. `$patch: delete`
+                            removes a value, and `$patch: replace` replaces it completely. `null` also removes
+                            a value, but `kubectl apply` drops it unless you use `--server-side`. Changes to
+                            settings that protect the data are rejected. Backup and restore Jobs inherit the
+                            settings that control where their Pods run and as which user."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                     jobPodTemplate:
@@ -4197,11 +4289,11 @@ spec:
                       type: object
                       properties:
                         metadata:
-                          description: Labels and annotations of the Pods.
+                          description: Labels and annotations to add to the Pods.
                           type: object
                           properties:
                             labels:
-                              description: Beside those of the operator.
+                              description: Labels to add, in addition to those that the operator sets.
                               type: object
                               additionalProperties:
                                 description: The value of a label.
@@ -4210,12 +4302,12 @@ spec:
                                 maxLength: 63
                               maxProperties: 64
                             annotations:
-                              description: Added as they are.
+                              description: Annotations to add.
                               type: object
                               additionalProperties:
                                 type: string
                         nodeSelector:
-                          description: "Nodes that the Pods may run on. When absent: that of the members."
+                          description: "The node selector of the Pods. When absent: that of the members."
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -4224,34 +4316,35 @@ spec:
                             maxLength: 63
                           maxProperties: 64
                         affinity:
-                          description: "Affinity of the Pods. When absent: the node affinity of the members."
+                          description: "The affinity rules of the Pods. When absent: the node affinity of the members."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         tolerations:
-                          description: "Taints that the Pods tolerate. When absent: those of the members."
+                          description: "The tolerations of the Pods. When absent: those of the members."
                           type: array
                           items:
-                            description: A Kubernetes object that is handed on unchanged.
+                            description: A Kubernetes structure that is passed through unchanged.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: atomic
                           maxItems: 64
                         priorityClassName:
-                          description: "PriorityClass of the Pods. When absent: that of the members."
+                          description: "The PriorityClass of the Pods. When absent: that of the members."
                           type: string
                           maxLength: 253
                         spec:
-                          description: A part of a Pod spec, merged like `podTemplate.spec` of an EtcdCluster. The container name `job`
-                            stands for the main container of every Pod. The names `backup`, `archive`,
-                            `check`, `drill`, `restore` and `defrag` apply to one kind of Pod.
+                          description: A partial Pod spec, merged in the same way as `podTemplate.spec` of an EtcdCluster. The container
+                            name `job` matches the main container of every Job Pod. The names `backup`,
+                            `archive`, `check`, `drill`, `restore` and `defrag` each match the main container
+                            of one kind of Pod.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                     clientService:
-                      description: The Service that clients use.
+                      description: Settings for the Service that clients connect to.
                       type: object
                       properties:
                         type:
-                          description: Type of the Service.
+                          description: The type of the Service.
                           type: string
                           enum:
                             - ClusterIP
@@ -4259,18 +4352,19 @@ spec:
                             - LoadBalancer
                           default: ClusterIP
                         annotations:
-                          description: Annotations of the Service.
+                          description: Annotations to add to the Service.
                           type: object
                           additionalProperties:
                             type: string
                         loadBalancerClass:
-                          description: "Which implementation makes the load balancer. When absent: the default of the Kubernetes
-                            cluster."
+                          description: "The load balancer implementation to use. Requires type `LoadBalancer`. When absent: the default
+                            of the Kubernetes cluster."
                           type: string
                           minLength: 1
                           maxLength: 317
                         loadBalancerSourceRanges:
-                          description: "Networks whose clients the load balancer lets in, such as `10.0.0.0/8`. When absent: all."
+                          description: "The client networks that the load balancer accepts traffic from, such as `10.0.0.0/8`. Requires
+                            type `LoadBalancer`. When absent: all."
                           type: array
                           items:
                             description: A network in CIDR notation.
@@ -4279,25 +4373,26 @@ spec:
                           x-kubernetes-list-type: atomic
                           maxItems: 64
                         nodePort:
-                          description: "The port on every node. When absent: one that Kubernetes picks."
+                          description: "The port on each node on which the Service is exposed. Requires type `NodePort` or
+                            `LoadBalancer`. When absent: one that Kubernetes picks."
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                       x-kubernetes-validations:
                         - rule: "!has(self.nodePort) || (has(self.type) && self.type != 'ClusterIP')"
-                          message: "clientService.nodePort needs a Service with ports on nodes: set clientService.type to NodePort or
-                            LoadBalancer, or remove nodePort"
+                          message: "clientService.nodePort requires a Service type with node ports: set clientService.type to NodePort
+                            or LoadBalancer, or remove nodePort"
                         - rule: "!(has(self.loadBalancerClass) || (has(self.loadBalancerSourceRanges) &&
                             self.loadBalancerSourceRanges.size() > 0)) || (has(self.type) && self.type ==
                             'LoadBalancer')"
-                          message: "clientService.loadBalancerClass and loadBalancerSourceRanges do nothing without a load balancer: set
+                          message: "clientService.loadBalancerClass and loadBalancerSourceRanges apply only to a load balancer: set
                             clientService.type to LoadBalancer, or remove them"
                         - rule: "!has(self.loadBalancerClass) ||
                             self.loadBalancerClass.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\\\\/)?[A-Za-z0-9\
                             ]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')"
-                          message: "clientService.loadBalancerClass must look like the name of a label, such as service.k8s.aws/nlb:
-                            correct it"
+                          message: "clientService.loadBalancerClass must have the format of a label key, such as service.k8s.aws/nlb:
+                            correct the value"
                         - rule: "!has(self.loadBalancerSourceRanges) || self.loadBalancerSourceRanges.all(range,
                             range.matches('^(((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\\\\.){3}(25[0-5]|\
                             2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\\\\/(3[0-2]|[12]?[0-9])|(([0-9a-fA-F]{1,4}:)\
@@ -4307,12 +4402,12 @@ spec:
                             0-9a-fA-F]{1,4}){1,5}|([0-9a-fA-F]{1,4}:){1,1}(:[0-9a-fA-F]{1,4}){1,6}|([0-9a-fA-\
                             F]{1,4}:){1,7}:|:((:[0-9a-fA-F]{1,4}){1,7}|:))\\\\/(12[0-8]|1[01][0-9]|[1-9]?[0-9\
                             ]))$'))"
-                          message: clientService.loadBalancerSourceRanges must hold networks such as 10.0.0.0/8 or 2001:db8::/32; for
-                            one address add /32, or /128 for IPv6
+                          message: "clientService.loadBalancerSourceRanges must contain CIDR ranges such as 10.0.0.0/8 or 2001:db8::/32:
+                            for a single address, append /32 (IPv4) or /128 (IPv6)"
                     ipFamilies:
-                      description: "IP families of the Services of the cluster. The first one of a Service that has an address
-                        cannot change: delete the Service `NAME-client`, which is then made anew. When absent:
-                        that of the Kubernetes cluster."
+                      description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
+                        Service with a cluster IP to change. To change it, delete the Service `NAME-client`;
+                        the operator re-creates it. When absent: that of the Kubernetes cluster."
                       type: array
                       items:
                         type: string
@@ -4322,24 +4417,24 @@ spec:
                       x-kubernetes-list-type: atomic
                       maxItems: 2
                     ipFamilyPolicy:
-                      description: "Whether those Services have one family or both. When absent: SingleStack, or RequireDualStack
-                        where `ipFamilies` names both."
+                      description: "Whether the cluster's Services are single-stack or dual-stack. When absent: SingleStack, or
+                        RequireDualStack where `ipFamilies` names both."
                       type: string
                       enum:
                         - SingleStack
                         - PreferDualStack
                         - RequireDualStack
                     maintenance:
-                      description: Regular upkeep.
+                      description: Scheduled maintenance.
                       type: object
                       properties:
                         defrag:
-                          description: Gives back space that compaction freed.
+                          description: Defragmentation, which returns the space freed by compaction to the file system.
                           type: object
                           properties:
                             schedule:
-                              description: "When, as a cron line of five fields in UTC, or a word such as `@weekly`. When absent: only when
-                                etcd has run out of space."
+                              description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. When
+                                absent: only when etcd has run out of space."
                               type: string
                               maxLength: 128
                               x-kubernetes-validations:
@@ -4347,9 +4442,9 @@ spec:
                                     +)?(@yearly|@annually|@monthly|@weekly|@daily|@midnight|@hourly|@every
                                     +0*[1-9][0-9]{0,4}[wdhm]([0-9]{1,5}[dhms])*|[^ @=]+( +[^ ]+){4}) *$')
                                   message: 'maintenance.defrag.schedule must have five fields (minute, hour, day of month, month, day of week)
-                                    such as "0 2 * * *", or be a word such as @daily, or an interval of at
-                                    least a minute such as "@every 6h": if it has a field for seconds or
-                                    years, remove that field'
+                                    such as "0 2 * * *", or be a macro such as @daily, or an interval of at
+                                    least one minute such as "@every 6h": remove any field for seconds or
+                                    years'
                                 - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ @=]+( +[^ ]+){4} *$') || self.matches('(?i)^
                                     *((CRON_)?TZ=[^ ]+
                                     +)?([*?]|(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?(,+(\
@@ -4369,58 +4464,61 @@ spec:
                                     d|thu|fri|sat))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([0-7])|sun|mon|tue|wed\
                                     |thu|fri|sat)(-(0*([0-7])|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]{0\
                                     ,3})?)*,* *$')"
-                                  message: "maintenance.defrag.schedule has a value that cron does not know: use 0-59 for minutes, 0-23 for
-                                    hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for
-                                    weekdays; L, W and # are not supported"
+                                  message: "maintenance.defrag.schedule contains an invalid cron value (L, W and # are not supported): use 0-59
+                                    for minutes, 0-23 for hours, 1-31 for days, 1-12 or JAN-DEC for months,
+                                    and 0-7 or SUN-SAT for weekdays"
                                 - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ ]+ +[^ ]+ +((3[01][,-]?)+ +(0?2|feb)|31
                                     +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
-                                  message: "maintenance.defrag.schedule names a day that its month never has, so it would never run: choose
-                                    another day, or set suspend to true to pause a schedule"
+                                  message: "maintenance.defrag.schedule specifies a day that does not exist in its month, so it would never run:
+                                    choose another day, or set suspend to true to pause a backup schedule"
                                 - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
                                     timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
-                                  message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with its exact capitalisation, such
-                                    as Europe/Berlin, Asia/Shanghai or UTC; offsets such as UTC+8 and
-                                    abbreviations such as CEST are not zones: correct it"
+                                  message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with exact capitalization, such as
+                                    Europe/Berlin, Asia/Shanghai or UTC, and not an offset such as UTC+8 or an
+                                    abbreviation such as CEST: correct the time zone"
                             freeRatio:
-                              description: Share of a database that must be free before it is worth the stand-still.
+                              description: The fraction of a database that must be unused before it is defragmented. A member does not serve
+                                requests during defragmentation.
                               type: number
                               default: 0.3
                               minimum: 0.01
                               maximum: 0.99
                     backupBeforeDelete:
-                      description: Makes a last backup before the cluster is deleted, for up to 15 minutes.
+                      description: Takes a final backup before the cluster is deleted. Deletion waits up to 15 minutes for the
+                        backup.
                       type: object
                       required:
                         - backupName
                       properties:
                         backupName:
-                          description: "Name of an EtcdBackup in the same namespace: it is stored where, and as, that one stores its
-                            own."
+                          description: The name of an EtcdBackup in the same namespace. The final backup uses the same store and
+                            settings.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                     recovery:
-                      description: The one explicit way out of a lost quorum. Nothing else ever recovers by itself.
+                      description: Requests a recovery from quorum loss. The operator never starts such a recovery automatically.
                       type: object
                       required:
                         - generation
                         - from
                       properties:
                         generation:
-                          description: One more than `status.generation`; anything else does nothing. It only grows.
+                          description: Must be `status.generation` plus 1; any other value has no effect. The value cannot be decreased.
                           type: integer
                           format: int32
                           minimum: 2
                         attempt:
-                          description: "A recovery runs at most once. Raise this number to try again after a recovery failed or was
-                            cancelled; `status.quorumLoss.nextRecovery` has the values to use. When absent:
-                            1."
+                          description: "The attempt number. Each attempt runs at most once, so increase this number to retry a recovery
+                            that failed or was canceled. `status.quorumLoss.nextRecovery` shows the values to
+                            use. When absent: 1."
                           type: integer
                           format: int32
                           minimum: 1
                         from:
-                          description: "Where the new generation's data comes from: a member that is left, a backup, or a point in time
-                            of a `continuous` one. `Snapshot` is another word for `Backup`."
+                          description: "The source of the recovered data: a surviving member (`Survivor`), a backup (`Backup`), or a
+                            point in time of a continuous backup (`PointInTime`). `Snapshot` is an alias for
+                            `Backup`."
                           type: string
                           enum:
                             - Survivor
@@ -4428,104 +4526,111 @@ spec:
                             - PointInTime
                             - Snapshot
                         survivor:
-                          description: "The member whose data counts, such as `demo-2`. When absent: the one with the newest log."
+                          description: "The surviving member to recover from, such as `demo-2`. Used only with `from: Survivor`. When
+                            absent: the one with the newest log."
                           type: string
                           maxLength: 63
                         backupName:
-                          description: "Name of the EtcdBackup. When absent: one that backs up this cluster regularly."
+                          description: "The name of the EtcdBackup to recover from. Not used with `from: Survivor`. When absent: one
+                            that backs up this cluster regularly."
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         pointInTime:
-                          description: The state of this moment, where every change was stored.
+                          description: "The point to recover to. With continuous backup, exactly this point is restored. Otherwise, the
+                            newest scheduled backup at or before this point is restored. Not used with `from:
+                            Survivor`."
                           type: object
                           properties:
                             time:
-                              description: At this time or before.
+                              description: The time to restore to. Changes made after this time are not restored.
                               type: string
                               format: date-time
                             revision:
-                              description: At this revision or before.
+                              description: The revision to restore to. Later revisions are not restored.
                               type: integer
                               format: int64
                               minimum: 1
                         history:
-                          description: Selects a history if the store has several that fit.
+                          description: The history to recover from, if several histories in the store match.
                           type: string
                           maxLength: 32
                     pause:
-                      description: "Leaves everything as it is until false again: the operator only observes."
+                      description: If true, the operator makes no changes to the cluster and only observes it.
                       type: boolean
                       default: false
                   x-kubernetes-validations:
                     - rule: "!has(self.image) || !has(self.repository) || self.repository == 'quay.io/coreos/etcd'"
-                      message: "image is a whole reference, and repository is a part of one: remove either"
+                      message: "image and repository must not both be set, because image already includes the repository: remove one
+                        of them"
                     - rule: "!has(self.image) || !self.image.matches(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$') ||
                         self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$').find('3\\\\.[0-9]+\\\\.[\
                         0-9]+') == (has(self.version) ? self.version :
                         '3.6.16').find('3\\\\.[0-9]+\\\\.[0-9]+')"
-                      message: "version (the newest 3.6 when absent) must say which etcd is in image, whose tag names another one:
-                        agents go by it; correct version or image"
+                      message: "version (default: the newest 3.6) must match the etcd version in the tag of image, because the
+                        agents rely on version: correct version or image"
                     - rule: "!(has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral' &&
                         has(self.agent) && has(self.agent.resources) && has(self.agent.resources.limits) &&
                         'ephemeral-storage' in self.agent.resources.limits) || (has(self.resources) &&
                         has(self.resources.limits) && 'ephemeral-storage' in self.resources.limits)"
-                      message: "agent.resources.limits.ephemeral-storage alone would be the limit of the whole Pod, the data of
-                        storage.medium Ephemeral included: set resources.limits.ephemeral-storage, too, or
-                        remove it"
+                      message: "agent.resources.limits.ephemeral-storage alone would limit the entire Pod, including the etcd data
+                        with storage.medium Ephemeral: also set resources.limits.ephemeral-storage, or remove
+                        the agent limit"
                     - rule: "!(has(self.size) && self.size == 0 && has(self.storage) && has(self.storage.medium) &&
                         self.storage.medium == 'Ephemeral')"
-                      message: "size 0 would lose all data with storage.medium Ephemeral, which lives as long as the Pods: keep at
+                      message: "size 0 would lose all data, because storage.medium Ephemeral deletes the data with the Pods: keep at
                         least 1 member, or delete the cluster"
                     - rule: "!has(self.ipFamilies) || self.ipFamilies.size() < 2 || (self.ipFamilies[0] != self.ipFamilies[1] &&
                         (!has(self.ipFamilyPolicy) || self.ipFamilyPolicy != 'SingleStack'))"
-                      message: "ipFamilies with two entries means IPv4 and IPv6 at once, each named once, and no ipFamilyPolicy
-                        SingleStack: keep one family, or set the policy to PreferDualStack or
-                        RequireDualStack"
+                      message: "ipFamilies with two entries must list IPv4 and IPv6 once each, and cannot be used with
+                        ipFamilyPolicy SingleStack: list one family, or list both and set ipFamilyPolicy to
+                        PreferDualStack or RequireDualStack"
                     - rule: "!has(self.version) || !self.version.matches('^v?3\\\\.5\\\\.') || !(has(self.etcd) &&
                         has(self.etcd.extraArgs)) || ['log-format',
                         'warning-unary-request-duration'].all(name, !(name in self.etcd.extraArgs))"
-                      message: "etcd 3.5 does not read log-format and warning-unary-request-duration from its configuration: remove
-                        them from etcd.extraArgs, or upgrade first"
+                      message: "etcd 3.5 does not read log-format and warning-unary-request-duration from its configuration file:
+                        remove these options from etcd.extraArgs, or upgrade etcd first"
                 pointInTime:
-                  description: "The point to restore: exactly that point with `continuous`, and otherwise the newest backup that
-                    is not past it."
+                  description: The point to restore from the backups of a schedule or from a `source` directory. With continuous
+                    backup, exactly this point is restored. Otherwise, the newest backup at or before this
+                    point is restored. Ignored if `backupName` refers to a one-time backup.
                   type: object
                   properties:
                     time:
-                      description: At this time or before.
+                      description: The time to restore to. Changes made after this time are not restored.
                       type: string
                       format: date-time
                     revision:
-                      description: At this revision or before.
+                      description: The revision to restore to. Later revisions are not restored.
                       type: integer
                       format: int64
                       minimum: 1
                   x-kubernetes-validations:
                     - rule: has(self.time) != has(self.revision)
-                      message: "pointInTime is either a time or a revision: add the one or remove the other"
+                      message: "pointInTime must specify exactly one point: set either time or revision"
                 history:
-                  description: Selects a history if several fit the request, such as after a cluster was re-created under the
-                    same name.
+                  description: The history to restore, if several histories match, for example after a cluster was re-created
+                    with the same name.
                   type: string
                   maxLength: 32
                 serviceAccountName:
-                  description: "The ServiceAccount of the restore's Pod, such as one that a cloud grants access to the store.
-                    When absent: that of the EtcdBackup in `backupName`, or one that the operator creates."
+                  description: "The ServiceAccount of the restore Pod, such as one that a cloud provider grants access to the
+                    store. When absent: that of the EtcdBackup in `backupName`, or one that the operator
+                    creates."
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
                 podTemplate:
-                  description: Settings for the restore's Pod, on top of those of the cluster and of the EtcdBackup in
+                  description: Settings for the restore Pod, applied on top of those of the cluster and of the EtcdBackup in
                     `backupName`.
                   type: object
                   properties:
                     metadata:
-                      description: Labels and annotations of the Pods.
+                      description: Labels and annotations to add to the Pods.
                       type: object
                       properties:
                         labels:
-                          description: Beside those of the operator.
+                          description: Labels to add, in addition to those that the operator sets.
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -4534,12 +4639,12 @@ spec:
                             maxLength: 63
                           maxProperties: 64
                         annotations:
-                          description: Added as they are.
+                          description: Annotations to add.
                           type: object
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: "Nodes that the Pods may run on. When absent: that of the members."
+                      description: "The node selector of the Pods. When absent: that of the members."
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -4548,47 +4653,52 @@ spec:
                         maxLength: 63
                       maxProperties: 64
                     affinity:
-                      description: "Affinity of the Pods. When absent: the node affinity of the members."
+                      description: "The affinity rules of the Pods. When absent: the node affinity of the members."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: "Taints that the Pods tolerate. When absent: those of the members."
+                      description: "The tolerations of the Pods. When absent: those of the members."
                       type: array
                       items:
-                        description: A Kubernetes object that is handed on unchanged.
+                        description: A Kubernetes structure that is passed through unchanged.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     priorityClassName:
-                      description: "PriorityClass of the Pods. When absent: that of the members."
+                      description: "The PriorityClass of the Pods. When absent: that of the members."
                       type: string
                       maxLength: 253
                     spec:
-                      description: A part of a Pod spec, merged like `podTemplate.spec` of an EtcdCluster. The container name `job`
-                        stands for the main container of every Pod. The names `backup`, `archive`, `check`,
-                        `drill`, `restore` and `defrag` apply to one kind of Pod.
+                      description: A partial Pod spec, merged in the same way as `podTemplate.spec` of an EtcdCluster. The container
+                        name `job` matches the main container of every Job Pod. The names `backup`, `archive`,
+                        `check`, `drill`, `restore` and `defrag` each match the main container of one kind of
+                        Pod.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 bumpRevision:
-                  description: Raises the revision and marks the history compacted, so that no client sees time go backwards.
+                  description: Increases the revision and marks the history as compacted, so that clients never see the revision
+                    decrease.
                   type: boolean
                   default: true
                 dryRun:
-                  description: Prepares the data, runs all checks, and reports what would be lost. The cluster keeps its data.
+                  description: "Prepares the data, runs all checks, and reports what would be lost, without changing the
+                    cluster's data. Requires `restoreType: Replace`."
                   type: boolean
                   default: false
                 skipHashCheck:
-                  description: Accepts a snapshot without an integrity hash, such as a copied database file.
+                  description: Has no effect. The integrity hash of a snapshot is always verified, so a snapshot without a hash,
+                    such as a copied database file, cannot be restored.
                   type: boolean
                   default: false
                 resources:
-                  description: "Compute resources of each container of the restore's Pod, just as they are given. When absent:
-                    what each of them needs, and a limit of the CPU where the cluster has one for etcd."
+                  description: "The compute resources of each container in the restore Pod. They replace the defaults and are
+                    not merged with them. When absent: what each of them needs, and a limit of the CPU where
+                    the cluster has one for etcd."
                   type: object
                   properties:
                     requests:
-                      description: What is reserved.
+                      description: The minimum amount of each resource to reserve.
                       type: object
                       additionalProperties:
                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -4599,7 +4709,7 @@ spec:
                         x-kubernetes-int-or-string: true
                       maxProperties: 16
                     limits:
-                      description: The most that may be used.
+                      description: The maximum amount of each resource that may be used.
                       type: object
                       additionalProperties:
                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -4624,8 +4734,8 @@ spec:
                         1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0,
                         'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0,
                         'Ei': 1152921504606847000.0}[self.limits['cpu'].find('[a-zA-Z]*$')])"
-                      message: "resources.requests.cpu must not be more than resources.limits.cpu, or no Pod can be made: raise the
-                        limit or lower the request"
+                      message: "resources.requests.cpu must not exceed resources.limits.cpu, or Kubernetes cannot create the Pod:
+                        increase the limit, or decrease the request"
                     - rule: "!(has(self.requests) && has(self.limits) && 'memory' in self.requests && 'memory' in self.limits) ||
                         (type(self.requests['memory']) == int ? double(self.requests['memory']) :
                         double(self.requests['memory'].find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9,
@@ -4641,45 +4751,51 @@ spec:
                         1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi':
                         1125899906842624.0, 'Ei':
                         1152921504606847000.0}[self.limits['memory'].find('[a-zA-Z]*$')])"
-                      message: "resources.requests.memory must not be more than resources.limits.memory, or no Pod can be made:
-                        raise the limit or lower the request"
+                      message: "resources.requests.memory must not exceed resources.limits.memory, or Kubernetes cannot create the
+                        Pod: increase the limit, or decrease the request"
                 dataDir:
-                  description: "Known from older manifests and refused: the agent chooses where data lies."
+                  description: Not supported, because the agent chooses the data directory. The field exists so that older
+                    manifests that set it are rejected.
                   type: string
                   maxLength: 1024
                 walDir:
-                  description: "Known from older manifests and refused: the agent chooses where the log lies."
+                  description: Not supported, because the agent chooses the WAL directory. The field exists so that older
+                    manifests that set it are rejected.
                   type: string
                   maxLength: 1024
               x-kubernetes-validations:
                 - rule: "[has(self.backupName), has(self.source), has(self.survivor)].filter(given, given).size() == 1"
-                  message: "name the backup either by backupName or by source, where it is stored, or the member that is left by
-                    survivor: give exactly one of them"
+                  message: "a restore needs exactly one data source: set backupName (an EtcdBackup), source (a storage location)
+                    or survivor (a surviving member)"
                 - rule: "!has(self.survivor) || (has(self.restoreType) && self.restoreType == 'Replace' &&
                     !has(self.pointInTime))"
-                  message: "survivor gives a cluster its own data back, as it is now: use restoreType Replace, and remove
-                    pointInTime"
+                  message: "survivor restores a cluster from the current data of one of its members: set restoreType to Replace,
+                    and do not set pointInTime"
                 - rule: "!has(self.survivor) || !has(self.history)"
-                  message: "history selects backups in a store, and survivor uses none: remove one of them"
+                  message: "history and survivor must not both be set, because history selects backups and survivor does not use
+                    a backup: remove one of them"
                 - rule: "!has(self.clusterTemplate) || !has(self.restoreType) || self.restoreType == 'New'"
-                  message: "clusterTemplate is for restoreType New; Replace keeps the spec of the cluster: remove
-                    clusterTemplate, or use New"
+                  message: "clusterTemplate applies only to restoreType New, because Replace keeps the spec of the existing
+                    cluster: remove clusterTemplate, or use restoreType New"
                 - rule: "!has(self.dryRun) || !self.dryRun || (has(self.restoreType) && self.restoreType == 'Replace')"
-                  message: "dryRun is for restoreType Replace; New touches nothing that is there: remove dryRun, or use Replace"
+                  message: "dryRun applies only to restoreType Replace, because New does not change existing data: remove
+                    dryRun, or use restoreType Replace"
                 - rule: "!(has(self.clusterID) || has(self.requireQuorumLoss)) || (has(self.restoreType) && self.restoreType ==
                     'Replace')"
-                  message: "clusterID and requireQuorumLoss apply to an existing cluster: remove them, or use restoreType
+                  message: "clusterID and requireQuorumLoss apply only to an existing cluster: remove them, or use restoreType
                     Replace"
                 - rule: (!has(self.dataDir) || self.dataDir == '') && (!has(self.walDir) || self.walDir == '')
-                  message: "dataDir and walDir cannot be chosen, since the agent lays out its volume itself: remove them"
+                  message: "dataDir and walDir are not supported, because the agent chooses the directories on the volume:
+                    remove them"
                 - rule: self == oldSelf
-                  message: "a restore runs once and cannot be changed: create another EtcdRestore"
+                  message: "the spec of an EtcdRestore cannot be changed, because a restore runs only once: create another
+                    EtcdRestore"
             status:
-              description: How it went.
+              description: The observed state of the restore.
               type: object
               properties:
                 phase:
-                  description: Where the restore stands.
+                  description: "The phase of the restore. `Verifying` is unused: the operator never sets it."
                   type: string
                   enum:
                     - Pending
@@ -4690,7 +4806,8 @@ spec:
                     - Completed
                     - Failed
                 state:
-                  description: The state of a running restore. Before `Joining`, deleting the EtcdRestore rolls it back.
+                  description: The detailed state of a running restore. Before `Joining`, deleting the EtcdRestore rolls the
+                    restore back.
                   type: string
                   enum:
                     - Fencing
@@ -4705,7 +4822,7 @@ spec:
                     committed.
                   type: string
                 job:
-                  description: The last report of the restore's Job.
+                  description: The last report of the restore Job.
                   type: object
                   required:
                     - reason
@@ -4715,19 +4832,19 @@ spec:
                       description: What the Job is doing, or the code of its error.
                       type: string
                     message:
-                      description: The same in a sentence.
+                      description: A human-readable explanation of `reason`.
                       type: string
                     isError:
                       description: Whether the last attempt failed.
                       type: boolean
                     isPermanent:
-                      description: Whether no retry can cure the error.
+                      description: Whether the error is permanent, so that a retry cannot succeed.
                       type: boolean
                 conditions:
-                  description: What holds and what does not.
+                  description: The conditions of the restore.
                   type: array
                   items:
-                    description: One observation about an object, as `kubectl wait` reads it.
+                    description: A standard Kubernetes status condition, which `kubectl wait` can wait for.
                     type: object
                     required:
                       - type
@@ -4737,32 +4854,32 @@ spec:
                       - lastTransitionTime
                     properties:
                       type:
-                        description: What is observed.
+                        description: The type of the condition.
                         type: string
                         minLength: 1
                         maxLength: 316
                       status:
-                        description: Whether it holds.
+                        description: The status of the condition.
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       reason:
-                        description: Why, in one word.
+                        description: A CamelCase reason for the status.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: "Why, in a sentence: what was seen and what is done about it."
+                        description: A human-readable explanation of what was observed and what action is taken or needed.
                         type: string
                         maxLength: 32768
                       lastTransitionTime:
-                        description: Since when.
+                        description: When the status last changed.
                         type: string
                         format: date-time
                       observedGeneration:
-                        description: The generation of the object that was observed.
+                        description: The `metadata.generation` that this condition describes.
                         type: integer
                         format: int64
                         minimum: 0
@@ -4770,36 +4887,36 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                 data:
-                  description: The finished data, where the first member of the cluster takes it from.
+                  description: The prepared data, and the location from which the cluster's first member downloads it.
                   type: object
                   required:
                     - url
                     - listSha256
                   properties:
                     url:
-                      description: Where.
+                      description: The URL at which the data is served.
                       type: string
                     listSha256:
-                      description: SHA-256 of the list of its files, in hexadecimal.
+                      description: The SHA-256 of the list of data files, in hexadecimal.
                       type: string
                     bytes:
-                      description: What they take on a volume.
+                      description: The disk space that the files need, in bytes.
                       type: integer
                       format: int64
                     member:
-                      description: Name of the member whose volume takes it, where that is not just the first one.
+                      description: The name of the member whose volume receives the data. If not set, the first member receives it.
                       type: string
                     podUID:
-                      description: UID of the Pod that serves the data.
+                      description: The UID of the Pod that serves the data.
                       type: string
                     clusterID:
                       description: The cluster ID of the data, in hexadecimal.
                       type: string
                     history:
-                      description: The history that the data was restored from.
+                      description: The ID of the history that the data was restored from.
                       type: string
                     revision:
-                      description: The revision of the source.
+                      description: The revision of the source data.
                       type: integer
                       format: int64
                     startRevision:
@@ -4807,32 +4924,32 @@ spec:
                       type: integer
                       format: int64
                 restoredCluster:
-                  description: Name of the cluster that now has the data.
+                  description: The name of the cluster that was restored.
                   type: string
                 restoredRevision:
-                  description: Revision whose data it has; clients see a higher one, unless bumpRevision is false.
+                  description: The revision that was restored. Clients see a higher revision unless `bumpRevision` is false.
                   type: integer
                   format: int64
                 restoredSize:
-                  description: Bytes restored.
+                  description: The size of the restored data, in bytes.
                   type: integer
                   format: int64
                 startTime:
-                  description: When it began.
+                  description: When the restore started.
                   type: string
                   format: date-time
                 completionTime:
-                  description: When it completed.
+                  description: When the restore completed.
                   type: string
                   format: date-time
                 observedGeneration:
-                  description: The generation of the object this status is about.
+                  description: The `metadata.generation` that this status describes.
                   type: integer
                   format: int64
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 52
-              message: "the name of an EtcdRestore has at most 52 characters, since Kubernetes appends to it in labels:
-                choose a shorter one"
+              message: "the name of an EtcdRestore must be at most 52 characters long, because Kubernetes appends a suffix
+                to it in labels: choose a shorter name"
             - rule: "has(self.status) || !(has(self.spec) && has(self.spec.clusterTemplate)) ||
                 ((has(self.spec.clusterTemplate.storage) && has(self.spec.clusterTemplate.storage.size) ?
                 (type(self.spec.clusterTemplate.storage.size) == int ?
@@ -4859,8 +4976,8 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.clusterTemplate.storage.volumeClaimTemplate.spec.resources.r\
                 equests['storage'].find('[a-zA-Z]*$')]) : 10737418240.0)) >= 536870912.0)"
-              message: "storage.size must be at least 512Mi: the log of an etcd takes 192 MB whatever it stores, and the
-                same again where a member joins anew"
+              message: "storage.size must be at least 512Mi, because the WAL takes 192 MB regardless of the amount of data,
+                and another 192 MB when a member rejoins as a new member: increase storage.size"
             - rule: "has(self.status) || !(has(self.spec) && has(self.spec.clusterTemplate)) ||
                 ((has(self.spec.clusterTemplate.etcd) && has(self.spec.clusterTemplate.etcd.quotaBackendBytes)
                 ? (has(self.spec.clusterTemplate.storage) && has(self.spec.clusterTemplate.storage.size) ?
@@ -4897,9 +5014,10 @@ spec:
                 'Ei':
                 1152921504606847000.0}[self.spec.clusterTemplate.etcd.quotaBackendBytes.find('[a-zA-Z]*$')]) :
                 true))"
-              message: "etcd.quotaBackendBytes is too large for storage.size (10Gi when absent), which has to hold the
-                database twice and its log: leave the quota out to have what fits, or make storage.size 2.3
-                times the quota and 436Mi more, such as 5Gi for 2Gi and 19Gi for 8Gi"
+              message: "etcd.quotaBackendBytes is too large for storage.size (default 10Gi), because the volume must hold
+                two copies of the database and the WAL: omit the quota to use a value that fits, or set
+                storage.size to 2.3 times the quota plus 436Mi, such as 5Gi for a 2Gi quota or 19Gi for an 8Gi
+                quota"
             - rule: "has(self.status) || !(has(self.spec) && has(self.spec.clusterTemplate)) ||
                 (!(has(self.spec.clusterTemplate.storage) && has(self.spec.clusterTemplate.storage.medium) &&
                 self.spec.clusterTemplate.storage.medium == 'Ephemeral' &&
@@ -4938,8 +5056,9 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.clusterTemplate.storage.volumeClaimTemplate.spec.resources.r\
                 equests['storage'].find('[a-zA-Z]*$')]) : 10737418240.0)) + 4294967296.0)"
-              message: "resources.limits.ephemeral-storage counts the data of storage.medium Ephemeral, too, and Kubernetes
-                evicts the Pod beyond it: make it storage.size and 4Gi, or remove it"
+              message: "resources.limits.ephemeral-storage is too low, because it includes the etcd data with storage.medium
+                Ephemeral and Kubernetes evicts a Pod that exceeds it: set it to at least storage.size plus
+                4Gi, or remove it"
 ---
 apiVersion: v1
 kind: ServiceAccount

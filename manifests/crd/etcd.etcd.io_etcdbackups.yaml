@@ -55,7 +55,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: "A backup of an EtcdCluster in the same namespace: one now, or one at each time of a schedule."
+          description: A one-time or scheduled backup of an EtcdCluster in the same namespace.
           type: object
           required:
             - spec
@@ -67,25 +67,25 @@ spec:
             metadata:
               type: object
             spec:
-              description: What is backed up, when, and where it is stored.
+              description: The cluster to back up, the schedule, and the storage location.
               type: object
               required:
                 - clusterName
                 - storageType
               properties:
                 clusterName:
-                  description: Name of the EtcdCluster.
+                  description: The name of the EtcdCluster to back up.
                   type: string
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                   maxLength: 52
                 clusterNamespace:
-                  description: Accepted for compatibility; must be the namespace of this object, since references never leave
-                    it.
+                  description: Accepted for compatibility. If set, it must be the namespace of this object, because
+                    cross-namespace references are not supported.
                   type: string
                   maxLength: 63
                 schedule:
-                  description: "When backups are taken: a cron line of five fields, a word such as `@daily`, or an interval such
-                    as `@every 6h`. Without a schedule, one backup is taken at once."
+                  description: "When to take backups: a five-field cron expression, a macro such as `@daily`, or an interval
+                    such as `@every 6h`. If not set, one backup is taken immediately."
                   type: string
                   maxLength: 128
                   x-kubernetes-validations:
@@ -93,8 +93,8 @@ spec:
                         +)?(@yearly|@annually|@monthly|@weekly|@daily|@midnight|@hourly|@every
                         +0*[1-9][0-9]{0,4}[wdhm]([0-9]{1,5}[dhms])*|[^ @=]+( +[^ ]+){4}) *$')
                       message: 'schedule must have five fields (minute, hour, day of month, month, day of week) such as "0 2 * * *",
-                        or be a word such as @daily, or an interval of at least a minute such as "@every 6h":
-                        if it has a field for seconds or years, remove that field'
+                        or be a macro such as @daily, or an interval of at least one minute such as "@every
+                        6h": remove any field for seconds or years'
                     - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ @=]+( +[^ ]+){4} *$') || self.matches('(?i)^
                         *((CRON_)?TZ=[^ ]+
                         +)?([*?]|(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([1-\
@@ -111,40 +111,41 @@ spec:
                         +([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri|sat)(-(0*([0-7])|sun|mon|tue|wed|thu|fri|sa\
                         t))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri|sat)(-(0*([0-7]\
                         )|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]{0,3})?)*,* *$')"
-                      message: "schedule has a value that cron does not know: use 0-59 for minutes, 0-23 for hours, 1-31 for days,
-                        1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for weekdays; L, W and # are not
-                        supported"
+                      message: "schedule contains an invalid cron value (L, W and # are not supported): use 0-59 for minutes, 0-23
+                        for hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for weekdays"
                     - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ ]+ +[^ ]+ +((3[01][,-]?)+ +(0?2|feb)|31
                         +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
-                      message: "schedule names a day that its month never has, so it would never run: choose another day, or set
-                        suspend to true to pause a schedule"
+                      message: "schedule specifies a day that does not exist in its month, so it would never run: choose another
+                        day, or set suspend to true to pause a backup schedule"
                     - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
                         timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
-                      message: "CRON_TZ in schedule must be an IANA time zone with its exact capitalisation, such as Europe/Berlin,
-                        Asia/Shanghai or UTC; offsets such as UTC+8 and abbreviations such as CEST are not
-                        zones: correct it"
+                      message: "CRON_TZ in schedule must be an IANA time zone with exact capitalization, such as Europe/Berlin,
+                        Asia/Shanghai or UTC, and not an offset such as UTC+8 or an abbreviation such as CEST:
+                        correct the time zone"
                 timeZone:
-                  description: Time zone of the schedule, such as `Europe/Berlin`; UTC when absent.
+                  description: The time zone of the schedule, such as `Europe/Berlin`. Defaults to UTC.
                   type: string
                   maxLength: 64
                   x-kubernetes-validations:
                     - rule: self.matches('^[A-Z][A-Za-z0-9+_-]*(\\/[A-Za-z0-9+_-]+)*$') && self != 'Local' &&
                         timestamp('2020-01-01T00:00:00Z').getHours(self) >= 0
-                      message: "timeZone must be an IANA time zone with its exact capitalisation, such as Europe/Berlin,
-                        Asia/Shanghai or UTC; offsets such as UTC+8 and abbreviations such as CEST are not
-                        zones: correct it"
+                      message: "timeZone must be an IANA time zone with exact capitalization, such as Europe/Berlin, Asia/Shanghai
+                        or UTC, and not an offset such as UTC+8 or an abbreviation such as CEST: correct the
+                        time zone"
                 suspend:
-                  description: Makes no further scheduled backups until false again.
+                  description: If true, no further scheduled backups are taken.
                   type: boolean
                   default: false
                 drill:
-                  description: Restores the newest backup of a schedule now and then, to see that it can be done.
+                  description: Periodically restores the newest backup as a test, to verify that it can be restored. Requires
+                    `schedule`.
                   type: object
                   required:
                     - schedule
                   properties:
                     schedule:
-                      description: A cron line of five fields, or a word such as `@weekly`, in the time zone of the schedule.
+                      description: "When to run the test: a five-field cron expression or a macro such as `@weekly`, in the time
+                        zone of the backup schedule."
                       type: string
                       maxLength: 128
                       x-kubernetes-validations:
@@ -152,8 +153,8 @@ spec:
                             +)?(@yearly|@annually|@monthly|@weekly|@daily|@midnight|@hourly|@every
                             +0*[1-9][0-9]{0,4}[wdhm]([0-9]{1,5}[dhms])*|[^ @=]+( +[^ ]+){4}) *$')
                           message: 'drill.schedule must have five fields (minute, hour, day of month, month, day of week) such as "0 2 *
-                            * *", or be a word such as @daily, or an interval of at least a minute such as
-                            "@every 6h": if it has a field for seconds or years, remove that field'
+                            * *", or be a macro such as @daily, or an interval of at least one minute such as
+                            "@every 6h": remove any field for seconds or years'
                         - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ @=]+( +[^ ]+){4} *$') || self.matches('(?i)^
                             *((CRON_)?TZ=[^ ]+
                             +)?([*?]|(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*\
@@ -171,102 +172,105 @@ spec:
                             +([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri|sat)(-(0*([0-7])|sun|mon|tue|wed|thu|fr\
                             i|sat))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri|sat)(-(\
                             0*([0-7])|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]{0,3})?)*,* *$')"
-                          message: "drill.schedule has a value that cron does not know: use 0-59 for minutes, 0-23 for hours, 1-31 for
-                            days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for weekdays; L, W and # are
-                            not supported"
+                          message: "drill.schedule contains an invalid cron value (L, W and # are not supported): use 0-59 for minutes,
+                            0-23 for hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for
+                            weekdays"
                         - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ ]+ +[^ ]+ +((3[01][,-]?)+ +(0?2|feb)|31
                             +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
-                          message: "drill.schedule names a day that its month never has, so it would never run: choose another day, or
-                            set suspend to true to pause a schedule"
+                          message: "drill.schedule specifies a day that does not exist in its month, so it would never run: choose
+                            another day, or set suspend to true to pause a backup schedule"
                         - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
                             timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
-                          message: "CRON_TZ in drill.schedule must be an IANA time zone with its exact capitalisation, such as
-                            Europe/Berlin, Asia/Shanghai or UTC; offsets such as UTC+8 and abbreviations such
-                            as CEST are not zones: correct it"
+                          message: "CRON_TZ in drill.schedule must be an IANA time zone with exact capitalization, such as
+                            Europe/Berlin, Asia/Shanghai or UTC, and not an offset such as UTC+8 or an
+                            abbreviation such as CEST: correct the time zone"
                 retentionPolicy:
-                  description: Which backups of a schedule are kept; all of them when absent.
+                  description: Which scheduled backups to keep. If not set, all backups are kept. If several limits are set, a
+                    backup must meet all of them to be kept. Requires `schedule`.
                   type: object
                   properties:
                     maxBackups:
-                      description: At most this many.
+                      description: The maximum number of backups to keep.
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 10000
                     maxAge:
-                      description: At most this old, such as `30d`.
+                      description: The maximum age of a backup, such as `30d`.
                       type: string
                       maxLength: 16
                       x-kubernetes-validations:
                         - rule: self.matches('^([0-9]+[smhdw])+$')
-                          message: "retentionPolicy.maxAge must be whole numbers with the units s, m, h, d or w, such as 30s, 1h30m or
-                            90d: use 365d for a year, and 30d for a month"
+                          message: "retentionPolicy.maxAge must be a duration of integers with the units s, m, h, d or w, such as 30s,
+                            1h30m or 90d: use 365d for a year, and 30d for a month"
                     keep:
-                      description: "Thins out: of the newest hours, days, weeks and months the last backup of each is kept, and no
-                        other."
+                      description: Keeps only the last backup of each of the most recent hours, days, weeks and months, and deletes
+                        all other backups.
                       type: object
                       properties:
                         hourly:
-                          description: Hours.
+                          description: The number of hourly backups to keep.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 1000
                         daily:
-                          description: Days.
+                          description: The number of daily backups to keep.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 1000
                         weekly:
-                          description: Weeks, from Monday.
+                          description: The number of weekly backups to keep. A week starts on Monday.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 1000
                         monthly:
-                          description: Months.
+                          description: The number of monthly backups to keep.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 1000
                 continuous:
-                  description: "Stores every change between the backups of a schedule, too, so that a restore can go to any
-                    revision or time since the oldest backup that is kept. Users and roles are no changes: a
-                    restore has those of the backup before."
+                  description: "Enables continuous backup for point-in-time recovery (PITR). Every change between scheduled
+                    backups is also stored, so you can restore any revision or time since the oldest retained
+                    backup. Changes to users and roles are not stored: a restore has the users and roles of
+                    the preceding backup. Requires `schedule`."
                   type: object
                   properties:
                     maxLag:
-                      description: How much of the latest past may be missing after a restore, such as `10s`; less than a second
-                        counts as one.
+                      description: The maximum period of recent changes that a restore may lose, such as `10s`. Values below one
+                        second are treated as one second.
                       type: string
                       maxLength: 16
                       default: 10s
                       x-kubernetes-validations:
                         - rule: self.matches('^([0-9]+[smhdw])+$')
-                          message: "continuous.maxLag must be whole numbers with the units s, m, h, d or w, such as 30s, 1h30m or 90d:
-                            use 365d for a year, and 30d for a month"
+                          message: "continuous.maxLag must be a duration of integers with the units s, m, h, d or w, such as 30s, 1h30m
+                            or 90d: use 365d for a year, and 30d for a month"
                 compression:
                   description: Compresses the snapshot with zstd.
                   type: boolean
                   default: false
                 rateLimit:
-                  description: How many bytes a second go to the store at most, and come back to be checked, such as `20Mi`; at
-                    least `1Mi`. As many as it takes when absent.
+                  description: The maximum number of bytes per second for uploading the backup and for reading it back for
+                    verification, such as `20Mi`. Must be at least `1Mi`. If not set, there is no limit.
                   anyOf:
                     - type: integer
                     - type: string
                   pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                   x-kubernetes-int-or-string: true
                 encryption:
-                  description: Encrypts the snapshot before it leaves the cluster.
+                  description: Encrypts the snapshot before it is uploaded.
                   type: object
                   required:
                     - keySecret
                   properties:
                     keySecret:
-                      description: "The Secret with the key `key`: 32 bytes in base64. Further lines may hold earlier keys, which
-                        only decrypt."
+                      description: "The Secret with the encryption key: 32 bytes, base64-encoded. The default key name is `key`.
+                        Additional lines can hold previous encryption keys, which are used only for
+                        decryption."
                       type: object
                       required:
                         - name
@@ -278,27 +282,28 @@ spec:
                           minLength: 1
                           maxLength: 253
                         name:
-                          description: Name of the object.
+                          description: The name of the object.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                 serviceAccountName:
-                  description: ServiceAccount of the backup's Pod, such as one that a cloud gives access to the store; one of
-                    its own when absent. It is allowed to report how the backup goes.
+                  description: The ServiceAccount of the backup Pod, such as one that a cloud provider grants access to the
+                    store. The operator grants it permission to report the backup's status. If not set, the
+                    operator creates a ServiceAccount.
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
                 podTemplate:
-                  description: Settings for the Pods of this backup, on top of `jobPodTemplate` of the cluster. Its restores
-                    inherit them.
+                  description: Settings for the Pods of this backup, applied on top of the cluster's `jobPodTemplate`. Restores
+                    of this backup inherit them.
                   type: object
                   properties:
                     metadata:
-                      description: Labels and annotations of the Pods.
+                      description: Labels and annotations to add to the Pods.
                       type: object
                       properties:
                         labels:
-                          description: Beside those of the operator.
+                          description: Labels to add, in addition to those that the operator sets.
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -307,12 +312,12 @@ spec:
                             maxLength: 63
                           maxProperties: 64
                         annotations:
-                          description: Added as they are.
+                          description: Annotations to add.
                           type: object
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: "Nodes that the Pods may run on. When absent: that of the members."
+                      description: "The node selector of the Pods. When absent: that of the members."
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -321,35 +326,37 @@ spec:
                         maxLength: 63
                       maxProperties: 64
                     affinity:
-                      description: "Affinity of the Pods. When absent: the node affinity of the members."
+                      description: "The affinity rules of the Pods. When absent: the node affinity of the members."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: "Taints that the Pods tolerate. When absent: those of the members."
+                      description: "The tolerations of the Pods. When absent: those of the members."
                       type: array
                       items:
-                        description: A Kubernetes object that is handed on unchanged.
+                        description: A Kubernetes structure that is passed through unchanged.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     priorityClassName:
-                      description: "PriorityClass of the Pods. When absent: that of the members."
+                      description: "The PriorityClass of the Pods. When absent: that of the members."
                       type: string
                       maxLength: 253
                     spec:
-                      description: A part of a Pod spec, merged like `podTemplate.spec` of an EtcdCluster. The container name `job`
-                        stands for the main container of every Pod. The names `backup`, `archive`, `check`,
-                        `drill`, `restore` and `defrag` apply to one kind of Pod.
+                      description: A partial Pod spec, merged in the same way as `podTemplate.spec` of an EtcdCluster. The container
+                        name `job` matches the main container of every Job Pod. The names `backup`, `archive`,
+                        `check`, `drill`, `restore` and `defrag` each match the main container of one kind of
+                        Pod.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 resources:
-                  description: "Compute resources of each container of the backup's Pods, just as they are given. When absent:
-                    what each of them needs, and a limit of the CPU where the cluster has one for etcd."
+                  description: "The compute resources of each container in the backup Pods. They replace the defaults and are
+                    not merged with them. When absent: what each of them needs, and a limit of the CPU where
+                    the cluster has one for etcd."
                   type: object
                   properties:
                     requests:
-                      description: What is reserved.
+                      description: The minimum amount of each resource to reserve.
                       type: object
                       additionalProperties:
                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -360,7 +367,7 @@ spec:
                         x-kubernetes-int-or-string: true
                       maxProperties: 16
                     limits:
-                      description: The most that may be used.
+                      description: The maximum amount of each resource that may be used.
                       type: object
                       additionalProperties:
                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -385,8 +392,8 @@ spec:
                         1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0,
                         'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0,
                         'Ei': 1152921504606847000.0}[self.limits['cpu'].find('[a-zA-Z]*$')])"
-                      message: "resources.requests.cpu must not be more than resources.limits.cpu, or no Pod can be made: raise the
-                        limit or lower the request"
+                      message: "resources.requests.cpu must not exceed resources.limits.cpu, or Kubernetes cannot create the Pod:
+                        increase the limit, or decrease the request"
                     - rule: "!(has(self.requests) && has(self.limits) && 'memory' in self.requests && 'memory' in self.limits) ||
                         (type(self.requests['memory']) == int ? double(self.requests['memory']) :
                         double(self.requests['memory'].find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9,
@@ -402,19 +409,19 @@ spec:
                         1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi':
                         1125899906842624.0, 'Ei':
                         1152921504606847000.0}[self.limits['memory'].find('[a-zA-Z]*$')])"
-                      message: "resources.requests.memory must not be more than resources.limits.memory, or no Pod can be made:
-                        raise the limit or lower the request"
+                      message: "resources.requests.memory must not exceed resources.limits.memory, or Kubernetes cannot create the
+                        Pod: increase the limit, or decrease the request"
                 ttl:
-                  description: Deletes the object of a backup this long after it completed, such as `72h`; of a schedule, the
-                    objects of its runs. The stored backup stays.
+                  description: How long to keep the EtcdBackup object after the backup completes, such as `72h`. For a schedule,
+                    it applies to the object of each run. The stored backup is not deleted.
                   type: string
                   maxLength: 16
                   x-kubernetes-validations:
                     - rule: self.matches('^([0-9]+[smhdw])+$')
-                      message: "ttl must be whole numbers with the units s, m, h, d or w, such as 30s, 1h30m or 90d: use 365d for a
-                        year, and 30d for a month"
+                      message: "ttl must be a duration of integers with the units s, m, h, d or w, such as 30s, 1h30m or 90d: use
+                        365d for a year, and 30d for a month"
                 storageType:
-                  description: Which kind of place. `Local` is a volume in the same namespace.
+                  description: The type of storage. `Local` is a PersistentVolumeClaim in the same namespace.
                   type: string
                   enum:
                     - S3
@@ -422,42 +429,42 @@ spec:
                     - Azure
                     - Local
                 s3:
-                  description: The bucket, for `S3`.
+                  description: The S3 bucket. Required if `storageType` is `S3`.
                   type: object
                   required:
                     - bucket
                   properties:
                     bucket:
-                      description: Name of the bucket.
+                      description: The name of the bucket.
                       type: string
                       minLength: 3
                       maxLength: 63
                     region:
-                      description: Region of the bucket.
+                      description: The region of the bucket.
                       type: string
                       maxLength: 63
                     endpoint:
-                      description: URL of a store other than AWS, such as `https://minio.storage:9000`.
+                      description: The URL of an S3-compatible store other than AWS, such as `https://minio.storage:9000`.
                       type: string
                       maxLength: 2048
                     path:
-                      description: Prefix of the objects' names.
+                      description: The prefix of the object names.
                       type: string
                       maxLength: 512
                     forcePathStyle:
-                      description: Addresses the bucket in the path rather than in the host name, as most stores other than AWS want
-                        it.
+                      description: Uses path-style URLs, with the bucket in the path instead of the host name. Most stores other
+                        than AWS need this.
                       type: boolean
                       default: false
                     credentialsSecret:
-                      description: The Secret with the access key and the secret key. Without any Secret, the cloud identity of the
-                        Pod is used.
+                      description: The Secret with the access key ID and the secret access key. If no Secret is set, the Pod's cloud
+                        identity is used.
                       type: object
                       required:
                         - name
                       properties:
                         keys:
-                          description: The keys of the Secret, if they have other names than the usual ones.
+                          description: The key names in the Secret, if they differ from the defaults.
                           type: object
                           properties:
                             accessKey:
@@ -479,23 +486,25 @@ spec:
                               minLength: 1
                               maxLength: 253
                         name:
-                          description: Name of the object.
+                          description: The name of the object.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                     accessKeySecret:
-                      description: Secret with the key `accessKey`, together with `secretKeySecret`; `credentialsSecret` is the
-                        shorter way.
+                      description: The name of a Secret with the access key ID in the key `accessKey`. Requires `secretKeySecret`.
+                        To use one Secret for both values, set `credentialsSecret` instead.
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                     secretKeySecret:
-                      description: Secret with the key `secretKey`, together with `accessKeySecret`.
+                      description: The name of a Secret with the secret access key in the key `secretKey`. Requires
+                        `accessKeySecret`.
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                     caSecret:
-                      description: Secret with `ca.crt` of a store with its own authority.
+                      description: The Secret with the CA certificate of a store that uses a private CA. The default key is
+                        `ca.crt`.
                       type: object
                       required:
                         - name
@@ -507,7 +516,7 @@ spec:
                           minLength: 1
                           maxLength: 253
                         name:
-                          description: Name of the object.
+                          description: The name of the object.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
@@ -526,39 +535,41 @@ spec:
                   x-kubernetes-validations:
                     - rule: has(self.accessKeySecret) == has(self.secretKeySecret) && !(has(self.credentialsSecret) &&
                         has(self.accessKeySecret))
-                      message: "s3 takes credentialsSecret alone, or accessKeySecret and secretKeySecret together, or none of them
-                        for the Pod's own identity: remove or add what is too much or too little"
+                      message: "s3 has an incomplete or conflicting set of credentials: set only credentialsSecret, set both
+                        accessKeySecret and secretKeySecret, or set none of them to use the Pod's cloud
+                        identity"
                     - rule: "!has(self.endpoint) ||
                         self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:\
                         [0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
                       message: "s3.endpoint must be a URL without credentials or a query, such as https://storage.example.com:9000:
-                        add https:// or http://, and remove the rest"
+                        start it with https:// or http://, and remove any credentials or query"
                     - rule: "!has(self.bucket) || self.bucket.matches('^(arn:[^ ]+|[A-Za-z0-9._:-]+)$')"
-                      message: "s3.bucket is only the name of the bucket, such as etcd-backups: remove s3://, and move a prefix to
+                      message: "s3.bucket must be only the bucket name, such as etcd-backups: remove s3://, and move any prefix to
                         s3.path"
                     - rule: "!has(self.region) || self.region.matches('^[A-Za-z0-9._-]*$')"
-                      message: "s3.region is the code of a region, such as eu-central-1: use the code, and move a URL to
+                      message: "s3.region must be a region code, such as eu-central-1: use the code, and move any URL to
                         s3.endpoint"
                     - rule: "!has(self.kmsKeyID) || !has(self.serverSideEncryption) || self.serverSideEncryption != 'AES256'"
                       message: "s3.kmsKeyID has no effect with serverSideEncryption AES256: use aws:kms, or remove kmsKeyID"
                 gcs:
-                  description: The bucket, for `GCS`.
+                  description: The Google Cloud Storage bucket. Required if `storageType` is `GCS`.
                   type: object
                   required:
                     - bucket
                   properties:
                     bucket:
-                      description: Name of the bucket.
+                      description: The name of the bucket.
                       type: string
                       minLength: 3
                       maxLength: 222
                     path:
-                      description: Prefix of the objects' names.
+                      description: The prefix of the object names.
                       type: string
                       maxLength: 512
                     credentialsSecret:
-                      description: The Secret with the key `serviceAccount`, `credentials.json` or `key.json`. Without it, the cloud
-                        identity of the Pod is used.
+                      description: The Secret with the service account credentials. The default key is `serviceAccount`,
+                        `credentials.json` or `key.json`. If no Secret is set, the Pod's cloud identity is
+                        used.
                       type: object
                       required:
                         - name
@@ -570,12 +581,12 @@ spec:
                           minLength: 1
                           maxLength: 253
                         name:
-                          description: Name of the object.
+                          description: The name of the object.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                     endpoint:
-                      description: The URL of a private or regional endpoint below `googleapis.com`, or of an emulator.
+                      description: The URL of a private or regional endpoint under `googleapis.com`, or of an emulator.
                       type: string
                       maxLength: 2048
                     kmsKeyName:
@@ -587,39 +598,40 @@ spec:
                         self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:\
                         [0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
                       message: "gcs.endpoint must be a URL without credentials or a query, such as https://storage.example.com:9000:
-                        add https:// or http://, and remove the rest"
+                        start it with https:// or http://, and remove any credentials or query"
                     - rule: "!has(self.bucket) || self.bucket.matches('^[a-z0-9._-]+$')"
-                      message: "gcs.bucket is only the name of the bucket, in lower case: remove gs://, and move a prefix to
+                      message: "gcs.bucket must be only the bucket name, in lowercase: remove gs://, and move any prefix to
                         gcs.path"
                 azure:
-                  description: The container, for `Azure`.
+                  description: The Azure Blob Storage container. Required if `storageType` is `Azure`.
                   type: object
                   required:
                     - account
                     - container
                   properties:
                     account:
-                      description: Storage account.
+                      description: The name of the storage account.
                       type: string
                       minLength: 3
                       maxLength: 24
                     container:
-                      description: Name of the container.
+                      description: The name of the container.
                       type: string
                       minLength: 3
                       maxLength: 63
                     path:
-                      description: Prefix of the blobs' names.
+                      description: The prefix of the blob names.
                       type: string
                       maxLength: 512
                     credentialsSecret:
-                      description: The Secret with an account key or a SAS. Without it, the cloud identity of the Pod is used.
+                      description: The Secret with an account key or a SAS token. If no Secret is set, the Pod's cloud identity is
+                        used.
                       type: object
                       required:
                         - name
                       properties:
                         keys:
-                          description: The keys of the Secret, if they have other names than the usual ones.
+                          description: The key names in the Secret, if they differ from the defaults.
                           type: object
                           properties:
                             accountKey:
@@ -634,7 +646,7 @@ spec:
                               minLength: 1
                               maxLength: 253
                         name:
-                          description: Name of the object.
+                          description: The name of the object.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
@@ -652,59 +664,59 @@ spec:
                         self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:\
                         [0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
                       message: "azure.endpoint must be a URL without credentials or a query, such as
-                        https://storage.example.com:9000: add https:// or http://, and remove the rest"
+                        https://storage.example.com:9000: start it with https:// or http://, and remove any
+                        credentials or query"
                     - rule: "!has(self.account) || self.account.matches('^[A-Za-z0-9]+$')"
-                      message: "azure.account is only the name of the storage account, with letters and digits: move a URL to
+                      message: "azure.account must be only the storage account name, with letters and digits: move any URL to
                         azure.endpoint"
                     - rule: "!has(self.container) || self.container.matches('^[$]?[a-z0-9-]+$')"
-                      message: "azure.container is only the name of the container, with lower-case letters, digits and hyphens: move
-                        a prefix to azure.path"
+                      message: "azure.container must be only the container name, with lowercase letters, digits and hyphens: move
+                        any prefix to azure.path"
                 local:
-                  description: The volume, for `Local`.
+                  description: The volume. Required if `storageType` is `Local`.
                   type: object
                   required:
                     - claimName
                   properties:
                     claimName:
-                      description: Name of the PersistentVolumeClaim.
+                      description: The name of the PersistentVolumeClaim.
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                     path:
-                      description: Folder on the volume.
+                      description: The directory on the volume.
                       type: string
                       maxLength: 512
                   x-kubernetes-validations:
                     - rule: "!has(self.path) || !self.path.matches('(^|/)[.][.](/|$)')"
-                      message: 'local.path must stay on the volume: remove ".." from it'
+                      message: 'local.path must not point outside the volume: remove ".." from the path'
               x-kubernetes-validations:
                 - rule: has(self.s3) == (self.storageType == 'S3') && has(self.gcs) == (self.storageType == 'GCS') &&
                     has(self.azure) == (self.storageType == 'Azure') && has(self.local) == (self.storageType
                     == 'Local')
-                  message: "storageType S3 needs s3, GCS needs gcs, Azure needs azure, Local needs local, and no other of them:
-                    add the one, remove the others"
+                  message: "exactly one store must be set, and it must match storageType: set s3 for S3, gcs for GCS, azure for
+                    Azure or local for Local, and remove the others"
                 - rule: "!has(self.timeZone) || !has(self.schedule) || !self.schedule.contains('=')"
-                  message: "both timeZone and CRON_TZ in schedule name a time zone: remove one of them"
+                  message: "timeZone and CRON_TZ in schedule must not both be set: remove one of them"
                 - rule: "!has(self.rateLimit) || (type(self.rateLimit) == int ? double(self.rateLimit) :
                     double(self.rateLimit.find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9, 'u':
                     0.000001, 'm': 0.001, '': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G': 1000000000.0, 'T':
                     1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi':
                     1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                     1152921504606847000.0}[self.rateLimit.find('[a-zA-Z]*$')]) >= 1048576.0"
-                  message: "rateLimit is less than 1Mi, with which a large backup would not end within the six hours that it
-                    has: give it 1Mi or more"
+                  message: "rateLimit must be at least 1Mi, or a large backup cannot finish within its six-hour deadline: set it
+                    to 1Mi or more"
                 - rule: "!has(self.suspend) || !self.suspend || has(self.schedule)"
-                  message: "suspend is about a schedule, and this backup has none: remove suspend, or add a schedule"
+                  message: "suspend applies only to scheduled backups: remove suspend, or set schedule"
                 - rule: "!has(self.timeZone) || has(self.schedule)"
-                  message: "timeZone is about a schedule, and this backup has none: remove timeZone, or add a schedule"
+                  message: "timeZone applies only to scheduled backups: remove timeZone, or set schedule"
                 - rule: "!has(self.continuous) || has(self.schedule)"
-                  message: "continuous stores what changes between the backups of a schedule, and this backup has none: remove
-                    continuous, or add a schedule"
+                  message: "continuous requires a schedule, because it stores the changes between scheduled backups: remove
+                    continuous, or set schedule"
                 - rule: "!has(self.drill) || has(self.schedule)"
-                  message: "drill is about the backups of a schedule, and this backup has none: remove drill, or add a schedule"
+                  message: "drill (restore tests) applies only to scheduled backups: remove drill, or set schedule"
                 - rule: "!has(self.retentionPolicy) || has(self.schedule)"
-                  message: "retentionPolicy is about the backups of a schedule, and this backup has none: remove
-                    retentionPolicy, or add a schedule"
+                  message: "retentionPolicy applies only to scheduled backups: remove retentionPolicy, or set schedule"
                 - rule: "has(oldSelf.schedule) || ((has(self.clusterName) ? has(oldSelf.clusterName) && self.clusterName ==
                     oldSelf.clusterName : !(has(oldSelf.clusterName))) && (has(self.schedule) ?
                     has(oldSelf.schedule) && self.schedule == oldSelf.schedule : !(has(oldSelf.schedule))) &&
@@ -718,16 +730,17 @@ spec:
                     oldSelf.compression : !(has(oldSelf.compression))) && (has(self.encryption) ?
                     has(oldSelf.encryption) && self.encryption == oldSelf.encryption :
                     !(has(oldSelf.encryption))))"
-                  message: "a backup without a schedule is made once and cannot be changed: create another EtcdBackup"
+                  message: "the cluster, schedule, store, compression and encryption of a one-time backup cannot be changed,
+                    because it runs only once: create another EtcdBackup"
                 - rule: "!has(oldSelf.schedule) || (has(self.schedule) && self.clusterName == oldSelf.clusterName)"
-                  message: "a schedule stays one, and of the same cluster: set suspend to true to end it, or create another
-                    EtcdBackup"
+                  message: "schedule cannot be removed from a scheduled backup, and clusterName cannot be changed: set suspend
+                    to true to stop the backups, or create another EtcdBackup"
             status:
-              description: How it went.
+              description: The observed state of the backup.
               type: object
               properties:
                 phase:
-                  description: Where the backup stands.
+                  description: The phase of the backup.
                   type: string
                   enum:
                     - Pending
@@ -735,10 +748,10 @@ spec:
                     - Completed
                     - Failed
                 conditions:
-                  description: What holds and what does not.
+                  description: The conditions of the backup.
                   type: array
                   items:
-                    description: One observation about an object, as `kubectl wait` reads it.
+                    description: A standard Kubernetes status condition, which `kubectl wait` can wait for.
                     type: object
                     required:
                       - type
@@ -748,32 +761,32 @@ spec:
                       - lastTransitionTime
                     properties:
                       type:
-                        description: What is observed.
+                        description: The type of the condition.
                         type: string
                         minLength: 1
                         maxLength: 316
                       status:
-                        description: Whether it holds.
+                        description: The status of the condition.
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       reason:
-                        description: Why, in one word.
+                        description: A CamelCase reason for the status.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: "Why, in a sentence: what was seen and what is done about it."
+                        description: A human-readable explanation of what was observed and what action is taken or needed.
                         type: string
                         maxLength: 32768
                       lastTransitionTime:
-                        description: Since when.
+                        description: When the status last changed.
                         type: string
                         format: date-time
                       observedGeneration:
-                        description: The generation of the object that was observed.
+                        description: The `metadata.generation` that this condition describes.
                         type: integer
                         format: int64
                         minimum: 0
@@ -781,39 +794,39 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                 backupSize:
-                  description: Bytes stored.
+                  description: The size of the stored backup, in bytes.
                   type: integer
                   format: int64
                 snapshotSize:
-                  description: Bytes of the snapshot before compression and encryption.
+                  description: The size of the snapshot before compression and encryption, in bytes.
                   type: integer
                   format: int64
                 progressBytes:
-                  description: Bytes done so far.
+                  description: The number of bytes processed so far.
                   type: integer
                   format: int64
                 sha256:
-                  description: SHA-256 of what is stored, in hexadecimal.
+                  description: The SHA-256 of the stored backup, in hexadecimal.
                   type: string
                 storagePath:
-                  description: Where it is stored.
+                  description: The location of the stored backup.
                   type: string
                 etcdVersion:
-                  description: Version of the etcd it was taken from.
+                  description: The version of the etcd member that the snapshot was taken from.
                   type: string
                 etcdRevision:
-                  description: Revision it holds.
+                  description: The etcd revision of the snapshot.
                   type: integer
                   format: int64
                 memberID:
-                  description: Member it was taken from, in hexadecimal.
+                  description: The ID of the member that the snapshot was taken from, in hexadecimal.
                   type: string
                 startTime:
-                  description: When it began.
+                  description: When the backup started.
                   type: string
                   format: date-time
                 completionTime:
-                  description: When it was stored and verified.
+                  description: When the backup was stored and verified.
                   type: string
                   format: date-time
                 lastSuccessfulTime:
@@ -821,23 +834,23 @@ spec:
                   type: string
                   format: date-time
                 lastVerifiedTime:
-                  description: When a backup of this schedule was last restored to see that it can be done.
+                  description: When a backup of this schedule last passed a restore test.
                   type: string
                   format: date-time
                 observedGeneration:
-                  description: The generation of the object this status is about.
+                  description: The `metadata.generation` that this status describes.
                   type: integer
                   format: int64
                 archive:
-                  description: Up to where a restore can go, for a schedule with `continuous`.
+                  description: The progress of continuous backup. Set only for a schedule with `continuous`.
                   type: object
                   properties:
                     history:
-                      description: The history that the archive writes to.
+                      description: The ID of the history that changes are written to.
                       type: string
                     reportTime:
-                      description: When the archive wrote this status. If it stops reporting, the operator sets `Archiving` to
-                        False.
+                      description: When the archive Pod wrote this status. If the Pod stops reporting, the operator sets the
+                        `Archiving` condition to False.
                       type: string
                       format: date-time
                     confirmedTime:
@@ -845,19 +858,19 @@ spec:
                       type: string
                       format: date-time
                     newestRevision:
-                      description: The newest revision that a restore can go to.
+                      description: The newest revision that can be restored.
                       type: integer
                       format: int64
                     newestTime:
-                      description: When the last change that is stored was made.
+                      description: When the newest stored change was made.
                       type: string
                       format: date-time
                     segments:
-                      description: How many objects in the store hold changes.
+                      description: The number of objects in the store that hold changes.
                       type: integer
                       format: int64
                     lagSeconds:
-                      description: How much of the latest past was not stored yet when this was written.
+                      description: How many seconds of recent changes were not yet stored when this status was written.
                       type: integer
                       format: int64
                 recoveryPoint:
@@ -865,7 +878,7 @@ spec:
                   type: string
                   format: date-time
                 catalog:
-                  description: What the store holds. `kubectl etcd backups` shows it as a table.
+                  description: The backups in the store. `kubectl etcd backups` shows them as a table.
                   type: object
                   required:
                     - time
@@ -882,19 +895,19 @@ spec:
                       description: The URL or directory that was listed.
                       type: string
                     observedGeneration:
-                      description: The generation of the EtcdBackup that the Pod was created from.
+                      description: The `metadata.generation` of the EtcdBackup that the listing Pod was created from.
                       type: integer
                       format: int64
                     clusterUID:
-                      description: The UID of the EtcdCluster that the Pod was created for.
+                      description: The UID of the EtcdCluster that the listing Pod was created for.
                       type: string
                     lastBackupTime:
-                      description: When the newest snapshot of this schedule and this cluster was taken.
+                      description: When this schedule took its newest snapshot of this cluster.
                       type: string
                       format: date-time
                     predecessor:
-                      description: The newest history of another cluster of this name, unless this cluster was restored from that
-                        cluster.
+                      description: The ID of the newest history of another cluster with the same name. Not set if this cluster was
+                        restored from that cluster.
                       type: string
                     retentionError:
                       description: Why expired backups could not be deleted.
@@ -919,7 +932,7 @@ spec:
                               rollback."
                             type: string
                           path:
-                            description: The folder of the cluster below the location.
+                            description: The directory of the cluster, relative to `location`.
                             type: string
                           clusterID:
                             description: etcd's cluster ID, in hexadecimal.
@@ -928,7 +941,7 @@ spec:
                             description: The UID of the EtcdCluster.
                             type: string
                           parent:
-                            description: The history that this one was restored or rolled back from.
+                            description: The ID of the history that this history was restored or rolled back from.
                             type: string
                           snapshots:
                             description: The number of snapshots.
@@ -939,10 +952,10 @@ spec:
                             type: integer
                             format: int64
                           ranges:
-                            description: What can be restored, oldest first.
+                            description: The ranges of revisions that can be restored, oldest first.
                             type: array
                             items:
-                              description: Consecutive revisions that can be restored. A snapshot without changes is a range of one
+                              description: Consecutive revisions that can be restored. A snapshot with no archived changes is a range of one
                                 revision.
                               type: object
                               required:
@@ -961,7 +974,7 @@ spec:
                                       type: integer
                                       format: int64
                                     time:
-                                      description: When the snapshot was taken, or when the archive received the change.
+                                      description: When the snapshot was taken, or when continuous backup received the change.
                                       type: string
                                       format: date-time
                                 to:
@@ -976,7 +989,7 @@ spec:
                                       type: integer
                                       format: int64
                                     time:
-                                      description: When the snapshot was taken, or when the archive received the change.
+                                      description: When the snapshot was taken, or when continuous backup received the change.
                                       type: string
                                       format: date-time
                                 keyID:
@@ -984,10 +997,11 @@ spec:
                                   type: string
                             x-kubernetes-list-type: atomic
                           gaps:
-                            description: The outages of the archive, oldest first.
+                            description: The outages of continuous backup, oldest first.
                             type: array
                             items:
-                              description: An interval in which the archive did not work. Its bounds can be restored.
+                              description: An interval in which continuous backup did not work. The revisions at its start and end can be
+                                restored.
                               type: object
                               required:
                                 - from
@@ -1006,7 +1020,7 @@ spec:
                                       type: integer
                                       format: int64
                                     time:
-                                      description: When the snapshot was taken, or when the archive received the change.
+                                      description: When the snapshot was taken, or when continuous backup received the change.
                                       type: string
                                       format: date-time
                                 to:
@@ -1021,11 +1035,12 @@ spec:
                                       type: integer
                                       format: int64
                                     time:
-                                      description: When the snapshot was taken, or when the archive received the change.
+                                      description: When the snapshot was taken, or when continuous backup received the change.
                                       type: string
                                       format: date-time
                                 cause:
-                                  description: With `TimesUnknown`, the revisions in between can be restored by revision, but not by time.
+                                  description: The kind of gap. With `ChangesMissing`, the revisions inside the gap cannot be restored. With
+                                    `TimesUnknown`, they can be restored by revision, but not by time.
                                   type: string
                                   enum:
                                     - ChangesMissing
@@ -1038,17 +1053,17 @@ spec:
                       x-kubernetes-list-type: atomic
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 52
-              message: "the name of an EtcdBackup has at most 52 characters, since Kubernetes appends to it in labels:
-                choose a shorter one"
+              message: "the name of an EtcdBackup must be at most 52 characters long, because Kubernetes appends a suffix to
+                it in labels: choose a shorter name"
             - rule: has(self.status) || !(has(self.spec) && has(self.spec.s3)) || (!has(self.spec.s3.path) ||
                 !self.spec.s3.path.matches(':\\/\\/|(^|\\/)[.][.]?(\\/|$)|[^/]\\/\\/+[^/]'))
-              message: 's3.path is a prefix inside the bucket or container, such as etcd/production: remove the URL, "." and
-                "..", and doubled slashes'
+              message: 's3.path must be a prefix inside the bucket or container, such as etcd/production: remove any URL,
+                "." or ".." segments, and double slashes'
             - rule: has(self.status) || !(has(self.spec) && has(self.spec.gcs)) || (!has(self.spec.gcs.path) ||
                 !self.spec.gcs.path.matches(':\\/\\/|(^|\\/)[.][.]?(\\/|$)|[^/]\\/\\/+[^/]'))
-              message: 'gcs.path is a prefix inside the bucket or container, such as etcd/production: remove the URL, "."
-                and "..", and doubled slashes'
+              message: 'gcs.path must be a prefix inside the bucket or container, such as etcd/production: remove any URL,
+                "." or ".." segments, and double slashes'
             - rule: has(self.status) || !(has(self.spec) && has(self.spec.azure)) || (!has(self.spec.azure.path) ||
                 !self.spec.azure.path.matches(':\\/\\/|(^|\\/)[.][.]?(\\/|$)|[^/]\\/\\/+[^/]'))
-              message: 'azure.path is a prefix inside the bucket or container, such as etcd/production: remove the URL, "."
-                and "..", and doubled slashes'
+              message: 'azure.path must be a prefix inside the bucket or container, such as etcd/production: remove any URL,
+                "." or ".." segments, and double slashes'

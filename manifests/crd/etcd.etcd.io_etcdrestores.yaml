@@ -45,8 +45,9 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: "Brings the data of a backup into a cluster, as a new generation. It cannot be changed, and it
-            runs at most once: to repeat it, create another one under a new name."
+          description: Restores a backup into a cluster, which starts a new generation of the cluster's data. An
+            EtcdRestore is immutable and runs at most once. To repeat a restore, create another EtcdRestore
+            with a new name.
           type: object
           required:
             - spec
@@ -58,44 +59,45 @@ spec:
             metadata:
               type: object
             spec:
-              description: Which backup goes where.
+              description: The data to restore and the target cluster.
               type: object
               required:
                 - clusterName
               properties:
                 backupName:
-                  description: Name of the EtcdBackup; or use `source`.
+                  description: The name of the EtcdBackup to restore. Set exactly one of `backupName`, `source` and `survivor`.
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
                 backupNamespace:
-                  description: Accepted for compatibility; must be the namespace of this object, since references never leave
-                    it.
+                  description: Accepted for compatibility. If set, it must be the namespace of this object, because
+                    cross-namespace references are not supported.
                   type: string
                   maxLength: 63
                 source:
-                  description: A backup that has no object, by where it is stored.
+                  description: The storage location of the backup to restore. Use it for a backup that has no EtcdBackup object.
                   type: object
                   required:
                     - path
                     - storageType
                   properties:
                     path:
-                      description: "The stored backup: as `status.storagePath` of its EtcdBackup shows it, or relative to the path
-                        of the store. A folder, such as `NAMESPACE/CLUSTER/`, selects its newest backup. With
-                        `pointInTime`, it must be a folder."
+                      description: The path of the backup, either as shown in `status.storagePath` of its EtcdBackup or relative to
+                        the path of the store. A directory, such as `NAMESPACE/CLUSTER/`, selects the newest
+                        backup in that directory. With `pointInTime`, the path must be a directory.
                       type: string
                       minLength: 1
                       maxLength: 1024
                     encryption:
-                      description: How it was encrypted; absent for one that was not.
+                      description: The encryption settings of the backup. Omit this field if the backup is not encrypted.
                       type: object
                       required:
                         - keySecret
                       properties:
                         keySecret:
-                          description: "The Secret with the key `key`: 32 bytes in base64. Further lines may hold earlier keys, which
-                            only decrypt."
+                          description: "The Secret with the encryption key: 32 bytes, base64-encoded. The default key name is `key`.
+                            Additional lines can hold previous encryption keys, which are used only for
+                            decryption."
                           type: object
                           required:
                             - name
@@ -107,12 +109,12 @@ spec:
                               minLength: 1
                               maxLength: 253
                             name:
-                              description: Name of the object.
+                              description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                     storageType:
-                      description: Which kind of place. `Local` is a volume in the same namespace.
+                      description: The type of storage. `Local` is a PersistentVolumeClaim in the same namespace.
                       type: string
                       enum:
                         - S3
@@ -120,42 +122,42 @@ spec:
                         - Azure
                         - Local
                     s3:
-                      description: The bucket, for `S3`.
+                      description: The S3 bucket. Required if `storageType` is `S3`.
                       type: object
                       required:
                         - bucket
                       properties:
                         bucket:
-                          description: Name of the bucket.
+                          description: The name of the bucket.
                           type: string
                           minLength: 3
                           maxLength: 63
                         region:
-                          description: Region of the bucket.
+                          description: The region of the bucket.
                           type: string
                           maxLength: 63
                         endpoint:
-                          description: URL of a store other than AWS, such as `https://minio.storage:9000`.
+                          description: The URL of an S3-compatible store other than AWS, such as `https://minio.storage:9000`.
                           type: string
                           maxLength: 2048
                         path:
-                          description: Prefix of the objects' names.
+                          description: The prefix of the object names.
                           type: string
                           maxLength: 512
                         forcePathStyle:
-                          description: Addresses the bucket in the path rather than in the host name, as most stores other than AWS want
-                            it.
+                          description: Uses path-style URLs, with the bucket in the path instead of the host name. Most stores other
+                            than AWS need this.
                           type: boolean
                           default: false
                         credentialsSecret:
-                          description: The Secret with the access key and the secret key. Without any Secret, the cloud identity of the
-                            Pod is used.
+                          description: The Secret with the access key ID and the secret access key. If no Secret is set, the Pod's cloud
+                            identity is used.
                           type: object
                           required:
                             - name
                           properties:
                             keys:
-                              description: The keys of the Secret, if they have other names than the usual ones.
+                              description: The key names in the Secret, if they differ from the defaults.
                               type: object
                               properties:
                                 accessKey:
@@ -177,23 +179,25 @@ spec:
                                   minLength: 1
                                   maxLength: 253
                             name:
-                              description: Name of the object.
+                              description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                         accessKeySecret:
-                          description: Secret with the key `accessKey`, together with `secretKeySecret`; `credentialsSecret` is the
-                            shorter way.
+                          description: The name of a Secret with the access key ID in the key `accessKey`. Requires `secretKeySecret`.
+                            To use one Secret for both values, set `credentialsSecret` instead.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         secretKeySecret:
-                          description: Secret with the key `secretKey`, together with `accessKeySecret`.
+                          description: The name of a Secret with the secret access key in the key `secretKey`. Requires
+                            `accessKeySecret`.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         caSecret:
-                          description: Secret with `ca.crt` of a store with its own authority.
+                          description: The Secret with the CA certificate of a store that uses a private CA. The default key is
+                            `ca.crt`.
                           type: object
                           required:
                             - name
@@ -205,7 +209,7 @@ spec:
                               minLength: 1
                               maxLength: 253
                             name:
-                              description: Name of the object.
+                              description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
@@ -224,39 +228,41 @@ spec:
                       x-kubernetes-validations:
                         - rule: has(self.accessKeySecret) == has(self.secretKeySecret) && !(has(self.credentialsSecret) &&
                             has(self.accessKeySecret))
-                          message: "s3 takes credentialsSecret alone, or accessKeySecret and secretKeySecret together, or none of them
-                            for the Pod's own identity: remove or add what is too much or too little"
+                          message: "s3 has an incomplete or conflicting set of credentials: set only credentialsSecret, set both
+                            accessKeySecret and secretKeySecret, or set none of them to use the Pod's cloud
+                            identity"
                         - rule: "!has(self.endpoint) ||
                             self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\\
                             ])(:[0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
                           message: "s3.endpoint must be a URL without credentials or a query, such as https://storage.example.com:9000:
-                            add https:// or http://, and remove the rest"
+                            start it with https:// or http://, and remove any credentials or query"
                         - rule: "!has(self.bucket) || self.bucket.matches('^(arn:[^ ]+|[A-Za-z0-9._:-]+)$')"
-                          message: "s3.bucket is only the name of the bucket, such as etcd-backups: remove s3://, and move a prefix to
+                          message: "s3.bucket must be only the bucket name, such as etcd-backups: remove s3://, and move any prefix to
                             s3.path"
                         - rule: "!has(self.region) || self.region.matches('^[A-Za-z0-9._-]*$')"
-                          message: "s3.region is the code of a region, such as eu-central-1: use the code, and move a URL to
+                          message: "s3.region must be a region code, such as eu-central-1: use the code, and move any URL to
                             s3.endpoint"
                         - rule: "!has(self.kmsKeyID) || !has(self.serverSideEncryption) || self.serverSideEncryption != 'AES256'"
                           message: "s3.kmsKeyID has no effect with serverSideEncryption AES256: use aws:kms, or remove kmsKeyID"
                     gcs:
-                      description: The bucket, for `GCS`.
+                      description: The Google Cloud Storage bucket. Required if `storageType` is `GCS`.
                       type: object
                       required:
                         - bucket
                       properties:
                         bucket:
-                          description: Name of the bucket.
+                          description: The name of the bucket.
                           type: string
                           minLength: 3
                           maxLength: 222
                         path:
-                          description: Prefix of the objects' names.
+                          description: The prefix of the object names.
                           type: string
                           maxLength: 512
                         credentialsSecret:
-                          description: The Secret with the key `serviceAccount`, `credentials.json` or `key.json`. Without it, the cloud
-                            identity of the Pod is used.
+                          description: The Secret with the service account credentials. The default key is `serviceAccount`,
+                            `credentials.json` or `key.json`. If no Secret is set, the Pod's cloud identity is
+                            used.
                           type: object
                           required:
                             - name
@@ -268,12 +274,12 @@ spec:
                               minLength: 1
                               maxLength: 253
                             name:
-                              description: Name of the object.
+                              description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                         endpoint:
-                          description: The URL of a private or regional endpoint below `googleapis.com`, or of an emulator.
+                          description: The URL of a private or regional endpoint under `googleapis.com`, or of an emulator.
                           type: string
                           maxLength: 2048
                         kmsKeyName:
@@ -285,39 +291,40 @@ spec:
                             self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\\
                             ])(:[0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
                           message: "gcs.endpoint must be a URL without credentials or a query, such as https://storage.example.com:9000:
-                            add https:// or http://, and remove the rest"
+                            start it with https:// or http://, and remove any credentials or query"
                         - rule: "!has(self.bucket) || self.bucket.matches('^[a-z0-9._-]+$')"
-                          message: "gcs.bucket is only the name of the bucket, in lower case: remove gs://, and move a prefix to
+                          message: "gcs.bucket must be only the bucket name, in lowercase: remove gs://, and move any prefix to
                             gcs.path"
                     azure:
-                      description: The container, for `Azure`.
+                      description: The Azure Blob Storage container. Required if `storageType` is `Azure`.
                       type: object
                       required:
                         - account
                         - container
                       properties:
                         account:
-                          description: Storage account.
+                          description: The name of the storage account.
                           type: string
                           minLength: 3
                           maxLength: 24
                         container:
-                          description: Name of the container.
+                          description: The name of the container.
                           type: string
                           minLength: 3
                           maxLength: 63
                         path:
-                          description: Prefix of the blobs' names.
+                          description: The prefix of the blob names.
                           type: string
                           maxLength: 512
                         credentialsSecret:
-                          description: The Secret with an account key or a SAS. Without it, the cloud identity of the Pod is used.
+                          description: The Secret with an account key or a SAS token. If no Secret is set, the Pod's cloud identity is
+                            used.
                           type: object
                           required:
                             - name
                           properties:
                             keys:
-                              description: The keys of the Secret, if they have other names than the usual ones.
+                              description: The key names in the Secret, if they differ from the defaults.
                               type: object
                               properties:
                                 accountKey:
@@ -332,7 +339,7 @@ spec:
                                   minLength: 1
                                   maxLength: 253
                             name:
-                              description: Name of the object.
+                              description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
@@ -350,73 +357,76 @@ spec:
                             self.endpoint.matches('^https?:\\\\/\\\\/([A-Za-z0-9._-]+|\\\\[[0-9A-Fa-f:.]+\\\\\
                             ])(:[0-9]{1,5})?(\\\\/[^ ?#]*)?$')"
                           message: "azure.endpoint must be a URL without credentials or a query, such as
-                            https://storage.example.com:9000: add https:// or http://, and remove the rest"
+                            https://storage.example.com:9000: start it with https:// or http://, and remove
+                            any credentials or query"
                         - rule: "!has(self.account) || self.account.matches('^[A-Za-z0-9]+$')"
-                          message: "azure.account is only the name of the storage account, with letters and digits: move a URL to
+                          message: "azure.account must be only the storage account name, with letters and digits: move any URL to
                             azure.endpoint"
                         - rule: "!has(self.container) || self.container.matches('^[$]?[a-z0-9-]+$')"
-                          message: "azure.container is only the name of the container, with lower-case letters, digits and hyphens: move
-                            a prefix to azure.path"
+                          message: "azure.container must be only the container name, with lowercase letters, digits and hyphens: move
+                            any prefix to azure.path"
                     local:
-                      description: The volume, for `Local`.
+                      description: The volume. Required if `storageType` is `Local`.
                       type: object
                       required:
                         - claimName
                       properties:
                         claimName:
-                          description: Name of the PersistentVolumeClaim.
+                          description: The name of the PersistentVolumeClaim.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         path:
-                          description: Folder on the volume.
+                          description: The directory on the volume.
                           type: string
                           maxLength: 512
                       x-kubernetes-validations:
                         - rule: "!has(self.path) || !self.path.matches('(^|/)[.][.](/|$)')"
-                          message: 'local.path must stay on the volume: remove ".." from it'
+                          message: 'local.path must not point outside the volume: remove ".." from the path'
                   x-kubernetes-validations:
                     - rule: has(self.s3) == (self.storageType == 'S3') && has(self.gcs) == (self.storageType == 'GCS') &&
                         has(self.azure) == (self.storageType == 'Azure') && has(self.local) ==
                         (self.storageType == 'Local')
-                      message: "storageType S3 needs s3, GCS needs gcs, Azure needs azure, Local needs local, and no other of them:
-                        add the one, remove the others"
+                      message: "exactly one store must be set, and it must match storageType: set s3 for S3, gcs for GCS, azure for
+                        Azure or local for Local, and remove the others"
                 survivor:
-                  description: "Takes the data of a member that is left after the quorum was lost, in place of a backup:
-                    `Newest`, or the name of a member such as `demo-2`. Only with `restoreType: Replace`."
+                  description: "Restores the data of a member that survived a quorum loss, instead of a backup. Set it to
+                    `Newest` or to the name of a member, such as `demo-2`. Requires `restoreType: Replace`."
                   type: string
                   pattern: ^(Newest|[a-z][-a-z0-9]*-[0-9])$
                   maxLength: 63
                 clusterName:
-                  description: Name of the EtcdCluster that is replaced, or made.
+                  description: The name of the EtcdCluster to create, or whose data to replace.
                   type: string
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                   maxLength: 52
                 clusterID:
-                  description: "Replaces the data only if the cluster has this ID, as `status.clusterID` of the EtcdCluster
-                    shows it. Every restore changes the ID, so set this field in manifests that you keep in
-                    Git. Only with `restoreType: Replace`."
+                  description: "Replaces the data only if `status.clusterID` of the EtcdCluster has this value. Every restore
+                    changes the cluster ID, so set this field in manifests that you keep in Git. Requires
+                    `restoreType: Replace`."
                   type: string
                   pattern: ^[0-9a-fA-F]{1,16}$
                   maxLength: 16
                 requireQuorumLoss:
-                  description: "Fails without any change if the cluster has a quorum. `survivor` implies this. Only with
-                    `restoreType: Replace`. When absent: false."
+                  description: "If true, the restore fails without changing anything if the cluster has a quorum. `survivor`
+                    implies this setting. Requires `restoreType: Replace`. When absent: false."
                   type: boolean
                 restoreType:
-                  description: "`Replace` gives an existing cluster the backup's data; `New` makes a cluster of it."
+                  description: "`New` creates a cluster from the backup. `Replace` replaces the data of an existing cluster."
                   type: string
                   enum:
                     - Replace
                     - New
                   default: New
                 clusterTemplate:
-                  description: Spec of the cluster that `New` makes; every field's default when absent.
+                  description: "The spec of the cluster that `restoreType: New` creates. If not set, every field has its
+                    default."
                   type: object
                   properties:
                     size:
-                      description: "How many members. Odd, because an even number survives no more failures than one less. 0
-                        hibernates the cluster: no Pods, all data and the whole membership kept."
+                      description: "The number of members. It must be odd, because an even-sized cluster tolerates no more failures
+                        than a cluster with one member fewer. Set it to 0 to hibernate the cluster: no Pods
+                        run, and all data and the membership are preserved."
                       type: integer
                       default: 3
                       format: int32
@@ -424,99 +434,103 @@ spec:
                       maximum: 9
                       x-kubernetes-validations:
                         - rule: self == 0 || self % 2 == 1
-                          message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate: an even number survives no more failures than
-                            one member less; use the next odd number"
+                          message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate, because an even-sized cluster tolerates no more
+                            failures than a cluster with one member fewer: use the next odd number"
                     version:
-                      description: etcd's version, with or without a leading `v`. 3.5, 3.6 and 3.7 are supported, one minor up at a
-                        time.
+                      description: The etcd version, with or without a leading `v`. Versions 3.5, 3.6 and 3.7 are supported. Upgrade
+                        one minor version at a time.
                       type: string
                       default: v3.6.16
                       pattern: ^v?3\.[0-9]+\.[0-9]+$
                       maxLength: 16
                       x-kubernetes-validations:
                         - rule: self.matches('^v?3\\.[567]\\.')
-                          message: version must be 3.5, 3.6 or 3.7; upgrade an older cluster to 3.5 by its own means before bringing it
-                            here
+                          message: "version must be 3.5, 3.6 or 3.7: upgrade an older cluster to 3.5 before you migrate it to this
+                            operator"
                     repository:
-                      description: "Image repository of etcd, without a tag: `version` says which."
+                      description: The repository of the etcd image, without a tag. The tag is derived from `version`.
                       type: string
                       default: quay.io/coreos/etcd
                       pattern: ^[A-Za-z0-9][A-Za-z0-9._:/@-]*$
                       maxLength: 255
                       x-kubernetes-validations:
                         - rule: "!self.matches('@|:[^/]*$')"
-                          message: "repository must not carry a tag or a digest, since version says which image is meant: remove it, and
-                            set version; or use image, which takes a whole reference"
+                          message: "repository must not include a tag or digest, because version selects the tag: remove the tag or
+                            digest and set version, or use image for a full image reference"
                     image:
-                      description: A whole reference to an image of etcd, in place of `repository`, such as
-                        `registry.example:5000/mirror/etcd@sha256:…` or one with a tag of your own. `version`
-                        says what is in it.
+                      description: A full etcd image reference to use instead of `repository`, such as
+                        `registry.example:5000/mirror/etcd@sha256:…` or a reference with a custom tag.
+                        `version` must match the etcd version in the image.
                       type: string
                       minLength: 1
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self.matches('^(([a-zA-Z0-9]([-.a-zA-Z0-9]*[a-zA-Z0-9])?|\\[[0-9a-fA-F:]+\\])(:[0-9]{1,5})?\\/)?[a-z0-9]+((\\.|_|__|-+)[a-z0-9]+)*(\\/[a-z0-9]+((\\.|_|__|-+)[a-z0-9]+)*)*(:[a-zA-Z0-9_][-.a-zA-Z0-9_]{0,127})?(@[a-z0-9]+:[0-9a-f]{32,128})?$')
-                          message: "image must be a reference that a registry knows, such as registry.example:5000/mirror/etcd:v3.6.16
-                            or one that ends with @sha256: and the digest: correct it"
+                          message: "image is not a valid image reference: use a reference such as
+                            registry.example:5000/mirror/etcd:v3.6.16, or one that ends with @sha256: and the
+                            digest"
                     storage:
-                      description: Where members keep their data.
+                      description: The storage for member data.
                       type: object
                       properties:
                         size:
-                          description: "Size of each member's volume, from 512Mi on. Growing it expands the volumes; it cannot shrink
-                            once the cluster is formed. For `Ephemeral` it is what etcd keeps to; the emptyDir
-                            may take 4Gi more. When absent: what `volumeClaimTemplate` requests, else 10Gi."
+                          description: "The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot
+                            be decreased after the cluster has formed. With `medium: Ephemeral`, etcd is
+                            configured to stay within this size, and the emptyDir size limit is 4Gi higher.
+                            When absent: what `volumeClaimTemplate` requests, else 10Gi."
                           anyOf:
                             - type: integer
                             - type: string
                           pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                           x-kubernetes-int-or-string: true
                         storageClassName:
-                          description: "StorageClass of the volumes. It cannot change once the cluster is formed. When absent: what
-                            `volumeClaimTemplate` names, else the default of the Kubernetes cluster."
+                          description: "The StorageClass of the volumes. It cannot be changed after the cluster has formed. When absent:
+                            what `volumeClaimTemplate` names, else the default of the Kubernetes cluster."
                           type: string
                           maxLength: 253
                         medium:
-                          description: "`Persistent` volumes survive their Pod; `Ephemeral` data lives in an emptyDir and goes with it,
-                            so that a member that is rescheduled joins anew. It cannot change once the cluster
-                            is formed."
+                          description: "`Persistent` stores data in PersistentVolumeClaims, which outlive their Pods. `Ephemeral` stores
+                            data in an emptyDir, which is deleted with its Pod, so a rescheduled member
+                            rejoins as a new member. The medium cannot be changed after the cluster has
+                            formed."
                           type: string
                           enum:
                             - Persistent
                             - Ephemeral
                           default: Persistent
                         retentionPolicy:
-                          description: What becomes of the volumes of members that are gone. Hibernation never deletes any.
+                          description: What happens to the volumes of removed members. Hibernation never deletes volumes.
                           type: object
                           properties:
                             whenDeleted:
-                              description: When the EtcdCluster is deleted.
+                              description: Whether to retain or delete the volumes when the EtcdCluster is deleted.
                               type: string
                               enum:
                                 - Retain
                                 - Delete
                               default: Retain
                             whenScaled:
-                              description: When a member is scaled away. `Delete` deletes once all that stay are healthy voters and it is no
-                                longer listed.
+                              description: Whether to retain or delete the volume of a member that a scale-down removes. With `Delete`, the
+                                volume is deleted after the member has left the member list and all remaining
+                                members are healthy voting members.
                               type: string
                               enum:
                                 - Retain
                                 - Delete
                               default: Retain
                         volumeClaimTemplate:
-                          description: A whole claim template, for what `size` and `storageClassName` cannot say; those win where both
-                            speak.
+                          description: A full PersistentVolumeClaim template, for settings other than `size` and `storageClassName`.
+                            Those two fields take precedence over the template.
                           type: object
                           required:
                             - spec
                           properties:
                             metadata:
-                              description: Labels and annotations of the claims.
+                              description: Labels and annotations to add to the PersistentVolumeClaims.
                               type: object
                               properties:
                                 labels:
-                                  description: Beside those of the operator.
+                                  description: Labels to add, in addition to those that the operator sets.
                                   type: object
                                   additionalProperties:
                                     description: The value of a label.
@@ -530,19 +544,20 @@ spec:
                                         'app.kubernetes.io/managed-by', 'app.kubernetes.io/version']))
                                       message: "storage.volumeClaimTemplate.metadata.labels must not set etcd.etcd.io/* or app.kubernetes.io/name,
                                         app.kubernetes.io/instance, app.kubernetes.io/component,
-                                        app.kubernetes.io/managed-by, app.kubernetes.io/version, by which the
-                                        operator finds its objects: remove them"
+                                        app.kubernetes.io/managed-by, app.kubernetes.io/version, because the
+                                        operator uses these labels to find its objects: remove them"
                                 annotations:
-                                  description: Added as they are.
+                                  description: Annotations to add.
                                   type: object
                                   additionalProperties:
                                     type: string
                             spec:
-                              description: Spec of the claims. Beside the size it cannot change once the cluster is formed.
+                              description: The spec of the PersistentVolumeClaims. After the cluster has formed, only the size can be
+                                changed.
                               type: object
                               properties:
                                 accessModes:
-                                  description: 'How a volume may be mounted. When absent: ["ReadWriteOnce"].'
+                                  description: 'The access modes of the volumes. When absent: ["ReadWriteOnce"].'
                                   type: array
                                   items:
                                     type: string
@@ -554,11 +569,11 @@ spec:
                                   x-kubernetes-list-type: atomic
                                   maxItems: 4
                                 resources:
-                                  description: "`requests.storage` is the size."
+                                  description: The storage resources of the volumes. `requests.storage` is the volume size.
                                   type: object
                                   properties:
                                     requests:
-                                      description: What is reserved.
+                                      description: The minimum amount of each resource to reserve.
                                       type: object
                                       additionalProperties:
                                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -569,7 +584,7 @@ spec:
                                         x-kubernetes-int-or-string: true
                                       maxProperties: 16
                                     limits:
-                                      description: The most that may be used.
+                                      description: The maximum amount of each resource that may be used.
                                       type: object
                                       additionalProperties:
                                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -580,20 +595,20 @@ spec:
                                         x-kubernetes-int-or-string: true
                                       maxProperties: 16
                                 storageClassName:
-                                  description: StorageClass of the volumes.
+                                  description: The StorageClass of the volumes.
                                   type: string
                                   maxLength: 253
                                 volumeMode:
-                                  description: etcd needs a file system.
+                                  description: The volume mode. etcd requires `Filesystem`.
                                   type: string
                                   enum:
                                     - Filesystem
                                 selector:
-                                  description: Which existing volumes may be taken.
+                                  description: Selects the existing PersistentVolumes that can be bound.
                                   type: object
                                   properties:
                                     matchLabels:
-                                      description: Labels an object must have.
+                                      description: The labels that an object must have.
                                       type: object
                                       additionalProperties:
                                         description: The value of a label.
@@ -602,21 +617,21 @@ spec:
                                         maxLength: 63
                                       maxProperties: 64
                                     matchExpressions:
-                                      description: Conditions on an object's labels; all must hold.
+                                      description: Label selector requirements. An object must meet all of them.
                                       type: array
                                       items:
-                                        description: One condition on an object's labels.
+                                        description: A label selector requirement.
                                         type: object
                                         required:
                                           - key
                                           - operator
                                         properties:
                                           key:
-                                            description: Name of the label.
+                                            description: The label key.
                                             type: string
                                             maxLength: 317
                                           operator:
-                                            description: What must be true of it.
+                                            description: The relationship between the label and `values`.
                                             type: string
                                             enum:
                                               - In
@@ -636,87 +651,90 @@ spec:
                                       x-kubernetes-list-type: atomic
                                       maxItems: 16
                                 volumeAttributesClassName:
-                                  description: VolumeAttributesClass of the volumes.
+                                  description: The VolumeAttributesClass of the volumes.
                                   type: string
                                   maxLength: 253
                       x-kubernetes-validations:
                         - rule: "!has(self.medium) || self.medium != 'Ephemeral' || !(has(self.storageClassName) ||
                             has(self.volumeClaimTemplate) || has(self.retentionPolicy))"
-                          message: "storage.medium Ephemeral has no claims: remove storageClassName, volumeClaimTemplate and
-                            retentionPolicy, or use Persistent"
+                          message: "storage.medium Ephemeral does not use PersistentVolumeClaims: remove storageClassName,
+                            volumeClaimTemplate and retentionPolicy, or set medium to Persistent"
                     security:
-                      description: TLS, etcd's own authentication, and who may reach the cluster.
+                      description: TLS, etcd authentication and network access settings.
                       type: object
                       properties:
                         tls:
-                          description: "Encryption. Absent: plain text, which a condition says aloud."
+                          description: TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports this.
                           type: object
                           properties:
                             enabled:
-                              description: Whether traffic is encrypted and both ends are authenticated.
+                              description: Whether to use mutual TLS, which encrypts traffic and authenticates both ends.
                               type: boolean
                               default: true
                             clientTLSEnabled:
-                              description: "Encrypts the client side. When absent: what `enabled` says."
+                              description: "Whether to use TLS for client traffic. When absent: what `enabled` says."
                               type: boolean
                             peerTLSEnabled:
-                              description: "Encrypts the peer side. When absent: what `enabled` says."
+                              description: "Whether to use TLS for peer traffic between members. When absent: what `enabled` says."
                               type: boolean
                             autoTLS:
-                              description: "The operator issues and renews all certificates. When absent: true unless `certificateSecret` or
-                                `issuerRef` is given."
+                              description: "Whether the operator issues and renews all certificates. When absent: true unless
+                                `certificateSecret` or `issuerRef` is given."
                               type: boolean
                             certificateSecret:
-                              description: A Secret with `tls.crt` and `tls.key` of the members, in place of `autoTLS`; `caSecret` belongs
-                                to it. The certificate is for all members and both sides, with their names
-                                behind the headless Service. What is put there is taken over within a minute,
-                                once members could use it.
+                              description: The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an
+                                alternative to `autoTLS`. Requires `caSecret`. All members use this
+                                certificate for both client and peer traffic, so it must cover their DNS names
+                                under the headless Service. An updated Secret is loaded within a minute,
+                                provided that the members can use its contents.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                             caSecret:
-                              description: "A Secret with `ca.crt`: beside `certificateSecret` or `issuerRef` the authorities that signed;
-                                alone, with `tls.key`, an authority that the operator issues from."
+                              description: The name of a Secret with `ca.crt`. With `certificateSecret` or `issuerRef`, it holds the CAs
+                                that signed the certificates. Without them, it must also contain `tls.key`,
+                                and the operator issues certificates from this CA.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                             issuerRef:
-                              description: A cert-manager issuer that signs the members' certificates, in place of `autoTLS`.
+                              description: A cert-manager issuer that signs the members' certificates, as an alternative to `autoTLS`.
                               type: object
                               required:
                                 - name
                               properties:
                                 name:
-                                  description: Name of the issuer.
+                                  description: The name of the issuer.
                                   type: string
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   maxLength: 253
                                 kind:
-                                  description: "Kind of the issuer: `Issuer`, `ClusterIssuer`, or what the issuers of `group` are called."
+                                  description: "The kind of the issuer: `Issuer`, `ClusterIssuer`, or the kind of an external issuer in
+                                    `group`."
                                   type: string
                                   default: Issuer
                                   pattern: ^[A-Z][A-Za-z0-9]*$
                                   maxLength: 63
                                 group:
-                                  description: API group of the issuer, for those that are not cert-manager's own.
+                                  description: The API group of the issuer. Set it for an external issuer.
                                   type: string
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   maxLength: 253
                                   default: cert-manager.io
                             extraSANs:
-                              description: "Further names and addresses under which clients reach the cluster: DNS names, also with `*.`
-                                before them, and IPv4 and IPv6 addresses. They stand in the certificates that
-                                etcd shows to clients."
+                              description: "Additional subject alternative names (SANs) for the server certificates that etcd presents to
+                                clients: DNS names, wildcard names that start with `*.`, and IPv4 or IPv6
+                                addresses."
                               type: array
                               items:
-                                description: A name or an address in a certificate.
+                                description: A DNS name or an IP address in a certificate.
                                 type: string
                                 minLength: 1
                                 maxLength: 253
                               x-kubernetes-list-type: set
                               maxItems: 64
                             autoRotate:
-                              description: Renews certificates that the operator or an issuer made before they expire.
+                              description: Whether to renew certificates from the operator or from a cert-manager issuer before they expire.
                               type: boolean
                               default: true
                             rotationPeriod:
@@ -727,28 +745,29 @@ spec:
                           x-kubernetes-validations:
                             - rule: "[has(self.certificateSecret), has(self.issuerRef), (has(self.autoTLS) && self.autoTLS)].filter(source,
                                 source).size() <= 1"
-                              message: "security.tls must name one source of certificates: autoTLS, certificateSecret (with caSecret), or
-                                issuerRef; remove the others"
+                              message: "security.tls must have only one source of certificates: set one of autoTLS, certificateSecret (with
+                                caSecret) and issuerRef, and remove the others"
                             - rule: "!(!has(self.enabled) || self.enabled) || !has(self.autoTLS) || self.autoTLS ||
                                 has(self.certificateSecret) || has(self.issuerRef)"
-                              message: "security.tls has no source of certificates: set autoTLS to true, or name certificateSecret and
-                                caSecret, or issuerRef, or set enabled to false"
+                              message: "security.tls has no source of certificates: set autoTLS to true, set certificateSecret and caSecret,
+                                set issuerRef, or set enabled to false"
                             - rule: "!has(self.certificateSecret) || has(self.caSecret)"
-                              message: "security.tls.certificateSecret needs caSecret beside it: without the authority nobody can check the
-                                certificates"
+                              message: "security.tls.certificateSecret requires caSecret, because certificates cannot be verified without
+                                their CA: set caSecret"
                             - rule: (!has(self.enabled) || self.enabled) || !((has(self.clientTLSEnabled) && self.clientTLSEnabled) ||
                                 (has(self.peerTLSEnabled) && self.peerTLSEnabled))
-                              message: "security.tls.enabled is false while clientTLSEnabled or peerTLSEnabled is true: set enabled to true,
-                                or remove the other two"
+                              message: "security.tls.enabled is false, but clientTLSEnabled or peerTLSEnabled is true: set enabled to true,
+                                or remove clientTLSEnabled and peerTLSEnabled"
                             - rule: "!(!has(self.enabled) || self.enabled) || !has(self.clientTLSEnabled) || self.clientTLSEnabled ||
                                 !has(self.peerTLSEnabled) || self.peerTLSEnabled"
-                              message: "security.tls.enabled is true while clientTLSEnabled and peerTLSEnabled are both false: set one of
-                                them to true, or enabled to false"
+                              message: "security.tls.enabled is true, but clientTLSEnabled and peerTLSEnabled are both false: set one of
+                                them to true, or set enabled to false"
                             - rule: "!has(self.issuerRef) || (has(self.issuerRef.group) && self.issuerRef.group != 'cert-manager.io') ||
                                 !has(self.issuerRef.kind) || self.issuerRef.kind in ['Issuer',
                                 'ClusterIssuer']"
-                              message: "security.tls.issuerRef.kind must be Issuer or ClusterIssuer, which are all that cert-manager has:
-                                correct it, or name in issuerRef.group the API group that has this kind"
+                              message: "security.tls.issuerRef.kind must be Issuer or ClusterIssuer for the API group cert-manager.io:
+                                correct the kind, or set issuerRef.group to the API group of the external
+                                issuer"
                             - rule: "!has(self.extraSANs) || self.extraSANs.all(name,
                                 name.matches('^((\\\\*\\\\.)?([a-zA-Z0-9]([-a-zA-Z0-9]{0,61}[a-zA-Z0-9])?\\\\\
                                 .)*[a-zA-Z]([-a-zA-Z0-9]{0,61}[a-zA-Z0-9])?|((25[0-5]|2[0-4][0-9]|1[0-9][0-9]\
@@ -759,79 +778,82 @@ spec:
                                 9a-fA-F]{1,4}:){1,2}(:[0-9a-fA-F]{1,4}){1,5}|([0-9a-fA-F]{1,4}:){1,1}(:[0-9a-\
                                 fA-F]{1,4}){1,6}|([0-9a-fA-F]{1,4}:){1,7}:|:((:[0-9a-fA-F]{1,4}){1,7}|:)))$')\
                                 )"
-                              message: "security.tls.extraSANs must hold DNS names such as etcd.example.com or *.example.com, and IP
-                                addresses such as 192.0.2.7 or 2001:db8::7, without port or scheme: correct
-                                them"
+                              message: "security.tls.extraSANs must contain only DNS names such as etcd.example.com or *.example.com, and IP
+                                addresses such as 192.0.2.7 or 2001:db8::7, without a port or scheme: correct
+                                the invalid entries"
                             - rule: "!has(self.extraSANs) || self.extraSANs.size() == 0 || !has(self.certificateSecret)"
-                              message: "security.tls.extraSANs is about certificates that are issued here, and certificateSecret has one
-                                that is finished: have it issued with those names, and remove extraSANs"
+                              message: "security.tls.extraSANs cannot be used with certificateSecret, because the operator cannot add names
+                                to a user-provided certificate: issue the certificate with those names, and
+                                remove extraSANs"
                             - rule: "!has(self.rotationPeriod) || (!has(self.certificateSecret) && (!has(self.autoRotate) ||
                                 self.autoRotate))"
-                              message: "security.tls.rotationPeriod is about certificates that are issued here: remove it, or remove
-                                certificateSecret (its content is taken up whenever it changes) and set
-                                autoRotate to true"
+                              message: "security.tls.rotationPeriod applies only to automatically renewed certificates, and a
+                                certificateSecret is reloaded whenever it changes: remove rotationPeriod, or
+                                remove certificateSecret and set autoRotate to true"
                         auth:
-                          description: "etcd's own authentication: whom it knows, and what each of them may do."
+                          description: "etcd authentication and role-based access control: users, roles and permissions."
                           type: object
                           properties:
                             enabled:
-                              description: "Whether etcd asks clients who they are. From then on what `users` and `roles` say is kept up:
-                                whatever was changed of them by hand is changed back within a minute. Users
-                                and roles stay when it is turned off."
+                              description: Whether etcd requires clients to authenticate. While authentication is enabled, the operator
+                                enforces `users` and `roles`, and reverts manual changes to them within a
+                                minute. Disabling authentication does not delete users or roles.
                               type: boolean
                               default: false
                             unmanaged:
-                              description: "What becomes of users and roles that are not listed here, whoever made them: `Remove` removes
-                                them within a minute, `Keep` leaves them to others."
+                              description: What to do with users and roles that are not listed here, regardless of how they were created.
+                                `Remove` deletes them within a minute. `Keep` leaves them unchanged.
                               type: string
                               enum:
                                 - Remove
                                 - Keep
                               default: Remove
                             rootPasswordSecret:
-                              description: Secret with the key `password` for etcd's root user; when absent, one is made up and kept in
-                                Secret `NAME-root`.
+                              description: The Secret with the password of the etcd root user in the key `password`. If not set, the
+                                operator generates a password and stores it in the Secret `NAME-root`.
                               type: object
                               required:
                                 - name
                               properties:
                                 name:
-                                  description: Name of the object.
+                                  description: The name of the object.
                                   type: string
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   maxLength: 253
                             users:
-                              description: Users beside root.
+                              description: The etcd users, in addition to root.
                               type: array
                               items:
-                                description: One user of etcd.
+                                description: An etcd user.
                                 type: object
                                 required:
                                   - name
                                 properties:
                                   name:
-                                    description: Name, which is also the common name of the user's client certificate.
+                                    description: The name of the user. It is also the common name (CN) of the user's client certificate.
                                     type: string
                                     minLength: 1
                                     maxLength: 64
                                   passwordSecret:
-                                    description: "Secret with the key `password`: up to 72 bytes, taken as they are. Without it the user has no
-                                      password, and authenticates by certificate alone: the operator issues it
-                                      and keeps it in Secret `NAME-user-USER-tls`."
+                                    description: The Secret with the user's password in the key `password`. The value is used verbatim and can be
+                                      up to 72 bytes long. If not set, the user has no password and
+                                      authenticates only with a client certificate, which the operator issues
+                                      and stores in the Secret `NAME-user-USER-tls`.
                                     type: object
                                     required:
                                       - name
                                     properties:
                                       name:
-                                        description: Name of the object.
+                                        description: The name of the object.
                                         type: string
                                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                         maxLength: 253
                                   roles:
-                                    description: "Roles the user has: those of `roles`, and etcd's own `root`."
+                                    description: "The roles granted to the user: roles defined in `security.auth.roles`, or etcd's built-in `root`
+                                      role."
                                     type: array
                                     items:
-                                      description: Name of a role of etcd.
+                                      description: The name of an etcd role.
                                       type: string
                                       minLength: 1
                                       maxLength: 64
@@ -842,42 +864,42 @@ spec:
                                 - name
                               maxItems: 64
                             roles:
-                              description: Roles that users have.
+                              description: The etcd roles that can be granted to users.
                               type: array
                               items:
-                                description: One role of etcd.
+                                description: An etcd role.
                                 type: object
                                 required:
                                   - name
                                 properties:
                                   name:
-                                    description: Name of the role.
+                                    description: The name of the role.
                                     type: string
                                     minLength: 1
                                     maxLength: 64
                                   permissions:
-                                    description: What the role may do.
+                                    description: The permissions that the role grants.
                                     type: array
                                     items:
-                                      description: What a role may do with one range of keys.
+                                      description: A permission for one key or key prefix.
                                       type: object
                                       required:
                                         - access
                                         - key
                                       properties:
                                         access:
-                                          description: Read, write, or both.
+                                          description: The type of access to grant.
                                           type: string
                                           enum:
                                             - Read
                                             - Write
                                             - ReadWrite
                                         key:
-                                          description: The key, or the prefix; empty only for a prefix, and then all keys are meant.
+                                          description: The key or key prefix. It can be empty only if `prefix` is true, which matches all keys.
                                           type: string
                                           maxLength: 1024
                                         prefix:
-                                          description: Whether all keys with this prefix are meant.
+                                          description: If true, the permission applies to all keys that start with `key`.
                                           type: boolean
                                           default: false
                                     x-kubernetes-list-type: atomic
@@ -888,40 +910,43 @@ spec:
                               maxItems: 64
                           x-kubernetes-validations:
                             - rule: "!has(self.users) || self.users.all(user, user.name != 'root')"
-                              message: "security.auth.users must not name root: it always exists, and rootPasswordSecret is its password"
+                              message: "security.auth.users must not include root, because that user always exists: remove the entry, and
+                                use rootPasswordSecret to set its password"
                             - rule: "!has(self.users) || self.users.all(user, user.name != 'quorate-operator')"
-                              message: "security.auth.users must not name quorate-operator: a certificate of that name opens the agents’
-                                pages; choose another name"
+                              message: "security.auth.users must not include quorate-operator, because a certificate with that name grants
+                                access to the agent API: choose another name"
                             - rule: "!has(self.roles) || self.roles.all(role, role.name != 'root')"
-                              message: "security.auth.roles must not define root: etcd has that role, which may do everything; give it to
-                                users as it is, or choose another name"
+                              message: "security.auth.roles must not define root, because etcd has a built-in root role with full access:
+                                grant the built-in role to users, or choose another name"
                             - rule: "!has(self.users) || self.users.all(user, !has(user.roles) || user.roles.all(wanted, wanted == 'root' ||
                                 (has(self.roles) && self.roles.exists(role, role.name == wanted))))"
-                              message: security.auth.users must only have roles that security.auth.roles defines, or root; add the role
-                                there
+                              message: "security.auth.users can have only the role root and roles that are defined in security.auth.roles:
+                                define the missing role there"
                             - rule: "!has(self.roles) || self.roles.all(role, !has(role.permissions) || role.permissions.all(each, each.key
                                 != '' || (has(each.prefix) && each.prefix)))"
-                              message: "security.auth.roles must name a key in each permission: there is none of an empty name; for all keys
-                                set prefix to true"
+                              message: "each permission in security.auth.roles must have a non-empty key unless prefix is true: set key, or
+                                set prefix to true to match all keys"
                         networkPolicy:
-                          description: "Renders NetworkPolicies: peers only among members, agents only from members and operator."
+                          description: Creates a NetworkPolicy for the member Pods. Only members can reach the peer port. Only members,
+                            the operator and the cluster's restore Jobs can reach the agent API. The client
+                            and metrics ports stay open.
                           type: boolean
                           default: false
                       x-kubernetes-validations:
                         - rule: "!(has(self.auth) && has(self.auth.enabled)) || !self.auth.enabled || (has(self.tls) &&
                             (!has(self.tls.enabled) || self.tls.enabled) && (!has(self.tls.clientTLSEnabled)
                             || self.tls.clientTLSEnabled))"
-                          message: "security.auth.enabled needs TLS for clients: passwords would cross the network in the clear, and
-                            agents prove by certificate that they are root; set security.tls (autoTLS: true
-                            makes all certificates), or auth.enabled to false"
+                          message: "security.auth.enabled requires client TLS, because passwords would be sent in plain text and agents
+                            authenticate as root with a certificate: set security.tls (autoTLS: true issues
+                            all certificates), or set security.auth.enabled to false"
                     resources:
-                      description: "Compute resources of the etcd containers, just as they are given: what is left out beside a
-                        request or a limit is not set, such as the limit of the CPU. When absent: requests of
-                        100m and 128Mi, limits of 1000m and 1Gi."
+                      description: "The compute resources of the etcd containers. They replace the defaults and are not merged with
+                        them: if you set any request or limit, the values that you omit, such as the CPU
+                        limit, stay unset. When absent: requests of 100m and 128Mi, limits of 1000m and 1Gi."
                       type: object
                       properties:
                         requests:
-                          description: What is reserved.
+                          description: The minimum amount of each resource to reserve.
                           type: object
                           additionalProperties:
                             description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -932,7 +957,7 @@ spec:
                             x-kubernetes-int-or-string: true
                           maxProperties: 16
                         limits:
-                          description: The most that may be used.
+                          description: The maximum amount of each resource that may be used.
                           type: object
                           additionalProperties:
                             description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -958,8 +983,8 @@ spec:
                             1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti':
                             1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                             1152921504606847000.0}[self.limits['cpu'].find('[a-zA-Z]*$')])"
-                          message: "resources.requests.cpu must not be more than resources.limits.cpu, or no Pod can be made: raise the
-                            limit or lower the request"
+                          message: "resources.requests.cpu must not exceed resources.limits.cpu, or Kubernetes cannot create the Pod:
+                            increase the limit, or decrease the request"
                         - rule: "!(has(self.requests) && has(self.limits) && 'memory' in self.requests && 'memory' in self.limits) ||
                             (type(self.requests['memory']) == int ? double(self.requests['memory']) :
                             double(self.requests['memory'].find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n':
@@ -975,20 +1000,21 @@ spec:
                             1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti':
                             1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                             1152921504606847000.0}[self.limits['memory'].find('[a-zA-Z]*$')])"
-                          message: "resources.requests.memory must not be more than resources.limits.memory, or no Pod can be made:
-                            raise the limit or lower the request"
+                          message: "resources.requests.memory must not exceed resources.limits.memory, or Kubernetes cannot create the
+                            Pod: increase the limit, or decrease the request"
                     agent:
-                      description: The agents that run beside etcd.
+                      description: Settings for the agent, the sidecar that manages etcd in each member Pod.
                       type: object
                       properties:
                         resources:
-                          description: "Compute resources of the agents' containers, and of the one that prepares the Pod where sidecars
-                            are ordinary containers; just as they are given. When absent: requests of 20m and
-                            96Mi, a limit of 192Mi, and one of 500m where `resources` limits the CPU of etcd."
+                          description: "The compute resources of the agent containers. If the agent does not run as a native sidecar,
+                            they also apply to the init container that prepares the Pod. They replace the
+                            defaults and are not merged with them. When absent: requests of 20m and 96Mi, a
+                            limit of 192Mi, and one of 500m where `resources` limits the CPU of etcd."
                           type: object
                           properties:
                             requests:
-                              description: What is reserved.
+                              description: The minimum amount of each resource to reserve.
                               type: object
                               additionalProperties:
                                 description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -999,7 +1025,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                               maxProperties: 16
                             limits:
-                              description: The most that may be used.
+                              description: The maximum amount of each resource that may be used.
                               type: object
                               additionalProperties:
                                 description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -1025,8 +1051,8 @@ spec:
                                 1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0,
                                 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                                 1152921504606847000.0}[self.limits['cpu'].find('[a-zA-Z]*$')])"
-                              message: "agent.resources.requests.cpu must not be more than agent.resources.limits.cpu, or no Pod can be
-                                made: raise the limit or lower the request"
+                              message: "agent.resources.requests.cpu must not exceed agent.resources.limits.cpu, or Kubernetes cannot create
+                                the Pod: increase the limit, or decrease the request"
                             - rule: "!(has(self.requests) && has(self.limits) && 'memory' in self.requests && 'memory' in self.limits) ||
                                 (type(self.requests['memory']) == int ? double(self.requests['memory']) :
                                 double(self.requests['memory'].find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) *
@@ -1042,66 +1068,68 @@ spec:
                                 1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0,
                                 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                                 1152921504606847000.0}[self.limits['memory'].find('[a-zA-Z]*$')])"
-                              message: "agent.resources.requests.memory must not be more than agent.resources.limits.memory, or no Pod can
-                                be made: raise the limit or lower the request"
+                              message: "agent.resources.requests.memory must not exceed agent.resources.limits.memory, or Kubernetes cannot
+                                create the Pod: increase the limit, or decrease the request"
                     etcd:
-                      description: How etcd itself is tuned.
+                      description: etcd configuration options.
                       type: object
                       properties:
                         quotaBackendBytes:
-                          description: "Size of the database at which etcd refuses writes, such as `4Gi`. The volume has to hold it
-                            twice, and etcd's log; etcd advises against more than 8Gi. When absent: 2Gi, or
-                            what the volume holds."
+                          description: "The database size at which etcd rejects writes, such as `4Gi`. The volume must hold twice this
+                            size plus the WAL. etcd recommends at most 8Gi. When absent: 2Gi, or what the
+                            volume holds."
                           anyOf:
                             - type: integer
                             - type: string
                           pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                           x-kubernetes-int-or-string: true
                         autoCompactionMode:
-                          description: "How history is compacted by itself. When absent: periodic."
+                          description: "The mode of automatic history compaction. Requires `autoCompactionRetention`. When absent:
+                            periodic."
                           type: string
                           enum:
                             - periodic
                             - revision
                         autoCompactionRetention:
-                          description: "How much history stays: a duration such as `30m` for `periodic`, a number for `revision`. All of
-                            it when absent."
+                          description: "How much history automatic compaction retains: a duration such as `30m` in `periodic` mode, or a
+                            number of revisions in `revision` mode. If not set, all history is retained."
                           type: string
                           maxLength: 32
                         corruptionChecks:
-                          description: "When the data of members is compared. `Always`: after each compaction, whenever a member starts,
-                            and after a change of the voters or the leader, except for starts that defragment
-                            a large database. Only the first holds no client up, so `AfterCompaction` is for
-                            databases of gigabytes that are compacted regularly. When absent: Always."
+                          description: "When the members' data is compared to detect corruption. `Always` checks after each compaction,
+                            whenever a member starts (unless that start defragments a large database), and
+                            after the voting members or the leader change. `AfterCompaction` checks only after
+                            each compaction, which is the only check that does not block clients. Use it for
+                            multi-gigabyte databases that are compacted regularly. When absent: Always."
                           type: string
                           enum:
                             - Always
                             - AfterCompaction
                         snapshotCount:
-                          description: "Committed entries between two snapshots of the raft log. When absent: 100000 in etcd 3.5, 10000
-                            since 3.6."
+                          description: "The number of committed entries between two raft snapshots. When absent: 100000 in etcd 3.5,
+                            10000 since 3.6."
                           type: integer
                           format: int64
                           minimum: 1
                         heartbeatIntervalMs:
-                          description: "Milliseconds between two heartbeats of the leader. When absent: 100."
+                          description: "The interval between leader heartbeats, in milliseconds. When absent: 100."
                           type: integer
                           format: int32
                           minimum: 10
                           maximum: 5000
                         electionTimeoutMs:
-                          description: "Milliseconds without a heartbeat until a follower stands for election; at least five heartbeats.
-                            When absent: 1000."
+                          description: "How long a follower waits without a heartbeat before it starts an election, in milliseconds.
+                            Must be at least five times `heartbeatIntervalMs`. When absent: 1000."
                           type: integer
                           format: int32
                           minimum: 50
                           maximum: 50000
                         extraArgs:
-                          description: Further options by etcd's own names, such as `max-request-bytes`. What the agent owns is refused
-                            by name.
+                          description: Additional etcd options, keyed by etcd flag name, such as `max-request-bytes`. Options that the
+                            agent manages are rejected.
                           type: object
                           additionalProperties:
-                            description: The value of an option, as on etcd's command line.
+                            description: The value of an etcd option, written as on the etcd command line.
                             type: string
                             maxLength: 1000
                           maxProperties: 64
@@ -1120,7 +1148,7 @@ spec:
                                 'max-wals', 'memory-mlock', 'metrics', 'snapshot-catchup-entries',
                                 'tls-max-version', 'tls-min-version', 'warning-apply-duration',
                                 'warning-unary-request-duration', 'watch-progress-notify-interval'])
-                              message: "etcd.extraArgs may hold only auth-token, auth-token-ttl, backend-batch-interval,
+                              message: "etcd.extraArgs supports only auth-token, auth-token-ttl, backend-batch-interval,
                                 backend-batch-limit, backend-bbolt-freelist-type, bcrypt-cost,
                                 bootstrap-defrag-threshold-megabytes, cipher-suites, compact-hash-check-time,
                                 compaction-batch-limit, compaction-sleep-interval, corrupt-check-time, cors,
@@ -1132,44 +1160,46 @@ spec:
                                 max-concurrent-streams, max-request-bytes, max-snapshots, max-txn-ops,
                                 max-wals, memory-mlock, metrics, snapshot-catchup-entries, tls-max-version,
                                 tls-min-version, warning-apply-duration, warning-unary-request-duration,
-                                watch-progress-notify-interval; everything else is set by the agent, is a
-                                field of its own, or is unknown to etcd: remove it"
+                                watch-progress-notify-interval; any other option is managed by the agent, has
+                                its own field, or is unknown to etcd: remove the unsupported option"
                             - rule: self.all(name, !(name in ['enable-distributed-tracing', 'enable-grpc-gateway', 'enable-pprof',
                                 'memory-mlock']) || self[name].matches('^(true|false)$'))
-                              message: "etcd.extraArgs: each of enable-distributed-tracing, enable-grpc-gateway, enable-pprof, memory-mlock
-                                is true or false; correct the value"
+                              message: "in etcd.extraArgs, the value of enable-distributed-tracing, enable-grpc-gateway, enable-pprof,
+                                memory-mlock must be true or false: correct the value"
                             - rule: self.all(name, !(name in ['auth-token-ttl', 'backend-batch-limit', 'bcrypt-cost',
                                 'bootstrap-defrag-threshold-megabytes', 'compaction-batch-limit',
                                 'distributed-tracing-sampling-rate', 'max-concurrent-streams',
                                 'max-request-bytes', 'max-snapshots', 'max-txn-ops', 'max-wals',
                                 'snapshot-catchup-entries']) || self[name].matches('^[0-9]{1,15}$'))
-                              message: "etcd.extraArgs: each of auth-token-ttl, backend-batch-limit, bcrypt-cost,
+                              message: "in etcd.extraArgs, the value of auth-token-ttl, backend-batch-limit, bcrypt-cost,
                                 bootstrap-defrag-threshold-megabytes, compaction-batch-limit,
                                 distributed-tracing-sampling-rate, max-concurrent-streams, max-request-bytes,
-                                max-snapshots, max-txn-ops, max-wals, snapshot-catchup-entries is a whole
-                                number; correct the value"
+                                max-snapshots, max-txn-ops, max-wals, snapshot-catchup-entries must be a
+                                non-negative integer: correct the value"
                             - rule: self.all(name, !(name in ['backend-batch-interval', 'compact-hash-check-time',
                                 'compaction-sleep-interval', 'corrupt-check-time', 'downgrade-check-time',
                                 'grpc-keepalive-interval', 'grpc-keepalive-min-time',
                                 'grpc-keepalive-timeout', 'warning-apply-duration',
                                 'warning-unary-request-duration', 'watch-progress-notify-interval']) ||
                                 self[name].matches('^([0-9]{1,9}(\\.[0-9]{1,9})?(ns|us|ms)|[0-9]{1,6}(\\.[0-9]{1,9})?s|[0-9]{1,4}(\\.[0-9]{1,9})?m|[0-9]{1,3}(\\.[0-9]{1,9})?h){1,2}$'))
-                              message: "etcd.extraArgs: each of backend-batch-interval, compact-hash-check-time, compaction-sleep-interval,
-                                corrupt-check-time, downgrade-check-time, grpc-keepalive-interval,
-                                grpc-keepalive-min-time, grpc-keepalive-timeout, warning-apply-duration,
-                                warning-unary-request-duration, watch-progress-notify-interval is a duration
-                                such as 500ms or 1m30s; correct the value"
+                              message: "in etcd.extraArgs, the value of backend-batch-interval, compact-hash-check-time,
+                                compaction-sleep-interval, corrupt-check-time, downgrade-check-time,
+                                grpc-keepalive-interval, grpc-keepalive-min-time, grpc-keepalive-timeout,
+                                warning-apply-duration, warning-unary-request-duration,
+                                watch-progress-notify-interval must be a duration such as 500ms or 1m30s:
+                                correct the value"
                             - rule: self.all(name, !(name in ['auth-token', 'backend-bbolt-freelist-type', 'cors',
                                 'distributed-tracing-address', 'distributed-tracing-instance-id',
                                 'distributed-tracing-service-name', 'host-whitelist', 'log-format',
                                 'log-level', 'metrics', 'tls-max-version', 'tls-min-version']) ||
                                 self[name].matches('^[ -~]{1,1000}$'))
-                              message: "etcd.extraArgs: each of auth-token, backend-bbolt-freelist-type, cors, distributed-tracing-address,
-                                distributed-tracing-instance-id, distributed-tracing-service-name,
-                                host-whitelist, log-format, log-level, metrics, tls-max-version,
-                                tls-min-version is a text of one line; correct the value"
+                              message: "in etcd.extraArgs, the value of auth-token, backend-bbolt-freelist-type, cors,
+                                distributed-tracing-address, distributed-tracing-instance-id,
+                                distributed-tracing-service-name, host-whitelist, log-format, log-level,
+                                metrics, tls-max-version, tls-min-version must be a single line of text:
+                                correct the value"
                             - rule: self.all(name, !(name in ['cipher-suites']) || self[name].matches('^[ -~]{1,1000}$'))
-                              message: "etcd.extraArgs: each of cipher-suites is a list with commas; correct the value"
+                              message: "in etcd.extraArgs, the value of cipher-suites must be a comma-separated list: correct the value"
                             - rule: (!('backend-bbolt-freelist-type' in self) || self['backend-bbolt-freelist-type'] in ['array', 'map']) &&
                                 (!('log-format' in self) || self['log-format'] in ['json', 'console']) &&
                                 (!('log-level' in self) || self['log-level'] in ['debug', 'info', 'warn',
@@ -1177,15 +1207,16 @@ spec:
                                 ['basic', 'extensive']) && (!('tls-max-version' in self) ||
                                 self['tls-max-version'] in ['TLS1.2', 'TLS1.3']) && (!('tls-min-version' in
                                 self) || self['tls-min-version'] in ['TLS1.2', 'TLS1.3'])
-                              message: "etcd.extraArgs: backend-bbolt-freelist-type is one of array, map; log-format is one of json,
-                                console; log-level is one of debug, info, warn, error, panic, fatal; metrics
-                                is one of basic, extensive; tls-max-version is one of TLS1.2, TLS1.3;
-                                tls-min-version is one of TLS1.2, TLS1.3; correct the value"
+                              message: "in etcd.extraArgs, backend-bbolt-freelist-type must be one of array, map; log-format must be one of
+                                json, console; log-level must be one of debug, info, warn, error, panic,
+                                fatal; metrics must be one of basic, extensive; tls-max-version must be one of
+                                TLS1.2, TLS1.3; tls-min-version must be one of TLS1.2, TLS1.3: correct the
+                                value"
                       x-kubernetes-validations:
                         - rule: "(has(self.electionTimeoutMs) ? self.electionTimeoutMs : 1000) >= 5 * (has(self.heartbeatIntervalMs) ?
                             self.heartbeatIntervalMs : 100)"
-                          message: "etcd.electionTimeoutMs must be at least five times etcd.heartbeatIntervalMs (defaults 1000 and 100),
-                            or etcd does not start: raise the one or lower the other"
+                          message: "etcd.electionTimeoutMs (default 1000) must be at least five times etcd.heartbeatIntervalMs (default
+                            100), or etcd does not start: increase the timeout, or decrease the interval"
                         - rule: "(has(self.quotaBackendBytes) ? (type(self.quotaBackendBytes) == int ? double(self.quotaBackendBytes) :
                             double(self.quotaBackendBytes.find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n':
                             1e-9, 'u': 0.000001, 'm': 0.001, '': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G':
@@ -1194,25 +1225,27 @@ spec:
                             1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                             1152921504606847000.0}[self.quotaBackendBytes.find('[a-zA-Z]*$')]) >= 1048576.0 :
                             true)"
-                          message: etcd.quotaBackendBytes must be at least 1Mi; leave it out for what the volume holds, up to 2Gi
+                          message: "etcd.quotaBackendBytes must be at least 1Mi: increase it, or omit it to use the largest quota that
+                            fits the volume, up to 2Gi"
                         - rule: "!has(self.autoCompactionMode) || has(self.autoCompactionRetention)"
-                          message: "etcd.autoCompactionMode does nothing by itself: say in etcd.autoCompactionRetention how much history
-                            stays"
+                          message: "etcd.autoCompactionMode has no effect without etcd.autoCompactionRetention: set
+                            etcd.autoCompactionRetention to the amount of history to retain"
                         - rule: "!has(self.autoCompactionRetention) || (has(self.autoCompactionMode) && self.autoCompactionMode ==
                             'revision' ? self.autoCompactionRetention.matches('^[0-9]{1,15}$') :
                             self.autoCompactionRetention.matches('^([0-9]{1,6}|([0-9]{1,6}(s|m|h)){1,3})$'))"
-                          message: etcd.autoCompactionRetention must be a number of revisions for the mode revision, such as 10000, and
-                            a duration or hours for periodic, such as 30m or 1
+                          message: "etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such
+                            as 10000 for revision, and a duration such as 30m or a number of hours such as 1
+                            for periodic"
                     podTemplate:
-                      description: What the members' Pods get beside what the operator sets.
+                      description: Settings for the member Pods, in addition to those that the operator sets.
                       type: object
                       properties:
                         metadata:
-                          description: Labels and annotations of the Pods.
+                          description: Labels and annotations to add to the Pods.
                           type: object
                           properties:
                             labels:
-                              description: Beside those of the operator.
+                              description: Labels to add, in addition to those that the operator sets.
                               type: object
                               additionalProperties:
                                 description: The value of a label.
@@ -1226,15 +1259,15 @@ spec:
                                     'app.kubernetes.io/managed-by', 'app.kubernetes.io/version']))
                                   message: "podTemplate.metadata.labels must not set etcd.etcd.io/* or app.kubernetes.io/name,
                                     app.kubernetes.io/instance, app.kubernetes.io/component,
-                                    app.kubernetes.io/managed-by, app.kubernetes.io/version, by which the
-                                    operator finds its objects: remove them"
+                                    app.kubernetes.io/managed-by, app.kubernetes.io/version, because the
+                                    operator uses these labels to find its objects: remove them"
                             annotations:
-                              description: Added as they are.
+                              description: Annotations to add.
                               type: object
                               additionalProperties:
                                 type: string
                         nodeSelector:
-                          description: Nodes the Pods may run on.
+                          description: The node selector of the Pods.
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -1243,79 +1276,81 @@ spec:
                             maxLength: 63
                           maxProperties: 64
                         affinity:
-                          description: "Affinity of the Pods. When absent: apart from each other by node, if possible."
+                          description: "The affinity rules of the Pods. They replace the default Pod anti-affinity. When absent: apart
+                            from each other by node, if possible."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         tolerations:
-                          description: Taints the Pods tolerate.
+                          description: The tolerations of the Pods.
                           type: array
                           items:
-                            description: A Kubernetes object that is handed on unchanged.
+                            description: A Kubernetes structure that is passed through unchanged.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: atomic
                           maxItems: 64
                         topologySpreadConstraints:
-                          description: "How the Pods are spread. When absent: over zones, if possible."
+                          description: "The topology spread constraints of the Pods. When absent: over zones, if possible."
                           type: array
                           items:
-                            description: A Kubernetes object that is handed on unchanged.
+                            description: A Kubernetes structure that is passed through unchanged.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: atomic
                           maxItems: 16
                         priorityClassName:
-                          description: PriorityClass of the Pods.
+                          description: The PriorityClass of the Pods.
                           type: string
                           maxLength: 253
                         imagePullSecrets:
-                          description: Secrets to pull images with.
+                          description: The Secrets to use for pulling images.
                           type: array
                           items:
-                            description: Names another object in the same namespace.
+                            description: A reference to another object in the same namespace.
                             type: object
                             required:
                               - name
                             properties:
                               name:
-                                description: Name of the object.
+                                description: The name of the object.
                                 type: string
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                 maxLength: 253
                           x-kubernetes-list-type: atomic
                           maxItems: 16
                         securityContext:
-                          description: "Security context of the Pods, laid over the assumed one. When absent: what Pod Security's
-                            `restricted` wants."
+                          description: "The security context of the Pods. Each field that you set overrides the default for that field.
+                            When absent: what Pod Security's `restricted` wants."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         terminationGracePeriodSeconds:
-                          description: Seconds a Pod has to stop; half of them may be spent on leaving.
+                          description: How long a Pod may take to stop, in seconds. A member can use all but the last 2 seconds to leave
+                            the cluster or transfer leadership.
                           type: integer
                           default: 60
                           format: int64
                           minimum: 20
                           maximum: 3600
                         env:
-                          description: Environment of the etcd containers; `ETCD_*` is refused, since `etcd` above is the place for
-                            options.
+                          description: Environment variables of the etcd containers. `ETCD_*` variables are rejected; set etcd options
+                            in `spec.etcd` instead.
                           type: array
                           items:
-                            description: One variable of a container's environment.
+                            description: An environment variable of a container.
                             type: object
                             required:
                               - name
                             properties:
                               name:
-                                description: Its name.
+                                description: The name of the variable.
                                 type: string
                                 minLength: 1
                                 maxLength: 253
                               value:
-                                description: Its value.
+                                description: The value of the variable.
                                 type: string
                               valueFrom:
-                                description: Where its value comes from, as Kubernetes has it.
+                                description: The source of the variable's value, as in a Kubernetes container spec.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: map
@@ -1324,15 +1359,16 @@ spec:
                           maxItems: 64
                           x-kubernetes-validations:
                             - rule: self.all(variable, !variable.name.startsWith('ETCD_'))
-                              message: "podTemplate.env must not set ETCD_*, which etcd ignores when it has a configuration file: use the
-                                fields of etcd, or etcd.extraArgs"
+                              message: "podTemplate.env must not set ETCD_* variables, because etcd ignores them when it uses a
+                                configuration file: set the options in spec.etcd or spec.etcd.extraArgs"
                         spec:
-                          description: "A piece of a Pod's spec, merged into that of the Pods as `kubectl patch` does it: lists by their
-                            keys, such as the names of containers, volumes and variables. The containers are
-                            `etcd` and `agent`. `$patch: delete` removes, and `$patch: replace` keeps nothing
-                            of what was there; `null` removes, too, but `kubectl apply` drops it without
-                            `--server-side`. What keeps the data safe is refused by name. Jobs of backups and
-                            restores take from it where, and as which user, Pods run."
+                          description: "A partial Pod spec that is merged into the member Pods as a strategic merge patch, as with
+                            `kubectl patch`. Lists such as containers, volumes and environment variables are
+                            merged by key. The containers are named `etcd` and `agent`. `$patch: delete`
+                            removes a value, and `$patch: replace` replaces it completely. `null` also removes
+                            a value, but `kubectl apply` drops it unless you use `--server-side`. Changes to
+                            settings that protect the data are rejected. Backup and restore Jobs inherit the
+                            settings that control where their Pods run and as which user."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                     jobPodTemplate:
@@ -1341,11 +1377,11 @@ spec:
                       type: object
                       properties:
                         metadata:
-                          description: Labels and annotations of the Pods.
+                          description: Labels and annotations to add to the Pods.
                           type: object
                           properties:
                             labels:
-                              description: Beside those of the operator.
+                              description: Labels to add, in addition to those that the operator sets.
                               type: object
                               additionalProperties:
                                 description: The value of a label.
@@ -1354,12 +1390,12 @@ spec:
                                 maxLength: 63
                               maxProperties: 64
                             annotations:
-                              description: Added as they are.
+                              description: Annotations to add.
                               type: object
                               additionalProperties:
                                 type: string
                         nodeSelector:
-                          description: "Nodes that the Pods may run on. When absent: that of the members."
+                          description: "The node selector of the Pods. When absent: that of the members."
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -1368,34 +1404,35 @@ spec:
                             maxLength: 63
                           maxProperties: 64
                         affinity:
-                          description: "Affinity of the Pods. When absent: the node affinity of the members."
+                          description: "The affinity rules of the Pods. When absent: the node affinity of the members."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         tolerations:
-                          description: "Taints that the Pods tolerate. When absent: those of the members."
+                          description: "The tolerations of the Pods. When absent: those of the members."
                           type: array
                           items:
-                            description: A Kubernetes object that is handed on unchanged.
+                            description: A Kubernetes structure that is passed through unchanged.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: atomic
                           maxItems: 64
                         priorityClassName:
-                          description: "PriorityClass of the Pods. When absent: that of the members."
+                          description: "The PriorityClass of the Pods. When absent: that of the members."
                           type: string
                           maxLength: 253
                         spec:
-                          description: A part of a Pod spec, merged like `podTemplate.spec` of an EtcdCluster. The container name `job`
-                            stands for the main container of every Pod. The names `backup`, `archive`,
-                            `check`, `drill`, `restore` and `defrag` apply to one kind of Pod.
+                          description: A partial Pod spec, merged in the same way as `podTemplate.spec` of an EtcdCluster. The container
+                            name `job` matches the main container of every Job Pod. The names `backup`,
+                            `archive`, `check`, `drill`, `restore` and `defrag` each match the main container
+                            of one kind of Pod.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                     clientService:
-                      description: The Service that clients use.
+                      description: Settings for the Service that clients connect to.
                       type: object
                       properties:
                         type:
-                          description: Type of the Service.
+                          description: The type of the Service.
                           type: string
                           enum:
                             - ClusterIP
@@ -1403,18 +1440,19 @@ spec:
                             - LoadBalancer
                           default: ClusterIP
                         annotations:
-                          description: Annotations of the Service.
+                          description: Annotations to add to the Service.
                           type: object
                           additionalProperties:
                             type: string
                         loadBalancerClass:
-                          description: "Which implementation makes the load balancer. When absent: the default of the Kubernetes
-                            cluster."
+                          description: "The load balancer implementation to use. Requires type `LoadBalancer`. When absent: the default
+                            of the Kubernetes cluster."
                           type: string
                           minLength: 1
                           maxLength: 317
                         loadBalancerSourceRanges:
-                          description: "Networks whose clients the load balancer lets in, such as `10.0.0.0/8`. When absent: all."
+                          description: "The client networks that the load balancer accepts traffic from, such as `10.0.0.0/8`. Requires
+                            type `LoadBalancer`. When absent: all."
                           type: array
                           items:
                             description: A network in CIDR notation.
@@ -1423,25 +1461,26 @@ spec:
                           x-kubernetes-list-type: atomic
                           maxItems: 64
                         nodePort:
-                          description: "The port on every node. When absent: one that Kubernetes picks."
+                          description: "The port on each node on which the Service is exposed. Requires type `NodePort` or
+                            `LoadBalancer`. When absent: one that Kubernetes picks."
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 65535
                       x-kubernetes-validations:
                         - rule: "!has(self.nodePort) || (has(self.type) && self.type != 'ClusterIP')"
-                          message: "clientService.nodePort needs a Service with ports on nodes: set clientService.type to NodePort or
-                            LoadBalancer, or remove nodePort"
+                          message: "clientService.nodePort requires a Service type with node ports: set clientService.type to NodePort
+                            or LoadBalancer, or remove nodePort"
                         - rule: "!(has(self.loadBalancerClass) || (has(self.loadBalancerSourceRanges) &&
                             self.loadBalancerSourceRanges.size() > 0)) || (has(self.type) && self.type ==
                             'LoadBalancer')"
-                          message: "clientService.loadBalancerClass and loadBalancerSourceRanges do nothing without a load balancer: set
+                          message: "clientService.loadBalancerClass and loadBalancerSourceRanges apply only to a load balancer: set
                             clientService.type to LoadBalancer, or remove them"
                         - rule: "!has(self.loadBalancerClass) ||
                             self.loadBalancerClass.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\\\\/)?[A-Za-z0-9\
                             ]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')"
-                          message: "clientService.loadBalancerClass must look like the name of a label, such as service.k8s.aws/nlb:
-                            correct it"
+                          message: "clientService.loadBalancerClass must have the format of a label key, such as service.k8s.aws/nlb:
+                            correct the value"
                         - rule: "!has(self.loadBalancerSourceRanges) || self.loadBalancerSourceRanges.all(range,
                             range.matches('^(((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\\\\.){3}(25[0-5]|\
                             2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\\\\/(3[0-2]|[12]?[0-9])|(([0-9a-fA-F]{1,4}:)\
@@ -1451,12 +1490,12 @@ spec:
                             0-9a-fA-F]{1,4}){1,5}|([0-9a-fA-F]{1,4}:){1,1}(:[0-9a-fA-F]{1,4}){1,6}|([0-9a-fA-\
                             F]{1,4}:){1,7}:|:((:[0-9a-fA-F]{1,4}){1,7}|:))\\\\/(12[0-8]|1[01][0-9]|[1-9]?[0-9\
                             ]))$'))"
-                          message: clientService.loadBalancerSourceRanges must hold networks such as 10.0.0.0/8 or 2001:db8::/32; for
-                            one address add /32, or /128 for IPv6
+                          message: "clientService.loadBalancerSourceRanges must contain CIDR ranges such as 10.0.0.0/8 or 2001:db8::/32:
+                            for a single address, append /32 (IPv4) or /128 (IPv6)"
                     ipFamilies:
-                      description: "IP families of the Services of the cluster. The first one of a Service that has an address
-                        cannot change: delete the Service `NAME-client`, which is then made anew. When absent:
-                        that of the Kubernetes cluster."
+                      description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
+                        Service with a cluster IP to change. To change it, delete the Service `NAME-client`;
+                        the operator re-creates it. When absent: that of the Kubernetes cluster."
                       type: array
                       items:
                         type: string
@@ -1466,24 +1505,24 @@ spec:
                       x-kubernetes-list-type: atomic
                       maxItems: 2
                     ipFamilyPolicy:
-                      description: "Whether those Services have one family or both. When absent: SingleStack, or RequireDualStack
-                        where `ipFamilies` names both."
+                      description: "Whether the cluster's Services are single-stack or dual-stack. When absent: SingleStack, or
+                        RequireDualStack where `ipFamilies` names both."
                       type: string
                       enum:
                         - SingleStack
                         - PreferDualStack
                         - RequireDualStack
                     maintenance:
-                      description: Regular upkeep.
+                      description: Scheduled maintenance.
                       type: object
                       properties:
                         defrag:
-                          description: Gives back space that compaction freed.
+                          description: Defragmentation, which returns the space freed by compaction to the file system.
                           type: object
                           properties:
                             schedule:
-                              description: "When, as a cron line of five fields in UTC, or a word such as `@weekly`. When absent: only when
-                                etcd has run out of space."
+                              description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. When
+                                absent: only when etcd has run out of space."
                               type: string
                               maxLength: 128
                               x-kubernetes-validations:
@@ -1491,9 +1530,9 @@ spec:
                                     +)?(@yearly|@annually|@monthly|@weekly|@daily|@midnight|@hourly|@every
                                     +0*[1-9][0-9]{0,4}[wdhm]([0-9]{1,5}[dhms])*|[^ @=]+( +[^ ]+){4}) *$')
                                   message: 'maintenance.defrag.schedule must have five fields (minute, hour, day of month, month, day of week)
-                                    such as "0 2 * * *", or be a word such as @daily, or an interval of at
-                                    least a minute such as "@every 6h": if it has a field for seconds or
-                                    years, remove that field'
+                                    such as "0 2 * * *", or be a macro such as @daily, or an interval of at
+                                    least one minute such as "@every 6h": remove any field for seconds or
+                                    years'
                                 - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ @=]+( +[^ ]+){4} *$') || self.matches('(?i)^
                                     *((CRON_)?TZ=[^ ]+
                                     +)?([*?]|(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?(,+(\
@@ -1513,58 +1552,61 @@ spec:
                                     d|thu|fri|sat))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([0-7])|sun|mon|tue|wed\
                                     |thu|fri|sat)(-(0*([0-7])|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]{0\
                                     ,3})?)*,* *$')"
-                                  message: "maintenance.defrag.schedule has a value that cron does not know: use 0-59 for minutes, 0-23 for
-                                    hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for
-                                    weekdays; L, W and # are not supported"
+                                  message: "maintenance.defrag.schedule contains an invalid cron value (L, W and # are not supported): use 0-59
+                                    for minutes, 0-23 for hours, 1-31 for days, 1-12 or JAN-DEC for months,
+                                    and 0-7 or SUN-SAT for weekdays"
                                 - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ ]+ +[^ ]+ +((3[01][,-]?)+ +(0?2|feb)|31
                                     +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
-                                  message: "maintenance.defrag.schedule names a day that its month never has, so it would never run: choose
-                                    another day, or set suspend to true to pause a schedule"
+                                  message: "maintenance.defrag.schedule specifies a day that does not exist in its month, so it would never run:
+                                    choose another day, or set suspend to true to pause a backup schedule"
                                 - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
                                     timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
-                                  message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with its exact capitalisation, such
-                                    as Europe/Berlin, Asia/Shanghai or UTC; offsets such as UTC+8 and
-                                    abbreviations such as CEST are not zones: correct it"
+                                  message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with exact capitalization, such as
+                                    Europe/Berlin, Asia/Shanghai or UTC, and not an offset such as UTC+8 or an
+                                    abbreviation such as CEST: correct the time zone"
                             freeRatio:
-                              description: Share of a database that must be free before it is worth the stand-still.
+                              description: The fraction of a database that must be unused before it is defragmented. A member does not serve
+                                requests during defragmentation.
                               type: number
                               default: 0.3
                               minimum: 0.01
                               maximum: 0.99
                     backupBeforeDelete:
-                      description: Makes a last backup before the cluster is deleted, for up to 15 minutes.
+                      description: Takes a final backup before the cluster is deleted. Deletion waits up to 15 minutes for the
+                        backup.
                       type: object
                       required:
                         - backupName
                       properties:
                         backupName:
-                          description: "Name of an EtcdBackup in the same namespace: it is stored where, and as, that one stores its
-                            own."
+                          description: The name of an EtcdBackup in the same namespace. The final backup uses the same store and
+                            settings.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                     recovery:
-                      description: The one explicit way out of a lost quorum. Nothing else ever recovers by itself.
+                      description: Requests a recovery from quorum loss. The operator never starts such a recovery automatically.
                       type: object
                       required:
                         - generation
                         - from
                       properties:
                         generation:
-                          description: One more than `status.generation`; anything else does nothing. It only grows.
+                          description: Must be `status.generation` plus 1; any other value has no effect. The value cannot be decreased.
                           type: integer
                           format: int32
                           minimum: 2
                         attempt:
-                          description: "A recovery runs at most once. Raise this number to try again after a recovery failed or was
-                            cancelled; `status.quorumLoss.nextRecovery` has the values to use. When absent:
-                            1."
+                          description: "The attempt number. Each attempt runs at most once, so increase this number to retry a recovery
+                            that failed or was canceled. `status.quorumLoss.nextRecovery` shows the values to
+                            use. When absent: 1."
                           type: integer
                           format: int32
                           minimum: 1
                         from:
-                          description: "Where the new generation's data comes from: a member that is left, a backup, or a point in time
-                            of a `continuous` one. `Snapshot` is another word for `Backup`."
+                          description: "The source of the recovered data: a surviving member (`Survivor`), a backup (`Backup`), or a
+                            point in time of a continuous backup (`PointInTime`). `Snapshot` is an alias for
+                            `Backup`."
                           type: string
                           enum:
                             - Survivor
@@ -1572,104 +1614,111 @@ spec:
                             - PointInTime
                             - Snapshot
                         survivor:
-                          description: "The member whose data counts, such as `demo-2`. When absent: the one with the newest log."
+                          description: "The surviving member to recover from, such as `demo-2`. Used only with `from: Survivor`. When
+                            absent: the one with the newest log."
                           type: string
                           maxLength: 63
                         backupName:
-                          description: "Name of the EtcdBackup. When absent: one that backs up this cluster regularly."
+                          description: "The name of the EtcdBackup to recover from. Not used with `from: Survivor`. When absent: one
+                            that backs up this cluster regularly."
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         pointInTime:
-                          description: The state of this moment, where every change was stored.
+                          description: "The point to recover to. With continuous backup, exactly this point is restored. Otherwise, the
+                            newest scheduled backup at or before this point is restored. Not used with `from:
+                            Survivor`."
                           type: object
                           properties:
                             time:
-                              description: At this time or before.
+                              description: The time to restore to. Changes made after this time are not restored.
                               type: string
                               format: date-time
                             revision:
-                              description: At this revision or before.
+                              description: The revision to restore to. Later revisions are not restored.
                               type: integer
                               format: int64
                               minimum: 1
                         history:
-                          description: Selects a history if the store has several that fit.
+                          description: The history to recover from, if several histories in the store match.
                           type: string
                           maxLength: 32
                     pause:
-                      description: "Leaves everything as it is until false again: the operator only observes."
+                      description: If true, the operator makes no changes to the cluster and only observes it.
                       type: boolean
                       default: false
                   x-kubernetes-validations:
                     - rule: "!has(self.image) || !has(self.repository) || self.repository == 'quay.io/coreos/etcd'"
-                      message: "image is a whole reference, and repository is a part of one: remove either"
+                      message: "image and repository must not both be set, because image already includes the repository: remove one
+                        of them"
                     - rule: "!has(self.image) || !self.image.matches(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$') ||
                         self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$').find('3\\\\.[0-9]+\\\\.[\
                         0-9]+') == (has(self.version) ? self.version :
                         '3.6.16').find('3\\\\.[0-9]+\\\\.[0-9]+')"
-                      message: "version (the newest 3.6 when absent) must say which etcd is in image, whose tag names another one:
-                        agents go by it; correct version or image"
+                      message: "version (default: the newest 3.6) must match the etcd version in the tag of image, because the
+                        agents rely on version: correct version or image"
                     - rule: "!(has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral' &&
                         has(self.agent) && has(self.agent.resources) && has(self.agent.resources.limits) &&
                         'ephemeral-storage' in self.agent.resources.limits) || (has(self.resources) &&
                         has(self.resources.limits) && 'ephemeral-storage' in self.resources.limits)"
-                      message: "agent.resources.limits.ephemeral-storage alone would be the limit of the whole Pod, the data of
-                        storage.medium Ephemeral included: set resources.limits.ephemeral-storage, too, or
-                        remove it"
+                      message: "agent.resources.limits.ephemeral-storage alone would limit the entire Pod, including the etcd data
+                        with storage.medium Ephemeral: also set resources.limits.ephemeral-storage, or remove
+                        the agent limit"
                     - rule: "!(has(self.size) && self.size == 0 && has(self.storage) && has(self.storage.medium) &&
                         self.storage.medium == 'Ephemeral')"
-                      message: "size 0 would lose all data with storage.medium Ephemeral, which lives as long as the Pods: keep at
+                      message: "size 0 would lose all data, because storage.medium Ephemeral deletes the data with the Pods: keep at
                         least 1 member, or delete the cluster"
                     - rule: "!has(self.ipFamilies) || self.ipFamilies.size() < 2 || (self.ipFamilies[0] != self.ipFamilies[1] &&
                         (!has(self.ipFamilyPolicy) || self.ipFamilyPolicy != 'SingleStack'))"
-                      message: "ipFamilies with two entries means IPv4 and IPv6 at once, each named once, and no ipFamilyPolicy
-                        SingleStack: keep one family, or set the policy to PreferDualStack or
-                        RequireDualStack"
+                      message: "ipFamilies with two entries must list IPv4 and IPv6 once each, and cannot be used with
+                        ipFamilyPolicy SingleStack: list one family, or list both and set ipFamilyPolicy to
+                        PreferDualStack or RequireDualStack"
                     - rule: "!has(self.version) || !self.version.matches('^v?3\\\\.5\\\\.') || !(has(self.etcd) &&
                         has(self.etcd.extraArgs)) || ['log-format',
                         'warning-unary-request-duration'].all(name, !(name in self.etcd.extraArgs))"
-                      message: "etcd 3.5 does not read log-format and warning-unary-request-duration from its configuration: remove
-                        them from etcd.extraArgs, or upgrade first"
+                      message: "etcd 3.5 does not read log-format and warning-unary-request-duration from its configuration file:
+                        remove these options from etcd.extraArgs, or upgrade etcd first"
                 pointInTime:
-                  description: "The point to restore: exactly that point with `continuous`, and otherwise the newest backup that
-                    is not past it."
+                  description: The point to restore from the backups of a schedule or from a `source` directory. With continuous
+                    backup, exactly this point is restored. Otherwise, the newest backup at or before this
+                    point is restored. Ignored if `backupName` refers to a one-time backup.
                   type: object
                   properties:
                     time:
-                      description: At this time or before.
+                      description: The time to restore to. Changes made after this time are not restored.
                       type: string
                       format: date-time
                     revision:
-                      description: At this revision or before.
+                      description: The revision to restore to. Later revisions are not restored.
                       type: integer
                       format: int64
                       minimum: 1
                   x-kubernetes-validations:
                     - rule: has(self.time) != has(self.revision)
-                      message: "pointInTime is either a time or a revision: add the one or remove the other"
+                      message: "pointInTime must specify exactly one point: set either time or revision"
                 history:
-                  description: Selects a history if several fit the request, such as after a cluster was re-created under the
-                    same name.
+                  description: The history to restore, if several histories match, for example after a cluster was re-created
+                    with the same name.
                   type: string
                   maxLength: 32
                 serviceAccountName:
-                  description: "The ServiceAccount of the restore's Pod, such as one that a cloud grants access to the store.
-                    When absent: that of the EtcdBackup in `backupName`, or one that the operator creates."
+                  description: "The ServiceAccount of the restore Pod, such as one that a cloud provider grants access to the
+                    store. When absent: that of the EtcdBackup in `backupName`, or one that the operator
+                    creates."
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
                 podTemplate:
-                  description: Settings for the restore's Pod, on top of those of the cluster and of the EtcdBackup in
+                  description: Settings for the restore Pod, applied on top of those of the cluster and of the EtcdBackup in
                     `backupName`.
                   type: object
                   properties:
                     metadata:
-                      description: Labels and annotations of the Pods.
+                      description: Labels and annotations to add to the Pods.
                       type: object
                       properties:
                         labels:
-                          description: Beside those of the operator.
+                          description: Labels to add, in addition to those that the operator sets.
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -1678,12 +1727,12 @@ spec:
                             maxLength: 63
                           maxProperties: 64
                         annotations:
-                          description: Added as they are.
+                          description: Annotations to add.
                           type: object
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: "Nodes that the Pods may run on. When absent: that of the members."
+                      description: "The node selector of the Pods. When absent: that of the members."
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -1692,47 +1741,52 @@ spec:
                         maxLength: 63
                       maxProperties: 64
                     affinity:
-                      description: "Affinity of the Pods. When absent: the node affinity of the members."
+                      description: "The affinity rules of the Pods. When absent: the node affinity of the members."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: "Taints that the Pods tolerate. When absent: those of the members."
+                      description: "The tolerations of the Pods. When absent: those of the members."
                       type: array
                       items:
-                        description: A Kubernetes object that is handed on unchanged.
+                        description: A Kubernetes structure that is passed through unchanged.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     priorityClassName:
-                      description: "PriorityClass of the Pods. When absent: that of the members."
+                      description: "The PriorityClass of the Pods. When absent: that of the members."
                       type: string
                       maxLength: 253
                     spec:
-                      description: A part of a Pod spec, merged like `podTemplate.spec` of an EtcdCluster. The container name `job`
-                        stands for the main container of every Pod. The names `backup`, `archive`, `check`,
-                        `drill`, `restore` and `defrag` apply to one kind of Pod.
+                      description: A partial Pod spec, merged in the same way as `podTemplate.spec` of an EtcdCluster. The container
+                        name `job` matches the main container of every Job Pod. The names `backup`, `archive`,
+                        `check`, `drill`, `restore` and `defrag` each match the main container of one kind of
+                        Pod.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 bumpRevision:
-                  description: Raises the revision and marks the history compacted, so that no client sees time go backwards.
+                  description: Increases the revision and marks the history as compacted, so that clients never see the revision
+                    decrease.
                   type: boolean
                   default: true
                 dryRun:
-                  description: Prepares the data, runs all checks, and reports what would be lost. The cluster keeps its data.
+                  description: "Prepares the data, runs all checks, and reports what would be lost, without changing the
+                    cluster's data. Requires `restoreType: Replace`."
                   type: boolean
                   default: false
                 skipHashCheck:
-                  description: Accepts a snapshot without an integrity hash, such as a copied database file.
+                  description: Has no effect. The integrity hash of a snapshot is always verified, so a snapshot without a hash,
+                    such as a copied database file, cannot be restored.
                   type: boolean
                   default: false
                 resources:
-                  description: "Compute resources of each container of the restore's Pod, just as they are given. When absent:
-                    what each of them needs, and a limit of the CPU where the cluster has one for etcd."
+                  description: "The compute resources of each container in the restore Pod. They replace the defaults and are
+                    not merged with them. When absent: what each of them needs, and a limit of the CPU where
+                    the cluster has one for etcd."
                   type: object
                   properties:
                     requests:
-                      description: What is reserved.
+                      description: The minimum amount of each resource to reserve.
                       type: object
                       additionalProperties:
                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -1743,7 +1797,7 @@ spec:
                         x-kubernetes-int-or-string: true
                       maxProperties: 16
                     limits:
-                      description: The most that may be used.
+                      description: The maximum amount of each resource that may be used.
                       type: object
                       additionalProperties:
                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -1768,8 +1822,8 @@ spec:
                         1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0,
                         'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0,
                         'Ei': 1152921504606847000.0}[self.limits['cpu'].find('[a-zA-Z]*$')])"
-                      message: "resources.requests.cpu must not be more than resources.limits.cpu, or no Pod can be made: raise the
-                        limit or lower the request"
+                      message: "resources.requests.cpu must not exceed resources.limits.cpu, or Kubernetes cannot create the Pod:
+                        increase the limit, or decrease the request"
                     - rule: "!(has(self.requests) && has(self.limits) && 'memory' in self.requests && 'memory' in self.limits) ||
                         (type(self.requests['memory']) == int ? double(self.requests['memory']) :
                         double(self.requests['memory'].find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9,
@@ -1785,45 +1839,51 @@ spec:
                         1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi':
                         1125899906842624.0, 'Ei':
                         1152921504606847000.0}[self.limits['memory'].find('[a-zA-Z]*$')])"
-                      message: "resources.requests.memory must not be more than resources.limits.memory, or no Pod can be made:
-                        raise the limit or lower the request"
+                      message: "resources.requests.memory must not exceed resources.limits.memory, or Kubernetes cannot create the
+                        Pod: increase the limit, or decrease the request"
                 dataDir:
-                  description: "Known from older manifests and refused: the agent chooses where data lies."
+                  description: Not supported, because the agent chooses the data directory. The field exists so that older
+                    manifests that set it are rejected.
                   type: string
                   maxLength: 1024
                 walDir:
-                  description: "Known from older manifests and refused: the agent chooses where the log lies."
+                  description: Not supported, because the agent chooses the WAL directory. The field exists so that older
+                    manifests that set it are rejected.
                   type: string
                   maxLength: 1024
               x-kubernetes-validations:
                 - rule: "[has(self.backupName), has(self.source), has(self.survivor)].filter(given, given).size() == 1"
-                  message: "name the backup either by backupName or by source, where it is stored, or the member that is left by
-                    survivor: give exactly one of them"
+                  message: "a restore needs exactly one data source: set backupName (an EtcdBackup), source (a storage location)
+                    or survivor (a surviving member)"
                 - rule: "!has(self.survivor) || (has(self.restoreType) && self.restoreType == 'Replace' &&
                     !has(self.pointInTime))"
-                  message: "survivor gives a cluster its own data back, as it is now: use restoreType Replace, and remove
-                    pointInTime"
+                  message: "survivor restores a cluster from the current data of one of its members: set restoreType to Replace,
+                    and do not set pointInTime"
                 - rule: "!has(self.survivor) || !has(self.history)"
-                  message: "history selects backups in a store, and survivor uses none: remove one of them"
+                  message: "history and survivor must not both be set, because history selects backups and survivor does not use
+                    a backup: remove one of them"
                 - rule: "!has(self.clusterTemplate) || !has(self.restoreType) || self.restoreType == 'New'"
-                  message: "clusterTemplate is for restoreType New; Replace keeps the spec of the cluster: remove
-                    clusterTemplate, or use New"
+                  message: "clusterTemplate applies only to restoreType New, because Replace keeps the spec of the existing
+                    cluster: remove clusterTemplate, or use restoreType New"
                 - rule: "!has(self.dryRun) || !self.dryRun || (has(self.restoreType) && self.restoreType == 'Replace')"
-                  message: "dryRun is for restoreType Replace; New touches nothing that is there: remove dryRun, or use Replace"
+                  message: "dryRun applies only to restoreType Replace, because New does not change existing data: remove
+                    dryRun, or use restoreType Replace"
                 - rule: "!(has(self.clusterID) || has(self.requireQuorumLoss)) || (has(self.restoreType) && self.restoreType ==
                     'Replace')"
-                  message: "clusterID and requireQuorumLoss apply to an existing cluster: remove them, or use restoreType
+                  message: "clusterID and requireQuorumLoss apply only to an existing cluster: remove them, or use restoreType
                     Replace"
                 - rule: (!has(self.dataDir) || self.dataDir == '') && (!has(self.walDir) || self.walDir == '')
-                  message: "dataDir and walDir cannot be chosen, since the agent lays out its volume itself: remove them"
+                  message: "dataDir and walDir are not supported, because the agent chooses the directories on the volume:
+                    remove them"
                 - rule: self == oldSelf
-                  message: "a restore runs once and cannot be changed: create another EtcdRestore"
+                  message: "the spec of an EtcdRestore cannot be changed, because a restore runs only once: create another
+                    EtcdRestore"
             status:
-              description: How it went.
+              description: The observed state of the restore.
               type: object
               properties:
                 phase:
-                  description: Where the restore stands.
+                  description: "The phase of the restore. `Verifying` is unused: the operator never sets it."
                   type: string
                   enum:
                     - Pending
@@ -1834,7 +1894,8 @@ spec:
                     - Completed
                     - Failed
                 state:
-                  description: The state of a running restore. Before `Joining`, deleting the EtcdRestore rolls it back.
+                  description: The detailed state of a running restore. Before `Joining`, deleting the EtcdRestore rolls the
+                    restore back.
                   type: string
                   enum:
                     - Fencing
@@ -1849,7 +1910,7 @@ spec:
                     committed.
                   type: string
                 job:
-                  description: The last report of the restore's Job.
+                  description: The last report of the restore Job.
                   type: object
                   required:
                     - reason
@@ -1859,19 +1920,19 @@ spec:
                       description: What the Job is doing, or the code of its error.
                       type: string
                     message:
-                      description: The same in a sentence.
+                      description: A human-readable explanation of `reason`.
                       type: string
                     isError:
                       description: Whether the last attempt failed.
                       type: boolean
                     isPermanent:
-                      description: Whether no retry can cure the error.
+                      description: Whether the error is permanent, so that a retry cannot succeed.
                       type: boolean
                 conditions:
-                  description: What holds and what does not.
+                  description: The conditions of the restore.
                   type: array
                   items:
-                    description: One observation about an object, as `kubectl wait` reads it.
+                    description: A standard Kubernetes status condition, which `kubectl wait` can wait for.
                     type: object
                     required:
                       - type
@@ -1881,32 +1942,32 @@ spec:
                       - lastTransitionTime
                     properties:
                       type:
-                        description: What is observed.
+                        description: The type of the condition.
                         type: string
                         minLength: 1
                         maxLength: 316
                       status:
-                        description: Whether it holds.
+                        description: The status of the condition.
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       reason:
-                        description: Why, in one word.
+                        description: A CamelCase reason for the status.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: "Why, in a sentence: what was seen and what is done about it."
+                        description: A human-readable explanation of what was observed and what action is taken or needed.
                         type: string
                         maxLength: 32768
                       lastTransitionTime:
-                        description: Since when.
+                        description: When the status last changed.
                         type: string
                         format: date-time
                       observedGeneration:
-                        description: The generation of the object that was observed.
+                        description: The `metadata.generation` that this condition describes.
                         type: integer
                         format: int64
                         minimum: 0
@@ -1914,36 +1975,36 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                 data:
-                  description: The finished data, where the first member of the cluster takes it from.
+                  description: The prepared data, and the location from which the cluster's first member downloads it.
                   type: object
                   required:
                     - url
                     - listSha256
                   properties:
                     url:
-                      description: Where.
+                      description: The URL at which the data is served.
                       type: string
                     listSha256:
-                      description: SHA-256 of the list of its files, in hexadecimal.
+                      description: The SHA-256 of the list of data files, in hexadecimal.
                       type: string
                     bytes:
-                      description: What they take on a volume.
+                      description: The disk space that the files need, in bytes.
                       type: integer
                       format: int64
                     member:
-                      description: Name of the member whose volume takes it, where that is not just the first one.
+                      description: The name of the member whose volume receives the data. If not set, the first member receives it.
                       type: string
                     podUID:
-                      description: UID of the Pod that serves the data.
+                      description: The UID of the Pod that serves the data.
                       type: string
                     clusterID:
                       description: The cluster ID of the data, in hexadecimal.
                       type: string
                     history:
-                      description: The history that the data was restored from.
+                      description: The ID of the history that the data was restored from.
                       type: string
                     revision:
-                      description: The revision of the source.
+                      description: The revision of the source data.
                       type: integer
                       format: int64
                     startRevision:
@@ -1951,32 +2012,32 @@ spec:
                       type: integer
                       format: int64
                 restoredCluster:
-                  description: Name of the cluster that now has the data.
+                  description: The name of the cluster that was restored.
                   type: string
                 restoredRevision:
-                  description: Revision whose data it has; clients see a higher one, unless bumpRevision is false.
+                  description: The revision that was restored. Clients see a higher revision unless `bumpRevision` is false.
                   type: integer
                   format: int64
                 restoredSize:
-                  description: Bytes restored.
+                  description: The size of the restored data, in bytes.
                   type: integer
                   format: int64
                 startTime:
-                  description: When it began.
+                  description: When the restore started.
                   type: string
                   format: date-time
                 completionTime:
-                  description: When it completed.
+                  description: When the restore completed.
                   type: string
                   format: date-time
                 observedGeneration:
-                  description: The generation of the object this status is about.
+                  description: The `metadata.generation` that this status describes.
                   type: integer
                   format: int64
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 52
-              message: "the name of an EtcdRestore has at most 52 characters, since Kubernetes appends to it in labels:
-                choose a shorter one"
+              message: "the name of an EtcdRestore must be at most 52 characters long, because Kubernetes appends a suffix
+                to it in labels: choose a shorter name"
             - rule: "has(self.status) || !(has(self.spec) && has(self.spec.clusterTemplate)) ||
                 ((has(self.spec.clusterTemplate.storage) && has(self.spec.clusterTemplate.storage.size) ?
                 (type(self.spec.clusterTemplate.storage.size) == int ?
@@ -2003,8 +2064,8 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.clusterTemplate.storage.volumeClaimTemplate.spec.resources.r\
                 equests['storage'].find('[a-zA-Z]*$')]) : 10737418240.0)) >= 536870912.0)"
-              message: "storage.size must be at least 512Mi: the log of an etcd takes 192 MB whatever it stores, and the
-                same again where a member joins anew"
+              message: "storage.size must be at least 512Mi, because the WAL takes 192 MB regardless of the amount of data,
+                and another 192 MB when a member rejoins as a new member: increase storage.size"
             - rule: "has(self.status) || !(has(self.spec) && has(self.spec.clusterTemplate)) ||
                 ((has(self.spec.clusterTemplate.etcd) && has(self.spec.clusterTemplate.etcd.quotaBackendBytes)
                 ? (has(self.spec.clusterTemplate.storage) && has(self.spec.clusterTemplate.storage.size) ?
@@ -2041,9 +2102,10 @@ spec:
                 'Ei':
                 1152921504606847000.0}[self.spec.clusterTemplate.etcd.quotaBackendBytes.find('[a-zA-Z]*$')]) :
                 true))"
-              message: "etcd.quotaBackendBytes is too large for storage.size (10Gi when absent), which has to hold the
-                database twice and its log: leave the quota out to have what fits, or make storage.size 2.3
-                times the quota and 436Mi more, such as 5Gi for 2Gi and 19Gi for 8Gi"
+              message: "etcd.quotaBackendBytes is too large for storage.size (default 10Gi), because the volume must hold
+                two copies of the database and the WAL: omit the quota to use a value that fits, or set
+                storage.size to 2.3 times the quota plus 436Mi, such as 5Gi for a 2Gi quota or 19Gi for an 8Gi
+                quota"
             - rule: "has(self.status) || !(has(self.spec) && has(self.spec.clusterTemplate)) ||
                 (!(has(self.spec.clusterTemplate.storage) && has(self.spec.clusterTemplate.storage.medium) &&
                 self.spec.clusterTemplate.storage.medium == 'Ephemeral' &&
@@ -2082,5 +2144,6 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.clusterTemplate.storage.volumeClaimTemplate.spec.resources.r\
                 equests['storage'].find('[a-zA-Z]*$')]) : 10737418240.0)) + 4294967296.0)"
-              message: "resources.limits.ephemeral-storage counts the data of storage.medium Ephemeral, too, and Kubernetes
-                evicts the Pod beyond it: make it storage.size and 4Gi, or remove it"
+              message: "resources.limits.ephemeral-storage is too low, because it includes the etcd data with storage.medium
+                Ephemeral and Kubernetes evicts a Pod that exceeds it: set it to at least storage.size plus
+                4Gi, or remove it"

@@ -1,7 +1,7 @@
 # What the Prometheus operator needs: whom to scrape, and when to alert. docs/runbooks explains each alert.
 # kube-prometheus-stack selects by the label `release`. If your Helm release has another name, change that label.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:156a19d616e21611ac6a06993bdf3c5fb3378a5a8cc8d001f440b20c7001053b
+# Sources: sha256:3cd2b90fcba840a2187dc0e60901aa07d5577c521d71e348c7cc2e9de628882c
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

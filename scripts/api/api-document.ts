@@ -1,4 +1,4 @@
-/** `docs/api.md`: every field with its type, default and meaning, as users look it up. */
+/** Renders `docs/api.md`, the API reference, which lists every field with its type, default and description. */
 import { type DocComment, tagOf } from './doc-comment.ts';
 import type { Kind, KindRule } from './kind.ts';
 import type { Field, Shape, Types } from './read-types.ts';
@@ -8,18 +8,20 @@ const INTRODUCTION = `<!-- Generated from src/api by \`make manifests\`; do not 
 
 # API
 
-Group \`etcd.etcd.io\`, version \`v1alpha1\`. All kinds live in a namespace, and their references never leave it.
-Unknown fields are dropped by the API server; \`kubectl apply\` and \`create\` ask it to refuse them.
-In TypeScript \`import type { EtcdCluster } from 'quorate/api'\` has their types, built by \`make build\`.
+Group \`etcd.etcd.io\`, version \`v1alpha1\`. All kinds are namespaced, and can refer only to objects in the same namespace.
+The API server drops unknown fields, but \`kubectl apply\` and \`kubectl create\` ask it to reject them.
+For TypeScript, \`make build\` builds the types: \`import type { EtcdCluster } from 'quorate/api'\`.
 
-A default in \`code\` is written into the object by the API server; one in words is what the operator takes for an
-absent field. Rules are checked by the API server (Kubernetes 1.25 or newer); an older one admits such objects, and the
-operator says in their status what is wrong with them. Rules marked with * cannot be said in a schema: the chart's
-ValidatingAdmissionPolicy checks them (Kubernetes 1.30 or newer), and the webhook does where it is turned on
+The API server writes a default that is shown as \`code\` into the object. A default that is described in words is what the
+operator uses when the field is absent.
+
+The API server enforces the validation rules on Kubernetes 1.25 or newer. An older API server accepts invalid objects, and
+the operator reports the error in their status. Rules marked with * cannot be expressed in a schema. They are enforced by
+the chart's ValidatingAdmissionPolicy (Kubernetes 1.30 or newer), and by the webhook if it is enabled
 ([operations.md](operations.md#what-is-refused-and-by-whom)).
 `;
 
-/** The whole document. */
+/** Renders the complete API reference. */
 export function apiDocument(types: Types, kinds: readonly Kind[]): string {
   return [INTRODUCTION, ...kinds.map((kind) => kindSection(types, kind, kinds))].join('\n');
 }
@@ -34,7 +36,7 @@ function kindSection(types: Types, kind: Kind, kinds: readonly Kind[]): string {
     ...specTable(rowsBelow(types, `${kind.name}Spec`, kinds)),
     `### ${kind.name}.status\n`,
     ...statusTable(rowsBelow(types, `${kind.name}Status`, kinds)),
-    `### What is refused of an ${kind.name}\n`,
+    `### ${kind.name} validation rules\n`,
     ...ruleTable(kind),
   ].join('\n');
 }
@@ -43,23 +45,23 @@ type Row = {
   readonly path: string;
   readonly type: string;
   readonly defaultText: string;
-  readonly meaning: string;
+  readonly description: string;
 };
 
 function specTable(rows: readonly Row[]): readonly string[] {
   return [
-    '| Field | Type | Default | Meaning |',
+    '| Field | Type | Default | Description |',
     '|---|---|---|---|',
-    ...rows.map((row) => lineOf(`\`${row.path}\``, row.type, row.defaultText, row.meaning)),
+    ...rows.map((row) => lineOf(`\`${row.path}\``, row.type, row.defaultText, row.description)),
     '',
   ];
 }
 
 function statusTable(rows: readonly Row[]): readonly string[] {
   return [
-    '| Field | Type | Meaning |',
+    '| Field | Type | Description |',
     '|---|---|---|',
-    ...rows.map((row) => lineOf(`\`${row.path}\``, row.type, row.meaning)),
+    ...rows.map((row) => lineOf(`\`${row.path}\``, row.type, row.description)),
     '',
   ];
 }
@@ -69,36 +71,36 @@ function lineOf(...cells: readonly string[]): string {
 }
 
 function rowsBelow(types: Types, typeName: string, kinds: readonly Kind[]): readonly Row[] {
-  const elsewhere = new Set(kinds.map(({ name }) => `${name}Spec`).filter((name) => name !== typeName));
-  return rowsOf(types, fieldsOf(types, typeName), '', elsewhere);
+  const otherSpecs = new Set(kinds.map(({ name }) => `${name}Spec`).filter((name) => name !== typeName));
+  return rowsOf(types, fieldsOf(types, typeName), '', otherSpecs);
 }
 
-/** A row for each field, and below it for each field of what it contains; but not for another kind's spec. */
+/** Returns a row for each field, followed by rows for its nested fields. The spec of another kind is linked instead. */
 function rowsOf(
   types: Types,
   fields: readonly Field[],
   prefix: string,
-  elsewhere: ReadonlySet<string>,
+  otherSpecs: ReadonlySet<string>,
 ): readonly Row[] {
   return fields.flatMap((field) => {
     const path = `${prefix}${field.name}`;
     const inner = innerInterface(types, field.shape);
-    const texts = { path, defaultText: defaultText(field), meaning: meaning(types, field) };
-    if (inner !== undefined && elsewhere.has(inner)) {
+    const texts = { path, defaultText: defaultText(field), description: description(types, field) };
+    if (inner !== undefined && otherSpecs.has(inner)) {
       return [{ ...texts, type: linkTo(inner) }];
     }
     const below = inner === undefined ? [] : fieldsOf(types, inner);
     return [
       { ...texts, type: typeText(schemaOf(types, field.shape, field.doc)) },
-      ...rowsOf(types, below, `${path}${suffixOf(field.shape)}.`, elsewhere),
+      ...rowsOf(types, below, `${path}${suffixOf(field.shape)}.`, otherSpecs),
     ];
   });
 }
 
-/** To the heading over another kind's spec. */
+/** Returns a link to the heading of another kind's spec. */
 function linkTo(specName: string): string {
   const kind = specName.replace(/Spec$/, '');
-  return `as [${kind}.spec](#${kind.toLowerCase()}spec)`;
+  return `same as [${kind}.spec](#${kind.toLowerCase()}spec)`;
 }
 
 function innerInterface(types: Types, shape: Shape): string | undefined {
@@ -146,16 +148,18 @@ function rangeText({ minimum, maximum }: Schema): string {
   if (minimum === undefined && maximum === undefined) {
     return '';
   }
-  return maximum === undefined ? ` from ${minimum}` : ` ${minimum}–${maximum}`;
+  return maximum === undefined ? ` (minimum ${minimum})` : ` ${minimum}–${maximum}`;
 }
 
 function defaultText(field: Field): string {
-  const written = tagOf(field.doc, 'default');
+  const schemaDefault = tagOf(field.doc, 'default');
   const assumed = tagOf(field.doc, 'assumed');
-  return written === undefined ? (assumed ?? (isRequired(field) ? 'required' : '')) : `\`${written}\``;
+  return schemaDefault === undefined
+    ? (assumed ?? (isRequired(field) ? 'required' : ''))
+    : `\`${schemaDefault}\``;
 }
 
-function meaning(types: Types, field: Field): string {
+function description(types: Types, field: Field): string {
   return field.doc.text === '' ? docOf(types, field.shape).text : field.doc.text;
 }
 
@@ -168,15 +172,17 @@ function ruleTable({ rules, transitions, requests }: Kind): readonly string[] {
   const own = rules.filter(({ field }) => !field.startsWith('spec.clusterTemplate'));
   const hasTemplate = own.length < rules.length;
   return [
-    '| Rule | Field | What is said |',
+    '| Rule | Field | Message |',
     '|---|---|---|',
     ...[...own, ...transitions].map((rule) => ruleRow(rule, rule.cel === undefined)),
     ...requests.map((rule) => ruleRow(rule, true)),
     '',
-    ...(hasTemplate ? ['The rules about the spec of an EtcdCluster hold for `clusterTemplate`.\n'] : []),
+    ...(hasTemplate
+      ? ['The validation rules for the spec of an EtcdCluster also apply to `clusterTemplate`.\n']
+      : []),
   ];
 }
 
-function ruleRow({ name, field, message }: Omit<KindRule, 'cel'>, isBeyondSchema: boolean): string {
-  return lineOf(isBeyondSchema ? `${name} *` : name, `\`${field}\``, message);
+function ruleRow({ name, field, message }: Omit<KindRule, 'cel'>, needsPolicy: boolean): string {
+  return lineOf(needsPolicy ? `${name} *` : name, `\`${field}\``, message);
 }

@@ -3,19 +3,22 @@ import type { Kind, KindRule } from './kind.ts';
 import type { Types } from './read-types.ts';
 import { fieldsOf, isRequired, type Schema, schemaOf } from './schema.ts';
 
-/** All objects of a kind go with its definition, so tools that delete what Git or a chart has no more leave it there. */
-const KEPT = {
+/**
+ * Deleting a CRD deletes all objects of its kind. These annotations stop Argo CD, Helm and Flux from deleting the CRD
+ * when it is removed from Git or from a chart.
+ */
+const NO_PRUNE_ANNOTATIONS = {
   'argocd.argoproj.io/sync-options': 'Prune=false',
   'helm.sh/resource-policy': 'keep',
   'kustomize.toolkit.fluxcd.io/prune': 'disabled',
 } as const;
 
-/** The CustomResourceDefinition (apiextensions.k8s.io/v1) of a kind. */
+/** Builds the CustomResourceDefinition (apiextensions.k8s.io/v1) of a kind. */
 export function customResourceDefinition(types: Types, kind: Kind): Readonly<Record<string, unknown>> {
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
-    metadata: { name: `${kind.plural}.${kind.group}`, annotations: KEPT },
+    metadata: { name: `${kind.plural}.${kind.group}`, annotations: NO_PRUNE_ANNOTATIONS },
     spec: {
       group: kind.group,
       scope: 'Namespaced',
@@ -57,22 +60,22 @@ function scaleOf({ scale }: Kind): object {
       };
 }
 
-/** What Kubernetes itself knows of every object: it validates these, and a schema may only name them. */
-const OF_EVERY_OBJECT: Readonly<Record<string, Schema>> = {
+/** The fields that every object has. Kubernetes validates them, and a schema may only declare their types. */
+const STANDARD_FIELDS: Readonly<Record<string, Schema>> = {
   apiVersion: { type: 'string' },
   kind: { type: 'string' },
   metadata: { type: 'object' },
 };
 
 function objectSchemaOf(types: Types, kind: Kind): Schema {
-  const own = fieldsOf(types, kind.name).filter(({ name }) => OF_EVERY_OBJECT[name] === undefined);
+  const own = fieldsOf(types, kind.name).filter(({ name }) => STANDARD_FIELDS[name] === undefined);
   const required = own.filter(isRequired).map(({ name }) => name);
   return {
     description: kind.description,
     type: 'object',
     ...(required.length === 0 ? {} : { required }),
     properties: {
-      ...OF_EVERY_OBJECT,
+      ...STANDARD_FIELDS,
       ...Object.fromEntries(own.map((field) => [field.name, schemaOf(types, field.shape, field.doc)])),
     },
   };
@@ -82,29 +85,33 @@ function withRules(schema: Schema, kind: Kind): Schema {
   return [...kind.rules, ...kind.transitions].reduce(withRule, schema);
 }
 
-/** Whether the members of a cluster ever had data. A restore makes another generation of it, without an ID at first. */
+/**
+ * A CEL expression that is true if the members of a cluster ever had data. After a restore, the cluster has a new
+ * generation but initially no cluster ID.
+ */
 const WAS_FORMED =
   'has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) && oldSelf.status.generation > 1)';
 
 /**
- * A schema may not say anything about `metadata`, so its rules hang on the whole object. Those of new objects and of
- * formed clusters do, too: the API server takes no status from who makes an object, and keeps it from who changes one.
+ * Adds a rule to the schema. A schema cannot attach rules to `metadata`, so those rules are attached to the root
+ * object. Rules for new objects and for formed clusters are also attached to the root, because they inspect the status:
+ * the API server drops the status on create, and preserves it on update.
  */
 function withRule(schema: Schema, rule: KindRule): Schema {
   if (rule.cel !== undefined && rule.ofNew === true) {
     const path = `self.${rule.field}`;
     const cel = `has(self.status) || !(${given(path)}) || (${rule.cel.replaceAll(/\bself\b/g, path)})`;
-    return validated(schema, [], { ...rule, cel });
+    return attachRule(schema, [], { ...rule, cel });
   }
   if (rule.cel !== undefined && rule.ofFormed === true) {
     const cel = rule.cel.replaceAll(/\b(self|oldSelf)\b/g, `$1.${rule.field}`);
-    return validated(schema, [], { ...rule, cel: `!(${WAS_FORMED}) || (${cel})` });
+    return attachRule(schema, [], { ...rule, cel: `!(${WAS_FORMED}) || (${cel})` });
   }
   const path = rule.field.startsWith('metadata.') ? [] : rule.field.split('.');
-  return rule.cel === undefined ? schema : validated(schema, path, { ...rule, cel: rule.cel });
+  return rule.cel === undefined ? schema : attachRule(schema, path, { ...rule, cel: rule.cel });
 }
 
-function validated(
+function attachRule(
   schema: Schema,
   path: readonly string[],
   rule: KindRule & { readonly cel: string },
@@ -116,7 +123,7 @@ function validated(
   }
   const property = schema.properties?.[name];
   if (property === undefined) {
-    throw new Error(`the rule ${rule.name} hangs on ${rule.field}, which is no field`);
+    throw new Error(`the rule ${rule.name} refers to ${rule.field}, which is not a field of the schema`);
   }
-  return { ...schema, properties: { ...schema.properties, [name]: validated(property, rest, rule) } };
+  return { ...schema, properties: { ...schema.properties, [name]: attachRule(property, rest, rule) } };
 }

@@ -1,13 +1,13 @@
-/** What a doc comment says: prose, and tags such as `@minimum 0`. */
+/** A parsed doc comment: its description, and tags such as `@minimum 0`. */
 export type DocComment = {
-  /** The prose as one paragraph. */
+  /** The description, as one paragraph. */
   readonly text: string;
   readonly tags: readonly Tag[];
 };
 
 export type Tag = { readonly name: string; readonly value: string };
 
-/** Splits the inside of a doc comment, as it stands between its opening and closing marks. */
+/** Parses the text between the opening and closing markers of a doc comment. */
 export function parseDocComment(inside: string): DocComment {
   const lines = inside.split('\n').map((line) => line.replace(/^\s*\*?\s?/, '').trimEnd());
   const [prose = '', ...tags] = lines.join('\n').split(/^@/m);
@@ -20,16 +20,16 @@ export function parseDocComment(inside: string): DocComment {
   };
 }
 
-/** The value of the only tag of that name; undefined where there is none. */
+/** Returns the value of the tag with this name, or undefined if the tag is absent. Throws if the tag is repeated. */
 export function tagOf(doc: DocComment, name: string): string | undefined {
   const values = tagsOf(doc, name);
   if (values.length > 1) {
-    throw new Error(`@${name} stands twice under "${doc.text}"`);
+    throw new Error(`@${name} appears more than once in the comment "${doc.text}"`);
   }
   return values[0];
 }
 
-/** The values of all tags of that name, in their order. */
+/** Returns the values of all tags with this name, in source order. */
 export function tagsOf(doc: DocComment, name: string): readonly string[] {
   return doc.tags.filter((tag) => tag.name === name).map(({ value }) => value);
 }

@@ -1,4 +1,4 @@
-/** What the doc comment of a kind says about it, and the rules that belong to it. */
+/** Reads the settings of each kind from its doc comment, and combines them with its validation rules. */
 import { KIND_RULES, type KindName } from '../../src/api/validation/kind-rules.ts';
 import { tagOf, tagsOf } from './doc-comment.ts';
 import type { Types } from './read-types.ts';
@@ -21,11 +21,11 @@ export type Kind = {
   readonly description: string;
   readonly columns: readonly Column[];
   readonly scale: Scale | undefined;
-  /** About an object by itself. */
+  /** Rules that validate a single object. */
   readonly rules: readonly KindRule[];
-  /** About a change of an object. */
+  /** Rules that compare an updated object with its previous version. */
   readonly transitions: readonly KindRule[];
-  /** About a request, which a schema cannot say. */
+  /** Rules that validate an admission request, which a schema cannot express. */
   readonly requests: readonly Omit<KindRule, 'cel'>[];
 };
 
@@ -39,10 +39,9 @@ export type Column = {
 
 export type Scale = { readonly size: string; readonly ready: string; readonly selector: string };
 
-/** The kinds of our API. */
 const KIND_NAMES: readonly KindName[] = ['EtcdCluster', 'EtcdBackup', 'EtcdRestore'];
 
-/** Every kind that is read and has rules. */
+/** Returns the definitions of all kinds of the API. */
 export function kindsIn(types: Types): readonly Kind[] {
   return KIND_NAMES.map((name) => kindOf(types, name));
 }
@@ -50,7 +49,7 @@ export function kindsIn(types: Types): readonly Kind[] {
 function kindOf(types: Types, name: KindName): Kind {
   const type = types.get(name);
   if (type?.kind !== 'interface') {
-    throw new Error(`the kind ${name} is no interface that was read`);
+    throw new Error(`the kind ${name} is not an interface in the API type files`);
   }
   const { doc } = type;
   const [plural = '', shortName = ''] = (tagOf(doc, 'kind') ?? '').split(' ');

@@ -1,18 +1,18 @@
 /**
- * Reads exported interfaces and type aliases out of TypeScript. Only what an API's types need is understood;
- * anything else is an error with its place, so that no field is ever left out by accident.
+ * Reads exported interfaces and type aliases from TypeScript source. Only the syntax that API types need is supported.
+ * Any other syntax causes an error with its location, so that no field is omitted silently.
  */
 import { parse } from '@babel/parser';
 import { type DocComment, parseDocComment } from './doc-comment.ts';
 
-/** A type as it is written where it is used. */
+/** The type expression of a field or an alias. */
 export type Shape =
   | { readonly kind: 'text' | 'number' | 'boolean' | 'unknown' }
   | { readonly kind: 'choice'; readonly values: readonly string[] }
   | { readonly kind: 'list'; readonly items: Shape }
   | { readonly kind: 'map'; readonly values: Shape }
   | { readonly kind: 'named'; readonly name: string }
-  /** A union of other types; only a tag can say what it is in a schema. */
+  /** A union of other types. Its schema must be specified with a tag. */
   | { readonly kind: 'mixed' };
 
 export type Field = {
@@ -40,14 +40,14 @@ type TypeNode = Extract<Statement, { type: 'TSTypeAliasDeclaration' }>['typeAnno
 type ReferenceNode = Extract<TypeNode, { type: 'TSTypeReference' }>;
 type Commented = Pick<Statement, 'leadingComments'>;
 
-/** The exported types of `sources`, whose names must be unique among them. */
+/** Returns the exported types of `sources`. Their names must be unique across all sources. */
 export function readTypes(sources: readonly { readonly path: string; readonly text: string }[]): Types {
   const types = new Map<string, Interface | Alias>();
   for (const { path, text } of sources) {
     const { program } = parse(text, { sourceType: 'module', sourceFilename: path, plugins: ['typescript'] });
     for (const [name, type] of program.body.flatMap((statement) => readStatement(statement, path))) {
       if (types.has(name)) {
-        throw new Error(`${path}: the name ${name} is taken by another file`);
+        throw new Error(`${path}: the name ${name} is already declared in another file`);
       }
       types.set(name, type);
     }
@@ -81,7 +81,7 @@ function readInterface(node: InterfaceNode, doc: DocComment, path: string): Inte
     kind: 'interface',
     doc,
     extends: (node.extends ?? []).map(({ expression }) =>
-      expression.type === 'Identifier' ? expression.name : unreadable(expression, path),
+      expression.type === 'Identifier' ? expression.name : throwUnsupported(expression, path),
     ),
     fields: node.body.body.map((member) => readField(member, path)),
   };
@@ -93,7 +93,7 @@ function readField(member: MemberNode, path: string): Field {
     member.key.type !== 'Identifier' ||
     member.typeAnnotation == null
   ) {
-    return unreadable(member, path);
+    return throwUnsupported(member, path);
   }
   return {
     name: member.key.name,
@@ -116,7 +116,9 @@ function readShape(node: TypeNode, path: string): Shape {
     case 'TSParenthesizedType':
       return readShape(node.typeAnnotation, path);
     case 'TSTypeOperator':
-      return node.operator === 'readonly' ? readShape(node.typeAnnotation, path) : unreadable(node, path);
+      return node.operator === 'readonly'
+        ? readShape(node.typeAnnotation, path)
+        : throwUnsupported(node, path);
     case 'TSArrayType':
       return { kind: 'list', items: readShape(node.elementType, path) };
     case 'TSLiteralType':
@@ -125,7 +127,7 @@ function readShape(node: TypeNode, path: string): Shape {
     case 'TSTypeReference':
       return readReference(node, path);
     default:
-      return unreadable(node, path);
+      return throwUnsupported(node, path);
   }
 }
 
@@ -137,9 +139,9 @@ function readChoice(node: Extract<TypeNode, { type: 'TSLiteralType' | 'TSUnionTy
   return values.length === members.length ? { kind: 'choice', values } : { kind: 'mixed' };
 }
 
-/** `Readonly<Record<string, X>>` is a map; any other name is that of one of our types. */
+/** Reads a type reference. `Readonly<Record<string, X>>` is a map, and any other name refers to an API type. */
 function readReference(node: ReferenceNode, path: string): Shape {
-  const name = node.typeName.type === 'Identifier' ? node.typeName.name : unreadable(node, path);
+  const name = node.typeName.type === 'Identifier' ? node.typeName.name : throwUnsupported(node, path);
   const [first, second, ...more] = node.typeArguments?.params ?? [];
   if (name === 'Readonly' && first !== undefined && second === undefined) {
     return readShape(first, path);
@@ -147,10 +149,10 @@ function readReference(node: ReferenceNode, path: string): Shape {
   if (name === 'Record' && first?.type === 'TSStringKeyword' && second !== undefined && more.length === 0) {
     return { kind: 'map', values: readShape(second, path) };
   }
-  return first === undefined ? { kind: 'named', name } : unreadable(node, path);
+  return first === undefined ? { kind: 'named', name } : throwUnsupported(node, path);
 }
 
-/** The doc comment right before a node; other comments are for its writers. */
+/** Returns the doc comment that directly precedes a node. Other comments are ignored. */
 function docOf({ leadingComments }: Commented): DocComment {
   const docs = (leadingComments ?? []).filter(
     ({ type, value }) => type === 'CommentBlock' && /^\*/.test(value),
@@ -158,6 +160,9 @@ function docOf({ leadingComments }: Commented): DocComment {
   return parseDocComment(docs.at(-1)?.value.slice(1) ?? '');
 }
 
-function unreadable({ type, loc }: Pick<Statement, 'loc'> & { readonly type: string }, path: string): never {
-  throw new Error(`${path}:${loc?.start.line ?? 0}: an API's types may not contain a ${type}`);
+function throwUnsupported(
+  { type, loc }: Pick<Statement, 'loc'> & { readonly type: string },
+  path: string,
+): never {
+  throw new Error(`${path}:${loc?.start.line ?? 0}: API types must not contain a ${type}`);
 }

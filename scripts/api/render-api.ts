@@ -13,7 +13,7 @@ const SOURCES = [...API_FILES, ...PART_FILES].map((name) => `src/api/types/${nam
 const HEADER = '# Generated from src/api by `make manifests`; do not edit.\n';
 const LINE_CHARS_MAX = 110;
 
-/** Every file that is generated from `src/api`, by its path from the checkout's root. */
+/** Renders every file that is generated from `src/api`, keyed by its path relative to the repository root. */
 export function renderApi(root: string): ReadonlyMap<string, string> {
   const types = readTypes(SOURCES.map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') })));
   const kinds = kindsIn(types);

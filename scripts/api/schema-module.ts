@@ -1,10 +1,15 @@
-/** A kind's schema as a module of `src/api`: the operator checks by it what an API server without it lets pass. */
+/**
+ * Renders the schema of a kind as a module in `src/api`. The operator uses the module to validate objects that an API
+ * server without this schema has accepted.
+ */
 import type { Kind } from './kind.ts';
 import type { Types } from './read-types.ts';
 import { fieldsOf, type Schema, schemaOf } from './schema.ts';
 
-/** What a field is checked by; the rest of a schema describes it, fills it in, or is for the API server alone. */
-const CHECKED: ReadonlySet<string> = new Set<keyof Schema>([
+/**
+ * The schema keywords that the operator validates. The others are descriptions, defaults, or for the API server only.
+ */
+const VALIDATED_KEYWORDS: ReadonlySet<string> = new Set<keyof Schema>([
   'type',
   'x-kubernetes-int-or-string',
   'required',
@@ -20,21 +25,21 @@ const CHECKED: ReadonlySet<string> = new Set<keyof Schema>([
   'maximum',
 ]);
 
-/** What Kubernetes checks without a schema. */
-const OF_EVERY_OBJECT: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
+/** The fields that Kubernetes validates without a schema. */
+const STANDARD_FIELDS: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
-/** Path of the module of `kind`, from the checkout's root. */
+/** Returns the path of the module for a kind, relative to the repository root. */
 export function schemaModulePath({ name }: Kind): string {
   return `src/api/generated/${wordsOf(name).join('-').toLowerCase()}-schema.ts`;
 }
 
-/** Its text. */
+/** Renders the source text of the module for a kind. */
 export function schemaModule(types: Types, kind: Kind): string {
   const fields = fieldsOf(types, kind.name)
-    .filter(({ name }) => !OF_EVERY_OBJECT.has(name))
+    .filter(({ name }) => !STANDARD_FIELDS.has(name))
     .flatMap(({ name, shape, doc }) => pathsIn(schemaOf(types, shape, doc), name));
-  return `/** What the CRD of ${kind.name} says of its fields. Generated from src/api by \`make manifests\`; do not edit. */
-// biome-ignore-all format: a line for each field
+  return `/** The field schemas of the ${kind.name} CRD. Generated from src/api by \`make manifests\`; do not edit. */
+// biome-ignore-all format: one line per field
 import type { ObjectSchema } from '../validation/object-schema.ts';
 
 export const ${wordsOf(kind.name).join('_').toUpperCase()}_SCHEMA: ObjectSchema = {
@@ -48,10 +53,10 @@ function wordsOf(name: string): readonly string[] {
 
 type FieldSchema = Readonly<Record<string, unknown>>;
 
-/** Every part of `schema`, which stands at `path`: as `src/api/validation/object-schema.ts` has them. */
+/** Flattens the schema at `path` into entries in the format of `src/api/validation/object-schema.ts`. */
 function pathsIn(schema: Schema, path: string): readonly (readonly [string, FieldSchema])[] {
   const { properties = {}, additionalProperties, items } = schema;
-  const own = Object.fromEntries(Object.entries(schema).filter(([name]) => CHECKED.has(name)));
+  const own = Object.fromEntries(Object.entries(schema).filter(([name]) => VALIDATED_KEYWORDS.has(name)));
   return [
     [path, own],
     ...Object.entries(properties).flatMap(([name, each]) => pathsIn(each, `${path}.${name}`)),

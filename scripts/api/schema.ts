@@ -2,7 +2,7 @@ import { QUANTITY_PATTERN } from '../../src/api/quantity.ts';
 import { type DocComment, tagOf } from './doc-comment.ts';
 import type { Field, Shape, Types } from './read-types.ts';
 
-/** A structural schema, as far as our types need it (apiextensions.k8s.io/v1 JSONSchemaProps). */
+/** The subset of a structural schema (apiextensions.k8s.io/v1 JSONSchemaProps) that the API types need. */
 export type Schema = {
   readonly description?: string;
   readonly type?: 'object' | 'array' | 'string' | 'integer' | 'number' | 'boolean';
@@ -29,7 +29,7 @@ export type Schema = {
   readonly 'x-kubernetes-validations'?: readonly { readonly rule: string; readonly message: string }[];
 };
 
-/** Tags that say something to a schema, and what. */
+/** The supported doc tags, each with the schema keywords that it produces. */
 const TAGS: Readonly<Record<string, (value: string) => Schema>> = {
   default: (value) => ({ default: JSON.parse(value) }),
   format: (value) => ({ type: 'integer', format: value }),
@@ -50,21 +50,21 @@ const TAGS: Readonly<Record<string, (value: string) => Schema>> = {
     'x-kubernetes-int-or-string': true,
   }),
   passThrough: () => ({ type: 'object', 'x-kubernetes-preserve-unknown-fields': true }),
-  // What is taken for an absent field without being written into the object.
+  // The value that the operator uses for an absent field. Unlike a default, it is not written into the object.
   assumed: (value) => ({ description: `When absent: ${value}.` }),
-  // About a kind as a whole; see kind.ts.
+  // These tags describe a kind, not a field; see kind.ts.
   kind: () => ({}),
   column: () => ({}),
   wideColumn: () => ({}),
   scale: () => ({}),
 };
 
-/** The schema of a value of type `shape` that is documented by `doc`. */
+/** Returns the schema of a value that has the type `shape` and the doc comment `doc`. */
 export function schemaOf(types: Types, shape: Shape, doc: DocComment): Schema {
   const parts = doc.tags.map(({ name, value }) => {
     const tag = TAGS[name];
     if (tag === undefined) {
-      throw new Error(`@${name} is no tag that is known here ("${doc.text}")`);
+      throw new Error(`@${name} is not a known tag (in the comment "${doc.text}")`);
     }
     return tag(value);
   });
@@ -81,11 +81,11 @@ export function schemaOf(types: Types, shape: Shape, doc: DocComment): Schema {
   };
 }
 
-/** The fields of an interface, its own before inherited ones. */
+/** Returns the fields of an interface: first its own fields, then the inherited fields. */
 export function fieldsOf(types: Types, name: string): readonly Field[] {
   const type = types.get(name);
   if (type?.kind !== 'interface') {
-    throw new Error(`${name} is no interface that was read`);
+    throw new Error(`${name} is not an interface in the API type files`);
   }
   return [...type.fields, ...type.extends.flatMap((parent) => fieldsOf(types, parent))];
 }
@@ -115,7 +115,9 @@ function bareSchemaOf(types: Types, shape: Shape, doc: DocComment): Schema {
     case 'mixed':
     case 'unknown':
       if (tagOf(doc, 'quantity') === undefined) {
-        throw new Error(`a type that is several or unknown needs a tag that says what it is ("${doc.text}")`);
+        throw new Error(
+          `a union or unknown type needs a tag that specifies its schema (in the comment "${doc.text}")`,
+        );
       }
       return {};
   }
@@ -124,7 +126,7 @@ function bareSchemaOf(types: Types, shape: Shape, doc: DocComment): Schema {
 function namedSchemaOf(types: Types, name: string): Schema {
   const type = types.get(name);
   if (type === undefined) {
-    throw new Error(`the type ${name} is used and was not read`);
+    throw new Error(`the type ${name} is used, but is not declared in the API type files`);
   }
   return type.kind === 'alias'
     ? schemaOf(types, type.shape, type.doc)
@@ -144,7 +146,7 @@ function objectSchemaOf(types: Types, name: string, doc: DocComment): Schema {
   };
 }
 
-/** A field with a default may be left out, even where the type says that it is always there to read. */
+/** Returns whether users must set the field. A field with a default can be omitted even if its type is not optional. */
 export function isRequired(field: Field): boolean {
   return !field.optional && tagOf(field.doc, 'default') === undefined;
 }
@@ -158,7 +160,7 @@ function withoutText({ description: _, ...schema }: Schema): Schema {
 function numberIn(value: string): number {
   const number = Number(value);
   if (value === '' || !Number.isFinite(number)) {
-    throw new Error(`"${value}" is no number`);
+    throw new Error(`"${value}" is not a number`);
   }
   return number;
 }

@@ -1,8 +1,10 @@
-/** The files of `src/api` whose types are the API; what stands beside them are its rules. */
+/** Lists the files in `src/api/types` that define the API. */
 
-/** What users import, and what is documented. */
+/** The files whose types users can import. */
 export const API_FILES = [
   'etcd-cluster',
+  'etcd-options-spec',
+  'client-service-spec',
   'pod-template-spec',
   'storage-spec',
   'security-spec',
@@ -11,7 +13,7 @@ export const API_FILES = [
   'etcd-restore',
 ] as const;
 
-/** What those are made of. */
+/** The files with the supporting types that `API_FILES` refer to. */
 export const PART_FILES = [
   'backup-store',
   'backup-catalog',

@@ -1,17 +1,20 @@
-/** Annotations by which humans speak to the operator. */
+/** Annotations that control the operator, and the restore finalizer. */
 
-/** Their value is the ID of the cluster whose data is meant, or `true` where there is only one. */
+/** The value of these two annotations is the cluster ID of the data, or `true` if the volumes hold only one cluster. */
 export const ADOPT_ANNOTATION = 'etcd.etcd.io/adopt';
 export const DISCARD_ANNOTATION = 'etcd.etcd.io/discard';
 
-/** While it is `true`, a request to delete the cluster is refused. */
+/** While this annotation is `true`, requests to delete the cluster are denied. */
 export const PROTECTION_ANNOTATION = 'etcd.etcd.io/delete-protection';
 
-/** On a cluster that an EtcdRestore has made: its name. The cluster begins with the data of that restore, or waits for it. */
+/**
+ * On a cluster that an EtcdRestore created: the name of the EtcdRestore. The cluster starts with the restored data, and
+ * waits until the data is ready.
+ */
 export const RESTORE_ANNOTATION = 'etcd.etcd.io/restore';
 
-/** On a schedule: the history of an earlier cluster of the same name that is not to be reported or restored. */
+/** On a scheduled EtcdBackup: the history of an earlier cluster with the same name that is not reported or restored. */
 export const IGNORE_PREDECESSOR_ANNOTATION = 'etcd.etcd.io/ignore-predecessor';
 
-/** Keeps an EtcdRestore until its result is recorded and its Job is removed. */
+/** Blocks the deletion of an EtcdRestore until its result is recorded and its Job is removed. */
 export const RESTORE_FINALIZER = 'etcd.etcd.io/restore';

@@ -1,9 +1,9 @@
 /**
- * Every reason of a condition that is the operator's own word; `docs/operations.md` explains each. Beside them
- * stand words that are quoted: of agents (`docs/errors.md`), of kubelets and of Kubernetes' controllers.
+ * All condition reasons that the operator defines. `docs/operations.md` explains each of them. Conditions can also
+ * carry reasons that are copied from agents (`docs/errors.md`), kubelets and Kubernetes controllers.
  */
 export const CONDITION_REASONS = [
-  // All is well, or on its way
+  // Healthy, or a normal operation is in progress
   'QuorumServes',
   'AsWanted',
   'Settled',
@@ -28,7 +28,7 @@ export const CONDITION_REASONS = [
   'RestoreUnderWay',
   'Deleting',
   'Paused',
-  // Something is wrong
+  // Problems
   'NotAsWanted',
   'NoMemberServes',
   'WritesRefused',
@@ -66,7 +66,7 @@ export const CONDITION_REASONS = [
   'AuthUnderWay',
   'AuthDelayed',
   'RootWithoutPassword',
-  // For its author to correct
+  // Configuration errors that the user must correct
   'SpecInvalid',
   'VersionUnsupported',
   'RepositoryInvalid',
@@ -78,13 +78,13 @@ export const CONDITION_REASONS = [
   'NameTaken',
 ] as const;
 
-/** Why a condition is as it is, in the operator's own word. */
+/** A condition reason that the operator defines. */
 export type ConditionReason = (typeof CONDITION_REASONS)[number];
 
-/** Somebody else's word for it. */
+/** A condition reason that is copied from another component. */
 export type QuotedReason = string & { readonly brand: 'QuotedReason' };
 
-/** A word that an agent, a kubelet or a controller has given. */
+/** Marks a reason as copied from an agent, a kubelet or a controller. */
 export function quoted(reason: string): QuotedReason {
   return reason as QuotedReason;
 }

@@ -1,4 +1,4 @@
-/** What our kinds are called to the API server. */
+/** The API version, kind and plural name of each custom resource. */
 const apiVersion = 'etcd.etcd.io/v1alpha1';
 
 export const ETCD_CLUSTER = { apiVersion, kind: 'EtcdCluster', plural: 'etcdclusters' } as const;

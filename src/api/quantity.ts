@@ -1,9 +1,9 @@
-/** Kubernetes quantities as numbers, in TypeScript and in CEL (whose own are newer than Kubernetes 1.25). */
+/** Converts Kubernetes quantities to numbers, in TypeScript and in CEL. Kubernetes 1.25 has no CEL quantity library. */
 
 import type { Quantity } from './types/kubernetes.ts';
 import { text } from './validation/cel.ts';
 
-/** What the endings of a quantity stand for (apimachinery's `resource.Quantity`). */
+/** The multiplier of each quantity suffix, as in apimachinery's `resource.Quantity`. */
 const FACTORS: Readonly<Record<string, number>> = {
   n: 1e-9,
   u: 1e-6,
@@ -24,13 +24,13 @@ const FACTORS: Readonly<Record<string, number>> = {
 };
 
 const AMOUNT = /^[-+]?[0-9.]+([eE][-+]?[0-9]+)?/;
-const ENDING = /[a-zA-Z]*$/;
+const SUFFIX = /[a-zA-Z]*$/;
 
-/** Every quantity; the schema's pattern, which is stricter than apimachinery's only about exponents. */
+/** The schema pattern for a quantity. It is stricter than apimachinery only about exponents. */
 export const QUANTITY_PATTERN =
   '^[-+]?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$';
 
-/** The number that `quantity` stands for, such as 1024 for `1Ki`; undefined when it is none. */
+/** Returns the numeric value of `quantity`, such as 1024 for `1Ki`, or undefined if the quantity is invalid. */
 export function numberOf(quantity: Quantity): number | undefined {
   if (typeof quantity === 'number') {
     return quantity;
@@ -38,19 +38,19 @@ export function numberOf(quantity: Quantity): number | undefined {
   if (!new RegExp(QUANTITY_PATTERN).test(quantity)) {
     return undefined;
   }
-  const factor = FACTORS[ENDING.exec(quantity)?.[0] ?? ''];
+  const factor = FACTORS[SUFFIX.exec(quantity)?.[0] ?? ''];
   return factor === undefined ? undefined : Number(AMOUNT.exec(quantity)?.[0]) * factor;
 }
 
-/** The same in CEL, as a double. */
+/** Returns a CEL expression for the numeric value of the quantity at `path`, as a double. */
 export function celNumberOf(path: string): string {
-  const factors = Object.entries(FACTORS).map(([ending, factor]) => `${text(ending)}: ${celDouble(factor)}`);
+  const factors = Object.entries(FACTORS).map(([suffix, factor]) => `${text(suffix)}: ${celDouble(factor)}`);
   const amount = `double(${path}.find(${text(AMOUNT.source)}))`;
-  const factor = `{${factors.join(', ')}}[${path}.find(${text(ENDING.source)})]`;
+  const factor = `{${factors.join(', ')}}[${path}.find(${text(SUFFIX.source)})]`;
   return `(type(${path}) == int ? double(${path}) : ${amount} * ${factor})`;
 }
 
-/** A literal of CEL's type double. */
+/** Formats a number as a CEL double literal. */
 export function celDouble(value: number): string {
   const digits = String(value);
   return /^-?[0-9]+$/.test(digits) ? `${digits}.0` : digits.replace('e+', 'e');

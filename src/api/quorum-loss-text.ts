@@ -7,7 +7,9 @@ export function lossSentences({ lostMembers = [], survivors = [] }: QuorumLossSt
     ({ name, message, node }) => `${name} (${message}${node === undefined ? '' : `, on ${node}`})`,
   );
   return [
-    ...(lost.length === 0 ? [] : [`Gone: ${lost.join(', ')}.`]),
-    ...(survivors.length === 0 ? [] : [`Left: ${survivors.map(survivorSummaryText).join(', ')}.`]),
+    ...(lost.length === 0 ? [] : [`Lost members: ${lost.join(', ')}.`]),
+    ...(survivors.length === 0
+      ? []
+      : [`Surviving members: ${survivors.map(survivorSummaryText).join(', ')}.`]),
   ];
 }

@@ -8,7 +8,7 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   w: 7 * 86_400_000,
 };
 
-/** Milliseconds of a span such as `1h30m`; the schema has checked how it is written. */
+/** Converts a duration such as `1h30m` to milliseconds. The format must already have been validated. */
 export function timeSpanMs(span: TimeSpan): number {
   return [...span.matchAll(/([0-9]+)([smhdw])/g)].reduce(
     (sum, [, count, unit]) => sum + Number(count) * (UNIT_MS[unit ?? ''] ?? 0),

@@ -1,6 +1,9 @@
 import type { Condition } from './types/kubernetes.ts';
 
-/** Since when a condition has the status that `next` gives it, if it was as in `before`: it moves with a change only. */
+/**
+ * Returns the `lastTransitionTime` for the condition `next`: `now` if its status changed, and otherwise the previous
+ * time.
+ */
 export function transitionTime(
   before: readonly Condition[] | undefined,
   next: Pick<Condition, 'type' | 'status'>,

@@ -1,7 +1,7 @@
 import type { ClusterConditionType } from './types/cluster-status.ts';
 import type { Condition } from './types/kubernetes.ts';
 
-/** Conditions that report a problem or work under way, the worst first. */
+/** The conditions that report a problem or an operation in progress, most severe first. */
 const WORST_FIRST: readonly (readonly [ClusterConditionType, Condition['status']])[] = [
   ['DataLost', 'True'],
   ['QuorumLost', 'True'],
@@ -13,10 +13,10 @@ const WORST_FIRST: readonly (readonly [ClusterConditionType, Condition['status']
   ['Ready', 'False'],
 ];
 
-/** The reason of `Progressing=False` when nothing is under way and nothing is wrong. */
+/** The reason for `Progressing=False` when no operation is in progress and there is no problem. */
 export const SETTLED = 'Settled';
 
-/** The one that matters most; undefined if all is well. */
+/** Returns the most severe condition, or undefined if the cluster is healthy and idle. */
 export function worstCondition<C extends Pick<Condition, 'type' | 'status' | 'reason'>>(
   conditions: readonly C[],
 ): C | undefined {

@@ -14,17 +14,17 @@ const onVolume = (path: string): EtcdBackupSpec => ({
   local: { claimName: 'backups', path },
 });
 
-const SPANS = { broken: ['1y', '30', '1.5h', '30 days'], kept: ['30d', '1h30m'] };
+const SPANS = { invalid: ['1y', '30', '1.5h', '30 days'], valid: ['30d', '1h30m'] };
 
 export const BACKUP_CASES: readonly RuleCase<EtcdBackupSpec>[] = [
-  ...namesOf('name-is-short', SINGLE, { broken: ['n'.repeat(53)], kept: ['n'.repeat(52), '0.nightly'] }),
+  ...namesOf('name-is-short', SINGLE, { invalid: ['n'.repeat(53)], valid: ['n'.repeat(52), '0.nightly'] }),
   ...casesOf<EtcdBackupSpec>('store-of-the-type', {
-    broken: [
+    invalid: [
       { clusterName: 'demo', storageType: 'S3' },
       { ...SINGLE, storageType: 'GCS' },
       { ...SINGLE, local: { claimName: 'backups' } },
     ],
-    kept: [
+    valid: [
       SINGLE,
       { clusterName: 'demo', storageType: 'GCS', gcs: { bucket: 'backups' } },
       { clusterName: 'demo', storageType: 'Azure', azure: { account: 'ours', container: 'backups' } },
@@ -32,31 +32,31 @@ export const BACKUP_CASES: readonly RuleCase<EtcdBackupSpec>[] = [
     ],
   }),
   ...casesOf<EtcdBackupSpec>('cpu-request-within-limit', {
-    broken: [{ ...SINGLE, resources: { requests: { cpu: 2 }, limits: { cpu: 1 } } }],
-    kept: [{ ...SINGLE, resources: { requests: { cpu: 1 }, limits: { cpu: 1 } } }],
+    invalid: [{ ...SINGLE, resources: { requests: { cpu: 2 }, limits: { cpu: 1 } } }],
+    valid: [{ ...SINGLE, resources: { requests: { cpu: 1 }, limits: { cpu: 1 } } }],
   }),
   ...casesOf<EtcdBackupSpec>('memory-request-within-limit', {
-    broken: [{ ...SINGLE, resources: { requests: { memory: '1Gi' }, limits: { memory: '1G' } } }],
-    kept: [{ ...SINGLE, resources: {} }],
+    invalid: [{ ...SINGLE, resources: { requests: { memory: '1Gi' }, limits: { memory: '1G' } } }],
+    valid: [{ ...SINGLE, resources: {} }],
   }),
   ...casesOf<EtcdBackupSpec>('rate-limit-at-least', {
-    broken: [
+    invalid: [
       { ...SINGLE, rateLimit: '20' },
       { ...SINGLE, rateLimit: 0 },
       { ...SINGLE, rateLimit: '-20Mi' },
     ],
-    kept: [
+    valid: [
       { ...SINGLE, rateLimit: '20Mi' },
       { ...SINGLE, rateLimit: 1_048_576 },
     ],
   }),
   ...casesOf<EtcdBackupSpec>('one-kind-of-credentials', {
-    broken: [
+    invalid: [
       withS3({ accessKeySecret: 'a' }),
       withS3({ secretKeySecret: 'a' }),
       withS3({ accessKeySecret: 'a', secretKeySecret: 'b', credentialsSecret: { name: 'c' } }),
     ],
-    kept: [
+    valid: [
       withS3({ accessKeySecret: 'a', secretKeySecret: 'a' }),
       withS3({ credentialsSecret: { name: 'c' }, endpoint: 'https://minio:9000', forcePathStyle: true }),
     ],
@@ -64,12 +64,12 @@ export const BACKUP_CASES: readonly RuleCase<EtcdBackupSpec>[] = [
   ...cronCases<EtcdBackupSpec>('schedule', (schedule) => ({ ...SINGLE, schedule })),
   ...cronCases<EtcdBackupSpec>('drill', (schedule) => ({ ...SCHEDULE, drill: { schedule } })),
   ...textCases<EtcdBackupSpec>('time-zone-exists', (timeZone) => ({ ...SCHEDULE, timeZone }), {
-    broken: ['UTC+8', 'CEST', 'europe/berlin', 'Europe/berlin', 'Local', '+08:00', 'Europe/Atlantis'],
-    kept: ['Europe/Berlin', 'UTC', 'Etc/GMT-8', 'Asia/Kolkata', 'America/Port-au-Prince'],
+    invalid: ['UTC+8', 'CEST', 'europe/berlin', 'Europe/berlin', 'Local', '+08:00', 'Europe/Atlantis'],
+    valid: ['Europe/Berlin', 'UTC', 'Etc/GMT-8', 'Asia/Kolkata', 'America/Port-au-Prince'],
   }),
   ...textCases<EtcdBackupSpec>('one-time-zone', (schedule) => ({ ...SINGLE, schedule, timeZone: 'UTC' }), {
-    broken: ['TZ=UTC @daily'],
-    kept: ['@daily'],
+    invalid: ['TZ=UTC @daily'],
+    valid: ['@daily'],
   }),
   ...textCases<EtcdBackupSpec>(
     'max-age-is-a-time-span',
@@ -88,40 +88,40 @@ export const BACKUP_CASES: readonly RuleCase<EtcdBackupSpec>[] = [
       `${part}-path-is-a-prefix`,
       (path) => ({ clusterName: 'demo', ...aStoreWith(part, { path }) }),
       {
-        broken: ['s3://backups/etcd', './etcd', 'a/../b', 'a//b'],
-        kept: ['etcd/production', '/etcd/', 'v1.2/.hidden', ''],
+        invalid: ['s3://backups/etcd', './etcd', 'a/../b', 'a//b'],
+        valid: ['etcd/production', '/etcd/', 'v1.2/.hidden', ''],
       },
     ),
   ),
   ...casesOf<EtcdBackupSpec>('path-on-the-volume', {
-    broken: [onVolume('../other'), onVolume('a/../../b'), onVolume('..')],
-    kept: [onVolume('a/..b/c..'), onVolume('')],
+    invalid: [onVolume('../other'), onVolume('a/../../b'), onVolume('..')],
+    valid: [onVolume('a/..b/c..'), onVolume('')],
   }),
   ...casesOf<EtcdBackupSpec>('suspend-a-schedule', {
-    broken: [{ ...SINGLE, suspend: true }],
-    kept: [
+    invalid: [{ ...SINGLE, suspend: true }],
+    valid: [
       { ...SINGLE, suspend: false },
       { ...SCHEDULE, suspend: true },
     ],
   }),
   ...casesOf<EtcdBackupSpec>('time-zone-of-a-schedule', {
-    broken: [{ ...SINGLE, timeZone: 'Europe/Berlin' }],
-    kept: [{ ...SCHEDULE, timeZone: 'Europe/Berlin' }],
+    invalid: [{ ...SINGLE, timeZone: 'Europe/Berlin' }],
+    valid: [{ ...SCHEDULE, timeZone: 'Europe/Berlin' }],
   }),
   ...casesOf<EtcdBackupSpec>('drill-of-a-schedule', {
-    broken: [{ ...SINGLE, drill: { schedule: '@weekly' } }],
-    kept: [{ ...SCHEDULE, drill: { schedule: '@weekly' } }],
+    invalid: [{ ...SINGLE, drill: { schedule: '@weekly' } }],
+    valid: [{ ...SCHEDULE, drill: { schedule: '@weekly' } }],
   }),
   ...casesOf<EtcdBackupSpec>('continuous-schedule', {
-    broken: [{ ...SINGLE, continuous: { maxLag: '10s' } }],
-    kept: [
+    invalid: [{ ...SINGLE, continuous: { maxLag: '10s' } }],
+    valid: [
       { ...SCHEDULE, continuous: { maxLag: '10s' } },
       { ...SCHEDULE, continuous: {} },
     ],
   }),
   ...casesOf<EtcdBackupSpec>('retention-of-a-schedule', {
-    broken: [{ ...SINGLE, retentionPolicy: { maxBackups: 3 } }],
-    kept: [
+    invalid: [{ ...SINGLE, retentionPolicy: { maxBackups: 3 } }],
+    valid: [
       { ...SCHEDULE, retentionPolicy: { maxBackups: 30, maxAge: '30d' } },
       { ...SINGLE, ttl: '72h' },
     ],
@@ -130,23 +130,23 @@ export const BACKUP_CASES: readonly RuleCase<EtcdBackupSpec>[] = [
 
 export const BACKUP_CHANGES: readonly TransitionCase<EtcdBackupSpec>[] = [
   ...changesOf<EtcdBackupSpec>('single-backup-stays', {
-    broken: [
+    invalid: [
       [SINGLE, { ...SINGLE, clusterName: 'other' }],
       [SINGLE, withS3({ path: 'elsewhere' })],
       [SINGLE, { ...SINGLE, compression: true }],
       [SINGLE, SCHEDULE],
     ],
-    kept: [
+    valid: [
       [SINGLE, { ...SINGLE, ttl: '72h' }],
       [SINGLE, SINGLE],
     ],
   }),
   ...changesOf<EtcdBackupSpec>('schedule-stays-one', {
-    broken: [
+    invalid: [
       [SCHEDULE, SINGLE],
       [SCHEDULE, { ...SCHEDULE, clusterName: 'other' }],
     ],
-    kept: [
+    valid: [
       [SCHEDULE, { ...SCHEDULE, schedule: '@daily', suspend: true, compression: true }],
       [SCHEDULE, { ...SCHEDULE, s3: { bucket: 'other' } }],
     ],

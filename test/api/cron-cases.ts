@@ -1,7 +1,7 @@
 import type { RuleCase } from './rule-case.ts';
 import { casesOf } from './rule-case.ts';
 
-/** Cron lines as people type them, and what the CronJob gets. */
+/** Cron expressions as users write them, each with its translation for the CronJob. */
 export const CRON_LINES: readonly (readonly [typed: string, line: string])[] = [
   ['0 2 * * *', '0 2 * * *'],
   ['0 2 * * 7', '0 2 * * 0'],
@@ -22,10 +22,10 @@ export const CRON_LINES: readonly (readonly [typed: string, line: string])[] = [
   ['TZ=America/Argentina/Buenos_Aires @weekly', '@weekly'],
 ];
 
-/** Returns the cases of the rules of a cron field, whose names start with `id`. */
+/** Returns the cases for the rules of a cron field. The rule names start with `id`. */
 export function cronCases<Spec>(id: string, specOf: (line: string) => Spec): readonly RuleCase<Spec>[] {
-  const cases = (rule: string, broken: readonly string[], kept: readonly string[]) =>
-    casesOf<Spec>(`${id}-${rule}`, { broken: broken.map(specOf), kept: kept.map(specOf) });
+  const cases = (rule: string, invalid: readonly string[], valid: readonly string[]) =>
+    casesOf<Spec>(`${id}-${rule}`, { invalid: invalid.map(specOf), valid: valid.map(specOf) });
   return [
     ...cases(
       'has-five-fields',

@@ -25,16 +25,16 @@ describe('a quantity', () => {
     });
   }
 
-  it('is nothing that Kubernetes does not take for one', () => {
+  it('is undefined for strings that Kubernetes does not accept as a quantity', () => {
     for (const text of ['', 'Gi', '1 Gi', '1gi', '10GB', '1e', '1e3Ki', '0x10', '1,5', 'NaN', '1Gi\n']) {
       assert.equal(numberOf(text), undefined, JSON.stringify(text));
     }
   });
 
-  it('grows with its number, whatever the unit', () =>
+  it('increases with its number, for every unit', () =>
     fc.assert(
-      fc.property(fc.nat(1_000_000), unit, (count, ending) => {
-        const [less, more] = [numberOf(`${count}${ending}`), numberOf(`${count + 1}${ending}`)];
+      fc.property(fc.nat(1_000_000), unit, (count, suffix) => {
+        const [less, more] = [numberOf(`${count}${suffix}`), numberOf(`${count + 1}${suffix}`)];
         assert.ok(less !== undefined && more !== undefined && less < more);
       }),
     ));

@@ -13,42 +13,44 @@ const ROOT = join(import.meta.dirname, '..', '..');
 const FILES = renderApi(ROOT);
 const DEFINITIONS = [...FILES].filter(([path]) => path.endsWith('.yaml'));
 
-/** Longer ones do not fit into the annotation in which `kubectl apply` keeps what it last applied. */
+/** The size limit of the annotation in which `kubectl apply` stores the last applied configuration. */
 const ANNOTATION_BYTES_MAX = 262_144;
 
-describe('what is generated from src/api', () => {
+describe('the files generated from src/api', () => {
   for (const [path, text] of FILES) {
-    it(`stands in ${path} (otherwise run make manifests)`, () => {
+    it(`match ${path} (if not, run make manifests)`, () => {
       assert.equal(readFileSync(join(ROOT, path), 'utf8'), text);
     });
   }
 
   for (const [path, text] of DEFINITIONS) {
-    it(`describes every field of ${path}`, () => {
-      const bare = fieldsIn(schemaIn(text)).filter(
-        ({ name, schema }) => !isOfEveryObject(name) && schema.description === undefined,
+    it(`describe every field in ${path}`, () => {
+      const undescribed = fieldsIn(schemaIn(text)).filter(
+        ({ name, schema }) => !isStandardField(name) && schema.description === undefined,
       );
       assert.deepEqual(
-        bare.map(({ name }) => name),
+        undescribed.map(({ name }) => name),
         [],
       );
     });
 
-    it(`lets no default of ${path} make an object that nobody asked for`, () => {
-      const made = fieldsIn(schemaIn(text)).filter(({ schema }) => typeof schema.default === 'object');
+    it(`have no default in ${path} that creates an object the user did not specify`, () => {
+      const withObjectDefault = fieldsIn(schemaIn(text)).filter(
+        ({ schema }) => typeof schema.default === 'object',
+      );
       const allowed = path.endsWith('etcdclusters.yaml') ? ['spec'] : [];
       assert.deepEqual(
-        made.map(({ name }) => name),
+        withObjectDefault.map(({ name }) => name),
         allowed,
       );
     });
 
-    it(`fits ${path} into an annotation`, () => {
+    it(`keep ${path} small enough for an annotation`, () => {
       assert.ok(JSON.stringify(parse(text)).length < ANNOTATION_BYTES_MAX);
     });
   }
 
-  it('has the version that the rest of the program takes for the default', () => {
+  it('have the same default etcd version as the rest of the program', () => {
     const cluster = FILES.get('manifests/crd/etcd.etcd.io_etcdclusters.yaml') ?? '';
     const spec = schemaIn(cluster).properties?.['spec'];
     assert.equal(spec?.properties?.['version']?.default, `v${DEFAULT_ETCD_VERSION}`);
@@ -59,7 +61,7 @@ describe('a type in src/api', () => {
   const schemaFor = (text: string): Schema =>
     schemaOf(readTypes([{ path: 'it.ts', text }]), { kind: 'named', name: 'It' }, { text: '', tags: [] });
 
-  it('becomes a schema: prose the description, tags the validation', () => {
+  it('becomes a schema, with its comment as the description and its tags as validation', () => {
     const text = `
       /** Counts things. */
       export interface It extends Base {
@@ -112,35 +114,31 @@ describe('a type in src/api', () => {
 
   for (const [title, text, error] of [
     [
-      'has a tag nobody knows',
+      'has an unknown tag',
       'export interface It { /** @minimun 1 */ readonly a: string }',
-      /@minimun is no tag/,
+      /@minimun is not a known tag/,
     ],
     [
-      'has a bound that is no number',
+      'has a non-numeric bound',
       'export interface It { /** @minimum x */ readonly a: number }',
-      /"x" is no number/,
+      /"x" is not a number/,
     ],
-    ['has a field of a type nobody wrote', 'export interface It { readonly a: Other }', /Other is used/],
+    ['has a field of an undeclared type', 'export interface It { readonly a: Other }', /Other is used/],
     [
       'has a field that is a function',
       'export interface It { readonly a: () => void }',
       /it\.ts:1: .*TSFunctionType/,
     ],
-    [
-      'has a field that is several things',
-      'export interface It { readonly a: string | number }',
-      /needs a tag/,
-    ],
+    ['has a field of a union type', 'export interface It { readonly a: string | number }', /needs a tag/],
     ['has a field of an unknown type', 'export interface It { readonly a: unknown }', /needs a tag/],
     ['has a method', 'export interface It { a(): void }', /TSMethodSignature/],
   ] as const) {
-    it(`is refused when it ${title}`, () => {
+    it(`is rejected if it ${title}`, () => {
       assert.throws(() => schemaFor(text), error);
     });
   }
 
-  it('is refused when another file has one of its name', () => {
+  it('is rejected if another file declares the same name', () => {
     const source = { path: 'it.ts', text: 'export type It = string;' };
     assert.throws(() => readTypes([source, { ...source, path: 'that.ts' }]), /that\.ts: the name It/);
   });
@@ -152,7 +150,7 @@ function schemaIn(definition: string): Schema {
   return schema;
 }
 
-function isOfEveryObject(name: string): boolean {
+function isStandardField(name: string): boolean {
   return ['apiVersion', 'kind', 'metadata'].includes(name);
 }
 

@@ -1,4 +1,4 @@
-/** Requests, beside the objects and changes of the other tables, for the rules that no schema can say. */
+/** Admission requests for the rules that a schema cannot express. The other case files cover objects and updates. */
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION, PROTECTION_ANNOTATION } from '../../src/api/annotations.ts';
 import type { EtcdBackupSpec } from '../../src/api/types/etcd-backup.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
@@ -9,21 +9,21 @@ import type { Asked } from '../../src/api/validation/request-rule.ts';
 import type { Judged } from '../../src/api/validation/rule.ts';
 import { NAMESPACE } from './rule-case.ts';
 
-/** A request and the rule it breaks; `undefined` for one that may pass. */
+/** A request and the rule that it violates, which is `undefined` for a valid request. */
 export type RequestCase = {
   readonly title: string;
   readonly kind: KindName;
   readonly breaks: string | undefined;
-  /** Whether only the size is said, as `kubectl scale` does. */
+  /** Whether the request sets only the size, as `kubectl scale` does. */
   readonly isScale?: boolean;
   readonly asked: Asked<EtcdClusterSpec | EtcdBackupSpec | EtcdRestoreSpec>;
 };
 
-const own = (name: string): string => `${NAMESPACE}.${name}`;
+const inNamespace = (name: string): string => `${NAMESPACE}.${name}`;
 const ADOPT = { [ADOPT_ANNOTATION]: 'true' };
 const BOTH = { ...ADOPT, [DISCARD_ANNOTATION]: 'true' };
 const PROTECTED = { [PROTECTION_ANNOTATION]: 'true' };
-const NAMED: EtcdClusterSpec = { podTemplate: { spec: { hostname: 'etcd' } } };
+const WITH_HOSTNAME: EtcdClusterSpec = { podTemplate: { spec: { hostname: 'etcd' } } };
 const sized = (size: string): EtcdClusterSpec => ({ storage: { size } });
 const backupOf = (clusterNamespace: string): EtcdBackupSpec => ({
   clusterName: 'demo',
@@ -40,34 +40,39 @@ const restoreOf = (backupNamespace: string): EtcdRestoreSpec => ({
 export const REQUEST_CASES: readonly RequestCase[] = [
   ...requests('adopt-or-discard', [
     [annotated(BOTH), undefined, 'created with both annotations', true],
-    [annotated(BOTH), annotated(ADOPT), 'given the second annotation', true],
-    [annotated(ADOPT), annotated(BOTH), 'rid of one annotation', false],
-    [annotated(BOTH), annotated(BOTH), 'as contradictory as it was', false],
+    [annotated(BOTH), annotated(ADOPT), 'updated to add the second annotation', true],
+    [annotated(ADOPT), annotated(BOTH), 'updated to remove one annotation', false],
+    [annotated(BOTH), annotated(BOTH), 'updated and already had both annotations', false],
     [annotated(ADOPT), undefined, 'created with one annotation', false],
   ]),
   ...requests('delete-protection', [
     [undefined, annotated(PROTECTED), 'deleted while it is protected', true],
-    [undefined, annotated({ [PROTECTION_ANNOTATION]: 'false' }), 'deleted, its protection being off', false],
+    [
+      undefined,
+      annotated({ [PROTECTION_ANNOTATION]: 'false' }),
+      'deleted with protection set to false',
+      false,
+    ],
     [undefined, annotated({}), 'deleted', false],
-    [annotated({}), annotated(PROTECTED), 'rid of its protection', false],
+    [annotated({}), annotated(PROTECTED), 'updated to remove its protection', false],
   ]),
   ...requests(
     'size-within-limit',
     [
       [cluster({ size: 7 }), undefined, 'created larger than the limit', true],
-      [cluster({ size: 5 }), undefined, 'created as large as the limit', false],
-      [cluster({ size: 7 }), cluster({ size: 3 }), 'grown beyond the limit', true],
-      [cluster({ size: 7 }), cluster({ size: 9 }), 'made smaller, though not within the limit', false],
-      [cluster({ size: 7 }), cluster({ size: 7 }), 'as large as before a lower limit', false],
+      [cluster({ size: 5 }), undefined, 'created with a size equal to the limit', false],
+      [cluster({ size: 7 }), cluster({ size: 3 }), 'scaled up beyond the limit', true],
+      [cluster({ size: 7 }), cluster({ size: 9 }), 'scaled down but still exceeds the limit', false],
+      [cluster({ size: 7 }), cluster({ size: 7 }), 'unchanged in size after the limit was lowered', false],
     ],
     { 'max-size': '5', 'elsewhere.max-size': '1' },
   ),
   ...requests(
     'size-within-limit',
-    [[cluster({}), undefined, 'larger by default than its namespace may', true]],
+    [[cluster({}), undefined, 'over its namespace’s limit with the default size', true]],
     {
       'max-size': '9',
-      [own('max-size')]: '1',
+      [inNamespace('max-size')]: '1',
     },
   ),
   ...requests(
@@ -75,50 +80,59 @@ export const REQUEST_CASES: readonly RequestCase[] = [
     [[cluster({ size: 9 }), undefined, 'within its namespace’s limit', false]],
     {
       'max-size': '1',
-      [own('max-size')]: '9',
+      [inNamespace('max-size')]: '9',
     },
   ),
   ...requests(
     'size-within-limit',
     [
-      [cluster({ size: 1 }), undefined, 'created under a limit that is no number', true],
-      [cluster({ size: 1 }), cluster({ size: 3 }), 'made smaller under a limit that is no number', false],
+      [cluster({ size: 1 }), undefined, 'created under a non-numeric limit', true],
+      [cluster({ size: 1 }), cluster({ size: 3 }), 'scaled down under a non-numeric limit', false],
     ],
     { 'max-size': 'five' },
   ),
   ...scales([
     [7, 3, 'scaled beyond the limit', 'size-within-limit'],
     [5, 3, 'scaled to the limit', undefined],
-    [0, 3, 'scaled to nothing', undefined],
+    [0, 3, 'scaled to zero', undefined],
   ]),
   ...requests(
     'volume-size-within-limit',
     [
       [cluster({}), undefined, 'created with volumes that are too large by default', true],
       [cluster(sized('1025Mi')), undefined, 'created with volumes that are too large', true],
-      [cluster(sized('1Gi')), undefined, 'created with volumes of the limit', false],
-      [cluster(sized('3Gi')), cluster(sized('2Gi')), 'given volumes beyond the limit', true],
-      [cluster({ ...sized('2Gi'), size: 1 }), cluster(sized('2Gi')), 'changed otherwise', false],
+      [cluster(sized('1Gi')), undefined, 'created with a volume size equal to the limit', false],
+      [cluster(sized('3Gi')), cluster(sized('2Gi')), 'updated to a volume size beyond the limit', true],
+      [cluster({ ...sized('2Gi'), size: 1 }), cluster(sized('2Gi')), 'updated in another field', false],
     ],
     { 'max-volume-size': '1Gi' },
   ),
   ...requests(
     'volume-size-within-limit',
-    [[cluster({}), undefined, 'created under a limit that is no quantity', true]],
+    [[cluster({}), undefined, 'created under a limit that is not a quantity', true]],
     { 'max-volume-size': 'a lot' },
   ),
-  ...requests('size-within-limit', [[cluster({ size: 9 }), undefined, 'created under no limit', false]], {
-    'elsewhere.max-size': '1',
-  }),
-  ...pieces('pod-fields-of-members', [
+  ...requests(
+    'size-within-limit',
+    [[cluster({ size: 9 }), undefined, 'created without an applicable limit', false]],
+    {
+      'elsewhere.max-size': '1',
+    },
+  ),
+  ...patchCases('pod-fields-of-members', [
     [{ hostname: 'etcd' }, true],
     [{ dnsPolicy: 'None', serviceAccountName: 'cloud' }, false],
   ]),
   ...requests('pod-fields-of-members', [
-    [cluster({ ...NAMED, size: 5 }), cluster(NAMED), 'changed otherwise, though its Pods had a name', false],
-    [cluster(NAMED), cluster({}), 'changed so that its Pods have a name', true],
+    [
+      cluster({ ...WITH_HOSTNAME, size: 5 }),
+      cluster(WITH_HOSTNAME),
+      'updated in another field and already set a hostname',
+      false,
+    ],
+    [cluster(WITH_HOSTNAME), cluster({}), 'updated to set a hostname', true],
   ]),
-  ...pieces('containers-of-members', [
+  ...patchCases('containers-of-members', [
     [
       {
         containers: [
@@ -134,19 +148,19 @@ export const REQUEST_CASES: readonly RequestCase[] = [
       false,
     ],
   ]),
-  ...pieces('volumes-of-members', [
+  ...patchCases('volumes-of-members', [
     [{ volumes: [{ name: 'gate', emptyDir: {} }] }, true],
     [{ volumes: [{ name: 'logs', emptyDir: {} }] }, false],
   ]),
-  ...referring('EtcdBackup', backupOf),
-  ...referring('EtcdRestore', restoreOf),
+  ...namespaceCases('EtcdBackup', backupOf),
+  ...namespaceCases('EtcdRestore', restoreOf),
 ];
 
 type Step = readonly [
   next: Judged<EtcdClusterSpec> | undefined,
   before: Judged<EtcdClusterSpec> | undefined,
   title: string,
-  isBroken: boolean,
+  isInvalid: boolean,
 ];
 
 function requests(
@@ -154,24 +168,24 @@ function requests(
   steps: readonly Step[],
   limits: Readonly<Record<string, string>> = {},
 ): readonly RequestCase[] {
-  return steps.map(([next, before, title, isBroken]) => ({
+  return steps.map(([next, before, title, isInvalid]) => ({
     title: `a cluster that is ${title}`,
     kind: 'EtcdCluster',
-    breaks: isBroken ? rule : undefined,
+    breaks: isInvalid ? rule : undefined,
     asked: { next, before, limits },
   }));
 }
 
-/** Each in a cluster, and in the template of one that a restore makes. */
-function pieces(
+/** Returns two cases for each Pod spec patch: in a cluster, and in the cluster template of a restore. */
+function patchCases(
   rule: string,
-  steps: readonly (readonly [piece: PassThrough, isBroken: boolean])[],
+  steps: readonly (readonly [patch: PassThrough, isInvalid: boolean])[],
 ): readonly RequestCase[] {
-  return steps.flatMap(([piece, isBroken]) => {
-    const spec = { podTemplate: { spec: piece } };
+  return steps.flatMap(([patch, isInvalid]) => {
+    const spec = { podTemplate: { spec: patch } };
     const restore = { clusterName: 'demo', backupName: 'nightly', clusterTemplate: spec };
-    const of = { breaks: isBroken ? rule : undefined };
-    const title = `whose Pods get ${JSON.stringify(piece)}`;
+    const of = { breaks: isInvalid ? rule : undefined };
+    const title = `with the Pod spec patch ${JSON.stringify(patch)}`;
     return [
       {
         ...of,
@@ -201,7 +215,7 @@ function scales(
   }));
 }
 
-function referring(
+function namespaceCases(
   kind: KindName,
   specOf: (namespace: string) => EtcdBackupSpec | EtcdRestoreSpec,
 ): readonly RequestCase[] {

@@ -1,14 +1,14 @@
 import type { Judged } from '../../src/api/validation/rule.ts';
 
-/** An object and the rule it breaks; `undefined` for one that keeps all rules. */
+/** An object and the rule that it violates, which is `undefined` for a valid object. */
 export type RuleCase<Spec> = {
-  /** What is special about it, as the end of a sentence. */
+  /** What distinguishes this case, as the end of a sentence. */
   readonly title: string;
   readonly breaks: string | undefined;
   readonly object: Judged<Spec>;
 };
 
-/** A change and the rule it breaks; `undefined` for one that keeps all rules. */
+/** An update and the rule that it violates, which is `undefined` for a valid update. */
 export type TransitionCase<Spec> = {
   readonly title: string;
   readonly breaks: string | undefined;
@@ -16,25 +16,25 @@ export type TransitionCase<Spec> = {
   readonly next: Judged<Spec>;
 };
 
-/** Cases that break the rule `name`, and cases beside them that keep all rules. */
+/** Returns cases that violate the rule `name`, and similar cases that are valid. */
 export function casesOf<Spec>(
   name: string,
-  specs: { readonly broken: readonly Spec[]; readonly kept: readonly Spec[] },
+  specs: { readonly invalid: readonly Spec[]; readonly valid: readonly Spec[] },
 ): readonly RuleCase<Spec>[] {
   const caseOf = (breaks: string | undefined) => (spec: Spec) => ({
     title: JSON.stringify(spec),
     breaks,
     object: anObject(spec),
   });
-  return [...specs.broken.map(caseOf(name)), ...specs.kept.map(caseOf(undefined))];
+  return [...specs.invalid.map(caseOf(name)), ...specs.valid.map(caseOf(undefined))];
 }
 
-/** Changes, each `[before, next]`, that break the rule `name`, and changes beside them that keep all. */
+/** Returns updates, each `[before, next]`, that violate the rule `name`, and similar updates that are valid. */
 export function changesOf<Spec>(
   name: string,
   changes: {
-    readonly broken: readonly (readonly [Spec, Spec])[];
-    readonly kept: readonly (readonly [Spec, Spec])[];
+    readonly invalid: readonly (readonly [Spec, Spec])[];
+    readonly valid: readonly (readonly [Spec, Spec])[];
   },
 ): readonly TransitionCase<Spec>[] {
   const caseOf =
@@ -45,24 +45,24 @@ export function changesOf<Spec>(
       before: { ...anObject(before), isFormed: true },
       next: anObject(next),
     });
-  return [...changes.broken.map(caseOf(name)), ...changes.kept.map(caseOf(undefined))];
+  return [...changes.invalid.map(caseOf(name)), ...changes.valid.map(caseOf(undefined))];
 }
 
-/** Cases about the name of an object. */
+/** Returns cases for the name of an object. */
 export function namesOf<Spec>(
   rule: string,
   spec: Spec,
-  names: { readonly broken: readonly string[]; readonly kept: readonly string[] },
+  names: { readonly invalid: readonly string[]; readonly valid: readonly string[] },
 ): readonly RuleCase<Spec>[] {
   const caseOf = (breaks: string | undefined) => (name: string) => ({
     title: `name ${name}`,
     breaks,
     object: { metadata: { name, namespace: NAMESPACE }, spec },
   });
-  return [...names.broken.map(caseOf(rule)), ...names.kept.map(caseOf(undefined))];
+  return [...names.invalid.map(caseOf(rule)), ...names.valid.map(caseOf(undefined))];
 }
 
-/** Where the objects of all cases live. */
+/** The namespace of the objects in all cases. */
 export const NAMESPACE = 'rules';
 
 function anObject<Spec>(spec: Spec): Judged<Spec> {

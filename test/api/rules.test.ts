@@ -13,11 +13,11 @@ import { REQUEST_CASES } from './request-cases.ts';
 import { RESTORE_CASES, RESTORE_CHANGES } from './restore-cases.ts';
 import type { RuleCase, TransitionCase } from './rule-case.ts';
 
-judgesAll('EtcdCluster', CLUSTER_RULES, CLUSTER_CASES, CLUSTER_TRANSITIONS, CLUSTER_CHANGES);
-judgesAll('EtcdBackup', BACKUP_RULES, BACKUP_CASES, BACKUP_TRANSITIONS, BACKUP_CHANGES);
-judgesAll('EtcdRestore', RESTORE_RULES, RESTORE_CASES, RESTORE_TRANSITIONS, RESTORE_CHANGES);
+describeRules('EtcdCluster', CLUSTER_RULES, CLUSTER_CASES, CLUSTER_TRANSITIONS, CLUSTER_CHANGES);
+describeRules('EtcdBackup', BACKUP_RULES, BACKUP_CASES, BACKUP_TRANSITIONS, BACKUP_CHANGES);
+describeRules('EtcdRestore', RESTORE_RULES, RESTORE_CASES, RESTORE_TRANSITIONS, RESTORE_CHANGES);
 
-function judgesAll<Spec>(
+function describeRules<Spec>(
   kind: string,
   rules: readonly Rule<Spec>[],
   cases: readonly RuleCase<Spec>[],
@@ -26,38 +26,40 @@ function judgesAll<Spec>(
 ): void {
   describe(`the rules of an ${kind}`, () => {
     for (const { title, breaks, object } of cases) {
-      it(`${breaks ?? 'none'}: broken by ${title}`, () => {
-        const broken = rules.filter((rule) => !rule.isKept(object)).map(({ name }) => name);
-        assert.deepEqual(broken, breaks === undefined ? [] : [breaks]);
+      it(`${breaks === undefined ? 'accept' : `reject with ${breaks}:`} ${title}`, () => {
+        const violated = rules.filter((rule) => !rule.isSatisfied(object)).map(({ name }) => name);
+        assert.deepEqual(violated, breaks === undefined ? [] : [breaks]);
         assert.equal(brokenRule(rules, object)?.name, breaks);
       });
     }
 
     for (const { title, breaks, before, next } of changes) {
-      it(`${breaks ?? 'none'}: broken by ${title}`, () => {
-        const broken = transitions.filter((rule) => !rule.isKept(next, before)).map(({ name }) => name);
-        assert.deepEqual(broken, breaks === undefined ? [] : [breaks]);
+      it(`${breaks === undefined ? 'accept' : `reject with ${breaks}:`} ${title}`, () => {
+        const violated = transitions
+          .filter((rule) => !rule.isSatisfied(next, before))
+          .map(({ name }) => name);
+        assert.deepEqual(violated, breaks === undefined ? [] : [breaks]);
         assert.equal(brokenTransition(transitions, next, before)?.name, breaks);
       });
     }
 
-    it('are each broken by a case', () => {
-      const broken = new Set([...cases, ...changes].map(({ breaks }) => breaks));
+    it('each have a case that violates them', () => {
+      const violated = new Set([...cases, ...changes].map(({ breaks }) => breaks));
       const own = rules.filter(({ cel, field }) => cel !== undefined && !field.includes('clusterTemplate'));
-      const missing = [...own, ...transitions].filter(({ name }) => !broken.has(name));
+      const missing = [...own, ...transitions].filter(({ name }) => !violated.has(name));
       assert.deepEqual(
         missing.map(({ name }) => name),
         [],
       );
     });
 
-    it('use only the CEL of Kubernetes 1.25', () => {
+    it('use only CEL functions that Kubernetes 1.25 supports', () => {
       const known = [
         ...['all', 'contains', 'double', 'exists', 'filter', 'find', 'findAll', 'getHours', 'has', 'matches'],
         ...['size', 'startsWith', 'substring', 'timestamp', 'type'],
       ];
       const used = [...rules, ...transitions].flatMap(({ cel = '' }) =>
-        [...withoutTexts(cel).matchAll(/([a-zA-Z_]+)\(/g)].map((match) => match[1] ?? ''),
+        [...withoutStrings(cel).matchAll(/([a-zA-Z_]+)\(/g)].map((match) => match[1] ?? ''),
       );
       assert.deepEqual(
         [...new Set(used)].filter((name) => !known.includes(name)),
@@ -65,7 +67,7 @@ function judgesAll<Spec>(
       );
     });
 
-    it('say in one line what to do', () => {
+    it('have a one-line message of at least 40 characters', () => {
       for (const { name, message } of [...rules, ...transitions]) {
         assert.match(message, /^[^\n]{40,}$/, name);
       }
@@ -73,75 +75,78 @@ function judgesAll<Spec>(
   });
 }
 
-describe('the rules about requests', () => {
+describe('the admission request rules', () => {
   for (const { title, kind, breaks, isScale, asked } of REQUEST_CASES) {
-    it(`${breaks ?? 'none'}: broken by ${title}`, () => {
+    it(`${breaks === undefined ? 'accept' : `reject with ${breaks}:`} ${title}`, () => {
       const rules = KIND_RULES[kind] as KindRules<unknown>;
       const refusal = isScale ? refusalOfScale(rules, asked) : refusalOf(rules, asked);
       assert.equal(refusal?.name, breaks);
     });
   }
 
-  it('are each broken by a case, and say in one line what to do', () => {
-    const broken = new Set(REQUEST_CASES.map(({ breaks }) => breaks));
+  it('each have a case that violates them, and a one-line message of at least 40 characters', () => {
+    const violated = new Set(REQUEST_CASES.map(({ breaks }) => breaks));
     for (const { name, message } of KIND_RULES.EtcdCluster.requests) {
-      assert.ok(broken.has(name), name);
+      assert.ok(violated.has(name), name);
       assert.match(message, /^[^\n]{40,}$/, name);
     }
   });
 });
 
-describe('an object that broke a rule before the rule was there', () => {
+describe('an invalid object that predates a rule', () => {
   const even = (size: number, pause = false) => ({
     metadata: { name: 'demo', namespace: 'here' },
     spec: { size, pause },
   });
-  const judge = (next: number, before: number) =>
+  const violatedRule = (next: number, before: number) =>
     refusalOf(KIND_RULES.EtcdCluster, { next: even(next, true), before: even(before), limits: {} })?.name;
 
-  it('can be changed otherwise, and mended, but not broken anew', () => {
-    assert.deepEqual([judge(4, 4), judge(5, 4), judge(6, 4)], [undefined, undefined, 'odd-size']);
+  it('can be updated or fixed, but not changed to another invalid value', () => {
+    assert.deepEqual(
+      [violatedRule(4, 4), violatedRule(5, 4), violatedRule(6, 4)],
+      [undefined, undefined, 'odd-size'],
+    );
   });
 
-  it('can be changed otherwise though its volumes are too small by now, and never be made worse', () => {
+  it('can be updated although its volumes are now too small, but cannot be made worse', () => {
     const small = (size: string, quotaBackendBytes: string, members = 3) => ({
       metadata: { name: 'demo', namespace: 'here' },
       spec: { size: members, storage: { size }, etcd: { quotaBackendBytes } },
     });
-    const judge = (next: ReturnType<typeof small>) =>
+    const violatedRule = (next: ReturnType<typeof small>) =>
       refusalOf(KIND_RULES.EtcdCluster, { next, before: small('256Mi', '100Mi'), limits: {} })?.name;
-    assert.equal(judge(small('256Mi', '100Mi', 5)), undefined);
-    assert.equal(judge(small('300Mi', '100Mi')), undefined);
-    assert.equal(judge(small('256Mi', '101Mi')), 'quota-stays-fitting');
+    assert.equal(violatedRule(small('256Mi', '100Mi', 5)), undefined);
+    assert.equal(violatedRule(small('300Mi', '100Mi')), undefined);
+    assert.equal(violatedRule(small('256Mi', '101Mi')), 'quota-stays-fitting');
   });
 });
 
-describe('a reference into another namespace', () => {
+describe('a cross-namespace reference', () => {
   const metadata = { name: 'demo', namespace: 'here' };
 
-  it('is refused of a backup', () => {
+  it('is rejected in a backup', () => {
     const spec = { clusterName: 'demo', storageType: 'S3', s3: { bucket: 'backups' } } as const;
-    const judge = (clusterNamespace: string) =>
+    const violatedRule = (clusterNamespace: string) =>
       brokenRule(BACKUP_RULES, { metadata, spec: { ...spec, clusterNamespace } })?.name;
-    assert.equal(judge('there'), 'same-namespace');
-    assert.equal(judge('here'), undefined);
+    assert.equal(violatedRule('there'), 'same-namespace');
+    assert.equal(violatedRule('here'), undefined);
   });
 
-  it('is refused of a restore', () => {
+  it('is rejected in a restore', () => {
     const spec = { clusterName: 'demo', backupName: 'nightly' };
-    const judge = (backupNamespace: string) =>
+    const violatedRule = (backupNamespace: string) =>
       brokenRule(RESTORE_RULES, { metadata, spec: { ...spec, backupNamespace } })?.name;
-    assert.equal(judge('there'), 'same-namespace');
-    assert.equal(judge('here'), undefined);
+    assert.equal(violatedRule('there'), 'same-namespace');
+    assert.equal(violatedRule('here'), undefined);
   });
 });
 
 describe('TLS', () => {
-  it('is off where nobody asks for it', () => {
+  it('is disabled if the spec does not set it', () => {
     assert.deepEqual([isClientTlsOn(undefined), isPeerTlsOn({})], [false, false]);
   });
 
-  it('is on for both sides where it is asked for, and for one side where the other is excepted', () => {
+  it('is enabled for clients and peers by default, and can be disabled for either', () => {
     const bothOf = (tls: object) => [isClientTlsOn({ tls }), isPeerTlsOn({ tls })];
     assert.deepEqual(bothOf({}), [true, true]);
     assert.deepEqual(bothOf({ enabled: false }), [false, false]);
@@ -150,6 +155,6 @@ describe('TLS', () => {
   });
 });
 
-function withoutTexts(cel: string): string {
+function withoutStrings(cel: string): string {
   return cel.replace(/'(\\.|[^'\\])*'/g, "''");
 }

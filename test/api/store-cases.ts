@@ -12,13 +12,13 @@ export function aStoreWith(part: keyof typeof STORES, fields: object): BackupSto
   return { ...STORES[part], [part]: { ...Object(STORES[part])[part], ...fields } };
 }
 
-/** Returns the cases of a rule about one text. */
+/** Returns the cases for a rule about one string field. */
 export function textCases<Spec>(
   rule: string,
   specOf: (text: string) => Spec,
-  { broken, kept }: { readonly broken: readonly string[]; readonly kept: readonly string[] },
+  { invalid, valid }: { readonly invalid: readonly string[]; readonly valid: readonly string[] },
 ): readonly RuleCase<Spec>[] {
-  return casesOf<Spec>(rule, { broken: broken.map(specOf), kept: kept.map(specOf) });
+  return casesOf<Spec>(rule, { invalid: invalid.map(specOf), valid: valid.map(specOf) });
 }
 
 /** Returns the cases of the rules that apply to the store of a backup and of a restore. */
@@ -26,12 +26,12 @@ export function storeCases<Spec>(specOf: (store: BackupStore) => Spec): readonly
   const cases = (
     part: keyof typeof STORES,
     field: string,
-    broken: readonly string[],
-    kept: readonly string[],
+    invalid: readonly string[],
+    valid: readonly string[],
   ) =>
     textCases(`${part}-${field}-is-valid`, (text) => specOf(aStoreWith(part, { [field]: text })), {
-      broken,
-      kept,
+      invalid,
+      valid,
     });
   return [
     ...(['s3', 'gcs', 'azure'] as const).flatMap((part) =>
@@ -56,8 +56,8 @@ export function storeCases<Spec>(specOf: (store: BackupStore) => Spec): readonly
       'kms-key-needs-kms',
       (serverSideEncryption) => specOf(aStoreWith('s3', { serverSideEncryption, kmsKeyID: 'k' })),
       {
-        broken: ['AES256'],
-        kept: ['aws:kms'],
+        invalid: ['AES256'],
+        valid: ['aws:kms'],
       },
     ),
   ];

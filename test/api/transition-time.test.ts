@@ -4,8 +4,8 @@ import { transitionTime } from '../../src/api/transition-time.ts';
 
 const [BEFORE, NOW] = ['2026-03-01T11:59:00Z', '2026-03-01T12:00:00Z'];
 
-describe('the time of a condition', () => {
-  it('moves with its status, and not with its reason or message', () => {
+describe('the transition time of a condition', () => {
+  it('changes with the status, but not with the reason or message', () => {
     const ready = { type: 'Ready', status: 'False' } as const;
     const before = [{ ...ready, reason: 'ClusterMissing', message: 'x', lastTransitionTime: BEFORE }];
     assert.equal(transitionTime(before, ready, NOW), BEFORE);

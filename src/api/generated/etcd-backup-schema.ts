@@ -1,5 +1,5 @@
-/** What the CRD of EtcdBackup says of its fields. Generated from src/api by `make manifests`; do not edit. */
-// biome-ignore-all format: a line for each field
+/** The field schemas of the EtcdBackup CRD. Generated from src/api by `make manifests`; do not edit. */
+// biome-ignore-all format: one line per field
 import type { ObjectSchema } from '../validation/object-schema.ts';
 
 export const ETCD_BACKUP_SCHEMA: ObjectSchema = {

@@ -1,6 +1,9 @@
-/** What a store holds, as the status of an EtcdBackup reports it; see etcd-cluster.ts for how these types are used. */
+/**
+ * The contents of a store, as reported in the status of an EtcdBackup. See etcd-cluster.ts for how these types are
+ * used.
+ */
 
-/** What the store held for clusters of this name when a Pod of this EtcdBackup last listed it. */
+/** The backups that the store held for clusters of this name when a Pod of this EtcdBackup last listed the store. */
 export interface BackupCatalog {
   /**
    * When the listing started.
@@ -10,18 +13,21 @@ export interface BackupCatalog {
   /** The URL or directory that was listed. */
   readonly location: string;
   /**
-   * The generation of the EtcdBackup that the Pod was created from.
+   * The `metadata.generation` of the EtcdBackup that the listing Pod was created from.
    * @format int64
    */
   readonly observedGeneration: number;
-  /** The UID of the EtcdCluster that the Pod was created for. */
+  /** The UID of the EtcdCluster that the listing Pod was created for. */
   readonly clusterUID: string;
   /**
-   * When the newest snapshot of this schedule and this cluster was taken.
+   * When this schedule took its newest snapshot of this cluster.
    * @dateTime
    */
   readonly lastBackupTime?: string;
-  /** The newest history of another cluster of this name, unless this cluster was restored from that cluster. */
+  /**
+   * The ID of the newest history of another cluster with the same name. Not set if this cluster was restored from that
+   * cluster.
+   */
   readonly predecessor?: string;
   /** Why expired backups could not be deleted. */
   readonly retentionError?: string;
@@ -33,13 +39,13 @@ export interface BackupCatalog {
 export interface StoredHistory {
   /** The value for `history` of an EtcdRestore: the cluster ID, with a suffix such as `.2` after a rollback. */
   readonly id: string;
-  /** The folder of the cluster below the location. */
+  /** The directory of the cluster, relative to `location`. */
   readonly path: string;
   /** etcd's cluster ID, in hexadecimal. */
   readonly clusterID: string;
   /** The UID of the EtcdCluster. */
   readonly clusterUID?: string;
-  /** The history that this one was restored or rolled back from. */
+  /** The ID of the history that this history was restored or rolled back from. */
   readonly parent?: string;
   /**
    * The number of snapshots.
@@ -51,9 +57,9 @@ export interface StoredHistory {
    * @format int64
    */
   readonly unusableSnapshots?: number;
-  /** What can be restored, oldest first. */
+  /** The ranges of revisions that can be restored, oldest first. */
   readonly ranges: readonly RestorableRange[];
-  /** The outages of the archive, oldest first. */
+  /** The outages of continuous backup, oldest first. */
   readonly gaps: readonly ArchiveGap[];
   /**
    * The number of older ranges and gaps that are not listed.
@@ -62,7 +68,7 @@ export interface StoredHistory {
   readonly omitted?: number;
 }
 
-/** Consecutive revisions that can be restored. A snapshot without changes is a range of one revision. */
+/** Consecutive revisions that can be restored. A snapshot with no archived changes is a range of one revision. */
 export interface RestorableRange {
   /** The first revision. */
   readonly from: StoredPoint;
@@ -72,13 +78,16 @@ export interface RestorableRange {
   readonly keyID?: string;
 }
 
-/** An interval in which the archive did not work. Its bounds can be restored. */
+/** An interval in which continuous backup did not work. The revisions at its start and end can be restored. */
 export interface ArchiveGap {
   /** The last revision before the outage. */
   readonly from: StoredPoint;
   /** The revision at the end of the outage. */
   readonly to: StoredPoint;
-  /** With `TimesUnknown`, the revisions in between can be restored by revision, but not by time. */
+  /**
+   * The kind of gap. With `ChangesMissing`, the revisions inside the gap cannot be restored. With `TimesUnknown`, they
+   * can be restored by revision, but not by time.
+   */
   readonly cause: 'ChangesMissing' | 'TimesUnknown';
 }
 
@@ -90,7 +99,7 @@ export interface StoredPoint {
    */
   readonly revision: number;
   /**
-   * When the snapshot was taken, or when the archive received the change.
+   * When the snapshot was taken, or when continuous backup received the change.
    * @dateTime
    */
   readonly time: string;

@@ -1,55 +1,60 @@
-/** Where backups are stored: shared by EtcdBackup, which writes there, and EtcdRestore, which reads. */
+/** The storage location of backups. An EtcdBackup writes to it, and an EtcdRestore reads from it. */
 import type { LocalReference, SubdomainName } from './kubernetes.ts';
 
-/** A place for backups. Exactly the part that `storageType` names is given. */
+/** A storage location for backups. Set only the field that matches `storageType`. */
 export interface BackupStore {
-  /** Which kind of place. `Local` is a volume in the same namespace. */
+  /** The type of storage. `Local` is a PersistentVolumeClaim in the same namespace. */
   readonly storageType: 'S3' | 'GCS' | 'Azure' | 'Local';
-  /** The bucket, for `S3`. */
+  /** The S3 bucket. Required if `storageType` is `S3`. */
   readonly s3?: S3Store;
-  /** The bucket, for `GCS`. */
+  /** The Google Cloud Storage bucket. Required if `storageType` is `GCS`. */
   readonly gcs?: GcsStore;
-  /** The container, for `Azure`. */
+  /** The Azure Blob Storage container. Required if `storageType` is `Azure`. */
   readonly azure?: AzureStore;
-  /** The volume, for `Local`. */
+  /** The volume. Required if `storageType` is `Local`. */
   readonly local?: LocalStore;
 }
 
-/** A bucket that speaks the S3 protocol. */
+/** A bucket in Amazon S3 or in an S3-compatible store. */
 export interface S3Store {
   /**
-   * Name of the bucket.
+   * The name of the bucket.
    * @minLength 3
    * @maxLength 63
    */
   readonly bucket: string;
   /**
-   * Region of the bucket.
+   * The region of the bucket.
    * @maxLength 63
    */
   readonly region?: string;
   /**
-   * URL of a store other than AWS, such as `https://minio.storage:9000`.
+   * The URL of an S3-compatible store other than AWS, such as `https://minio.storage:9000`.
    * @maxLength 2048
    */
   readonly endpoint?: string;
   /**
-   * Prefix of the objects' names.
+   * The prefix of the object names.
    * @maxLength 512
    */
   readonly path?: string;
   /**
-   * Addresses the bucket in the path rather than in the host name, as most stores other than AWS want it.
+   * Uses path-style URLs, with the bucket in the path instead of the host name. Most stores other than AWS need this.
    * @default false
    */
   readonly forcePathStyle?: boolean;
-  /** The Secret with the access key and the secret key. Without any Secret, the cloud identity of the Pod is used. */
+  /**
+   * The Secret with the access key ID and the secret access key. If no Secret is set, the Pod's cloud identity is used.
+   */
   readonly credentialsSecret?: S3CredentialsSecret;
-  /** Secret with the key `accessKey`, together with `secretKeySecret`; `credentialsSecret` is the shorter way. */
+  /**
+   * The name of a Secret with the access key ID in the key `accessKey`. Requires `secretKeySecret`. To use one Secret
+   * for both values, set `credentialsSecret` instead.
+   */
   readonly accessKeySecret?: SubdomainName;
-  /** Secret with the key `secretKey`, together with `accessKeySecret`. */
+  /** The name of a Secret with the secret access key in the key `secretKey`. Requires `accessKeySecret`. */
   readonly secretKeySecret?: SubdomainName;
-  /** Secret with `ca.crt` of a store with its own authority. */
+  /** The Secret with the CA certificate of a store that uses a private CA. The default key is `ca.crt`. */
   readonly caSecret?: SecretKeyReference;
   /**
    * Server-side encryption of the objects.
@@ -70,7 +75,7 @@ export interface S3Store {
  */
 export type SecretKeyName = string;
 
-/** One value in a Secret in the same namespace. */
+/** A reference to one key of a Secret in the same namespace. */
 export interface SecretKeyReference extends LocalReference {
   /**
    * The key that holds the value.
@@ -81,7 +86,7 @@ export interface SecretKeyReference extends LocalReference {
 
 /** A Secret in the same namespace with credentials for S3. */
 export interface S3CredentialsSecret extends LocalReference {
-  /** The keys of the Secret, if they have other names than the usual ones. */
+  /** The key names in the Secret, if they differ from the defaults. */
   readonly keys?: S3CredentialKeys;
 }
 
@@ -106,7 +111,7 @@ export interface S3CredentialKeys {
 
 /** A Secret in the same namespace with an account key or a shared access signature (SAS) for Azure. */
 export interface AzureCredentialsSecret extends LocalReference {
-  /** The keys of the Secret, if they have other names than the usual ones. */
+  /** The key names in the Secret, if they differ from the defaults. */
   readonly keys?: AzureCredentialKeys;
 }
 
@@ -124,23 +129,26 @@ export interface AzureCredentialKeys {
   readonly sasToken?: SecretKeyName;
 }
 
-/** A bucket of Google Cloud Storage. */
+/** A bucket in Google Cloud Storage. */
 export interface GcsStore {
   /**
-   * Name of the bucket.
+   * The name of the bucket.
    * @minLength 3
    * @maxLength 222
    */
   readonly bucket: string;
   /**
-   * Prefix of the objects' names.
+   * The prefix of the object names.
    * @maxLength 512
    */
   readonly path?: string;
-  /** The Secret with the key `serviceAccount`, `credentials.json` or `key.json`. Without it, the cloud identity of the Pod is used. */
+  /**
+   * The Secret with the service account credentials. The default key is `serviceAccount`, `credentials.json` or
+   * `key.json`. If no Secret is set, the Pod's cloud identity is used.
+   */
   readonly credentialsSecret?: SecretKeyReference;
   /**
-   * The URL of a private or regional endpoint below `googleapis.com`, or of an emulator.
+   * The URL of a private or regional endpoint under `googleapis.com`, or of an emulator.
    * @maxLength 2048
    */
   readonly endpoint?: string;
@@ -151,26 +159,26 @@ export interface GcsStore {
   readonly kmsKeyName?: string;
 }
 
-/** A container of Azure Blob Storage. */
+/** A container in Azure Blob Storage. */
 export interface AzureStore {
   /**
-   * Storage account.
+   * The name of the storage account.
    * @minLength 3
    * @maxLength 24
    */
   readonly account: string;
   /**
-   * Name of the container.
+   * The name of the container.
    * @minLength 3
    * @maxLength 63
    */
   readonly container: string;
   /**
-   * Prefix of the blobs' names.
+   * The prefix of the blob names.
    * @maxLength 512
    */
   readonly path?: string;
-  /** The Secret with an account key or a SAS. Without it, the cloud identity of the Pod is used. */
+  /** The Secret with an account key or a SAS token. If no Secret is set, the Pod's cloud identity is used. */
   readonly credentialsSecret?: AzureCredentialsSecret;
   /**
    * The URL of the blob service, such as `https://ACCOUNT.blob.core.chinacloudapi.cn`.
@@ -185,19 +193,22 @@ export interface AzureStore {
   readonly encryptionScope?: string;
 }
 
-/** A volume in the same namespace. */
+/** A PersistentVolumeClaim in the same namespace. */
 export interface LocalStore {
-  /** Name of the PersistentVolumeClaim. */
+  /** The name of the PersistentVolumeClaim. */
   readonly claimName: SubdomainName;
   /**
-   * Folder on the volume.
+   * The directory on the volume.
    * @maxLength 512
    */
   readonly path?: string;
 }
 
-/** Encryption of snapshots. */
+/** Client-side encryption of backups. */
 export interface BackupEncryption {
-  /** The Secret with the key `key`: 32 bytes in base64. Further lines may hold earlier keys, which only decrypt. */
+  /**
+   * The Secret with the encryption key: 32 bytes, base64-encoded. The default key name is `key`. Additional lines can
+   * hold previous encryption keys, which are used only for decryption.
+   */
   readonly keySecret: SecretKeyReference;
 }

@@ -1,61 +1,65 @@
-/** What an EtcdCluster is; see etcd-cluster.ts for how these types are used. */
+/** The status of an EtcdCluster. See etcd-cluster.ts for how these types are used. */
 import type { Condition } from './kubernetes.ts';
 
-/** What an etcd cluster is. Nothing here is guessed: what could not be asked says when it last could. */
+/**
+ * The observed state of an etcd cluster. No value is estimated: if a member cannot be queried, its entry shows when it
+ * was last observed.
+ */
 export interface EtcdClusterStatus {
-  /** Where the cluster stands, derived anew in each reconcile. */
+  /** A summary of the cluster's state. The operator recomputes it on every reconciliation. */
   readonly phase?: ClusterPhase;
   /**
-   * Size that was asked for.
+   * The desired number of members.
    * @format int32
    */
   readonly size?: number;
   /**
-   * Pods that exist.
+   * The number of member Pods that exist.
    * @format int32
    */
   readonly currentReplicas?: number;
   /**
-   * Members that serve clients.
+   * The number of members that are serving clients.
    * @format int32
    */
   readonly readyReplicas?: number;
-  /** Member ID of the leader, in hexadecimal. */
+  /** The member ID of the leader, in hexadecimal. */
   readonly leaderID?: string;
-  /** Name of the leader's Pod. */
+  /** The name of the leader's Pod. */
   readonly leader?: string;
-  /** etcd's cluster ID, in hexadecimal. */
+  /** The etcd cluster ID, in hexadecimal. */
   readonly clusterID?: string;
-  /** Where clients connect. */
+  /** The endpoints that clients connect to. */
   readonly clientEndpoints?: readonly string[];
   /**
-   * The members, by what they and the leader say.
+   * The status of each member, as reported by the member and by the leader.
    * @listMapKey name
    */
   readonly members?: readonly MemberStatus[];
   /**
-   * What holds and what does not: Available, Ready, Progressing, Degraded, QuorumLost, TLSReady, AuthReady,
-   * BackupReady, UpgradeBlocked, DataLost.
+   * The conditions of the cluster: Available, Ready, Progressing, Degraded, QuorumLost, TLSReady, AuthReady,
+   * BackupReady, PredecessorFound, UpgradeBlocked and DataLost.
    * @listMapKey type
    */
   readonly conditions?: readonly Condition[];
   /** Details of a lost quorum. Present while the condition QuorumLost is `True` or `Unknown`. */
   readonly quorumLoss?: QuorumLossStatus;
-  /** The message of the worst condition, for one line of `kubectl get -o wide`. */
+  /** The message of the most severe condition. `kubectl get -o wide` shows it. */
   readonly message?: string;
-  /** The lowest version any member runs. */
+  /** The lowest etcd version that any member runs. */
   readonly version?: string;
-  /** The version being rolled out. */
+  /** The etcd version that is being rolled out. */
   readonly targetVersion?: string;
   /**
-   * Incarnation of the data: 1, and one more for each restore or declared recovery.
+   * The generation of the cluster's data. It starts at 1 and increases by 1 with each restore or recovery. It is
+   * unrelated to `metadata.generation`.
    * @format int32
    */
   readonly generation?: number;
-  /** Label selector of the members' Pods, for the scale subresource. */
+  /** The label selector of the member Pods, for the scale subresource. */
   readonly selector?: string;
   /**
-   * When a backup last completed.
+   * When the last backup completed.
    * @dateTime
    */
   readonly lastBackupTime?: string;
@@ -65,13 +69,13 @@ export interface EtcdClusterStatus {
    */
   readonly lastUpdateTime?: string;
   /**
-   * The generation of the object this status is about.
+   * The `metadata.generation` that this status describes.
    * @format int64
    */
   readonly observedGeneration?: number;
 }
 
-/** Where a cluster stands. `Failed` is left by itself once its cause is gone. */
+/** A summary of a cluster's state. A cluster leaves `Failed` automatically when the cause is resolved. */
 export type ClusterPhase =
   | 'Creating'
   | 'Running'
@@ -83,7 +87,7 @@ export type ClusterPhase =
   | 'Deleting'
   | 'Stopped';
 
-/** The conditions of a cluster; the schema leaves their types open, as Kubernetes does. */
+/** The condition types of a cluster. As is usual in Kubernetes, the schema does not restrict them. */
 export type ClusterConditionType =
   | 'Available'
   | 'Ready'
@@ -97,43 +101,43 @@ export type ClusterConditionType =
   | 'UpgradeBlocked'
   | 'DataLost';
 
-/** What a member is to its cluster. */
+/** The role of a member in its cluster. */
 export type MemberRole = 'Leader' | 'Voter' | 'Learner' | 'Unstarted';
 
-/** One member, as last heard of. */
+/** The last reported state of one member. */
 export interface MemberStatus {
-  /** Name of the Pod and of the member. */
+  /** The name of the member and of its Pod. */
   readonly name: string;
-  /** Member ID in hexadecimal; empty before it is registered. */
+  /** The member ID, in hexadecimal. Empty until the member is registered in the cluster. */
   readonly id?: string;
-  /** The URL other members use. */
+  /** The URL that other members connect to. */
   readonly peerURL?: string;
-  /** The URL clients use. */
+  /** The URL that clients connect to. */
   readonly clientURL?: string;
-  /** What the member is to the cluster. */
+  /** The role of the member in the cluster. */
   readonly role?: MemberRole;
-  /** Whether it serves clients. */
+  /** Whether the member is serving clients. */
   readonly ready?: boolean;
-  /** etcd's version. */
+  /** The etcd version that the member runs. */
   readonly version?: string;
   /**
-   * Size of its database in bytes.
+   * The size of the member's database, in bytes.
    * @format int64
    */
   readonly dbSizeBytes?: number;
-  /** Its raft index. */
+  /** The member's raft index. */
   readonly raftIndex?: string;
   /**
-   * Raft entries it is behind the leader.
+   * The number of raft entries by which the member lags behind the leader.
    * @format int64
    */
   readonly lagEntries?: number;
-  /** Why its agent does what it does, in one word. */
+  /** A CamelCase reason for what the member's agent is currently doing, or for why its Pod cannot run. */
   readonly reason?: string;
-  /** Why its agent does what it does, in a sentence. */
+  /** A human-readable explanation of `reason`. */
   readonly message?: string;
   /**
-   * When it was last heard of.
+   * When the member's state was last observed.
    * @dateTime
    */
   readonly observedAt?: string;
@@ -155,7 +159,7 @@ export interface QuorumLossStatus {
   readonly survivors?: readonly SurvivingMember[];
   /** Whether a recovery with `from: Survivor` is possible. */
   readonly canRecoverFromSurvivor?: boolean;
-  /** Name of the EtcdRestore of a recovery that is running or about to start. */
+  /** The name of the EtcdRestore for a recovery that is running or about to start. */
   readonly restore?: string;
   /** The values of `spec.recovery` that start a recovery. Absent while a recovery is running. */
   readonly nextRecovery?: NextRecovery;
@@ -163,25 +167,25 @@ export interface QuorumLossStatus {
 
 /** A voting member that cannot contribute to a quorum. */
 export interface LostMember {
-  /** Name of the Pod and of the member. */
+  /** The name of the member and of its Pod. */
   readonly name: string;
   /** Why the member is lost. */
   readonly message: string;
-  /** The node of its Pod. */
+  /** The node of the member's Pod. */
   readonly node?: string;
 }
 
 /** A member that still has data. */
 export interface SurvivingMember {
-  /** Name of the Pod and of the member. */
+  /** The name of the member and of its Pod. */
   readonly name: string;
-  /** The term of the last entry in its raft log. */
+  /** The term of the last entry in the member's raft log. */
   readonly raftTerm?: string;
-  /** The index of the last entry in its raft log. */
+  /** The index of the last entry in the member's raft log. */
   readonly raftIndex?: string;
-  /** The index that it had applied, if its volume was rolled back. */
+  /** The index that the member had applied before its volume was rolled back. Set only after such a rollback. */
   readonly rolledBackFrom?: string;
-  /** Why its raft log cannot be read. */
+  /** Why the member's raft log cannot be read. */
   readonly error?: string;
 }
 

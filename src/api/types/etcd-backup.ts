@@ -1,4 +1,4 @@
-/** Kind EtcdBackup of etcd.etcd.io/v1alpha1; see etcd-cluster.ts for how these types are used. */
+/** The EtcdBackup kind of etcd.etcd.io/v1alpha1. See etcd-cluster.ts for how these types are used. */
 
 import type { BackupCatalog } from './backup-catalog.ts';
 import type { BackupEncryption, BackupStore } from './backup-store.ts';
@@ -8,7 +8,7 @@ import type { Condition, ObjectMeta, Quantity, ResourceRequirements, SubdomainNa
 import type { BackupTimeSpan, CronLine } from './times.ts';
 
 /**
- * A backup of an EtcdCluster in the same namespace: one now, or one at each time of a schedule.
+ * A one-time or scheduled backup of an EtcdCluster in the same namespace.
  * @kind etcdbackups etcdbackup
  * @column Phase string .status.phase
  * @column Cluster string .spec.clusterName
@@ -24,43 +24,48 @@ export interface EtcdBackup {
   readonly apiVersion: 'etcd.etcd.io/v1alpha1';
   readonly kind: 'EtcdBackup';
   readonly metadata: ObjectMeta;
-  /** What is backed up, when, and where it is stored. */
+  /** The cluster to back up, the schedule, and the storage location. */
   readonly spec: EtcdBackupSpec;
-  /** How it went. */
+  /** The observed state of the backup. */
   readonly status?: EtcdBackupStatus;
 }
 
-/** What is backed up, when, and where it is stored. */
+/** The cluster to back up, the schedule, and the storage location. */
 export interface EtcdBackupSpec extends BackupStore {
-  /** Name of the EtcdCluster. */
+  /** The name of the EtcdCluster to back up. */
   readonly clusterName: ClusterName;
   /**
-   * Accepted for compatibility; must be the namespace of this object, since references never leave it.
+   * Accepted for compatibility. If set, it must be the namespace of this object, because cross-namespace references are
+   * not supported.
    * @maxLength 63
    */
   readonly clusterNamespace?: string;
   /**
-   * When backups are taken: a cron line of five fields, a word such as `@daily`, or an interval such as `@every 6h`.
-   * Without a schedule, one backup is taken at once.
+   * When to take backups: a five-field cron expression, a macro such as `@daily`, or an interval such as `@every 6h`.
+   * If not set, one backup is taken immediately.
    */
   readonly schedule?: CronLine;
   /**
-   * Time zone of the schedule, such as `Europe/Berlin`; UTC when absent.
+   * The time zone of the schedule, such as `Europe/Berlin`. Defaults to UTC.
    * @maxLength 64
    */
   readonly timeZone?: string;
   /**
-   * Makes no further scheduled backups until false again.
+   * If true, no further scheduled backups are taken.
    * @default false
    */
   readonly suspend?: boolean;
-  /** Restores the newest backup of a schedule now and then, to see that it can be done. */
+  /** Periodically restores the newest backup as a test, to verify that it can be restored. Requires `schedule`. */
   readonly drill?: RestoreDrill;
-  /** Which backups of a schedule are kept; all of them when absent. */
+  /**
+   * Which scheduled backups to keep. If not set, all backups are kept. If several limits are set, a backup must meet
+   * all of them to be kept. Requires `schedule`.
+   */
   readonly retentionPolicy?: BackupRetentionPolicy;
   /**
-   * Stores every change between the backups of a schedule, too, so that a restore can go to any revision or time since
-   * the oldest backup that is kept. Users and roles are no changes: a restore has those of the backup before.
+   * Enables continuous backup for point-in-time recovery (PITR). Every change between scheduled backups is also stored,
+   * so you can restore any revision or time since the oldest retained backup. Changes to users and roles are not
+   * stored: a restore has the users and roles of the preceding backup. Requires `schedule`.
    */
   readonly continuous?: ContinuousBackup;
   /**
@@ -69,89 +74,101 @@ export interface EtcdBackupSpec extends BackupStore {
    */
   readonly compression?: boolean;
   /**
-   * How many bytes a second go to the store at most, and come back to be checked, such as `20Mi`; at least `1Mi`. As
-   * many as it takes when absent.
+   * The maximum number of bytes per second for uploading the backup and for reading it back for verification, such as
+   * `20Mi`. Must be at least `1Mi`. If not set, there is no limit.
    */
   readonly rateLimit?: Quantity;
-  /** Encrypts the snapshot before it leaves the cluster. */
+  /** Encrypts the snapshot before it is uploaded. */
   readonly encryption?: BackupEncryption;
   /**
-   * ServiceAccount of the backup's Pod, such as one that a cloud gives access to the store; one of its own when
-   * absent. It is allowed to report how the backup goes.
+   * The ServiceAccount of the backup Pod, such as one that a cloud provider grants access to the store. The operator
+   * grants it permission to report the backup's status. If not set, the operator creates a ServiceAccount.
    */
   readonly serviceAccountName?: SubdomainName;
-  /** Settings for the Pods of this backup, on top of `jobPodTemplate` of the cluster. Its restores inherit them. */
+  /**
+   * Settings for the Pods of this backup, applied on top of the cluster's `jobPodTemplate`. Restores of this backup
+   * inherit them.
+   */
   readonly podTemplate?: JobPodTemplate;
   /**
-   * Compute resources of each container of the backup's Pods, just as they are given.
+   * The compute resources of each container in the backup Pods. They replace the defaults and are not merged with them.
    * @assumed what each of them needs, and a limit of the CPU where the cluster has one for etcd
    */
   readonly resources?: ResourceRequirements;
   /**
-   * Deletes the object of a backup this long after it completed, such as `72h`; of a schedule, the objects of
-   * its runs. The stored backup stays.
+   * How long to keep the EtcdBackup object after the backup completes, such as `72h`. For a schedule, it applies to the
+   * object of each run. The stored backup is not deleted.
    */
   readonly ttl?: BackupTimeSpan;
 }
 
 /**
- * How changes are stored between backups. A Pod of its own follows the cluster; a volume for `Local` has to let several
- * Pods write at once.
+ * Settings for continuous backup. A dedicated Pod watches the cluster and stores its changes. With `Local` storage, the
+ * volume must allow several Pods to write at the same time.
  */
 export interface ContinuousBackup {
   /**
-   * How much of the latest past may be missing after a restore, such as `10s`; less than a second counts as one.
+   * The maximum period of recent changes that a restore may lose, such as `10s`. Values below one second are treated as
+   * one second.
    * @default "10s"
    */
   readonly maxLag?: BackupTimeSpan;
 }
 
-/** When backups are proven: an etcd that nobody uses gets the newest one, and has to serve the keys that the cluster had. */
+/**
+ * Settings for restore tests. A test restores the newest backup into a separate etcd that has no clients, and verifies
+ * that this etcd serves the keys that the cluster had.
+ */
 export interface RestoreDrill {
-  /** A cron line of five fields, or a word such as `@weekly`, in the time zone of the schedule. */
+  /**
+   * When to run the test: a five-field cron expression or a macro such as `@weekly`, in the time zone of the backup
+   * schedule.
+   */
   readonly schedule: CronLine;
 }
 
-/** Which backups of a schedule are kept; the newest completed one always is. */
+/** Which scheduled backups to keep. The newest completed backup is always kept. */
 export interface BackupRetentionPolicy {
   /**
-   * At most this many.
+   * The maximum number of backups to keep.
    * @format int32
    * @minimum 1
    * @maximum 10000
    */
   readonly maxBackups?: number;
-  /** At most this old, such as `30d`. */
+  /** The maximum age of a backup, such as `30d`. */
   readonly maxAge?: BackupTimeSpan;
-  /** Thins out: of the newest hours, days, weeks and months the last backup of each is kept, and no other. */
+  /**
+   * Keeps only the last backup of each of the most recent hours, days, weeks and months, and deletes all other backups.
+   */
   readonly keep?: KeptBackups;
 }
 
-/** How many periods have their last backup kept, by the calendar in UTC. */
+/** The number of calendar periods, in UTC, whose last backup is kept. */
 export interface KeptBackups {
   /**
-   * Hours.
+   * The number of hourly backups to keep.
    * @format int32
    * @minimum 1
    * @maximum 1000
    */
   readonly hourly?: number;
   /**
-   * Days.
+   * The number of daily backups to keep.
    * @format int32
    * @minimum 1
    * @maximum 1000
    */
   readonly daily?: number;
   /**
-   * Weeks, from Monday.
+   * The number of weekly backups to keep. A week starts on Monday.
    * @format int32
    * @minimum 1
    * @maximum 1000
    */
   readonly weekly?: number;
   /**
-   * Months.
+   * The number of monthly backups to keep.
    * @format int32
    * @minimum 1
    * @maximum 1000
@@ -159,53 +176,53 @@ export interface KeptBackups {
   readonly monthly?: number;
 }
 
-/** Where a backup stands. */
+/** The phase of a backup. */
 export type BackupPhase = 'Pending' | 'Running' | 'Completed' | 'Failed';
 
-/** How a backup went. */
+/** The observed state of a backup. */
 export interface EtcdBackupStatus {
-  /** Where the backup stands. */
+  /** The phase of the backup. */
   readonly phase?: BackupPhase;
   /**
-   * What holds and what does not.
+   * The conditions of the backup.
    * @listMapKey type
    */
   readonly conditions?: readonly Condition[];
   /**
-   * Bytes stored.
+   * The size of the stored backup, in bytes.
    * @format int64
    */
   readonly backupSize?: number;
   /**
-   * Bytes of the snapshot before compression and encryption.
+   * The size of the snapshot before compression and encryption, in bytes.
    * @format int64
    */
   readonly snapshotSize?: number;
   /**
-   * Bytes done so far.
+   * The number of bytes processed so far.
    * @format int64
    */
   readonly progressBytes?: number;
-  /** SHA-256 of what is stored, in hexadecimal. */
+  /** The SHA-256 of the stored backup, in hexadecimal. */
   readonly sha256?: string;
-  /** Where it is stored. */
+  /** The location of the stored backup. */
   readonly storagePath?: string;
-  /** Version of the etcd it was taken from. */
+  /** The version of the etcd member that the snapshot was taken from. */
   readonly etcdVersion?: string;
   /**
-   * Revision it holds.
+   * The etcd revision of the snapshot.
    * @format int64
    */
   readonly etcdRevision?: number;
-  /** Member it was taken from, in hexadecimal. */
+  /** The ID of the member that the snapshot was taken from, in hexadecimal. */
   readonly memberID?: string;
   /**
-   * When it began.
+   * When the backup started.
    * @dateTime
    */
   readonly startTime?: string;
   /**
-   * When it was stored and verified.
+   * When the backup was stored and verified.
    * @dateTime
    */
   readonly completionTime?: string;
@@ -215,32 +232,33 @@ export interface EtcdBackupStatus {
    */
   readonly lastSuccessfulTime?: string;
   /**
-   * When a backup of this schedule was last restored to see that it can be done.
+   * When a backup of this schedule last passed a restore test.
    * @dateTime
    */
   readonly lastVerifiedTime?: string;
   /**
-   * The generation of the object this status is about.
+   * The `metadata.generation` that this status describes.
    * @format int64
    */
   readonly observedGeneration?: number;
-  /** Up to where a restore can go, for a schedule with `continuous`. */
+  /** The progress of continuous backup. Set only for a schedule with `continuous`. */
   readonly archive?: ArchiveStatus;
   /**
    * The latest time to which this schedule can restore the cluster.
    * @dateTime
    */
   readonly recoveryPoint?: string;
-  /** What the store holds. `kubectl etcd backups` shows it as a table. */
+  /** The backups in the store. `kubectl etcd backups` shows them as a table. */
   readonly catalog?: BackupCatalog;
 }
 
-/** Changes that are stored since the newest backup. */
+/** The progress of continuous backup, which stores the changes made since the newest backup. */
 export interface ArchiveStatus {
-  /** The history that the archive writes to. */
+  /** The ID of the history that changes are written to. */
   readonly history?: string;
   /**
-   * When the archive wrote this status. If it stops reporting, the operator sets `Archiving` to False.
+   * When the archive Pod wrote this status. If the Pod stops reporting, the operator sets the `Archiving` condition to
+   * False.
    * @dateTime
    */
   readonly reportTime?: string;
@@ -250,22 +268,22 @@ export interface ArchiveStatus {
    */
   readonly confirmedTime?: string;
   /**
-   * The newest revision that a restore can go to.
+   * The newest revision that can be restored.
    * @format int64
    */
   readonly newestRevision?: number;
   /**
-   * When the last change that is stored was made.
+   * When the newest stored change was made.
    * @dateTime
    */
   readonly newestTime?: string;
   /**
-   * How many objects in the store hold changes.
+   * The number of objects in the store that hold changes.
    * @format int64
    */
   readonly segments?: number;
   /**
-   * How much of the latest past was not stored yet when this was written.
+   * How many seconds of recent changes were not yet stored when this status was written.
    * @format int64
    */
   readonly lagSeconds?: number;

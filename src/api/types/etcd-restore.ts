@@ -1,4 +1,4 @@
-/** Kind EtcdRestore of etcd.etcd.io/v1alpha1; see etcd-cluster.ts for how these types are used. */
+/** The EtcdRestore kind of etcd.etcd.io/v1alpha1. See etcd-cluster.ts for how these types are used. */
 
 import type { BackupEncryption, BackupStore } from './backup-store.ts';
 import type { ClusterName, EtcdClusterSpec } from './etcd-cluster.ts';
@@ -7,8 +7,8 @@ import type { Condition, ObjectMeta, ResourceRequirements, SubdomainName } from 
 import type { HistoryID, PointInTime } from './times.ts';
 
 /**
- * Brings the data of a backup into a cluster, as a new generation. It cannot be changed, and it runs at most once:
- * to repeat it, create another one under a new name.
+ * Restores a backup into a cluster, which starts a new generation of the cluster's data. An EtcdRestore is immutable
+ * and runs at most once. To repeat a restore, create another EtcdRestore with a new name.
  * @kind etcdrestores etcdrestore
  * @column Phase string .status.phase
  * @column Backup string .spec.backupName
@@ -21,108 +21,121 @@ export interface EtcdRestore {
   readonly apiVersion: 'etcd.etcd.io/v1alpha1';
   readonly kind: 'EtcdRestore';
   readonly metadata: ObjectMeta;
-  /** Which backup goes where. */
+  /** The data to restore and the target cluster. */
   readonly spec: EtcdRestoreSpec;
-  /** How it went. */
+  /** The observed state of the restore. */
   readonly status?: EtcdRestoreStatus;
 }
 
-/** Which backup goes where. */
+/** The data to restore and the target cluster. */
 export interface EtcdRestoreSpec {
-  /** Name of the EtcdBackup; or use `source`. */
+  /** The name of the EtcdBackup to restore. Set exactly one of `backupName`, `source` and `survivor`. */
   readonly backupName?: SubdomainName;
   /**
-   * Accepted for compatibility; must be the namespace of this object, since references never leave it.
+   * Accepted for compatibility. If set, it must be the namespace of this object, because cross-namespace references are
+   * not supported.
    * @maxLength 63
    */
   readonly backupNamespace?: string;
-  /** A backup that has no object, by where it is stored. */
+  /** The storage location of the backup to restore. Use it for a backup that has no EtcdBackup object. */
   readonly source?: RestoreSource;
   /**
-   * Takes the data of a member that is left after the quorum was lost, in place of a backup: `Newest`, or the name of a
-   * member such as `demo-2`. Only with `restoreType: Replace`.
+   * Restores the data of a member that survived a quorum loss, instead of a backup. Set it to `Newest` or to the name
+   * of a member, such as `demo-2`. Requires `restoreType: Replace`.
    * @pattern ^(Newest|[a-z][-a-z0-9]*-[0-9])$
    * @maxLength 63
    */
   readonly survivor?: string;
-  /** Name of the EtcdCluster that is replaced, or made. */
+  /** The name of the EtcdCluster to create, or whose data to replace. */
   readonly clusterName: ClusterName;
   /**
-   * Replaces the data only if the cluster has this ID, as `status.clusterID` of the EtcdCluster shows it. Every restore
-   * changes the ID, so set this field in manifests that you keep in Git. Only with `restoreType: Replace`.
+   * Replaces the data only if `status.clusterID` of the EtcdCluster has this value. Every restore changes the cluster
+   * ID, so set this field in manifests that you keep in Git. Requires `restoreType: Replace`.
    * @pattern ^[0-9a-fA-F]{1,16}$
    * @maxLength 16
    */
   readonly clusterID?: string;
   /**
-   * Fails without any change if the cluster has a quorum. `survivor` implies this. Only with `restoreType: Replace`.
+   * If true, the restore fails without changing anything if the cluster has a quorum. `survivor` implies this setting.
+   * Requires `restoreType: Replace`.
    * @assumed false
    */
   readonly requireQuorumLoss?: boolean;
   /**
-   * `Replace` gives an existing cluster the backup's data; `New` makes a cluster of it.
+   * `New` creates a cluster from the backup. `Replace` replaces the data of an existing cluster.
    * @default "New"
    */
   readonly restoreType?: 'Replace' | 'New';
-  /** Spec of the cluster that `New` makes; every field's default when absent. */
+  /** The spec of the cluster that `restoreType: New` creates. If not set, every field has its default. */
   readonly clusterTemplate?: EtcdClusterSpec;
-  /** The point to restore: exactly that point with `continuous`, and otherwise the newest backup that is not past it. */
+  /**
+   * The point to restore from the backups of a schedule or from a `source` directory. With continuous backup, exactly
+   * this point is restored. Otherwise, the newest backup at or before this point is restored. Ignored if `backupName`
+   * refers to a one-time backup.
+   */
   readonly pointInTime?: PointInTime;
-  /** Selects a history if several fit the request, such as after a cluster was re-created under the same name. */
+  /**
+   * The history to restore, if several histories match, for example after a cluster was re-created with the same name.
+   */
   readonly history?: HistoryID;
   /**
-   * The ServiceAccount of the restore's Pod, such as one that a cloud grants access to the store.
+   * The ServiceAccount of the restore Pod, such as one that a cloud provider grants access to the store.
    * @assumed that of the EtcdBackup in `backupName`, or one that the operator creates
    */
   readonly serviceAccountName?: SubdomainName;
-  /** Settings for the restore's Pod, on top of those of the cluster and of the EtcdBackup in `backupName`. */
+  /** Settings for the restore Pod, applied on top of those of the cluster and of the EtcdBackup in `backupName`. */
   readonly podTemplate?: JobPodTemplate;
   /**
-   * Raises the revision and marks the history compacted, so that no client sees time go backwards.
+   * Increases the revision and marks the history as compacted, so that clients never see the revision decrease.
    * @default true
    */
   readonly bumpRevision?: boolean;
   /**
-   * Prepares the data, runs all checks, and reports what would be lost. The cluster keeps its data.
+   * Prepares the data, runs all checks, and reports what would be lost, without changing the cluster's data. Requires
+   * `restoreType: Replace`.
    * @default false
    */
   readonly dryRun?: boolean;
   /**
-   * Accepts a snapshot without an integrity hash, such as a copied database file.
+   * Has no effect. The integrity hash of a snapshot is always verified, so a snapshot without a hash, such as a copied
+   * database file, cannot be restored.
    * @default false
    */
   readonly skipHashCheck?: boolean;
   /**
-   * Compute resources of each container of the restore's Pod, just as they are given.
+   * The compute resources of each container in the restore Pod. They replace the defaults and are not merged with them.
    * @assumed what each of them needs, and a limit of the CPU where the cluster has one for etcd
    */
   readonly resources?: ResourceRequirements;
   /**
-   * Known from older manifests and refused: the agent chooses where data lies.
+   * Not supported, because the agent chooses the data directory. The field exists so that older manifests that set it
+   * are rejected.
    * @maxLength 1024
    */
   readonly dataDir?: string;
   /**
-   * Known from older manifests and refused: the agent chooses where the log lies.
+   * Not supported, because the agent chooses the WAL directory. The field exists so that older manifests that set it
+   * are rejected.
    * @maxLength 1024
    */
   readonly walDir?: string;
 }
 
-/** Where a backup without an object is stored. */
+/** The storage location of a backup that has no EtcdBackup object. */
 export interface RestoreSource extends BackupStore {
   /**
-   * The stored backup: as `status.storagePath` of its EtcdBackup shows it, or relative to the path of the store. A folder,
-   * such as `NAMESPACE/CLUSTER/`, selects its newest backup. With `pointInTime`, it must be a folder.
+   * The path of the backup, either as shown in `status.storagePath` of its EtcdBackup or relative to the path of the
+   * store. A directory, such as `NAMESPACE/CLUSTER/`, selects the newest backup in that directory. With `pointInTime`,
+   * the path must be a directory.
    * @minLength 1
    * @maxLength 1024
    */
   readonly path: string;
-  /** How it was encrypted; absent for one that was not. */
+  /** The encryption settings of the backup. Omit this field if the backup is not encrypted. */
   readonly encryption?: BackupEncryption;
 }
 
-/** Where a restore stands. */
+/** The phase of a restore. `Verifying` is unused: the operator never sets it. */
 export type RestorePhase =
   | 'Pending'
   | 'Downloading'
@@ -132,27 +145,27 @@ export type RestorePhase =
   | 'Completed'
   | 'Failed';
 
-/** Finished data of a restore, as it is served within Kubernetes. */
+/** The prepared data of a restore, which the restore Pod serves inside the Kubernetes cluster. */
 export interface RestoredData {
-  /** Where. */
+  /** The URL at which the data is served. */
   readonly url: string;
-  /** SHA-256 of the list of its files, in hexadecimal. */
+  /** The SHA-256 of the list of data files, in hexadecimal. */
   readonly listSha256: string;
   /**
-   * What they take on a volume.
+   * The disk space that the files need, in bytes.
    * @format int64
    */
   readonly bytes?: number;
-  /** Name of the member whose volume takes it, where that is not just the first one. */
+  /** The name of the member whose volume receives the data. If not set, the first member receives it. */
   readonly member?: string;
-  /** UID of the Pod that serves the data. */
+  /** The UID of the Pod that serves the data. */
   readonly podUID?: string;
   /** The cluster ID of the data, in hexadecimal. */
   readonly clusterID?: string;
-  /** The history that the data was restored from. */
+  /** The ID of the history that the data was restored from. */
   readonly history?: string;
   /**
-   * The revision of the source.
+   * The revision of the source data.
    * @format int64
    */
   readonly revision?: number;
@@ -167,55 +180,55 @@ export interface RestoredData {
 export interface RestoreJobReport {
   /** What the Job is doing, or the code of its error. */
   readonly reason: string;
-  /** The same in a sentence. */
+  /** A human-readable explanation of `reason`. */
   readonly message: string;
   /** Whether the last attempt failed. */
   readonly isError?: boolean;
-  /** Whether no retry can cure the error. */
+  /** Whether the error is permanent, so that a retry cannot succeed. */
   readonly isPermanent?: boolean;
 }
 
-/** How a restore went. */
+/** The observed state of a restore. */
 export interface EtcdRestoreStatus {
-  /** Where the restore stands. */
+  /** The phase of the restore. `Verifying` is unused: the operator never sets it. */
   readonly phase?: RestorePhase;
-  /** The state of a running restore. Before `Joining`, deleting the EtcdRestore rolls it back. */
+  /** The detailed state of a running restore. Before `Joining`, deleting the EtcdRestore rolls the restore back. */
   readonly state?: 'Fencing' | 'Preparing' | 'BackingUp' | 'Blocked' | 'Seeding' | 'Joining' | 'RollingBack';
   /** The cluster ID that this restore produced, in hexadecimal. It is set when the restore is committed. */
   readonly clusterID?: string;
-  /** The last report of the restore's Job. */
+  /** The last report of the restore Job. */
   readonly job?: RestoreJobReport;
   /**
-   * What holds and what does not.
+   * The conditions of the restore.
    * @listMapKey type
    */
   readonly conditions?: readonly Condition[];
-  /** The finished data, where the first member of the cluster takes it from. */
+  /** The prepared data, and the location from which the cluster's first member downloads it. */
   readonly data?: RestoredData;
-  /** Name of the cluster that now has the data. */
+  /** The name of the cluster that was restored. */
   readonly restoredCluster?: string;
   /**
-   * Revision whose data it has; clients see a higher one, unless bumpRevision is false.
+   * The revision that was restored. Clients see a higher revision unless `bumpRevision` is false.
    * @format int64
    */
   readonly restoredRevision?: number;
   /**
-   * Bytes restored.
+   * The size of the restored data, in bytes.
    * @format int64
    */
   readonly restoredSize?: number;
   /**
-   * When it began.
+   * When the restore started.
    * @dateTime
    */
   readonly startTime?: string;
   /**
-   * When it completed.
+   * When the restore completed.
    * @dateTime
    */
   readonly completionTime?: string;
   /**
-   * The generation of the object this status is about.
+   * The `metadata.generation` that this status describes.
    * @format int64
    */
   readonly observedGeneration?: number;

@@ -1,35 +1,36 @@
-/** Settings for the Pods of Jobs; see etcd-cluster.ts for how these types are used. */
+/** Settings for Job Pods. See etcd-cluster.ts for how these types are used. */
 import type { Labels, PassThrough, TemplateMetadata } from './kubernetes.ts';
 
-/** Settings for the Pods that back up, archive, check, test, restore and defragment. */
+/** Settings for the Pods of backups, continuous backup, store checks, restore tests, restores and defragmentation. */
 export interface JobPodTemplate {
-  /** Labels and annotations of the Pods. */
+  /** Labels and annotations to add to the Pods. */
   readonly metadata?: TemplateMetadata;
   /**
-   * Nodes that the Pods may run on.
+   * The node selector of the Pods.
    * @assumed that of the members
    */
   readonly nodeSelector?: Labels;
   /**
-   * Affinity of the Pods.
+   * The affinity rules of the Pods.
    * @assumed the node affinity of the members
    */
   readonly affinity?: PassThrough;
   /**
-   * Taints that the Pods tolerate.
+   * The tolerations of the Pods.
    * @assumed those of the members
    * @maxItems 64
    */
   readonly tolerations?: readonly PassThrough[];
   /**
-   * PriorityClass of the Pods.
+   * The PriorityClass of the Pods.
    * @assumed that of the members
    * @maxLength 253
    */
   readonly priorityClassName?: string;
   /**
-   * A part of a Pod spec, merged like `podTemplate.spec` of an EtcdCluster. The container name `job` stands for the main
-   * container of every Pod. The names `backup`, `archive`, `check`, `drill`, `restore` and `defrag` apply to one kind of Pod.
+   * A partial Pod spec, merged in the same way as `podTemplate.spec` of an EtcdCluster. The container name `job`
+   * matches the main container of every Job Pod. The names `backup`, `archive`, `check`, `drill`, `restore` and
+   * `defrag` each match the main container of one kind of Pod.
    */
   readonly spec?: PassThrough;
 }

@@ -1,6 +1,6 @@
 /**
- * The few types of Kubernetes' own API that our objects contain. What Kubernetes validates itself when the
- * object is used is passed through as it is.
+ * The Kubernetes API types that the custom resources embed. Structures that Kubernetes validates when they are used are
+ * passed through unchanged.
  */
 
 /**
@@ -10,7 +10,7 @@
 export type Quantity = string | number;
 
 /**
- * A Kubernetes object that is handed on unchanged.
+ * A Kubernetes structure that is passed through unchanged.
  * @passThrough
  */
 export type PassThrough = Readonly<Record<string, unknown>>;
@@ -23,7 +23,7 @@ export type PassThrough = Readonly<Record<string, unknown>>;
 export type LabelValue = string;
 
 /**
- * Labels, or a selector by labels.
+ * A set of labels, or an equality-based label selector.
  * @maxProperties 64
  */
 export type Labels = Readonly<Record<string, LabelValue>>;
@@ -31,7 +31,7 @@ export type Labels = Readonly<Record<string, LabelValue>>;
 /** Annotations. */
 export type Annotations = Readonly<Record<string, string>>;
 
-/** What every object of Kubernetes has; the fields that our own code and its users meet. */
+/** The standard object metadata, limited to the fields that quorate and users of these types need. */
 export interface ObjectMeta {
   readonly name: string;
   readonly namespace?: string;
@@ -46,46 +46,46 @@ export interface ObjectMeta {
 }
 
 /**
- * The name of an object: a DNS subdomain (RFC 1123), as Kubernetes wants it of Secrets, claims and most kinds. What is
- * none, such as `..`, would lead elsewhere as part of a path.
+ * An object name: a DNS subdomain (RFC 1123), as Kubernetes requires for Secrets, PVCs and most other kinds. Other
+ * values, such as `..`, are rejected because they would change the meaning of a path that contains them.
  * @pattern ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
  * @maxLength 253
  */
 export type SubdomainName = string;
 
-/** Names another object in the same namespace. */
+/** A reference to another object in the same namespace. */
 export interface LocalReference {
-  /** Name of the object. */
+  /** The name of the object. */
   readonly name: SubdomainName;
 }
 
-/** Labels and annotations of objects that are made from a template. */
+/** Labels and annotations for the objects that are created from a template. */
 export interface TemplateMetadata {
-  /** Beside those of the operator. */
+  /** Labels to add, in addition to those that the operator sets. */
   readonly labels?: Labels;
-  /** Added as they are. */
+  /** Annotations to add. */
   readonly annotations?: Annotations;
 }
 
-/** Picks objects by their labels. */
+/** Selects objects by their labels. */
 export interface LabelSelector {
-  /** Labels an object must have. */
+  /** The labels that an object must have. */
   readonly matchLabels?: Labels;
   /**
-   * Conditions on an object's labels; all must hold.
+   * Label selector requirements. An object must meet all of them.
    * @maxItems 16
    */
   readonly matchExpressions?: readonly LabelExpression[];
 }
 
-/** One condition on an object's labels. */
+/** A label selector requirement. */
 export interface LabelExpression {
   /**
-   * Name of the label.
+   * The label key.
    * @maxLength 317
    */
   readonly key: string;
-  /** What must be true of it. */
+  /** The relationship between the label and `values`. */
   readonly operator: 'In' | 'NotIn' | 'Exists' | 'DoesNotExist';
   /**
    * The values for `In` and `NotIn`.
@@ -94,62 +94,62 @@ export interface LabelExpression {
   readonly values?: readonly LabelValue[];
 }
 
-/** Compute resources of a container, or of a volume. */
+/** The resources of a container or a volume. */
 export interface ResourceRequirements {
   /**
-   * What is reserved.
+   * The minimum amount of each resource to reserve.
    * @maxProperties 16
    */
   readonly requests?: Readonly<Record<string, Quantity>>;
   /**
-   * The most that may be used.
+   * The maximum amount of each resource that may be used.
    * @maxProperties 16
    */
   readonly limits?: Readonly<Record<string, Quantity>>;
 }
 
-/** One variable of a container's environment. */
+/** An environment variable of a container. */
 export interface EnvironmentVariable {
   /**
-   * Its name.
+   * The name of the variable.
    * @minLength 1
    * @maxLength 253
    */
   readonly name: string;
-  /** Its value. */
+  /** The value of the variable. */
   readonly value?: string;
-  /** Where its value comes from, as Kubernetes has it. */
+  /** The source of the variable's value, as in a Kubernetes container spec. */
   readonly valueFrom?: PassThrough;
 }
 
-/** One observation about an object, as `kubectl wait` reads it. */
+/** A standard Kubernetes status condition, which `kubectl wait` can wait for. */
 export interface Condition {
   /**
-   * What is observed.
+   * The type of the condition.
    * @minLength 1
    * @maxLength 316
    */
   readonly type: string;
-  /** Whether it holds. */
+  /** The status of the condition. */
   readonly status: 'True' | 'False' | 'Unknown';
   /**
-   * Why, in one word.
+   * A CamelCase reason for the status.
    * @minLength 1
    * @maxLength 1024
    */
   readonly reason: string;
   /**
-   * Why, in a sentence: what was seen and what is done about it.
+   * A human-readable explanation of what was observed and what action is taken or needed.
    * @maxLength 32768
    */
   readonly message: string;
   /**
-   * Since when.
+   * When the status last changed.
    * @dateTime
    */
   readonly lastTransitionTime: string;
   /**
-   * The generation of the object that was observed.
+   * The `metadata.generation` that this condition describes.
    * @format int64
    * @minimum 0
    */

@@ -1,4 +1,4 @@
-/** What an EtcdCluster says of its Pods; see etcd-cluster.ts for how these types are used. */
+/** The Pod settings of an EtcdCluster. See etcd-cluster.ts for how these types are used. */
 import type {
   EnvironmentVariable,
   Labels,
@@ -7,45 +7,46 @@ import type {
   TemplateMetadata,
 } from './kubernetes.ts';
 
-/** What the members' Pods get beside what the operator sets. */
+/** Settings for the member Pods, in addition to those that the operator sets. */
 export interface PodTemplateSpec {
-  /** Labels and annotations of the Pods. */
+  /** Labels and annotations to add to the Pods. */
   readonly metadata?: TemplateMetadata;
-  /** Nodes the Pods may run on. */
+  /** The node selector of the Pods. */
   readonly nodeSelector?: Labels;
   /**
-   * Affinity of the Pods.
+   * The affinity rules of the Pods. They replace the default Pod anti-affinity.
    * @assumed apart from each other by node, if possible
    */
   readonly affinity?: PassThrough;
   /**
-   * Taints the Pods tolerate.
+   * The tolerations of the Pods.
    * @maxItems 64
    */
   readonly tolerations?: readonly PassThrough[];
   /**
-   * How the Pods are spread.
+   * The topology spread constraints of the Pods.
    * @assumed over zones, if possible
    * @maxItems 16
    */
   readonly topologySpreadConstraints?: readonly PassThrough[];
   /**
-   * PriorityClass of the Pods.
+   * The PriorityClass of the Pods.
    * @maxLength 253
    */
   readonly priorityClassName?: string;
   /**
-   * Secrets to pull images with.
+   * The Secrets to use for pulling images.
    * @maxItems 16
    */
   readonly imagePullSecrets?: readonly LocalReference[];
   /**
-   * Security context of the Pods, laid over the assumed one.
+   * The security context of the Pods. Each field that you set overrides the default for that field.
    * @assumed what Pod Security's `restricted` wants
    */
   readonly securityContext?: PassThrough;
   /**
-   * Seconds a Pod has to stop; half of them may be spent on leaving.
+   * How long a Pod may take to stop, in seconds. A member can use all but the last 2 seconds to leave the cluster or
+   * transfer leadership.
    * @default 60
    * @format int64
    * @minimum 20
@@ -53,17 +54,18 @@ export interface PodTemplateSpec {
    */
   readonly terminationGracePeriodSeconds?: number;
   /**
-   * Environment of the etcd containers; `ETCD_*` is refused, since `etcd` above is the place for options.
+   * Environment variables of the etcd containers. `ETCD_*` variables are rejected; set etcd options in `spec.etcd`
+   * instead.
    * @listMapKey name
    * @maxItems 64
    */
   readonly env?: readonly EnvironmentVariable[];
   /**
-   * A piece of a Pod's spec, merged into that of the Pods as `kubectl patch` does it: lists by their keys, such as the
-   * names of containers, volumes and variables. The containers are `etcd` and `agent`. `$patch: delete` removes, and
-   * `$patch: replace` keeps nothing of what was there; `null` removes, too, but `kubectl apply` drops it without
-   * `--server-side`. What keeps the data safe is refused by name. Jobs of backups and restores take from it where, and as
-   * which user, Pods run.
+   * A partial Pod spec that is merged into the member Pods as a strategic merge patch, as with `kubectl patch`. Lists
+   * such as containers, volumes and environment variables are merged by key. The containers are named `etcd` and
+   * `agent`. `$patch: delete` removes a value, and `$patch: replace` replaces it completely. `null` also removes a
+   * value, but `kubectl apply` drops it unless you use `--server-side`. Changes to settings that protect the data are
+   * rejected. Backup and restore Jobs inherit the settings that control where their Pods run and as which user.
    */
   readonly spec?: PassThrough;
 }

@@ -1,64 +1,66 @@
-/** What an EtcdCluster says of its security; see etcd-cluster.ts for how these types are used. */
+/** The security settings of an EtcdCluster. See etcd-cluster.ts for how these types are used. */
 import type { LocalReference, SubdomainName } from './kubernetes.ts';
 import type { TimeSpan } from './times.ts';
 
-/** TLS, authentication, reachability. */
+/** TLS, etcd authentication and network access settings. */
 export interface SecuritySpec {
-  /** Encryption. Absent: plain text, which a condition says aloud. */
+  /** TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports this. */
   readonly tls?: TlsSpec;
-  /** etcd's own authentication: whom it knows, and what each of them may do. */
+  /** etcd authentication and role-based access control: users, roles and permissions. */
   readonly auth?: AuthSpec;
   /**
-   * Renders NetworkPolicies: peers only among members, agents only from members and operator.
+   * Creates a NetworkPolicy for the member Pods. Only members can reach the peer port. Only members, the operator and
+   * the cluster's restore Jobs can reach the agent API. The client and metrics ports stay open.
    * @default false
    */
   readonly networkPolicy?: boolean;
 }
 
-/** Encryption between clients, peers, agents and operator. */
+/** TLS for traffic between clients, members, agents and the operator. */
 export interface TlsSpec {
   /**
-   * Whether traffic is encrypted and both ends are authenticated.
+   * Whether to use mutual TLS, which encrypts traffic and authenticates both ends.
    * @default true
    */
   readonly enabled?: boolean;
   /**
-   * Encrypts the client side.
+   * Whether to use TLS for client traffic.
    * @assumed what `enabled` says
    */
   readonly clientTLSEnabled?: boolean;
   /**
-   * Encrypts the peer side.
+   * Whether to use TLS for peer traffic between members.
    * @assumed what `enabled` says
    */
   readonly peerTLSEnabled?: boolean;
   /**
-   * The operator issues and renews all certificates.
+   * Whether the operator issues and renews all certificates.
    * @assumed true unless `certificateSecret` or `issuerRef` is given
    */
   readonly autoTLS?: boolean;
   /**
-   * A Secret with `tls.crt` and `tls.key` of the members, in place of `autoTLS`; `caSecret` belongs to it. The
-   * certificate is for all members and both sides, with their names behind the headless Service. What is put there is
-   * taken over within a minute, once members could use it.
+   * The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an alternative to
+   * `autoTLS`. Requires `caSecret`. All members use this certificate for both client and peer traffic, so it must cover
+   * their DNS names under the headless Service. An updated Secret is loaded within a minute, provided that the members
+   * can use its contents.
    */
   readonly certificateSecret?: SubdomainName;
   /**
-   * A Secret with `ca.crt`: beside `certificateSecret` or `issuerRef` the authorities that signed; alone, with
-   * `tls.key`, an authority that the operator issues from.
+   * The name of a Secret with `ca.crt`. With `certificateSecret` or `issuerRef`, it holds the CAs that signed the
+   * certificates. Without them, it must also contain `tls.key`, and the operator issues certificates from this CA.
    */
   readonly caSecret?: SubdomainName;
-  /** A cert-manager issuer that signs the members' certificates, in place of `autoTLS`. */
+  /** A cert-manager issuer that signs the members' certificates, as an alternative to `autoTLS`. */
   readonly issuerRef?: IssuerReference;
   /**
-   * Further names and addresses under which clients reach the cluster: DNS names, also with `*.` before them, and IPv4
-   * and IPv6 addresses. They stand in the certificates that etcd shows to clients.
+   * Additional subject alternative names (SANs) for the server certificates that etcd presents to clients: DNS names,
+   * wildcard names that start with `*.`, and IPv4 or IPv6 addresses.
    * @listSet
    * @maxItems 64
    */
   readonly extraSANs?: readonly SubjectName[];
   /**
-   * Renews certificates that the operator or an issuer made before they expire.
+   * Whether to renew certificates from the operator or from a cert-manager issuer before they expire.
    * @default true
    */
   readonly autoRotate?: boolean;
@@ -70,75 +72,80 @@ export interface TlsSpec {
 }
 
 /**
- * A name or an address in a certificate.
+ * A DNS name or an IP address in a certificate.
  * @minLength 1
  * @maxLength 253
  */
 export type SubjectName = string;
 
-/** Names a cert-manager issuer. */
+/** A reference to a cert-manager issuer. */
 export interface IssuerReference {
-  /** Name of the issuer. */
+  /** The name of the issuer. */
   readonly name: SubdomainName;
   /**
-   * Kind of the issuer: `Issuer`, `ClusterIssuer`, or what the issuers of `group` are called.
+   * The kind of the issuer: `Issuer`, `ClusterIssuer`, or the kind of an external issuer in `group`.
    * @default "Issuer"
    * @pattern ^[A-Z][A-Za-z0-9]*$
    * @maxLength 63
    */
   readonly kind?: string;
   /**
-   * API group of the issuer, for those that are not cert-manager's own.
+   * The API group of the issuer. Set it for an external issuer.
    * @default "cert-manager.io"
    */
   readonly group?: SubdomainName;
 }
 
-/** etcd's own authentication. */
+/** etcd authentication and role-based access control. */
 export interface AuthSpec {
   /**
-   * Whether etcd asks clients who they are. From then on what `users` and `roles` say is kept up: whatever was changed
-   * of them by hand is changed back within a minute. Users and roles stay when it is turned off.
+   * Whether etcd requires clients to authenticate. While authentication is enabled, the operator enforces `users` and
+   * `roles`, and reverts manual changes to them within a minute. Disabling authentication does not delete users or
+   * roles.
    * @default false
    */
   readonly enabled?: boolean;
   /**
-   * What becomes of users and roles that are not listed here, whoever made them: `Remove` removes them within a minute,
-   * `Keep` leaves them to others.
+   * What to do with users and roles that are not listed here, regardless of how they were created. `Remove` deletes
+   * them within a minute. `Keep` leaves them unchanged.
    * @default "Remove"
    */
   readonly unmanaged?: 'Remove' | 'Keep';
-  /** Secret with the key `password` for etcd's root user; when absent, one is made up and kept in Secret `NAME-root`. */
+  /**
+   * The Secret with the password of the etcd root user in the key `password`. If not set, the operator generates a
+   * password and stores it in the Secret `NAME-root`.
+   */
   readonly rootPasswordSecret?: LocalReference;
   /**
-   * Users beside root.
+   * The etcd users, in addition to root.
    * @listMapKey name
    * @maxItems 64
    */
   readonly users?: readonly AuthUser[];
   /**
-   * Roles that users have.
+   * The etcd roles that can be granted to users.
    * @listMapKey name
    * @maxItems 64
    */
   readonly roles?: readonly AuthRole[];
 }
 
-/** One user of etcd. */
+/** An etcd user. */
 export interface AuthUser {
   /**
-   * Name, which is also the common name of the user's client certificate.
+   * The name of the user. It is also the common name (CN) of the user's client certificate.
    * @minLength 1
    * @maxLength 64
    */
   readonly name: string;
   /**
-   * Secret with the key `password`: up to 72 bytes, taken as they are. Without it the user has no password, and
-   * authenticates by certificate alone: the operator issues it and keeps it in Secret `NAME-user-USER-tls`.
+   * The Secret with the user's password in the key `password`. The value is used verbatim and can be up to 72 bytes
+   * long. If not set, the user has no password and authenticates only with a client certificate, which the operator
+   * issues and stores in the Secret `NAME-user-USER-tls`.
    */
   readonly passwordSecret?: LocalReference;
   /**
-   * Roles the user has: those of `roles`, and etcd's own `root`.
+   * The roles granted to the user: roles defined in `security.auth.roles`, or etcd's built-in `root` role.
    * @listSet
    * @maxItems 16
    */
@@ -146,34 +153,34 @@ export interface AuthUser {
 }
 
 /**
- * Name of a role of etcd.
+ * The name of an etcd role.
  * @minLength 1
  * @maxLength 64
  */
 export type RoleName = string;
 
-/** One role of etcd. */
+/** An etcd role. */
 export interface AuthRole {
-  /** Name of the role. */
+  /** The name of the role. */
   readonly name: RoleName;
   /**
-   * What the role may do.
+   * The permissions that the role grants.
    * @maxItems 64
    */
   readonly permissions?: readonly AuthPermission[];
 }
 
-/** What a role may do with one range of keys. */
+/** A permission for one key or key prefix. */
 export interface AuthPermission {
-  /** Read, write, or both. */
+  /** The type of access to grant. */
   readonly access: 'Read' | 'Write' | 'ReadWrite';
   /**
-   * The key, or the prefix; empty only for a prefix, and then all keys are meant.
+   * The key or key prefix. It can be empty only if `prefix` is true, which matches all keys.
    * @maxLength 1024
    */
   readonly key: string;
   /**
-   * Whether all keys with this prefix are meant.
+   * If true, the permission applies to all keys that start with `key`.
    * @default false
    */
   readonly prefix?: boolean;

@@ -1,41 +1,47 @@
-/** What an EtcdCluster says of its storage; see etcd-cluster.ts for how these types are used. */
+/** The storage settings of an EtcdCluster. See etcd-cluster.ts for how these types are used. */
 import type { LabelSelector, Quantity, ResourceRequirements, TemplateMetadata } from './kubernetes.ts';
 
-/** Where members keep their data. */
+/** The storage for member data. */
 export interface StorageSpec {
   /**
-   * Size of each member's volume, from 512Mi on. Growing it expands the volumes; it cannot shrink once the cluster is
-   * formed. For `Ephemeral` it is what etcd keeps to; the emptyDir may take 4Gi more.
+   * The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot be decreased after
+   * the cluster has formed. With `medium: Ephemeral`, etcd is configured to stay within this size, and the emptyDir
+   * size limit is 4Gi higher.
    * @assumed what `volumeClaimTemplate` requests, else 10Gi
    */
   readonly size?: Quantity;
   /**
-   * StorageClass of the volumes. It cannot change once the cluster is formed.
+   * The StorageClass of the volumes. It cannot be changed after the cluster has formed.
    * @assumed what `volumeClaimTemplate` names, else the default of the Kubernetes cluster
    * @maxLength 253
    */
   readonly storageClassName?: string;
   /**
-   * `Persistent` volumes survive their Pod; `Ephemeral` data lives in an emptyDir and goes with it, so that a
-   * member that is rescheduled joins anew. It cannot change once the cluster is formed.
+   * `Persistent` stores data in PersistentVolumeClaims, which outlive their Pods. `Ephemeral` stores data in an
+   * emptyDir, which is deleted with its Pod, so a rescheduled member rejoins as a new member. The medium cannot be
+   * changed after the cluster has formed.
    * @default "Persistent"
    */
   readonly medium?: 'Persistent' | 'Ephemeral';
-  /** What becomes of the volumes of members that are gone. Hibernation never deletes any. */
+  /** What happens to the volumes of removed members. Hibernation never deletes volumes. */
   readonly retentionPolicy?: VolumeRetentionPolicy;
-  /** A whole claim template, for what `size` and `storageClassName` cannot say; those win where both speak. */
+  /**
+   * A full PersistentVolumeClaim template, for settings other than `size` and `storageClassName`. Those two fields take
+   * precedence over the template.
+   */
   readonly volumeClaimTemplate?: VolumeClaimTemplate;
 }
 
-/** What becomes of volumes. */
+/** What happens to the volumes of removed members. */
 export interface VolumeRetentionPolicy {
   /**
-   * When the EtcdCluster is deleted.
+   * Whether to retain or delete the volumes when the EtcdCluster is deleted.
    * @default "Retain"
    */
   readonly whenDeleted?: 'Retain' | 'Delete';
   /**
-   * When a member is scaled away. `Delete` deletes once all that stay are healthy voters and it is no longer listed.
+   * Whether to retain or delete the volume of a member that a scale-down removes. With `Delete`, the volume is deleted
+   * after the member has left the member list and all remaining members are healthy voting members.
    * @default "Retain"
    */
   readonly whenScaled?: 'Retain' | 'Delete';
@@ -43,33 +49,33 @@ export interface VolumeRetentionPolicy {
 
 /** A PersistentVolumeClaim template. */
 export interface VolumeClaimTemplate {
-  /** Labels and annotations of the claims. */
+  /** Labels and annotations to add to the PersistentVolumeClaims. */
   readonly metadata?: TemplateMetadata;
-  /** Spec of the claims. Beside the size it cannot change once the cluster is formed. */
+  /** The spec of the PersistentVolumeClaims. After the cluster has formed, only the size can be changed. */
   readonly spec: VolumeClaimSpec;
 }
 
-/** Spec of a PersistentVolumeClaim: what makes sense for several volumes of files that start empty. */
+/** The PersistentVolumeClaim spec fields that apply to a set of initially empty file system volumes. */
 export interface VolumeClaimSpec {
   /**
-   * How a volume may be mounted.
+   * The access modes of the volumes.
    * @assumed ["ReadWriteOnce"]
    * @maxItems 4
    */
   readonly accessModes?: readonly ('ReadWriteOnce' | 'ReadOnlyMany' | 'ReadWriteMany' | 'ReadWriteOncePod')[];
-  /** `requests.storage` is the size. */
+  /** The storage resources of the volumes. `requests.storage` is the volume size. */
   readonly resources?: ResourceRequirements;
   /**
-   * StorageClass of the volumes.
+   * The StorageClass of the volumes.
    * @maxLength 253
    */
   readonly storageClassName?: string;
-  /** etcd needs a file system. */
+  /** The volume mode. etcd requires `Filesystem`. */
   readonly volumeMode?: 'Filesystem';
-  /** Which existing volumes may be taken. */
+  /** Selects the existing PersistentVolumes that can be bound. */
   readonly selector?: LabelSelector;
   /**
-   * VolumeAttributesClass of the volumes.
+   * The VolumeAttributesClass of the volumes.
    * @maxLength 253
    */
   readonly volumeAttributesClassName?: string;

@@ -1,21 +1,21 @@
-/** Times as users write them. */
+/** Schedules, durations and points in time, in the formats that users write. */
 
 /**
- * A cron line of five fields such as `0 2 * * *`, a word such as `@daily`, or an interval such as `@every 6h`. It may start
- * with `CRON_TZ=ZONE`.
+ * A five-field cron expression such as `0 2 * * *`, a macro such as `@daily`, or an interval such as `@every 6h`. It
+ * can start with `CRON_TZ=ZONE`.
  * @maxLength 128
  */
 export type CronLine = string;
 
 /**
- * A span of time, such as `72h`, `30d` or `1h30m`.
+ * A duration, such as `72h`, `30d` or `1h30m`.
  * @pattern ^([0-9]+(s|m|h|d|w))+$
  * @maxLength 16
  */
 export type TimeSpan = string;
 
 /**
- * A span of time, such as `72h`, `30d` or `1h30m`.
+ * A duration, such as `72h`, `30d` or `1h30m`.
  * @maxLength 16
  */
 export type BackupTimeSpan = string;
@@ -26,15 +26,15 @@ export type BackupTimeSpan = string;
  */
 export type HistoryID = string;
 
-/** A point in the history of a cluster, as a time or as a revision. */
+/** A point in the history of a cluster, specified as either a time or a revision. */
 export interface PointInTime {
   /**
-   * At this time or before.
+   * The time to restore to. Changes made after this time are not restored.
    * @dateTime
    */
   readonly time?: string;
   /**
-   * At this revision or before.
+   * The revision to restore to. Later revisions are not restored.
    * @format int64
    * @minimum 1
    */

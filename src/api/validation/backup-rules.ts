@@ -1,4 +1,4 @@
-/** All rules about an EtcdBackup. */
+/** The validation rules for an EtcdBackup. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { celDouble, celNumberOf, numberOf } from '../quantity.ts';
@@ -10,11 +10,11 @@ import type { Rule, Transition } from './rule.ts';
 import { storeRules } from './store-rules.ts';
 import { cronRules, timeSpanRule, timeZoneRule } from './time-rules.ts';
 
-/** 8Gi, the largest database that etcd advises, go to the store and back within five hours. */
+/** At this rate, 8Gi (the largest database that etcd recommends) is uploaded and read back within five hours. */
 const RATE_BYTES_MIN = 2 ** 20;
 
-/** What of a single backup is settled once it runs. */
-const SETTLED = [
+/** The fields of a one-time backup that cannot be changed. */
+const IMMUTABLE_FIELDS = [
   'clusterName',
   'schedule',
   'storageType',
@@ -41,54 +41,53 @@ export const BACKUP_RULES: readonly Rule<EtcdBackupSpec>[] = [
     name: 'one-time-zone',
     field: 'spec',
     cel: "!has(self.timeZone) || !has(self.schedule) || !self.schedule.contains('=')",
-    isKept: ({ spec }) => spec.timeZone === undefined || spec.schedule?.includes('=') !== true,
-    message: 'both timeZone and CRON_TZ in schedule name a time zone: remove one of them',
+    isSatisfied: ({ spec }) => spec.timeZone === undefined || spec.schedule?.includes('=') !== true,
+    message: 'timeZone and CRON_TZ in schedule must not both be set: remove one of them',
   },
   {
     name: 'rate-limit-at-least',
     field: 'spec',
     cel: `!has(self.rateLimit) || ${celNumberOf('self.rateLimit')} >= ${celDouble(RATE_BYTES_MIN)}`,
-    isKept: ({ spec }) => spec.rateLimit === undefined || Number(numberOf(spec.rateLimit)) >= RATE_BYTES_MIN,
+    isSatisfied: ({ spec }) =>
+      spec.rateLimit === undefined || Number(numberOf(spec.rateLimit)) >= RATE_BYTES_MIN,
     message:
-      'rateLimit is less than 1Mi, with which a large backup would not end within the six hours that it has: give it 1Mi or more',
+      'rateLimit must be at least 1Mi, or a large backup cannot finish within its six-hour deadline: set it to 1Mi or more',
   },
   {
     name: 'suspend-a-schedule',
     field: 'spec',
     cel: '!has(self.suspend) || !self.suspend || has(self.schedule)',
-    isKept: ({ spec }) => spec.suspend !== true || spec.schedule !== undefined,
-    message: 'suspend is about a schedule, and this backup has none: remove suspend, or add a schedule',
+    isSatisfied: ({ spec }) => spec.suspend !== true || spec.schedule !== undefined,
+    message: 'suspend applies only to scheduled backups: remove suspend, or set schedule',
   },
   {
     name: 'time-zone-of-a-schedule',
     field: 'spec',
     cel: '!has(self.timeZone) || has(self.schedule)',
-    isKept: ({ spec }) => spec.timeZone === undefined || spec.schedule !== undefined,
-    message: 'timeZone is about a schedule, and this backup has none: remove timeZone, or add a schedule',
+    isSatisfied: ({ spec }) => spec.timeZone === undefined || spec.schedule !== undefined,
+    message: 'timeZone applies only to scheduled backups: remove timeZone, or set schedule',
   },
   {
     name: 'continuous-schedule',
     field: 'spec',
     cel: '!has(self.continuous) || has(self.schedule)',
-    isKept: ({ spec }) => spec.continuous === undefined || spec.schedule !== undefined,
+    isSatisfied: ({ spec }) => spec.continuous === undefined || spec.schedule !== undefined,
     message:
-      'continuous stores what changes between the backups of a schedule, and this backup has none: remove continuous, or add a schedule',
+      'continuous requires a schedule, because it stores the changes between scheduled backups: remove continuous, or set schedule',
   },
   {
     name: 'drill-of-a-schedule',
     field: 'spec',
     cel: '!has(self.drill) || has(self.schedule)',
-    isKept: ({ spec }) => spec.drill === undefined || spec.schedule !== undefined,
-    message:
-      'drill is about the backups of a schedule, and this backup has none: remove drill, or add a schedule',
+    isSatisfied: ({ spec }) => spec.drill === undefined || spec.schedule !== undefined,
+    message: 'drill (restore tests) applies only to scheduled backups: remove drill, or set schedule',
   },
   {
     name: 'retention-of-a-schedule',
     field: 'spec',
     cel: '!has(self.retentionPolicy) || has(self.schedule)',
-    isKept: ({ spec }) => spec.retentionPolicy === undefined || spec.schedule !== undefined,
-    message:
-      'retentionPolicy is about the backups of a schedule, and this backup has none: remove retentionPolicy, or add a schedule',
+    isSatisfied: ({ spec }) => spec.retentionPolicy === undefined || spec.schedule !== undefined,
+    message: 'retentionPolicy applies only to scheduled backups: remove retentionPolicy, or set schedule',
   },
 ];
 
@@ -96,20 +95,21 @@ export const BACKUP_TRANSITIONS: readonly Transition<EtcdBackupSpec>[] = [
   {
     name: 'single-backup-stays',
     field: 'spec',
-    cel: `has(oldSelf.schedule) || (${SETTLED.map(unchanged).join(' && ')})`,
-    isKept: (next, before) =>
+    cel: `has(oldSelf.schedule) || (${IMMUTABLE_FIELDS.map(unchanged).join(' && ')})`,
+    isSatisfied: (next, before) =>
       before.spec.schedule !== undefined ||
-      SETTLED.every((name) => isDeepStrictEqual(next.spec[name], before.spec[name])),
-    message: 'a backup without a schedule is made once and cannot be changed: create another EtcdBackup',
+      IMMUTABLE_FIELDS.every((name) => isDeepStrictEqual(next.spec[name], before.spec[name])),
+    message:
+      'the cluster, schedule, store, compression and encryption of a one-time backup cannot be changed, because it runs only once: create another EtcdBackup',
   },
   {
     name: 'schedule-stays-one',
     field: 'spec',
     cel: `!has(oldSelf.schedule) || (has(self.schedule) && self.clusterName == oldSelf.clusterName)`,
-    isKept: (next, before) =>
+    isSatisfied: (next, before) =>
       before.spec.schedule === undefined ||
       (next.spec.schedule !== undefined && next.spec.clusterName === before.spec.clusterName),
     message:
-      'a schedule stays one, and of the same cluster: set suspend to true to end it, or create another EtcdBackup',
+      'schedule cannot be removed from a scheduled backup, and clusterName cannot be changed: set suspend to true to stop the backups, or create another EtcdBackup',
   },
 ];

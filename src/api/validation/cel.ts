@@ -1,33 +1,35 @@
-/** Pieces of CEL that several rules need, in the words that Kubernetes 1.25 understands. */
+/** Builds CEL expressions that several rules share. They use only features that Kubernetes 1.25 supports. */
 
-/** Whether the field at `path`, such as `self.storage.size`, is given: CEL asks at every step. */
+/**
+ * Returns CEL that tests whether the field at `path`, such as `self.storage.size`, is set. Each level needs `has()`.
+ */
 export function given(path: string): string {
   const [root = '', ...names] = path.split('.');
   return names.map((_, depth) => `has(${[root, ...names.slice(0, depth + 1)].join('.')})`).join(' && ');
 }
 
-/** `then` where the field at `path` is given, else `otherwise`. */
+/** Returns CEL that evaluates to `then` if the field at `path` is set, and to `otherwise` if it is not. */
 export function ifGiven(path: string, then: string, otherwise: string): string {
   return `(${given(path)} ? ${then} : ${otherwise})`;
 }
 
-/** Whether `path`, from `self`, is the same as before; absent both times is the same. */
+/** Returns CEL that tests whether `path` is equal in `self` and `oldSelf`, or is absent from both. */
 export function unchanged(path: string): string {
   const [next, before] = [`self.${path}`, `oldSelf.${path}`];
   return `(${given(next)} ? ${given(before)} && ${next} == ${before} : !(${given(before)}))`;
 }
 
-/** A list of texts. */
+/** Formats a CEL list of strings. */
 export function texts(values: readonly string[]): string {
   return `[${values.map(text).join(', ')}]`;
 }
 
-/** A text; CEL's escapes are those of JSON and more. */
+/** Formats a CEL string literal. CEL supports all JSON escape sequences. */
 export function text(value: string): string {
   return `'${JSON.stringify(value).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
 }
 
-/** Whether `path` matches `pattern`; RE2 and JavaScript agree on what our patterns use. */
+/** Returns CEL that tests whether `path` matches `pattern`. The pattern must mean the same in RE2 and JavaScript. */
 export function matches(path: string, pattern: RegExp): string {
   return `${path}.matches(${text(pattern.source)})`;
 }

@@ -1,4 +1,4 @@
-/** Rules about requests for an EtcdCluster. */
+/** The admission request rules for an EtcdCluster. */
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION, PROTECTION_ANNOTATION } from '../annotations.ts';
 import { celNumberOf, numberOf, QUANTITY_PATTERN } from '../quantity.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
@@ -7,51 +7,51 @@ import type { Asked, RequestRule } from './request-rule.ts';
 import type { Judged } from './rule.ts';
 import { volumeSizeOf } from './storage-rules.ts';
 
-/** What an administrator may limit; `NAMESPACE.` before one of them is for that namespace alone. */
+/** The limits that an administrator can set. A name with the prefix `NAMESPACE.` applies only to that namespace. */
 export const LIMITS = { size: 'max-size', volumeSize: 'max-volume-size' } as const;
 
-/** What the API server writes into a spec without a size. */
+/** The schema default of `spec.size`. */
 export const SIZE_DEFAULT = 3;
 
-const WHOLE = /^[0-9]{1,3}$/;
+const INTEGER = /^[0-9]{1,3}$/;
 const QUANTITY = new RegExp(QUANTITY_PATTERN);
 
 export const CLUSTER_REQUEST_RULES: readonly RequestRule<EtcdClusterSpec>[] = [
   {
     name: 'adopt-or-discard',
     field: 'metadata.annotations',
-    policyCel: `object == null || !(${contradicted('object')}) || (oldObject != null && ${contradicted('oldObject')})`,
+    policyCel: `object == null || !(${celHasBothAnnotations('object')}) || (oldObject != null && ${celHasBothAnnotations('oldObject')})`,
     isAboutLimits: false,
-    // One that had both before can be changed otherwise: the operator itself writes finalizers.
-    isKept: ({ next, before }) => !isContradicted(next) || isContradicted(before),
-    message: `the annotations ${ADOPT_ANNOTATION} and ${DISCARD_ANNOTATION} contradict each other: data is either taken up or set aside; remove one of them`,
+    // An object that already has both annotations can still be updated, because the operator must write finalizers.
+    isSatisfied: ({ next, before }) => !hasBothAnnotations(next) || hasBothAnnotations(before),
+    message: `the annotations ${ADOPT_ANNOTATION} and ${DISCARD_ANNOTATION} must not both be set, because existing data is either adopted or quarantined: remove one of them`,
   },
   {
     name: 'delete-protection',
     field: 'metadata.annotations',
-    policyCel: `object != null || !(${annotated('oldObject', PROTECTION_ANNOTATION)} && oldObject.metadata.annotations['${PROTECTION_ANNOTATION}'] == 'true')`,
+    policyCel: `object != null || !(${celHasAnnotation('oldObject', PROTECTION_ANNOTATION)} && oldObject.metadata.annotations['${PROTECTION_ANNOTATION}'] == 'true')`,
     isAboutLimits: false,
-    isKept: ({ next, before }) =>
+    isSatisfied: ({ next, before }) =>
       next !== undefined || before?.metadata.annotations?.[PROTECTION_ANNOTATION] !== 'true',
-    message: `the annotation ${PROTECTION_ANNOTATION} keeps this cluster from being deleted: remove the annotation first, if you mean it`,
+    message: `the cluster is protected from deletion by the annotation ${PROTECTION_ANNOTATION}: to delete the cluster, remove the annotation first`,
   },
   {
     name: 'size-within-limit',
     field: 'spec.size',
-    policyCel: `variables.maxSize == '' || (oldObject != null && variables.size <= variables.oldSize) || (${matches('variables.maxSize', WHOLE)} && variables.size <= int(variables.maxSize))`,
+    policyCel: `variables.maxSize == '' || (oldObject != null && variables.size <= variables.oldSize) || (${matches('variables.maxSize', INTEGER)} && variables.size <= int(variables.maxSize))`,
     isAboutLimits: true,
-    isKept: (asked) =>
-      isWithin(asked, LIMITS.size, sizeOf, (limit) => (WHOLE.test(limit) ? Number(limit) : undefined)),
-    message: `size must not grow beyond the limit that an administrator has set for this namespace (${LIMITS.size}, a whole number): choose a smaller size, or ask for a higher limit`,
+    isSatisfied: (request) =>
+      isWithin(request, LIMITS.size, sizeOf, (limit) => (INTEGER.test(limit) ? Number(limit) : undefined)),
+    message: `size must not exceed the limit that an administrator set for this namespace (${LIMITS.size}, an integer): choose a smaller size, or ask for a higher limit`,
   },
   {
     name: 'volume-size-within-limit',
     field: 'spec.storage',
     policyCel: `variables.maxVolumeSize == '' || (oldObject != null && variables.volumeSize <= variables.oldVolumeSize) || (${matches('variables.maxVolumeSize', QUANTITY)} && variables.volumeSize <= ${celNumberOf('variables.maxVolumeSize')})`,
     isAboutLimits: true,
-    isKept: (asked) =>
-      isWithin(asked, LIMITS.volumeSize, ({ storage }) => numberOf(volumeSizeOf(storage)), numberOf),
-    message: `storage.size (10Gi when absent) must not grow beyond the limit that an administrator has set for this namespace (${LIMITS.volumeSize}, a quantity): choose smaller volumes, or ask for a higher limit`,
+    isSatisfied: (request) =>
+      isWithin(request, LIMITS.volumeSize, ({ storage }) => numberOf(volumeSizeOf(storage)), numberOf),
+    message: `storage.size (default 10Gi) must not exceed the limit that an administrator set for this namespace (${LIMITS.volumeSize}, a quantity): choose a smaller volume size, or ask for a higher limit`,
   },
 ];
 
@@ -59,7 +59,10 @@ function sizeOf({ size = SIZE_DEFAULT }: EtcdClusterSpec): number {
   return size;
 }
 
-/** A limit that was lowered refuses no other change; one that cannot be read refuses whatever grows. */
+/**
+ * Returns whether the request respects a limit. A request that does not increase the amount always passes, even if the
+ * limit was lowered. A limit that cannot be parsed denies every increase.
+ */
 function isWithin(
   { next, before, limits }: Asked<EtcdClusterSpec>,
   name: string,
@@ -71,11 +74,11 @@ function isWithin(
     return true;
   }
   const amount = amountOf(next.spec) ?? Number.NaN;
-  const known = before === undefined ? undefined : amountOf(before.spec);
-  return (known !== undefined && amount <= known) || amount <= (read(limit) ?? Number.NaN);
+  const previous = before === undefined ? undefined : amountOf(before.spec);
+  return (previous !== undefined && amount <= previous) || amount <= (read(limit) ?? Number.NaN);
 }
 
-/** Empty where there is none. */
+/** Returns the limit that applies to a namespace, or an empty string if no limit is set. */
 function limitIn(
   limits: Asked<EtcdClusterSpec>['limits'],
   namespace: string | undefined,
@@ -84,15 +87,15 @@ function limitIn(
   return limits[`${namespace}.${name}`] ?? limits[name] ?? '';
 }
 
-function isContradicted(object: Judged<EtcdClusterSpec> | undefined): boolean {
+function hasBothAnnotations(object: Judged<EtcdClusterSpec> | undefined): boolean {
   const annotations = object?.metadata.annotations;
   return annotations?.[ADOPT_ANNOTATION] !== undefined && annotations[DISCARD_ANNOTATION] !== undefined;
 }
 
-function contradicted(root: 'object' | 'oldObject'): string {
-  return `${annotated(root, ADOPT_ANNOTATION)} && ${annotated(root, DISCARD_ANNOTATION)}`;
+function celHasBothAnnotations(root: 'object' | 'oldObject'): string {
+  return `${celHasAnnotation(root, ADOPT_ANNOTATION)} && ${celHasAnnotation(root, DISCARD_ANNOTATION)}`;
 }
 
-function annotated(root: 'object' | 'oldObject', name: string): string {
+function celHasAnnotation(root: 'object' | 'oldObject', name: string): string {
   return `has(${root}.metadata.annotations) && '${name}' in ${root}.metadata.annotations`;
 }

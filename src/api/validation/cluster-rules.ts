@@ -1,4 +1,4 @@
-/** All rules about an EtcdCluster. */
+/** The validation rules for an EtcdCluster. */
 
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { Labels } from '../types/kubernetes.ts';
@@ -16,11 +16,11 @@ import { cronRules } from './time-rules.ts';
 
 const SUPPORTED = /^v?3\.[567]\./;
 
-/** Labels by which Services, budgets and the operator find the Pods. */
-const OWN_LABELS = ['name', 'instance', 'component', 'managed-by', 'version'].map(
+/** The labels that Services, PodDisruptionBudgets and the operator use to select the Pods. */
+const RESERVED_LABELS = ['name', 'instance', 'component', 'managed-by', 'version'].map(
   (name) => `app.kubernetes.io/${name}`,
 );
-const OWN_LABEL_PREFIX = 'etcd.etcd.io/';
+const RESERVED_LABEL_PREFIX = 'etcd.etcd.io/';
 
 export const CLUSTER_RULES: readonly Rule<EtcdClusterSpec>[] = [
   nameIsShort('EtcdCluster'),
@@ -29,17 +29,17 @@ export const CLUSTER_RULES: readonly Rule<EtcdClusterSpec>[] = [
     name: 'odd-size',
     field: 'spec.size',
     cel: 'self == 0 || self % 2 == 1',
-    isKept: ({ spec: { size = 3 } }) => size === 0 || size % 2 === 1,
+    isSatisfied: ({ spec: { size = 3 } }) => size === 0 || size % 2 === 1,
     message:
-      'size must be odd (1, 3, 5, 7, 9), or 0 to hibernate: an even number survives no more failures than one member less; use the next odd number',
+      'size must be odd (1, 3, 5, 7, 9), or 0 to hibernate, because an even-sized cluster tolerates no more failures than a cluster with one member fewer: use the next odd number',
   },
   {
     name: 'supported-version',
     field: 'spec.version',
     cel: matches('self', SUPPORTED),
-    isKept: ({ spec: { version } }) => version === undefined || SUPPORTED.test(version),
+    isSatisfied: ({ spec: { version } }) => version === undefined || SUPPORTED.test(version),
     message:
-      'version must be 3.5, 3.6 or 3.7; upgrade an older cluster to 3.5 by its own means before bringing it here',
+      'version must be 3.5, 3.6 or 3.7: upgrade an older cluster to 3.5 before you migrate it to this operator',
   },
   ...IMAGE_RULES,
   ...STORAGE_RULES,
@@ -52,9 +52,9 @@ export const CLUSTER_RULES: readonly Rule<EtcdClusterSpec>[] = [
     name: 'no-etcd-environment',
     field: 'spec.podTemplate.env',
     cel: "self.all(variable, !variable.name.startsWith('ETCD_'))",
-    isKept: ({ spec }) => (spec.podTemplate?.env ?? []).every(({ name }) => !name.startsWith('ETCD_')),
+    isSatisfied: ({ spec }) => (spec.podTemplate?.env ?? []).every(({ name }) => !name.startsWith('ETCD_')),
     message:
-      'podTemplate.env must not set ETCD_*, which etcd ignores when it has a configuration file: use the fields of etcd, or etcd.extraArgs',
+      'podTemplate.env must not set ETCD_* variables, because etcd ignores them when it uses a configuration file: set the options in spec.etcd or spec.etcd.extraArgs',
   },
   ...POD_RULES,
   ...cronRules<EtcdClusterSpec>(
@@ -62,8 +62,8 @@ export const CLUSTER_RULES: readonly Rule<EtcdClusterSpec>[] = [
     'defrag',
     ({ maintenance }) => maintenance?.defrag?.schedule,
   ),
-  noOwnLabels('podTemplate.metadata.labels', (spec) => spec.podTemplate?.metadata?.labels),
-  noOwnLabels(
+  reservedLabelsRule('podTemplate.metadata.labels', (spec) => spec.podTemplate?.metadata?.labels),
+  reservedLabelsRule(
     'storage.volumeClaimTemplate.metadata.labels',
     (spec) => spec.storage?.volumeClaimTemplate?.metadata?.labels,
   ),
@@ -76,27 +76,27 @@ export const CLUSTER_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
     name: 'recovery-only-grows',
     field: 'spec.recovery',
     cel: 'self.generation >= oldSelf.generation',
-    isKept: (next, before) =>
+    isSatisfied: (next, before) =>
       next.spec.recovery === undefined ||
       before.spec.recovery === undefined ||
       next.spec.recovery.generation >= before.spec.recovery.generation,
     message:
-      'recovery.generation can only grow: a smaller number was already used up; to correct one that was too high, remove recovery, then set it anew',
+      'recovery.generation cannot be decreased, because lower values are treated as already used: to correct a value that is too high, remove recovery and then add it again',
   },
 ];
 
-function noOwnLabels(
+function reservedLabelsRule(
   field: string,
   labelsIn: (spec: EtcdClusterSpec) => Labels | undefined,
 ): Rule<EtcdClusterSpec> {
   return {
     name: `labels-of-the-operator-${field.split('.')[0]}`,
     field: `spec.${field}`,
-    cel: `self.all(name, !name.startsWith('${OWN_LABEL_PREFIX}') && !(name in ${texts(OWN_LABELS)}))`,
-    isKept: ({ spec }) =>
+    cel: `self.all(name, !name.startsWith('${RESERVED_LABEL_PREFIX}') && !(name in ${texts(RESERVED_LABELS)}))`,
+    isSatisfied: ({ spec }) =>
       Object.keys(labelsIn(spec) ?? {}).every(
-        (name) => !name.startsWith(OWN_LABEL_PREFIX) && !OWN_LABELS.includes(name),
+        (name) => !name.startsWith(RESERVED_LABEL_PREFIX) && !RESERVED_LABELS.includes(name),
       ),
-    message: `${field} must not set ${OWN_LABEL_PREFIX}* or ${OWN_LABELS.join(', ')}, by which the operator finds its objects: remove them`,
+    message: `${field} must not set ${RESERVED_LABEL_PREFIX}* or ${RESERVED_LABELS.join(', ')}, because the operator uses these labels to find its objects: remove them`,
   };
 }

@@ -1,4 +1,4 @@
-/** Cron lines as users type them, and their translation into what a CronJob accepts. */
+/** Parses the cron expressions that users write, and translates them into the syntax that a CronJob accepts. */
 import { timeSpanMs } from '../time-span.ts';
 
 type Field = {
@@ -11,7 +11,7 @@ type Field = {
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 const WEEKDAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
 
-/** Minute, hour, day of the month, month and day of the week. `value` matches the numbers that users may type. */
+/** Minute, hour, day of month, month and day of week. `value` matches the numbers that users can write. */
 const FIELDS: readonly Field[] = [
   { min: 0, max: 59, value: '[1-5]?[0-9]' },
   { min: 0, max: 23, value: '1?[0-9]|2[0-3]' },
@@ -20,7 +20,7 @@ const FIELDS: readonly Field[] = [
   { min: 0, max: 6, value: '[0-7]', names: WEEKDAYS },
 ];
 
-const WORDS: Readonly<Record<string, string>> = {
+const MACROS: Readonly<Record<string, string>> = {
   '@yearly': '0 0 1 1 *',
   '@annually': '0 0 1 1 *',
   '@monthly': '0 0 1 * *',
@@ -43,27 +43,27 @@ function listPattern(field: Field): string {
 
 const EVERY = '@every +0*[1-9][0-9]{0,4}[wdhm]([0-9]{1,5}[dhms])*';
 
-/** Patterns for the admission rules. They are matched without regard to case. */
+/** Patterns for the admission rules. They are matched case-insensitively. */
 export const CRON_PATTERNS = {
-  /** A word, an interval, or five fields of any content. */
-  shape: `${ZONE_PREFIX}(${Object.keys(WORDS).join('|')}|${EVERY}|[^ @=]+( +[^ ]+){4}) *$`,
+  /** A macro, an interval, or five fields with any content. */
+  shape: `${ZONE_PREFIX}(${Object.keys(MACROS).join('|')}|${EVERY}|[^ @=]+( +[^ ]+){4}) *$`,
   fiveFields: `${ZONE_PREFIX}[^ @=]+( +[^ ]+){4} *$`,
   values: `${ZONE_PREFIX}${FIELDS.map(listPattern).join(' +')} *$`,
   never: `${ZONE_PREFIX}[^ ]+ +[^ ]+ +((3[01][,-]?)+ +(0?2|feb)|31 +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$`,
 } as const;
 
 export type CronSchedule = {
-  /** The zone that the line names. */
+  /** The time zone that the expression specifies. */
   readonly timeZone: string | undefined;
-  /** The line as a CronJob accepts it. */
+  /** The expression in the syntax that a CronJob accepts. */
   readonly line: string;
 } & (
   | { readonly everyMs: number }
-  /** The values of the five fields. Undefined stands for `*`, which matters for the two fields of days. */
+  /** The values of the five fields. Undefined means `*`, which matters for day of month and day of week. */
   | { readonly fields: readonly (readonly number[] | undefined)[] }
 );
 
-/** Parses a line that the admission rules accept. */
+/** Parses a cron expression that the admission rules accept. */
 export function parseCronLine(text: string): CronSchedule {
   const [, timeZone, rest = ''] = /^ *(?:(?:CRON_)?TZ=(\S+) +)?(.*?) *$/is.exec(text) ?? [];
   const line = rest.toLowerCase();
@@ -75,16 +75,18 @@ export function parseCronLine(text: string): CronSchedule {
       everyMs: minutes * 60_000,
     };
   }
-  const typed = (WORDS[line] ?? rest).split(/ +/);
+  const typed = (MACROS[line] ?? rest).split(/ +/);
   const parsed = FIELDS.map((field, index) => parseField(field, typed[index] ?? '*'));
   return {
     timeZone,
-    line: line in WORDS ? line : parsed.map((each) => each.text).join(' '),
+    line: line in MACROS ? line : parsed.map((each) => each.text).join(' '),
     fields: parsed.map(({ values }) => values),
   };
 }
 
-/** Kubernetes rejects the weekday 7 and ranges that wrap around, so such a field is written as a list. */
+/**
+ * Parses one field. Kubernetes rejects weekday 7 and ranges that wrap around, so such a field is rewritten as a list.
+ */
 function parseField(
   field: Field,
   text: string,
@@ -103,10 +105,10 @@ function parseItem({ min, max, names = [] }: Field, item: string) {
   const [range = '', stepText] = item.toLowerCase().split('/');
   const step = Math.max(1, Number(stepText ?? 1));
   const isStar = range === '*' || range === '?';
-  const [from = min, given] = isStar
+  const [from = min, end] = isStar
     ? [min, max]
     : range.split('-').map((each) => (names.includes(each) ? names.indexOf(each) + min : Number(each)));
-  const to = given ?? (stepText === undefined ? from : Math.max(from, max));
+  const to = end ?? (stepText === undefined ? from : Math.max(from, max));
   const period = max - min + 1;
   const values: number[] = [];
   for (let value = from; value <= (to < from ? to + period : to); value += step) {

@@ -1,17 +1,18 @@
-/** Rules about etcd's own options, so that no etcd is ever started with what it would refuse or ignore. */
+/** Validation rules for etcd options, so that etcd never starts with an option that it would reject or ignore. */
 import { EXTRA_ARGS } from '../../model/etcd-extra-args.ts';
 import { celDouble, celNumberOf, numberOf } from '../quantity.ts';
-import type { EtcdClusterSpec, EtcdOptionsSpec } from '../types/etcd-cluster.ts';
+import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
+import type { EtcdOptionsSpec } from '../types/etcd-options-spec.ts';
 import { given, ifGiven, matches, texts } from './cel.ts';
 import { type Rule, rulesAbout } from './rule.ts';
 
-/** etcd's own values (`embed.NewConfig`, 3.5 to 3.7). */
+/** etcd's defaults (`embed.NewConfig`, 3.5 to 3.7). */
 const ELECTION_TIMEOUT_MS_DEFAULT = 1_000;
 const HEARTBEAT_INTERVAL_MS_DEFAULT = 100;
 /** `embed.Config.Validate`, 3.5 to 3.7. */
 const HEARTBEATS_PER_ELECTION_MIN = 5;
 
-/** A smaller quota is reached before a member has finished starting. */
+/** A smaller quota would be exceeded before a member has finished starting. */
 const QUOTA_BYTES_MIN = 1024 * 1024;
 
 const REVISIONS = /^[0-9]{1,15}$/;
@@ -19,17 +20,18 @@ const HOURS_OR_DURATION = /^([0-9]{1,6}|([0-9]{1,6}(s|m|h)){1,3})$/;
 
 const MINOR_5 = /^v?3\.5\./;
 
-/** Names by what their values look like, as `extraEntryOf` of the model takes them. */
+/** The format of each option type, as `extraEntryOf` in `src/model` accepts it. */
 const VALUE_FORMS = {
-  boolean: { form: /^(true|false)$/, wanted: 'true or false' },
-  integer: { form: /^[0-9]{1,15}$/, wanted: 'a whole number' },
-  // As a file it is whole nanoseconds, which JavaScript counts exactly up to 2500 hours.
+  boolean: { form: /^(true|false)$/, expected: 'true or false' },
+  integer: { form: /^[0-9]{1,15}$/, expected: 'a non-negative integer' },
+  // The configuration file stores durations as integer nanoseconds, which JavaScript represents exactly up to 2500
+  // hours.
   duration: {
     form: /^([0-9]{1,9}(\.[0-9]{1,9})?(ns|us|ms)|[0-9]{1,6}(\.[0-9]{1,9})?s|[0-9]{1,4}(\.[0-9]{1,9})?m|[0-9]{1,3}(\.[0-9]{1,9})?h){1,2}$/,
-    wanted: 'a duration such as 500ms or 1m30s',
+    expected: 'a duration such as 500ms or 1m30s',
   },
-  text: { form: /^[ -~]{1,1000}$/, wanted: 'a text of one line' },
-  list: { form: /^[ -~]{1,1000}$/, wanted: 'a list with commas' },
+  text: { form: /^[ -~]{1,1000}$/, expected: 'a single line of text' },
+  list: { form: /^[ -~]{1,1000}$/, expected: 'a comma-separated list' },
 } as const;
 
 const NAMES = [...EXTRA_ARGS.keys()].toSorted();
@@ -56,11 +58,11 @@ export const ETCD_OPTION_RULES: readonly Rule<EtcdClusterSpec>[] = [
   optionRule({
     name: 'election-over-heartbeat',
     cel: `${ELECTION} >= ${HEARTBEATS_PER_ELECTION_MIN} * ${HEARTBEAT}`,
-    isKept: (etcd) =>
+    isSatisfied: (etcd) =>
       (etcd.electionTimeoutMs ?? ELECTION_TIMEOUT_MS_DEFAULT) >=
       HEARTBEATS_PER_ELECTION_MIN * (etcd.heartbeatIntervalMs ?? HEARTBEAT_INTERVAL_MS_DEFAULT),
     message:
-      'etcd.electionTimeoutMs must be at least five times etcd.heartbeatIntervalMs (defaults 1000 and 100), or etcd does not start: raise the one or lower the other',
+      'etcd.electionTimeoutMs (default 1000) must be at least five times etcd.heartbeatIntervalMs (default 100), or etcd does not start: increase the timeout, or decrease the interval',
   }),
   optionRule({
     name: 'some-quota',
@@ -69,71 +71,73 @@ export const ETCD_OPTION_RULES: readonly Rule<EtcdClusterSpec>[] = [
       `${celNumberOf('self.quotaBackendBytes')} >= ${celDouble(QUOTA_BYTES_MIN)}`,
       'true',
     ),
-    isKept: ({ quotaBackendBytes: quota }) =>
+    isSatisfied: ({ quotaBackendBytes: quota }) =>
       quota === undefined || (numberOf(quota) ?? Number.NaN) >= QUOTA_BYTES_MIN,
-    message: 'etcd.quotaBackendBytes must be at least 1Mi; leave it out for what the volume holds, up to 2Gi',
+    message:
+      'etcd.quotaBackendBytes must be at least 1Mi: increase it, or omit it to use the largest quota that fits the volume, up to 2Gi',
   }),
   optionRule({
     name: 'compaction-with-retention',
     cel: '!has(self.autoCompactionMode) || has(self.autoCompactionRetention)',
-    isKept: (etcd) => etcd.autoCompactionMode === undefined || etcd.autoCompactionRetention !== undefined,
+    isSatisfied: (etcd) =>
+      etcd.autoCompactionMode === undefined || etcd.autoCompactionRetention !== undefined,
     message:
-      'etcd.autoCompactionMode does nothing by itself: say in etcd.autoCompactionRetention how much history stays',
+      'etcd.autoCompactionMode has no effect without etcd.autoCompactionRetention: set etcd.autoCompactionRetention to the amount of history to retain',
   }),
   optionRule({
     name: 'retention-of-the-mode',
     cel: `!has(self.autoCompactionRetention) || (has(self.autoCompactionMode) && self.autoCompactionMode == 'revision' ? ${matches('self.autoCompactionRetention', REVISIONS)} : ${matches('self.autoCompactionRetention', HOURS_OR_DURATION)})`,
-    isKept: ({ autoCompactionMode: mode, autoCompactionRetention: retention }) =>
+    isSatisfied: ({ autoCompactionMode: mode, autoCompactionRetention: retention }) =>
       retention === undefined || (mode === 'revision' ? REVISIONS : HOURS_OR_DURATION).test(retention),
     message:
-      'etcd.autoCompactionRetention must be a number of revisions for the mode revision, such as 10000, and a duration or hours for periodic, such as 30m or 1',
+      'etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such as 10000 for revision, and a duration such as 30m or a number of hours such as 1 for periodic',
   }),
   extraArgsRule({
     name: 'known-extra-args',
     cel: `self.all(name, name in ${texts(NAMES)})`,
-    isKept: (name) => NAMES.includes(name),
-    message: `etcd.extraArgs may hold only ${NAMES.join(', ')}; everything else is set by the agent, is a field of its own, or is unknown to etcd: remove it`,
+    isSatisfied: (name) => NAMES.includes(name),
+    message: `etcd.extraArgs supports only ${NAMES.join(', ')}; any other option is managed by the agent, has its own field, or is unknown to etcd: remove the unsupported option`,
   }),
-  ...Object.entries(VALUE_FORMS).map(([type, { form, wanted }]) => extraArgsOfType(type, form, wanted)),
+  ...Object.entries(VALUE_FORMS).map(([type, { form, expected }]) => extraArgsOfType(type, form, expected)),
   extraArgsRule({
     name: 'extra-args-of-choices',
     cel: NAMES_WITH_CHOICES.map(
       ({ name, choices }) => `(!('${name}' in self) || self['${name}'] in ${texts(choices)})`,
     ).join(' && '),
-    isKept: (name, value) => EXTRA_ARGS.get(name)?.choices?.includes(value) !== false,
-    message: `etcd.extraArgs: ${NAMES_WITH_CHOICES.map(({ name, choices }) => `${name} is one of ${choices.join(', ')}`).join('; ')}; correct the value`,
+    isSatisfied: (name, value) => EXTRA_ARGS.get(name)?.choices?.includes(value) !== false,
+    message: `in etcd.extraArgs, ${NAMES_WITH_CHOICES.map(({ name, choices }) => `${name} must be one of ${choices.join(', ')}`).join('; ')}: correct the value`,
   }),
   {
     name: 'extra-args-of-the-version',
     field: 'spec',
     cel: `!has(self.version) || !${matches('self.version', MINOR_5)} || !(${given('self.etcd.extraArgs')}) || ${texts(NAMES_NOT_IN_MINOR_5)}.all(name, !(name in self.etcd.extraArgs))`,
-    isKept: ({ spec }) =>
+    isSatisfied: ({ spec }) =>
       !MINOR_5.test(spec.version ?? '') ||
       NAMES_NOT_IN_MINOR_5.every((name) => spec.etcd?.extraArgs?.[name] === undefined),
-    message: `etcd 3.5 does not read ${NAMES_NOT_IN_MINOR_5.join(' and ')} from its configuration: remove them from etcd.extraArgs, or upgrade first`,
+    message: `etcd 3.5 does not read ${NAMES_NOT_IN_MINOR_5.join(' and ')} from its configuration file: remove these options from etcd.extraArgs, or upgrade etcd first`,
   },
 ];
 
-function extraArgsOfType(type: string, form: RegExp, wanted: string): Rule<EtcdClusterSpec> {
+function extraArgsOfType(type: string, form: RegExp, expected: string): Rule<EtcdClusterSpec> {
   const names = NAMES.filter((name) => EXTRA_ARGS.get(name)?.type === type);
   return extraArgsRule({
     name: `extra-args-of-type-${type}`,
     cel: `self.all(name, !(name in ${texts(names)}) || ${matches('self[name]', form)})`,
-    isKept: (name, value) => !names.includes(name) || form.test(value),
-    message: `etcd.extraArgs: each of ${names.join(', ')} is ${wanted}; correct the value`,
+    isSatisfied: (name, value) => !names.includes(name) || form.test(value),
+    message: `in etcd.extraArgs, the value of ${names.join(', ')} must be ${expected}: correct the value`,
   });
 }
 
 function extraArgsRule(rule: {
   readonly name: string;
   readonly cel: string;
-  readonly isKept: (name: string, value: string) => boolean;
+  readonly isSatisfied: (name: string, value: string) => boolean;
   readonly message: string;
 }): Rule<EtcdClusterSpec> {
   return {
     ...rule,
     field: 'spec.etcd.extraArgs',
-    isKept: ({ spec }) =>
-      Object.entries(spec.etcd?.extraArgs ?? {}).every(([name, value]) => rule.isKept(name, value)),
+    isSatisfied: ({ spec }) =>
+      Object.entries(spec.etcd?.extraArgs ?? {}).every(([name, value]) => rule.isSatisfied(name, value)),
   };
 }

@@ -1,4 +1,7 @@
-/** The one table of everything that is refused: CRDs, policy, webhook, status and documentation are made of it. */
+/**
+ * The single table of all validation rules. The CRDs, the admission policy, the webhook, the operator's status checks
+ * and the documentation are all derived from it.
+ */
 
 import type { EtcdBackupSpec } from '../types/etcd-backup.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';

@@ -1,43 +1,43 @@
-/** What of the members' Pods no owner can change, since the safety of the data hangs on it, and why. */
+/** The parts of a member Pod that users cannot change because data safety depends on them, with the reason for each. */
 
-/** A sentence's end for each field, as in `podTemplate.spec.FIELD cannot be changed: …`. */
+/** For each field, the clause that completes the message `podTemplate.spec.FIELD cannot be changed: …`. */
 export type Reasons = Readonly<Record<string, string>>;
 
-const NAMES = 'members find each other by the names that the StatefulSet gives them';
+const DNS_NAME_REASON = 'members find each other by the DNS names that the StatefulSet assigns';
 
 export const POD_FIELDS: Reasons = {
-  restartPolicy: 'members are started again where they are',
-  activeDeadlineSeconds: 'it would end members that are well',
-  hostname: NAMES,
-  subdomain: NAMES,
+  restartPolicy: 'the containers of a member must be restarted in place',
+  activeDeadlineSeconds: 'a deadline would terminate healthy members',
+  hostname: DNS_NAME_REASON,
+  subdomain: DNS_NAME_REASON,
   terminationGracePeriodSeconds:
-    'agents have to know it, too; podTemplate.terminationGracePeriodSeconds sets both',
-  serviceAccount: 'Kubernetes prefers serviceAccountName, which can be set',
+    'the agent must also know this value; set podTemplate.terminationGracePeriodSeconds instead',
+  serviceAccount: 'Kubernetes gives precedence to serviceAccountName; set that field instead',
 };
 
-/** Why nobody but the agent decides how etcd starts. */
-export const START = 'no etcd may start before its agent has decided how';
-const READINESS = 'a Pod that only seems ready lets Kubernetes evict the next one';
+/** The reason why only the agent controls how etcd starts. */
+export const START = 'etcd must not start until the agent has chosen its configuration';
+const READINESS_REASON = 'if a Pod is wrongly reported as ready, Kubernetes can evict another member';
 
-/** Of `MEMBERS_CONTAINERS`. */
+/** The protected fields of the containers in `MEMBER_CONTAINERS`. */
 export const CONTAINER_FIELDS: Reasons = {
   command: START,
   args: START,
   workingDir: START,
   'securityContext.readOnlyRootFilesystem': START,
-  image: 'spec.image sets that of etcd, and the operator’s settings that of agents',
-  lifecycle: 'a member leaves the cluster, or hands over its leadership, before it stops',
+  image: 'set the etcd image in spec.image, and the agent image in the operator settings',
+  lifecycle: 'the hooks let a member leave the cluster or transfer leadership before it stops',
   restartPolicy: START,
   restartPolicyRules: START,
-  startupProbe: READINESS,
-  readinessProbe: READINESS,
+  startupProbe: READINESS_REASON,
+  readinessProbe: READINESS_REASON,
   'resources.limits.ephemeral-storage':
-    'Kubernetes evicts the Pod beyond it; resources and agent.resources set it',
+    'Kubernetes evicts a Pod that exceeds this limit; set it in resources or agent.resources instead',
 };
 
 export const MEMBERS_CONTAINERS: readonly string[] = ['etcd', 'agent', 'gate'];
 
-/** Also those that a Pod has with TLS alone: in others their names are kept free. */
+/** The reserved volume names. The TLS volume names are reserved even in Pods that do not use TLS. */
 export const MEMBERS_VOLUMES: readonly string[] = [
   'data',
   'gate',

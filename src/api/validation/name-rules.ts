@@ -1,40 +1,43 @@
-/** Rules about the names of objects: the names made of them have to be names, too. */
+/** Validation rules for object names, so that the names derived from them are also valid. */
 import { given, matches } from './cel.ts';
 import type { Rule } from './rule.ts';
 
 /**
- * The StatefulSet controller labels Pods with `NAME-` and a hash of ten characters, and a label's value has
- * at most 63 (Kubernetes 1.34, `controller-revision-hash`); Jobs and CronJobs have the same bound.
+ * The StatefulSet controller labels Pods with `NAME-` and a ten-character hash (`controller-revision-hash`, Kubernetes
+ * 1.34), and a label value has at most 63 characters. Jobs and CronJobs have the same limit.
  */
 const NAME_CHARS_MAX = 52;
 
-/** Services are named after the cluster, and theirs begin with a letter and have no dots (RFC 1035). */
+/** Services are named after the cluster. A Service name must start with a letter and contain no dots (RFC 1035). */
 const SERVICE_NAME = /^[a-z]([-a-z0-9]*[a-z0-9])?$/;
 
-/** The bound on the name of any of our objects. */
+/** Returns the rule that limits the length of an object's name. */
 export function nameIsShort<Spec>(kind: string): Rule<Spec> {
   return {
     name: 'name-is-short',
     field: 'metadata.name',
     cel: `self.metadata.name.size() <= ${NAME_CHARS_MAX}`,
-    isKept: ({ metadata }) => metadata.name.length <= NAME_CHARS_MAX,
-    message: `the name of an ${kind} has at most ${NAME_CHARS_MAX} characters, since Kubernetes appends to it in labels: choose a shorter one`,
+    isSatisfied: ({ metadata }) => metadata.name.length <= NAME_CHARS_MAX,
+    message: `the name of an ${kind} must be at most ${NAME_CHARS_MAX} characters long, because Kubernetes appends a suffix to it in labels: choose a shorter name`,
   };
 }
 
-/** The form of a cluster's name. */
+/** Returns the rule that a cluster name must be a valid Service name. */
 export function nameOfServices<Spec>(): Rule<Spec> {
   return {
     name: 'name-of-services',
     field: 'metadata.name',
     cel: matches('self.metadata.name', SERVICE_NAME),
-    isKept: ({ metadata }) => SERVICE_NAME.test(metadata.name),
+    isSatisfied: ({ metadata }) => SERVICE_NAME.test(metadata.name),
     message:
-      'the name of an EtcdCluster begins with a letter and has only lower-case letters, digits and hyphens, since Services are named after it: choose such a name',
+      'the name of an EtcdCluster must start with a letter and contain only lowercase letters, digits and hyphens, because its Services are named after it: choose another name',
   };
 }
 
-/** A namespace that is accepted as long as it says nothing new; a schema's CEL does not see an object's own. */
+/**
+ * Returns the rule that a namespace field must equal the object's own namespace. The rule needs an admission policy,
+ * because CEL in a schema cannot read `metadata.namespace`.
+ */
 export function sameNamespace<Spec>(
   field: string,
   namespaceIn: (spec: Spec) => string | undefined,
@@ -46,7 +49,7 @@ export function sameNamespace<Spec>(
     field: `spec.${field}`,
     cel: undefined,
     policyCel: `!(${given(next)}) || ${next} == request.namespace || ${isUnchanged}`,
-    isKept: ({ metadata, spec }) => (namespaceIn(spec) ?? metadata.namespace) === metadata.namespace,
-    message: `${field} must be the namespace of this object: references never leave a namespace; remove it, or create this object there`,
+    isSatisfied: ({ metadata, spec }) => (namespaceIn(spec) ?? metadata.namespace) === metadata.namespace,
+    message: `${field} must be the namespace of this object, because cross-namespace references are not supported: remove ${field}, or create this object in that namespace`,
   };
 }

@@ -1,9 +1,9 @@
 /**
- * What a CRD's schema says of a value, checked by the operator itself. An API server that has the schema lets nothing
- * pass that fails here; one that lacks it (a CRD that is older, or was edited by hand) lets anything pass.
+ * Validates values against a CRD schema inside the operator. An API server with the current schema rejects everything
+ * that fails here, but an API server with an older or manually edited CRD can accept anything.
  */
 
-/** Of one field all that our schemas say (apiextensions.k8s.io/v1 JSONSchemaProps), but defaults and rules in CEL. */
+/** The schema of one field (apiextensions.k8s.io/v1 JSONSchemaProps), without defaults and CEL rules. */
 export type FieldSchema = {
   readonly type?: 'object' | 'array' | 'string' | 'integer' | 'number' | 'boolean';
   readonly 'x-kubernetes-int-or-string'?: true;
@@ -20,27 +20,30 @@ export type FieldSchema = {
   readonly maximum?: number;
 };
 
-/** Fields by their paths from the object, such as `spec.size`; `.*` is any key of a map, `[]` any item of a list. */
+/** Field schemas keyed by path, such as `spec.size`. In a path, `.*` is any map key and `[]` is any list item. */
 export type ObjectSchema = Readonly<Record<string, FieldSchema>>;
 
-/** What is wrong with a part of an object. A text is never repeated: it may be secret. */
+/** A schema violation. It never includes a string value from the object, because the value might be secret. */
 export type SchemaFault = {
-  /** Path of the part, such as `spec.podTemplate.env[0].name`. */
+  /** The path of the invalid value, such as `spec.podTemplate.env[0].name`. */
   readonly field: string;
-  /** What it must be; goes on from `field`. */
+  /** The violated requirement, as a phrase that follows `field` in a sentence. */
   readonly message: string;
 };
 
-/** What of a part fits, and the first thing that does not. */
+/** The valid fields of a value, and its first schema violation. */
 export type FittingFields = {
   readonly fields: Readonly<Record<string, unknown>>;
   readonly fault: SchemaFault | undefined;
 };
 
-/** Characters of a key that a path repeats: without a schema a key is as long as its author likes. */
+/** The maximum length of a key in a reported path. Without a schema, keys can be arbitrarily long. */
 const KEY_CHARS_MAX = 64;
 
-/** The fields of `part`, such as `spec`, without those in which anything is refused; none of what is no object. */
+/**
+ * Returns the valid fields of `part`, such as `spec`, and the first violation. A value that is not an object has no
+ * valid fields.
+ */
 export function fittingFields(schema: ObjectSchema, part: string, value: unknown): FittingFields {
   const fields = Object.entries(isObject(value) ? value : {}).filter(
     ([name, each]) => schemaFault(schema, each, pathOf(schema, part, name)) === undefined,
@@ -49,11 +52,10 @@ export function fittingFields(schema: ObjectSchema, part: string, value: unknown
 }
 
 /**
- * The first thing that `schema` refuses in `value`; undefined when it fits. Of what a schema says nothing, anything
- * goes, however deep it is. Never throws.
- *
- * @param path where the schema has it
- * @param field where it really stands
+ * Returns the first schema violation in `value`, or undefined if the value is valid. Values that the schema does not
+ * describe are accepted, however deeply they are nested. Never throws.
+ * @param path the path in the schema
+ * @param field the actual path in the object
  */
 export function schemaFault(
   schema: ObjectSchema,
@@ -61,39 +63,41 @@ export function schemaFault(
   path: string,
   field: string = path,
 ): SchemaFault | undefined {
-  const own = Object.hasOwn(schema, path) ? schema[path] : undefined;
-  if (own === undefined) {
+  const fieldSchema = Object.hasOwn(schema, path) ? schema[path] : undefined;
+  if (fieldSchema === undefined) {
     return undefined;
   }
-  const [wanted, isWanted] = kindWantedBy(own);
-  if (!isWanted(value)) {
-    return { field, message: `must be ${wanted}, and is ${kindOf(value)}` };
+  const [expected, isExpected] = expectedKindOf(fieldSchema);
+  if (!isExpected(value)) {
+    return { field, message: `must be ${expected}, but is ${kindOf(value)}` };
   }
   if (Array.isArray(value)) {
     return (
-      rangeFault(field, value.length, own.minItems, own.maxItems, ' items long') ??
+      rangeFault(field, value.length, fieldSchema.minItems, fieldSchema.maxItems, ' items long') ??
       firstOf(value.entries(), ([index, item]) =>
         schemaFault(schema, item, `${path}[]`, `${field}[${index}]`),
       )
     );
   }
-  return isObject(value) ? objectFault(schema, own, value, path, field) : scalarFault(own, value, field);
+  return isObject(value)
+    ? objectFault(schema, fieldSchema, value, path, field)
+    : scalarFault(fieldSchema, value, field);
 }
 
 function objectFault(
   schema: ObjectSchema,
-  own: FieldSchema,
+  fieldSchema: FieldSchema,
   value: Readonly<Record<string, unknown>>,
   path: string,
   field: string,
 ): SchemaFault | undefined {
-  const missing = own.required?.find((name) => !Object.hasOwn(value, name));
+  const missing = fieldSchema.required?.find((name) => !Object.hasOwn(value, name));
   if (missing !== undefined) {
     return { field: `${field}.${missing}`, message: 'is missing' };
   }
   const names = Object.keys(value);
   return (
-    rangeFault(field, names.length, undefined, own.maxProperties, ' fields large') ??
+    rangeFault(field, names.length, undefined, fieldSchema.maxProperties, ' entries long') ??
     firstOf(names, (name) => {
       const part = `${field}.${name.slice(0, KEY_CHARS_MAX)}`;
       return schemaFault(schema, value[name], pathOf(schema, path, name), part);
@@ -101,29 +105,31 @@ function objectFault(
   );
 }
 
-/** A key of a map may be called anything, such as `size.of.it`; names of fields are words. */
+/**
+ * Returns the schema path of a key. A map key can be any string, such as `size.of.it`, but a field name is one word.
+ */
 function pathOf(schema: ObjectSchema, path: string, name: string): string {
-  const own = `${path}.${name}`;
-  return /^\w+$/.test(name) && Object.hasOwn(schema, own) ? own : `${path}.*`;
+  const childPath = `${path}.${name}`;
+  return /^\w+$/.test(name) && Object.hasOwn(schema, childPath) ? childPath : `${path}.*`;
 }
 
-function scalarFault(own: FieldSchema, value: unknown, field: string): SchemaFault | undefined {
+function scalarFault(fieldSchema: FieldSchema, value: unknown, field: string): SchemaFault | undefined {
   switch (typeof value) {
     case 'string':
-      return textFault(own, value, field);
+      return stringFault(fieldSchema, value, field);
     case 'number':
-      return rangeFault(field, value, own.minimum, own.maximum, '');
+      return rangeFault(field, value, fieldSchema.minimum, fieldSchema.maximum, '');
     default:
       return undefined;
   }
 }
 
-function textFault(own: FieldSchema, value: string, field: string): SchemaFault | undefined {
-  const { enum: words, pattern, format, minLength, maxLength } = own;
-  if (words !== undefined && !words.includes(value)) {
-    return { field, message: `must be one of ${words.join(', ')}` };
+function stringFault(fieldSchema: FieldSchema, value: string, field: string): SchemaFault | undefined {
+  const { enum: allowed, pattern, format, minLength, maxLength } = fieldSchema;
+  if (allowed !== undefined && !allowed.includes(value)) {
+    return { field, message: `must be one of ${allowed.join(', ')}` };
   }
-  // The API server counts code points, not units of UTF-16.
+  // The API server counts code points, not UTF-16 code units.
   const length = rangeFault(field, [...value].length, minLength, maxLength, ' characters long');
   if (length !== undefined) {
     return length;
@@ -132,32 +138,32 @@ function textFault(own: FieldSchema, value: string, field: string): SchemaFault 
     return { field, message: `must match ${pattern}` };
   }
   return format === 'date-time' && Number.isNaN(Date.parse(value))
-    ? { field, message: 'must be a time such as 2026-01-02T03:04:05Z' }
+    ? { field, message: 'must be a timestamp such as 2026-01-02T03:04:05Z' }
     : undefined;
 }
 
 type Kind = readonly [name: string, is: (value: unknown) => boolean];
 
-const isText = (value: unknown): boolean => typeof value === 'string';
+const isString = (value: unknown): boolean => typeof value === 'string';
 
 const KINDS: Readonly<Record<NonNullable<FieldSchema['type']>, Kind>> = {
   object: ['an object', isObject],
   array: ['a list', Array.isArray],
-  string: ['a text', isText],
-  integer: ['a whole number', Number.isInteger],
+  string: ['a string', isString],
+  integer: ['an integer', Number.isInteger],
   number: ['a number', Number.isFinite],
   boolean: ['true or false', (value) => typeof value === 'boolean'],
 };
 
-const INT_OR_STRING: Kind = ['a whole number or a text', (value) => Number.isInteger(value) || isText(value)];
+const INT_OR_STRING: Kind = ['an integer or a string', (value) => Number.isInteger(value) || isString(value)];
 
 const ANYTHING: Kind = ['anything', () => true];
 
-function kindWantedBy(own: FieldSchema): Kind {
-  if (own['x-kubernetes-int-or-string'] === true) {
+function expectedKindOf(fieldSchema: FieldSchema): Kind {
+  if (fieldSchema['x-kubernetes-int-or-string'] === true) {
     return INT_OR_STRING;
   }
-  return own.type === undefined ? ANYTHING : KINDS[own.type];
+  return fieldSchema.type === undefined ? ANYTHING : KINDS[fieldSchema.type];
 }
 
 function kindOf(value: unknown): string {
@@ -169,9 +175,9 @@ function kindOf(value: unknown): string {
   }
   switch (typeof value) {
     case 'string':
-      return 'a text';
+      return 'a string';
     case 'number':
-      return Number.isInteger(value) ? 'a number' : 'a fraction';
+      return Number.isInteger(value) ? 'a number' : 'a decimal number';
     case 'boolean':
       return String(value);
     default:
@@ -182,15 +188,15 @@ function kindOf(value: unknown): string {
 function rangeFault(
   field: string,
   amount: number,
-  least: number | undefined,
-  most: number | undefined,
+  min: number | undefined,
+  max: number | undefined,
   unit: string,
 ): SchemaFault | undefined {
-  if (least !== undefined && amount < least) {
-    return { field, message: `must be at least ${least}${unit}, and is ${amount}` };
+  if (min !== undefined && amount < min) {
+    return { field, message: `must be at least ${min}${unit}, but is ${amount}` };
   }
-  if (most !== undefined && amount > most) {
-    return { field, message: `must be at most ${most}${unit}, and is ${amount}` };
+  if (max !== undefined && amount > max) {
+    return { field, message: `must be at most ${max}${unit}, but is ${amount}` };
   }
   return undefined;
 }

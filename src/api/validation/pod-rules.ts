@@ -1,6 +1,6 @@
 /**
- * Rules about `podTemplate.spec`: what is plain to see of it. A schema cannot look into it, so policies do; whatever else
- * would change what members need is found by the operator, when it builds their Pods.
+ * Validation rules for the obvious errors in `podTemplate.spec`. A schema cannot inspect this field, so admission
+ * policies check these rules. The operator detects all other unsafe changes when it builds the member Pods.
  */
 
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
@@ -9,65 +9,71 @@ import { given, texts } from './cel.ts';
 import { CONTAINER_FIELDS, MEMBERS_CONTAINERS, MEMBERS_VOLUMES, POD_FIELDS } from './members-pods.ts';
 import { type Rule, rulesAbout } from './rule.ts';
 
-const PIECE = 'spec.podTemplate.spec';
-const aboutPiece = rulesAbout<EtcdClusterSpec, PassThrough>(PIECE, ({ podTemplate }) => podTemplate?.spec);
-const ofPod = Object.keys(POD_FIELDS);
-const ofContainers = Object.keys(CONTAINER_FIELDS).filter((path) => !path.includes('.'));
+const PATCH_PATH = 'spec.podTemplate.spec';
+const ruleForPatch = rulesAbout<EtcdClusterSpec, PassThrough>(
+  PATCH_PATH,
+  ({ podTemplate }) => podTemplate?.spec,
+);
+const podFields = Object.keys(POD_FIELDS);
+const containerFields = Object.keys(CONTAINER_FIELDS).filter((path) => !path.includes('.'));
 
 export const POD_RULES: readonly Rule<EtcdClusterSpec>[] = [
-  pieceRule({
+  patchRule({
     name: 'pod-fields-of-members',
-    policyCel: `${texts(ofPod)}.all(name, !(name in object.${PIECE}))`,
-    isKept: (piece) => ofPod.every((name) => !Object.hasOwn(piece, name)),
-    message: `podTemplate.spec must not set ${ofPod.join(', ')}, by which members are found, stopped and started again: remove them; podTemplate.terminationGracePeriodSeconds and podTemplate.spec.serviceAccountName can be set`,
+    policyCel: `${texts(podFields)}.all(name, !(name in object.${PATCH_PATH}))`,
+    isSatisfied: (patch) => podFields.every((name) => !Object.hasOwn(patch, name)),
+    message: `podTemplate.spec must not set ${podFields.join(', ')}, because these fields control how members are discovered, stopped and restarted: remove them; you can set podTemplate.terminationGracePeriodSeconds and podTemplate.spec.serviceAccountName instead`,
   }),
-  pieceRule({
+  patchRule({
     name: 'containers-of-members',
     policyCel: ['containers', 'initContainers']
       .map((list) =>
         everyItem(
           list,
-          `!(item.name in ${texts(MEMBERS_CONTAINERS)}) || ${texts(ofContainers)}.all(name, !(name in item))`,
+          `!(item.name in ${texts(MEMBERS_CONTAINERS)}) || ${texts(containerFields)}.all(name, !(name in item))`,
         ),
       )
       .join(' && '),
-    isKept: (piece) =>
-      [...itemsIn(piece, 'containers'), ...itemsIn(piece, 'initContainers')].every(
+    isSatisfied: (patch) =>
+      [...itemsIn(patch, 'containers'), ...itemsIn(patch, 'initContainers')].every(
         (item) =>
           !MEMBERS_CONTAINERS.includes(String(item['name'])) ||
-          ofContainers.every((name) => !Object.hasOwn(item, name)),
+          containerFields.every((name) => !Object.hasOwn(item, name)),
       ),
-    message: `podTemplate.spec must not set ${ofContainers.join(', ')} of the containers ${MEMBERS_CONTAINERS.join(', ')}, by which etcd starts only as its agent has decided: remove them; image sets that of etcd, and etcd its options`,
+    message: `podTemplate.spec must not set ${containerFields.join(', ')} on the containers ${MEMBERS_CONTAINERS.join(', ')}, because the agent must control how etcd starts: remove these fields, and use spec.image for the etcd image and spec.etcd for etcd options`,
   }),
-  pieceRule({
+  patchRule({
     name: 'volumes-of-members',
     policyCel: everyItem('volumes', `!(item.name in ${texts(MEMBERS_VOLUMES)})`),
-    isKept: (piece) => itemsIn(piece, 'volumes').every(({ name }) => !MEMBERS_VOLUMES.includes(String(name))),
-    message: `podTemplate.spec.volumes must not name ${MEMBERS_VOLUMES.join(', ')}, which are the members’ own: choose other names`,
+    isSatisfied: (patch) =>
+      itemsIn(patch, 'volumes').every(({ name }) => !MEMBERS_VOLUMES.includes(String(name))),
+    message: `podTemplate.spec.volumes must not use the reserved names ${MEMBERS_VOLUMES.join(', ')}: choose other volume names`,
   }),
 ];
 
-/** Of items that have a name; others are the operator's to explain. */
+/**
+ * Returns CEL that tests `condition` for every list item that has a name. The operator reports items without a name.
+ */
 function everyItem(list: string, condition: string): string {
-  const items = `object.${PIECE}.${list}`;
+  const items = `object.${PATCH_PATH}.${list}`;
   return `(!has(${items}) || ${items} == null || ${items}.all(item, !has(item.name) || ${condition}))`;
 }
 
-function itemsIn(piece: PassThrough, list: string): readonly PassThrough[] {
-  const items = piece[list];
+function itemsIn(patch: PassThrough, list: string): readonly PassThrough[] {
+  const items = patch[list];
   return Array.isArray(items) ? items.filter((item) => typeof item === 'object' && item !== null) : [];
 }
 
-function pieceRule(rule: {
+function patchRule(rule: {
   readonly name: string;
   readonly policyCel: string;
-  readonly isKept: (piece: PassThrough) => boolean;
+  readonly isSatisfied: (patch: PassThrough) => boolean;
   readonly message: string;
 }): Rule<EtcdClusterSpec> {
-  return aboutPiece({
+  return ruleForPatch({
     ...rule,
     cel: undefined,
-    // One that had it before there was a policy can be changed otherwise.
-    policyCel: `!(${given(`object.${PIECE}`)}) || (oldObject != null && ${given(`oldObject.${PIECE}`)} && oldObject.${PIECE} == object.${PIECE}) || (${rule.policyCel})`,
+    // An object that had this patch before the policy was installed can still be updated if the patch is unchanged.
+    policyCel: `!(${given(`object.${PATCH_PATH}`)}) || (oldObject != null && ${given(`oldObject.${PATCH_PATH}`)} && oldObject.${PATCH_PATH} == object.${PATCH_PATH}) || (${rule.policyCel})`,
   });
 }

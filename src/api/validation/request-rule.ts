@@ -1,77 +1,81 @@
 /**
- * Rules that no schema can say, since they look beyond one object: at who is limited to what, at annotations, at
- * deletion. They are written for a ValidatingAdmissionPolicy (Kubernetes 1.30) and in TypeScript for the webhook.
+ * Rules that a schema cannot express, because they depend on administrator limits, annotations or deletion. Each rule
+ * is written in CEL for a ValidatingAdmissionPolicy (Kubernetes 1.30), and in TypeScript for the webhook.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Judged, Rule, RuleText, Transition } from './rule.ts';
 import { valueAt } from './value-at.ts';
 
-/** What a request asks for, and what an administrator allows. */
+/** An admission request, and the limits that an administrator has set. */
 export type Asked<Spec> = {
-  /** The object as it would be; undefined when it is to be deleted. */
+  /** The new object. Undefined for a deletion. */
   readonly next: Judged<Spec> | undefined;
-  /** The object as it is; undefined when it is to be created. */
+  /** The existing object. Undefined for a creation. */
   readonly before: Judged<Spec> | undefined;
-  /** By name, such as `max-size` or `NAMESPACE.max-size`; empty where nobody set any. */
+  /** The limits by name, such as `max-size` or `NAMESPACE.max-size`. Empty if no limits are set. */
   readonly limits: Readonly<Record<string, string>>;
 };
 
-/** One rule about a request. */
+/** A rule that validates an admission request. */
 export type RequestRule<Spec> = Omit<RuleText, 'cel' | 'policyCel'> & {
   /**
-   * True when the rule is kept: of `object` (null in a deletion), `oldObject` (null in a creation), `request`, and
-   * in a rule about limits of `variables`, as `scripts/chart/admission-policy.ts` defines them.
+   * A CEL expression that is true if the request is valid. It can use `object` (null for a deletion), `oldObject` (null
+   * for a creation) and `request`. A rule about limits can also use the `variables` that
+   * `scripts/chart/admission-policy.ts` defines.
    */
   readonly policyCel: string;
-  /** Whether it compares with limits; it then is about the subresource `scale` as well. */
+  /** Whether the rule checks limits. Such a rule also applies to the `scale` subresource. */
   readonly isAboutLimits: boolean;
-  readonly isKept: (asked: Asked<Spec>) => boolean;
+  readonly isSatisfied: (request: Asked<Spec>) => boolean;
 };
 
-/** Everything that is refused of one kind. */
+/** All validation rules of one kind. */
 export type KindRules<Spec> = {
   readonly rules: readonly Rule<Spec>[];
   readonly transitions: readonly Transition<Spec>[];
   readonly requests: readonly RequestRule<Spec>[];
 };
 
-/** What a refusal says, and which field it is about. */
+/** The rule that denied a request, with its field and message. */
 export type Refusal = Pick<RuleText, 'name' | 'field' | 'message'>;
 
 /**
- * Why a request is refused; undefined when it may pass. As in Kubernetes (1.30, "ratcheting"), a rule about an object
- * by itself is not judged anew where its field stays as it was: an object from before the rule can still be mended.
+ * Returns why a request is denied, or undefined if it is allowed. As with validation ratcheting in Kubernetes 1.30, an
+ * object rule is skipped if its field is unchanged, so an object that predates the rule can still be updated and fixed.
  */
-export function refusalOf<Spec>(kind: KindRules<Spec>, asked: Asked<Spec>): Refusal | undefined {
-  const { next, before } = asked;
+export function refusalOf<Spec>(kind: KindRules<Spec>, request: Asked<Spec>): Refusal | undefined {
+  const { next, before } = request;
   if (next === undefined) {
-    return brokenRequest(kind, asked);
+    return findViolatedRequestRule(kind, request);
   }
-  const broken = kind.rules.find(
+  const violated = kind.rules.find(
     (rule) =>
-      !rule.isKept(next) &&
-      !(before !== undefined && (rule.ofNew === true || isSameIn(rule.field, next, before))),
+      !rule.isSatisfied(next) &&
+      !(before !== undefined && (rule.ofNew === true || isUnchanged(rule.field, next, before))),
   );
   const transition =
     before === undefined
       ? undefined
       : kind.transitions.find(
-          (rule) => !rule.isKept(next, before) && (rule.ofFormed !== true || before.isFormed === true),
+          (rule) => !rule.isSatisfied(next, before) && (rule.ofFormed !== true || before.isFormed === true),
         );
-  return broken ?? transition ?? brokenRequest(kind, asked);
+  return violated ?? transition ?? findViolatedRequestRule(kind, request);
 }
 
-/** The same for a request that says nothing but a size, as `kubectl scale` does. */
-export function refusalOfScale<Spec>(kind: KindRules<Spec>, asked: Asked<Spec>): Refusal | undefined {
+/** Returns why a request that sets only the size, as `kubectl scale` does, is denied, or undefined if it is allowed. */
+export function refusalOfScale<Spec>(kind: KindRules<Spec>, request: Asked<Spec>): Refusal | undefined {
   const rules = kind.rules.filter(({ field }) => field === 'spec.size');
   const requests = kind.requests.filter(({ isAboutLimits }) => isAboutLimits);
-  return refusalOf({ rules, transitions: [], requests }, asked);
+  return refusalOf({ rules, transitions: [], requests }, request);
 }
 
-function brokenRequest<Spec>({ requests }: KindRules<Spec>, asked: Asked<Spec>): Refusal | undefined {
-  return requests.find((rule) => !rule.isKept(asked));
+function findViolatedRequestRule<Spec>(
+  { requests }: KindRules<Spec>,
+  request: Asked<Spec>,
+): Refusal | undefined {
+  return requests.find((rule) => !rule.isSatisfied(request));
 }
 
-function isSameIn(field: string, next: unknown, before: unknown): boolean {
+function isUnchanged(field: string, next: unknown, before: unknown): boolean {
   return isDeepStrictEqual(valueAt(next, field), valueAt(before, field));
 }

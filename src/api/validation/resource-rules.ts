@@ -1,15 +1,15 @@
-/** Rules about compute resources: what Kubernetes would refuse of a Pod is refused of the object that wants it. */
+/** Validation rules for compute resources. Values that Kubernetes would reject in a Pod are rejected up front. */
 
 import { celNumberOf, numberOf } from '../quantity.ts';
 import type { ResourceRequirements } from '../types/kubernetes.ts';
 import type { Rule } from './rule.ts';
 
-/** The two resources of a container whose limits Kubernetes compares with its requests everywhere. */
+/** The resources whose requests Kubernetes always compares with their limits. */
 const BOUNDED = ['cpu', 'memory'] as const;
 
 /**
- * Rules about the resources that stand at `field`, a path from the spec.
- * @param prefix what tells their names from those about other resources of the same kind of object
+ * Returns the rules for the resources at `field`, a path relative to the spec.
+ * @param prefix distinguishes the rule names from those for other resource fields of the same kind
  */
 export function requestsWithinLimits<Spec>(
   field: string,
@@ -18,17 +18,21 @@ export function requestsWithinLimits<Spec>(
 ): readonly Rule<Spec>[] {
   return BOUNDED.map((resource) => {
     const [request, limit] = [`self.requests['${resource}']`, `self.limits['${resource}']`];
-    const bothGiven = `has(self.requests) && has(self.limits) && '${resource}' in self.requests && '${resource}' in self.limits`;
+    const bothSet = `has(self.requests) && has(self.limits) && '${resource}' in self.requests && '${resource}' in self.limits`;
     return {
       name: `${prefix}${resource}-request-within-limit`,
       field: `spec.${field}`,
-      cel: `!(${bothGiven}) || ${celNumberOf(request)} <= ${celNumberOf(limit)}`,
-      isKept: ({ spec }) => {
+      cel: `!(${bothSet}) || ${celNumberOf(request)} <= ${celNumberOf(limit)}`,
+      isSatisfied: ({ spec }) => {
         const { requests = {}, limits = {} } = resourcesIn(spec) ?? {};
-        const [least, most] = [requests[resource], limits[resource]];
-        return least === undefined || most === undefined || (numberOf(least) ?? 0) <= (numberOf(most) ?? 0);
+        const [requested, allowed] = [requests[resource], limits[resource]];
+        return (
+          requested === undefined ||
+          allowed === undefined ||
+          (numberOf(requested) ?? 0) <= (numberOf(allowed) ?? 0)
+        );
       },
-      message: `${field}.requests.${resource} must not be more than ${field}.limits.${resource}, or no Pod can be made: raise the limit or lower the request`,
+      message: `${field}.requests.${resource} must not exceed ${field}.limits.${resource}, or Kubernetes cannot create the Pod: increase the limit, or decrease the request`,
     };
   });
 }

@@ -1,4 +1,4 @@
-/** All rules about an EtcdRestore. */
+/** The validation rules for an EtcdRestore. */
 import { isDeepStrictEqual } from 'node:util';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../types/etcd-restore.ts';
@@ -15,19 +15,19 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
     name: 'one-backup',
     field: 'spec',
     cel: '[has(self.backupName), has(self.source), has(self.survivor)].filter(given, given).size() == 1',
-    isKept: ({ spec: { backupName, source, survivor } }) =>
-      [backupName, source, survivor].filter((given) => given !== undefined).length === 1,
+    isSatisfied: ({ spec: { backupName, source, survivor } }) =>
+      [backupName, source, survivor].filter((value) => value !== undefined).length === 1,
     message:
-      'name the backup either by backupName or by source, where it is stored, or the member that is left by survivor: give exactly one of them',
+      'a restore needs exactly one data source: set backupName (an EtcdBackup), source (a storage location) or survivor (a surviving member)',
   },
   {
     name: 'survivor-replaces',
     field: 'spec',
     cel: "!has(self.survivor) || (has(self.restoreType) && self.restoreType == 'Replace' && !has(self.pointInTime))",
-    isKept: ({ spec: { survivor, restoreType, pointInTime } }) =>
+    isSatisfied: ({ spec: { survivor, restoreType, pointInTime } }) =>
       survivor === undefined || (restoreType === 'Replace' && pointInTime === undefined),
     message:
-      'survivor gives a cluster its own data back, as it is now: use restoreType Replace, and remove pointInTime',
+      'survivor restores a cluster from the current data of one of its members: set restoreType to Replace, and do not set pointInTime',
   },
   ...storeRules<EtcdRestoreSpec>('spec.source', (spec) => spec.source).filter(({ ofNew }) => ofNew !== true),
   ...requestsWithinLimits<EtcdRestoreSpec>('resources', ({ resources }) => resources, 'restore-'),
@@ -35,48 +35,50 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
     name: 'survivor-has-no-history',
     field: 'spec',
     cel: '!has(self.survivor) || !has(self.history)',
-    isKept: ({ spec }) => spec.survivor === undefined || spec.history === undefined,
-    message: 'history selects backups in a store, and survivor uses none: remove one of them',
+    isSatisfied: ({ spec }) => spec.survivor === undefined || spec.history === undefined,
+    message:
+      'history and survivor must not both be set, because history selects backups and survivor does not use a backup: remove one of them',
   },
   {
     name: 'one-point-in-time',
     field: 'spec.pointInTime',
     cel: 'has(self.time) != has(self.revision)',
-    isKept: ({ spec: { pointInTime } }) =>
+    isSatisfied: ({ spec: { pointInTime } }) =>
       pointInTime === undefined || (pointInTime.time !== undefined) !== (pointInTime.revision !== undefined),
-    message: 'pointInTime is either a time or a revision: add the one or remove the other',
+    message: 'pointInTime must specify exactly one point: set either time or revision',
   },
   {
     name: 'template-of-a-new-cluster',
     field: 'spec',
     cel: "!has(self.clusterTemplate) || !has(self.restoreType) || self.restoreType == 'New'",
-    isKept: ({ spec }) => spec.clusterTemplate === undefined || spec.restoreType !== 'Replace',
+    isSatisfied: ({ spec }) => spec.clusterTemplate === undefined || spec.restoreType !== 'Replace',
     message:
-      'clusterTemplate is for restoreType New; Replace keeps the spec of the cluster: remove clusterTemplate, or use New',
+      'clusterTemplate applies only to restoreType New, because Replace keeps the spec of the existing cluster: remove clusterTemplate, or use restoreType New',
   },
   {
     name: 'dry-run-of-a-replacement',
     field: 'spec',
     cel: "!has(self.dryRun) || !self.dryRun || (has(self.restoreType) && self.restoreType == 'Replace')",
-    isKept: ({ spec }) => spec.dryRun !== true || spec.restoreType === 'Replace',
+    isSatisfied: ({ spec }) => spec.dryRun !== true || spec.restoreType === 'Replace',
     message:
-      'dryRun is for restoreType Replace; New touches nothing that is there: remove dryRun, or use Replace',
+      'dryRun applies only to restoreType Replace, because New does not change existing data: remove dryRun, or use restoreType Replace',
   },
   {
     name: 'preconditions-of-a-replacement',
     field: 'spec',
     cel: "!(has(self.clusterID) || has(self.requireQuorumLoss)) || (has(self.restoreType) && self.restoreType == 'Replace')",
-    isKept: ({ spec }) =>
+    isSatisfied: ({ spec }) =>
       (spec.clusterID ?? spec.requireQuorumLoss) === undefined || spec.restoreType === 'Replace',
     message:
-      'clusterID and requireQuorumLoss apply to an existing cluster: remove them, or use restoreType Replace',
+      'clusterID and requireQuorumLoss apply only to an existing cluster: remove them, or use restoreType Replace',
   },
   {
     name: 'folders-are-the-agents',
     field: 'spec',
     cel: "(!has(self.dataDir) || self.dataDir == '') && (!has(self.walDir) || self.walDir == '')",
-    isKept: ({ spec }) => (spec.dataDir ?? '') === '' && (spec.walDir ?? '') === '',
-    message: 'dataDir and walDir cannot be chosen, since the agent lays out its volume itself: remove them',
+    isSatisfied: ({ spec }) => (spec.dataDir ?? '') === '' && (spec.walDir ?? '') === '',
+    message:
+      'dataDir and walDir are not supported, because the agent chooses the directories on the volume: remove them',
   },
   ...CLUSTER_RULES.flatMap(forTemplate),
 ];
@@ -86,12 +88,13 @@ export const RESTORE_TRANSITIONS: readonly Transition<EtcdRestoreSpec>[] = [
     name: 'restore-stays',
     field: 'spec',
     cel: 'self == oldSelf',
-    isKept: (next, before) => isDeepStrictEqual(next.spec, before.spec),
-    message: 'a restore runs once and cannot be changed: create another EtcdRestore',
+    isSatisfied: (next, before) => isDeepStrictEqual(next.spec, before.spec),
+    message:
+      'the spec of an EtcdRestore cannot be changed, because a restore runs only once: create another EtcdRestore',
   },
 ];
 
-/** A rule about a cluster's spec, as one about the template of a cluster. */
+/** Converts a rule for a cluster spec into a rule for `spec.clusterTemplate`. Metadata rules are dropped. */
 function forTemplate(rule: Rule<EtcdClusterSpec>): readonly Rule<EtcdRestoreSpec>[] {
   if (!/^spec(\.|$)/.test(rule.field)) {
     return [];
@@ -105,8 +108,8 @@ function forTemplate(rule: Rule<EtcdClusterSpec>): readonly Rule<EtcdRestoreSpec
         : {
             policyCel: `!has(object.spec.clusterTemplate) || ${rule.policyCel.replaceAll(/(object|oldObject)\.spec\./g, '$1.spec.clusterTemplate.')}`,
           }),
-      isKept: ({ metadata, spec }) =>
-        spec.clusterTemplate === undefined || rule.isKept({ metadata, spec: spec.clusterTemplate }),
+      isSatisfied: ({ metadata, spec }) =>
+        spec.clusterTemplate === undefined || rule.isSatisfied({ metadata, spec: spec.clusterTemplate }),
     },
   ];
 }

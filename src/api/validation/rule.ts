@@ -1,10 +1,10 @@
 /**
- * Rules that a schema's types cannot say. Each is written twice, in CEL for the API server and in TypeScript
- * for the operator, which applies it where the API server is too old for CEL (before Kubernetes 1.25); a test
- * puts the same objects before both. Every message says what to do.
+ * Validation rules that schema types cannot express. Each rule is written twice: in CEL for the API server, and in
+ * TypeScript for the operator, which enforces it if the API server is too old for CEL (before Kubernetes 1.25). A test
+ * checks both versions with the same objects. Every message says how to fix the error.
  */
 
-/** What rules judge: an object's name, its namespace and its spec. */
+/** The parts of an object that rules validate. */
 export type Judged<Spec> = {
   readonly metadata: {
     readonly name: string;
@@ -12,71 +12,72 @@ export type Judged<Spec> = {
     readonly annotations?: Readonly<Record<string, string>> | undefined;
   };
   readonly spec: Spec;
-  /** Of a cluster: whether its members ever had data, as its status tells. */
+  /** For a cluster: whether its status shows that its members ever had data. */
   readonly isFormed?: boolean | undefined;
 };
 
-/** One rule about an object by itself. */
+/** A rule that validates a single object. */
 export type Rule<Spec> = RuleText & {
-  readonly isKept: (object: Judged<Spec>) => boolean;
+  readonly isSatisfied: (object: Judged<Spec>) => boolean;
 };
 
-/** One rule about a change of an object. */
+/** A rule that compares an updated object with its previous version. */
 export type Transition<Spec> = RuleText & {
-  /** Judged only once a cluster is formed: what was wrong before that can be corrected. */
+  /** The rule applies only after the cluster has formed, so that earlier mistakes can be corrected. */
   readonly ofFormed?: true;
-  readonly isKept: (next: Judged<Spec>, before: Judged<Spec>) => boolean;
+  readonly isSatisfied: (next: Judged<Spec>, before: Judged<Spec>) => boolean;
 };
 
-/** What a rule is called, what it is about, and what it says. */
+/** The name, field, CEL expression and message of a rule. */
 export type RuleText = {
-  /** Stable name, for tests and documentation. */
+  /** A stable name, for tests, logs and documentation. */
   readonly name: string;
   /**
-   * What a refusal is about, as a path from the object, and where the rule hangs in the schema: an absent
-   * field breaks no rule.
+   * The path of the field that the rule validates, which is also where the rule is attached in the schema. An absent
+   * field never violates a rule.
    */
   readonly field: string;
   /**
-   * True when the rule is kept. `self` is the field; for a field of `metadata` it is the whole object.
-   * Undefined where a schema cannot see what the rule is about. Only what Kubernetes 1.25 knows is used.
+   * A CEL expression that is true if the object is valid. `self` is the field, or the entire object for a field of
+   * `metadata`. Undefined if a schema cannot access the data that the rule needs. It uses only features of Kubernetes
+   * 1.25.
    */
   readonly cel: string | undefined;
-  /** The same for a ValidatingAdmissionPolicy (Kubernetes 1.30), where `cel` is undefined; see `request-rule.ts`. */
+  /** The expression for a ValidatingAdmissionPolicy (Kubernetes 1.30), if `cel` is undefined; see `request-rule.ts`. */
   readonly policyCel?: string;
   readonly message: string;
   /**
-   * Judged only when an object is made. One that was accepted before the rule was there may run, and what runs must
-   * stay in reach; a transition then keeps it from getting worse.
+   * The rule applies only when an object is created. An object that predates the rule might be running, and must stay
+   * manageable. A transition rule prevents updates that make such an object worse.
    */
   readonly ofNew?: true;
 };
 
-/** Makes rules about the part of a spec that stands at `field`; one that is absent breaks none. */
+/** Returns a factory of rules for the part of a spec at `field`. An absent part satisfies every rule. */
 export function rulesAbout<Spec, Part>(
   field: string,
   partIn: (spec: Spec) => Part | undefined,
-): (rule: Omit<RuleText, 'field'> & { readonly isKept: (part: Part) => boolean }) => Rule<Spec> {
+): (rule: Omit<RuleText, 'field'> & { readonly isSatisfied: (part: Part) => boolean }) => Rule<Spec> {
   return (rule) => ({
     ...rule,
     field,
-    isKept: ({ spec }) => {
+    isSatisfied: ({ spec }) => {
       const part = partIn(spec);
-      return part === undefined || rule.isKept(part);
+      return part === undefined || rule.isSatisfied(part);
     },
   });
 }
 
-/** The first rule that `object` breaks; undefined when it keeps them all. */
+/** Returns the first rule that `object` violates, or undefined if the object is valid. */
 export function brokenRule<Spec>(rules: readonly Rule<Spec>[], object: Judged<Spec>): Rule<Spec> | undefined {
-  return rules.find((rule) => !rule.isKept(object));
+  return rules.find((rule) => !rule.isSatisfied(object));
 }
 
-/** The first rule that the change from `before` to `next` breaks; undefined when it keeps them all. */
+/** Returns the first rule that the update from `before` to `next` violates, or undefined if the update is valid. */
 export function brokenTransition<Spec>(
   transitions: readonly Transition<Spec>[],
   next: Judged<Spec>,
   before: Judged<Spec>,
 ): Transition<Spec> | undefined {
-  return transitions.find((transition) => !transition.isKept(next, before));
+  return transitions.find((transition) => !transition.isSatisfied(next, before));
 }

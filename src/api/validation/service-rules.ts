@@ -1,13 +1,14 @@
-/** Rules about Services: what Kubernetes would refuse or ignore of them. */
+/** Validation rules for Service settings that Kubernetes would reject or ignore. */
 
-import type { ClientServiceSpec, EtcdClusterSpec } from '../types/etcd-cluster.ts';
+import type { ClientServiceSpec } from '../types/client-service-spec.ts';
+import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import { matches, unchanged } from './cel.ts';
 import { IPV4, IPV6 } from './ip-address.ts';
 import { type Rule, rulesAbout, type Transition } from './rule.ts';
 
 const NETWORK = new RegExp(`^(${IPV4}/(3[0-2]|[12]?[0-9])|${IPV6}/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))$`);
 
-/** A label's name, as Kubernetes wants it of load balancer classes. */
+/** Matches a label key, which is the format that Kubernetes requires for a load balancer class. */
 const CLASS = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 
 const serviceRule = rulesAbout<EtcdClusterSpec, ClientServiceSpec>(
@@ -19,41 +20,41 @@ export const SERVICE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   serviceRule({
     name: 'node-port-of-the-type',
     cel: "!has(self.nodePort) || (has(self.type) && self.type != 'ClusterIP')",
-    isKept: ({ nodePort, type = 'ClusterIP' }) => nodePort === undefined || type !== 'ClusterIP',
+    isSatisfied: ({ nodePort, type = 'ClusterIP' }) => nodePort === undefined || type !== 'ClusterIP',
     message:
-      'clientService.nodePort needs a Service with ports on nodes: set clientService.type to NodePort or LoadBalancer, or remove nodePort',
+      'clientService.nodePort requires a Service type with node ports: set clientService.type to NodePort or LoadBalancer, or remove nodePort',
   }),
   serviceRule({
     name: 'load-balancer-of-the-type',
     cel: "!(has(self.loadBalancerClass) || (has(self.loadBalancerSourceRanges) && self.loadBalancerSourceRanges.size() > 0)) || (has(self.type) && self.type == 'LoadBalancer')",
-    isKept: ({ loadBalancerClass, loadBalancerSourceRanges = [], type }) =>
+    isSatisfied: ({ loadBalancerClass, loadBalancerSourceRanges = [], type }) =>
       (loadBalancerClass === undefined && loadBalancerSourceRanges.length === 0) || type === 'LoadBalancer',
     message:
-      'clientService.loadBalancerClass and loadBalancerSourceRanges do nothing without a load balancer: set clientService.type to LoadBalancer, or remove them',
+      'clientService.loadBalancerClass and loadBalancerSourceRanges apply only to a load balancer: set clientService.type to LoadBalancer, or remove them',
   }),
   serviceRule({
     name: 'load-balancer-class-is-a-name',
     cel: `!has(self.loadBalancerClass) || ${matches('self.loadBalancerClass', CLASS)}`,
-    isKept: ({ loadBalancerClass }) => loadBalancerClass === undefined || CLASS.test(loadBalancerClass),
+    isSatisfied: ({ loadBalancerClass }) => loadBalancerClass === undefined || CLASS.test(loadBalancerClass),
     message:
-      'clientService.loadBalancerClass must look like the name of a label, such as service.k8s.aws/nlb: correct it',
+      'clientService.loadBalancerClass must have the format of a label key, such as service.k8s.aws/nlb: correct the value',
   }),
   serviceRule({
     name: 'source-ranges-are-networks',
     cel: `!has(self.loadBalancerSourceRanges) || self.loadBalancerSourceRanges.all(range, ${matches('range', NETWORK)})`,
-    isKept: ({ loadBalancerSourceRanges = [] }) =>
+    isSatisfied: ({ loadBalancerSourceRanges = [] }) =>
       loadBalancerSourceRanges.every((range) => NETWORK.test(range)),
     message:
-      'clientService.loadBalancerSourceRanges must hold networks such as 10.0.0.0/8 or 2001:db8::/32; for one address add /32, or /128 for IPv6',
+      'clientService.loadBalancerSourceRanges must contain CIDR ranges such as 10.0.0.0/8 or 2001:db8::/32: for a single address, append /32 (IPv4) or /128 (IPv6)',
   }),
   {
     name: 'two-ip-families',
     field: 'spec',
     cel: "!has(self.ipFamilies) || self.ipFamilies.size() < 2 || (self.ipFamilies[0] != self.ipFamilies[1] && (!has(self.ipFamilyPolicy) || self.ipFamilyPolicy != 'SingleStack'))",
-    isKept: ({ spec: { ipFamilies = [], ipFamilyPolicy } }) =>
+    isSatisfied: ({ spec: { ipFamilies = [], ipFamilyPolicy } }) =>
       ipFamilies.length < 2 || (ipFamilies[0] !== ipFamilies[1] && ipFamilyPolicy !== 'SingleStack'),
     message:
-      'ipFamilies with two entries means IPv4 and IPv6 at once, each named once, and no ipFamilyPolicy SingleStack: keep one family, or set the policy to PreferDualStack or RequireDualStack',
+      'ipFamilies with two entries must list IPv4 and IPv6 once each, and cannot be used with ipFamilyPolicy SingleStack: list one family, or list both and set ipFamilyPolicy to PreferDualStack or RequireDualStack',
   },
 ];
 
@@ -62,11 +63,11 @@ export const SERVICE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
     name: 'load-balancer-class-stays',
     field: 'spec.clientService',
     cel: `self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || ${unchanged('loadBalancerClass')}`,
-    isKept: ({ spec: { clientService: next } }, { spec: { clientService: before } }) =>
+    isSatisfied: ({ spec: { clientService: next } }, { spec: { clientService: before } }) =>
       next?.type !== 'LoadBalancer' ||
       before?.type !== 'LoadBalancer' ||
       next.loadBalancerClass === before.loadBalancerClass,
     message:
-      'clientService.loadBalancerClass of a load balancer that exists cannot change: set clientService.type to ClusterIP first, then to LoadBalancer with the other class',
+      'clientService.loadBalancerClass cannot be changed on an existing load balancer: set clientService.type to ClusterIP first, and then to LoadBalancer with the new class',
   },
 ];

@@ -1,4 +1,4 @@
-/** Rules about where members keep their data. */
+/** Validation rules for member storage. */
 import { isDeepStrictEqual } from 'node:util';
 import {
   LOG_AHEAD_BYTES,
@@ -14,26 +14,26 @@ import type { StorageSpec } from '../types/storage-spec.ts';
 import { given, ifGiven, unchanged } from './cel.ts';
 import type { Rule, Transition } from './rule.ts';
 
-/** Size of a volume where nobody says otherwise. */
+/** The volume size if the spec does not set one. */
 export const VOLUME_SIZE_DEFAULT = '10Gi';
 
-/** What of a claim is fixed once the volume exists. */
+/** The PVC fields that are immutable once the volume exists. */
 const FIXED_CLAIM_FIELDS = ['accessModes', 'selector', 'volumeMode', 'volumeAttributesClassName'] as const;
 
 const TEMPLATE_SIZE = 'storage.volumeClaimTemplate.spec.resources.requests';
 
-/** The size asked for of each member's volume. */
+/** Returns the desired size of each member's volume. */
 export function volumeSizeOf(storage: StorageSpec | undefined): Quantity {
   const requested = storage?.volumeClaimTemplate?.spec.resources?.requests?.['storage'];
   return storage?.size ?? requested ?? VOLUME_SIZE_DEFAULT;
 }
 
-/** The StorageClass asked for; undefined for the default one. */
+/** Returns the desired StorageClass, or undefined for the default class. */
 export function storageClassOf(storage: StorageSpec | undefined): string | undefined {
   return storage?.storageClassName ?? storage?.volumeClaimTemplate?.spec.storageClassName;
 }
 
-/** `volumeSizeOf` in CEL, in bytes; `root` is the path of a spec. */
+/** Returns CEL for `volumeSizeOf`, in bytes. `root` is the path of a spec. */
 export function celVolumeSize(root: string): string {
   const [size, requests] = [`${root}.storage.size`, `${root}.${TEMPLATE_SIZE}`];
   const requested = `${given(requests)} && 'storage' in ${requests}`;
@@ -41,7 +41,7 @@ export function celVolumeSize(root: string): string {
   return ifGiven(size, celNumberOf(size), otherwise);
 }
 
-/** `storageClassOf` in CEL, as a list of none or one. */
+/** Returns CEL for `storageClassOf`, as a list with zero or one item. */
 function celStorageClass(root: 'self' | 'oldSelf'): string {
   const [own, template] = [
     `${root}.storage.storageClassName`,
@@ -50,15 +50,15 @@ function celStorageClass(root: 'self' | 'oldSelf'): string {
   return ifGiven(own, `[${own}]`, ifGiven(template, `[${template}]`, '[]'));
 }
 
-/** Whether the volume holds the quota, in CEL; one that is left out follows from the volume. */
+/** Returns CEL that tests whether the quota fits the volume. An omitted quota is derived from the volume size. */
 function celQuotaFits(): string {
   const quota = 'self.etcd.quotaBackendBytes';
   const usable = `${celVolumeSize('self')} * ${celDouble(USABLE_SHARE)} - ${celDouble(LOG_BYTES_MIN)}`;
   return ifGiven(quota, `${usable} >= 2.0 * ${celNumberOf(quota)}`, 'true');
 }
 
-/** Whether these resources limit what a container may write to its node, in CEL. */
-function limitsNodeStorage(path: string): string {
+/** Returns CEL that tests whether the resources at `path` have an ephemeral-storage limit. */
+function celHasEphemeralLimit(path: string): string {
   return `${given(`${path}.limits`)} && 'ephemeral-storage' in ${path}.limits`;
 }
 
@@ -68,7 +68,7 @@ function quotaFits({ storage, etcd }: EtcdClusterSpec): boolean {
 }
 
 const QUOTA_TOO_LARGE =
-  'etcd.quotaBackendBytes is too large for storage.size (10Gi when absent), which has to hold the database twice and its log: leave the quota out to have what fits, or make storage.size 2.3 times the quota and 436Mi more, such as 5Gi for 2Gi and 19Gi for 8Gi';
+  'etcd.quotaBackendBytes is too large for storage.size (default 10Gi), because the volume must hold two copies of the database and the WAL: omit the quota to use a value that fits, or set storage.size to 2.3 times the quota plus 436Mi, such as 5Gi for a 2Gi quota or 19Gi for an 8Gi quota';
 
 export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
@@ -76,24 +76,24 @@ export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
     field: 'spec',
     ofNew: true,
     cel: `${celVolumeSize('self')} >= ${celDouble(VOLUME_BYTES_MIN)}`,
-    isKept: ({ spec }) => bytesOf(volumeSizeOf(spec.storage)) >= VOLUME_BYTES_MIN,
+    isSatisfied: ({ spec }) => bytesOf(volumeSizeOf(spec.storage)) >= VOLUME_BYTES_MIN,
     message:
-      'storage.size must be at least 512Mi: the log of an etcd takes 192 MB whatever it stores, and the same again where a member joins anew',
+      'storage.size must be at least 512Mi, because the WAL takes 192 MB regardless of the amount of data, and another 192 MB when a member rejoins as a new member: increase storage.size',
   },
   {
     name: 'quota-fits-volume',
     field: 'spec',
     ofNew: true,
     cel: celQuotaFits(),
-    isKept: ({ spec }) => quotaFits(spec),
+    isSatisfied: ({ spec }) => quotaFits(spec),
     message: QUOTA_TOO_LARGE,
   },
   {
     name: 'ephemeral-storage-holds-volume',
     field: 'spec',
     ofNew: true,
-    cel: `!(${given('self.storage.medium')} && self.storage.medium == 'Ephemeral' && ${limitsNodeStorage('self.resources')}) || ${celNumberOf("self.resources.limits['ephemeral-storage']")} >= ${celVolumeSize('self')} + ${celDouble(LOG_AHEAD_BYTES)}`,
-    isKept: ({ spec: { storage, resources } }) => {
+    cel: `!(${given('self.storage.medium')} && self.storage.medium == 'Ephemeral' && ${celHasEphemeralLimit('self.resources')}) || ${celNumberOf("self.resources.limits['ephemeral-storage']")} >= ${celVolumeSize('self')} + ${celDouble(LOG_AHEAD_BYTES)}`,
+    isSatisfied: ({ spec: { storage, resources } }) => {
       const limit = resources?.limits?.['ephemeral-storage'];
       return (
         storage?.medium !== 'Ephemeral' ||
@@ -102,38 +102,38 @@ export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
       );
     },
     message:
-      'resources.limits.ephemeral-storage counts the data of storage.medium Ephemeral, too, and Kubernetes evicts the Pod beyond it: make it storage.size and 4Gi, or remove it',
+      'resources.limits.ephemeral-storage is too low, because it includes the etcd data with storage.medium Ephemeral and Kubernetes evicts a Pod that exceeds it: set it to at least storage.size plus 4Gi, or remove it',
   },
   {
     name: 'ephemeral-storage-of-both',
     field: 'spec',
-    cel: `!(${given('self.storage.medium')} && self.storage.medium == 'Ephemeral' && ${limitsNodeStorage('self.agent.resources')}) || (${limitsNodeStorage('self.resources')})`,
-    isKept: ({ spec: { storage, resources, agent } }) =>
+    cel: `!(${given('self.storage.medium')} && self.storage.medium == 'Ephemeral' && ${celHasEphemeralLimit('self.agent.resources')}) || (${celHasEphemeralLimit('self.resources')})`,
+    isSatisfied: ({ spec: { storage, resources, agent } }) =>
       storage?.medium !== 'Ephemeral' ||
       agent?.resources?.limits?.['ephemeral-storage'] === undefined ||
       resources?.limits?.['ephemeral-storage'] !== undefined,
     message:
-      'agent.resources.limits.ephemeral-storage alone would be the limit of the whole Pod, the data of storage.medium Ephemeral included: set resources.limits.ephemeral-storage, too, or remove it',
+      'agent.resources.limits.ephemeral-storage alone would limit the entire Pod, including the etcd data with storage.medium Ephemeral: also set resources.limits.ephemeral-storage, or remove the agent limit',
   },
   {
     name: 'ephemeral-has-no-claims',
     field: 'spec.storage',
     cel: "!has(self.medium) || self.medium != 'Ephemeral' || !(has(self.storageClassName) || has(self.volumeClaimTemplate) || has(self.retentionPolicy))",
-    isKept: ({ spec: { storage } }) =>
+    isSatisfied: ({ spec: { storage } }) =>
       storage?.medium !== 'Ephemeral' ||
       (storage.storageClassName === undefined &&
         storage.volumeClaimTemplate === undefined &&
         storage.retentionPolicy === undefined),
     message:
-      'storage.medium Ephemeral has no claims: remove storageClassName, volumeClaimTemplate and retentionPolicy, or use Persistent',
+      'storage.medium Ephemeral does not use PersistentVolumeClaims: remove storageClassName, volumeClaimTemplate and retentionPolicy, or set medium to Persistent',
   },
   {
     name: 'ephemeral-never-hibernates',
     field: 'spec',
     cel: "!(has(self.size) && self.size == 0 && has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral')",
-    isKept: ({ spec: { size, storage } }) => size !== 0 || storage?.medium !== 'Ephemeral',
+    isSatisfied: ({ spec: { size, storage } }) => size !== 0 || storage?.medium !== 'Ephemeral',
     message:
-      'size 0 would lose all data with storage.medium Ephemeral, which lives as long as the Pods: keep at least 1 member, or delete the cluster',
+      'size 0 would lose all data, because storage.medium Ephemeral deletes the data with the Pods: keep at least 1 member, or delete the cluster',
   },
 ];
 
@@ -141,9 +141,10 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
   {
     name: 'quota-stays-fitting',
     field: 'spec',
-    // The API server bounds what a rule may cost, and each number that is read out of a text costs a third of that.
+    // The API server limits the cost of a rule, and each number that is parsed from a string uses a third of that
+    // budget.
     cel: `${unchanged('etcd.quotaBackendBytes')} || ${celQuotaFits()}`,
-    isKept: (next, before) =>
+    isSatisfied: (next, before) =>
       isDeepStrictEqual(next.spec.etcd?.quotaBackendBytes, before.spec.etcd?.quotaBackendBytes) ||
       quotaFits(next.spec),
     message: QUOTA_TOO_LARGE,
@@ -153,36 +154,36 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
     field: 'spec',
     ofFormed: true,
     cel: `${celVolumeSize('self')} >= ${celVolumeSize('oldSelf')}`,
-    isKept: (next, before) =>
+    isSatisfied: (next, before) =>
       bytesOf(volumeSizeOf(next.spec.storage)) >= bytesOf(volumeSizeOf(before.spec.storage)),
     message:
-      'storage.size can only grow, since volumes cannot shrink (10Gi is assumed when absent): keep the size, or restore a backup into a new cluster with smaller volumes',
+      'storage.size (default 10Gi) cannot be decreased, because volumes cannot shrink: keep the current size, or restore a backup into a new cluster with smaller volumes',
   },
   {
     name: 'medium-stays',
     field: 'spec',
     ofFormed: true,
     cel: `${ifGiven('self.storage.medium', 'self.storage.medium', "'Persistent'")} == ${ifGiven('oldSelf.storage.medium', 'oldSelf.storage.medium', "'Persistent'")}`,
-    isKept: (next, before) =>
+    isSatisfied: (next, before) =>
       (next.spec.storage?.medium ?? 'Persistent') === (before.spec.storage?.medium ?? 'Persistent'),
     message:
-      'storage.medium cannot change on a living cluster: restore a backup into a new cluster that has the other medium',
+      'storage.medium cannot be changed after the cluster has formed: restore a backup into a new cluster that uses the other medium',
   },
   {
     name: 'storage-class-stays',
     field: 'spec',
     ofFormed: true,
     cel: `${celStorageClass('self')} == ${celStorageClass('oldSelf')}`,
-    isKept: (next, before) => storageClassOf(next.spec.storage) === storageClassOf(before.spec.storage),
+    isSatisfied: (next, before) => storageClassOf(next.spec.storage) === storageClassOf(before.spec.storage),
     message:
-      'storage.storageClassName cannot change once the cluster is formed, since volumes keep their class: restore a backup into a new cluster that names the other class',
+      'storage.storageClassName cannot be changed after the cluster has formed, because existing volumes keep their class: restore a backup into a new cluster that uses the other class',
   },
   {
     name: 'claim-template-stays',
     field: 'spec',
     ofFormed: true,
     cel: FIXED_CLAIM_FIELDS.map((name) => unchanged(`storage.volumeClaimTemplate.spec.${name}`)).join(' && '),
-    isKept: (next, before) =>
+    isSatisfied: (next, before) =>
       FIXED_CLAIM_FIELDS.every((name) =>
         isDeepStrictEqual(
           next.spec.storage?.volumeClaimTemplate?.spec[name],
@@ -190,11 +191,14 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
         ),
       ),
     message:
-      'storage.volumeClaimTemplate.spec cannot change but for its size: restore a backup into a new cluster whose volumes are as you want them',
+      'storage.volumeClaimTemplate.spec cannot be changed after the cluster has formed, except for the size: restore a backup into a new cluster with the desired volume settings',
   },
 ];
 
-/** The schema admits nothing that is no quantity; such a value, met all the same, keeps no rule. */
+/**
+ * Converts a quantity to bytes. An invalid quantity, which the schema normally rejects, becomes NaN and fails every
+ * rule.
+ */
 function bytesOf(quantity: Quantity): number {
   return numberOf(quantity) ?? Number.NaN;
 }

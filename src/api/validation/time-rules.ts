@@ -1,19 +1,23 @@
-/** Rules for cron lines, time zones and time spans. They are rules, not schema patterns, so that each has a sentence. */
+/**
+ * Validation rules for cron expressions, time zones and durations. They are rules instead of schema patterns so that
+ * each can have a helpful message.
+ */
 
 import { matches, text } from './cel.ts';
 import { CRON_PATTERNS } from './cron-line.ts';
 import type { Rule } from './rule.ts';
 import { rulesAbout } from './rule.ts';
 
-const caseless = (path: string, pattern: string): string => `${path}.matches(${text(`(?i)${pattern}`)})`;
-const fits = (line: string, pattern: string): boolean => new RegExp(pattern, 'i').test(line);
+const celMatchesIgnoringCase = (path: string, pattern: string): string =>
+  `${path}.matches(${text(`(?i)${pattern}`)})`;
+const matchesIgnoringCase = (line: string, pattern: string): boolean => new RegExp(pattern, 'i').test(line);
 
 /** The API server reports an unknown zone as an evaluation error, followed by the message of the rule. */
-const knownZone = (zone: string): string => `timestamp('2020-01-01T00:00:00Z').getHours(${zone}) >= 0`;
+const celIsKnownZone = (zone: string): string => `timestamp('2020-01-01T00:00:00Z').getHours(${zone}) >= 0`;
 
 const ZONE = /^[A-Z][A-Za-z0-9+_-]*(\/[A-Za-z0-9+_-]+)*$/;
 const ZONE_ADVICE =
-  'an IANA time zone with its exact capitalisation, such as Europe/Berlin, Asia/Shanghai or UTC; offsets such as UTC+8 and abbreviations such as CEST are not zones';
+  'an IANA time zone with exact capitalization, such as Europe/Berlin, Asia/Shanghai or UTC, and not an offset such as UTC+8 or an abbreviation such as CEST';
 
 function isKnownZone(zone: string): boolean {
   try {
@@ -24,7 +28,9 @@ function isKnownZone(zone: string): boolean {
   }
 }
 
-/** `name` is the path below `spec`, and `id` starts the names of the rules. */
+/**
+ * Returns the rules for a cron field. `name` is its path relative to `spec`, and `id` is the prefix of the rule names.
+ */
 export function cronRules<Spec>(
   name: string,
   id: string,
@@ -35,27 +41,27 @@ export function cronRules<Spec>(
   return [
     rule({
       name: `${id}-has-five-fields`,
-      cel: caseless('self', shape),
-      isKept: (line) => fits(line, shape),
-      message: `${name} must have five fields (minute, hour, day of month, month, day of week) such as "0 2 * * *", or be a word such as @daily, or an interval of at least a minute such as "@every 6h": if it has a field for seconds or years, remove that field`,
+      cel: celMatchesIgnoringCase('self', shape),
+      isSatisfied: (line) => matchesIgnoringCase(line, shape),
+      message: `${name} must have five fields (minute, hour, day of month, month, day of week) such as "0 2 * * *", or be a macro such as @daily, or an interval of at least one minute such as "@every 6h": remove any field for seconds or years`,
     }),
     rule({
       name: `${id}-values-in-range`,
-      cel: `!${caseless('self', fiveFields)} || ${caseless('self', values)}`,
-      isKept: (line) => !fits(line, fiveFields) || fits(line, values),
-      message: `${name} has a value that cron does not know: use 0-59 for minutes, 0-23 for hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for weekdays; L, W and # are not supported`,
+      cel: `!${celMatchesIgnoringCase('self', fiveFields)} || ${celMatchesIgnoringCase('self', values)}`,
+      isSatisfied: (line) => !matchesIgnoringCase(line, fiveFields) || matchesIgnoringCase(line, values),
+      message: `${name} contains an invalid cron value (L, W and # are not supported): use 0-59 for minutes, 0-23 for hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for weekdays`,
     }),
     rule({
       name: `${id}-date-exists`,
-      cel: `!${caseless('self', never)}`,
-      isKept: (line) => !fits(line, never),
-      message: `${name} names a day that its month never has, so it would never run: choose another day, or set suspend to true to pause a schedule`,
+      cel: `!${celMatchesIgnoringCase('self', never)}`,
+      isSatisfied: (line) => !matchesIgnoringCase(line, never),
+      message: `${name} specifies a day that does not exist in its month, so it would never run: choose another day, or set suspend to true to pause a backup schedule`,
     }),
     rule({
       name: `${id}-zone-exists`,
-      cel: `self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' && ${knownZone('zone.substring(1)')})`,
-      isKept: (line) => (/=([^ ]+)/.exec(line)?.slice(1) ?? []).every(isKnownZone),
-      message: `CRON_TZ in ${name} must be ${ZONE_ADVICE}: correct it`,
+      cel: `self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' && ${celIsKnownZone('zone.substring(1)')})`,
+      isSatisfied: (line) => (/=([^ ]+)/.exec(line)?.slice(1) ?? []).every(isKnownZone),
+      message: `CRON_TZ in ${name} must be ${ZONE_ADVICE}: correct the time zone`,
     }),
   ];
 }
@@ -66,9 +72,9 @@ export function timeZoneRule<Spec>(name: string, zoneIn: (spec: Spec) => string 
     zoneIn,
   )({
     name: 'time-zone-exists',
-    cel: `${matches('self', ZONE)} && self != 'Local' && ${knownZone('self')}`,
-    isKept: isKnownZone,
-    message: `${name} must be ${ZONE_ADVICE}: correct it`,
+    cel: `${matches('self', ZONE)} && self != 'Local' && ${celIsKnownZone('self')}`,
+    isSatisfied: isKnownZone,
+    message: `${name} must be ${ZONE_ADVICE}: correct the time zone`,
   });
 }
 
@@ -85,7 +91,7 @@ export function timeSpanRule<Spec>(
   )({
     name: `${id}-is-a-time-span`,
     cel: matches('self', SPAN),
-    isKept: (span) => SPAN.test(span),
-    message: `${name} must be whole numbers with the units s, m, h, d or w, such as 30s, 1h30m or 90d: use 365d for a year, and 30d for a month`,
+    isSatisfied: (span) => SPAN.test(span),
+    message: `${name} must be a duration of integers with the units s, m, h, d or w, such as 30s, 1h30m or 90d: use 365d for a year, and 30d for a month`,
   });
 }

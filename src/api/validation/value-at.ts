@@ -1,4 +1,6 @@
-/** What stands at `path`, such as `spec.size`, in an object of any shape; undefined if nothing does. */
+/**
+ * Returns the value at `path`, such as `spec.size`, in an object of any shape, or undefined if the path does not exist.
+ */
 export function valueAt(object: unknown, path: string): unknown {
   return path
     .split('.')

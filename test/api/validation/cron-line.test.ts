@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { parseCronLine } from '../../../src/api/validation/cron-line.ts';
 import { CRON_LINES } from '../cron-cases.ts';
 
-test('a cron line is translated into one that Kubernetes accepts', () => {
+test('a cron expression is translated into syntax that Kubernetes accepts', () => {
   assert.deepEqual(
     CRON_LINES.map(([typed]) => [typed, parseCronLine(typed).line]),
     CRON_LINES,

@@ -23,20 +23,20 @@ const VALUES = [
   ' ',
 ];
 
-describe('the rules about extraArgs', () => {
+describe('the extraArgs rules', () => {
   for (const [version, minor] of [
     ['3.5.35', 5],
     ['3.6.16', 6],
   ] as const) {
-    it(`take for etcd ${version} what the agent can render, and nothing else`, () => {
+    it(`accept exactly the options that the agent can render for etcd ${version}`, () => {
       for (const name of [...EXTRA_ARGS.keys(), 'data-dir', 'no-such-option']) {
         for (const value of VALUES) {
           const object = {
             metadata: { name: 'demo' },
             spec: { version, etcd: { extraArgs: { [name]: value } } },
           };
-          const isRefused = 'refused' in extraEntryOf(name, value, minor);
-          assert.equal(brokenRule(ETCD_OPTION_RULES, object) !== undefined, isRefused, `${name}=${value}`);
+          const isRejected = 'refused' in extraEntryOf(name, value, minor);
+          assert.equal(brokenRule(ETCD_OPTION_RULES, object) !== undefined, isRejected, `${name}=${value}`);
         }
       }
     });

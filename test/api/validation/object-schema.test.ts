@@ -22,22 +22,22 @@ const CASES = { EtcdCluster: CLUSTER_CASES, EtcdBackup: BACKUP_CASES, EtcdRestor
 const PLURALS = { EtcdCluster: 'etcdclusters', EtcdBackup: 'etcdbackups', EtcdRestore: 'etcdrestores' };
 const KINDS = ['EtcdCluster', 'EtcdBackup', 'EtcdRestore'] as const;
 
-describe('the schema of a kind', () => {
+describe('schema validation', () => {
   for (const { kind, spec, field, message } of TYPE_CASES) {
-    it(`of ${kind} refuses ${JSON.stringify(spec)}, and says where and why`, () => {
+    it(`of ${kind} rejects ${JSON.stringify(spec)}, and reports the field and the reason`, () => {
       assert.deepEqual(schemaFault(SCHEMAS[kind], spec, 'spec'), { field, message });
     });
   }
 
   for (const kind of KINDS) {
-    it(`of ${kind} lets every object pass that is about rules`, () => {
+    it(`of ${kind} accepts every object in the rule cases`, () => {
       for (const { title, object } of CASES[kind]) {
         assert.equal(schemaFault(SCHEMAS[kind], object.spec, 'spec'), undefined, title);
       }
     });
 
     for (const part of ['spec', 'status'] as const) {
-      it(`of ${kind} lets every ${part} pass that its CRD lets pass`, () => {
+      it(`of ${kind} accepts every ${part} that the CRD accepts`, () => {
         const schema = installedSchema(PLURALS[kind]).properties?.[part] ?? {};
         fc.assert(
           fc.property(anyOf(schema), (value) => {
@@ -46,13 +46,13 @@ describe('the schema of a kind', () => {
         );
       });
 
-      it(`of ${kind} leaves of any ${part} what fits, and tells what does not`, () => {
+      it(`of ${kind} keeps the valid fields of any ${part}, and reports an invalid field`, () => {
         const schema = installedSchema(PLURALS[kind]).properties?.[part] ?? {};
         fc.assert(
           fc.property(withAnyPart(anyOf(schema)), (value) => {
             const { fields, fault } = fittingFields(SCHEMAS[kind], part, value);
-            const left = schemaFault(SCHEMAS[kind], fields, part);
-            assert.ok(left === undefined || left.message === 'is missing');
+            const remaining = schemaFault(SCHEMAS[kind], fields, part);
+            assert.ok(remaining === undefined || remaining.message === 'is missing');
             assert.ok(fault !== undefined || JSON.stringify(fields) === JSON.stringify(value));
           }),
         );
@@ -60,24 +60,24 @@ describe('the schema of a kind', () => {
     }
   }
 
-  it('takes null for a value of no type', () => {
+  it('treats null as a value of the wrong type', () => {
     assert.deepEqual(schemaFault(ETCD_CLUSTER_SCHEMA, { podTemplate: null }, 'spec'), {
       field: 'spec.podTemplate',
-      message: 'must be an object, and is null',
+      message: 'must be an object, but is null',
     });
   });
 
-  it('takes no key of a map for a field, whatever it is called', () => {
+  it('never mistakes a key for a schema path', () => {
     const odd = { 'storage.size': true, 'size[]': {}, ['__proto__']: null, 'podTemplate.env[]': 1 };
     assert.equal(schemaFault(ETCD_CLUSTER_SCHEMA, odd, 'spec'), undefined);
   });
 
-  it('does not look into what Kubernetes itself will check, however deep that is', () => {
+  it('does not inspect pass-through structures, however deeply they are nested', () => {
     const affinity = JSON.parse(`{"a":${'['.repeat(50_000)}${']'.repeat(50_000)}}`);
     assert.equal(schemaFault(ETCD_CLUSTER_SCHEMA, { podTemplate: { affinity } }, 'spec'), undefined);
   });
 
-  it('repeats no text of an object, and of a key only its beginning', () => {
+  it('never reports a string value, and truncates long keys', () => {
     const key = 'k'.repeat(1_000);
     const fault = schemaFault(ETCD_CLUSTER_SCHEMA, { etcd: { extraArgs: { [key]: ['hunter2'] } } }, 'spec');
     assert.ok(fault !== undefined && fault.field.length < 100);

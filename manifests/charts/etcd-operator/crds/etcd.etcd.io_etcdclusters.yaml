@@ -56,7 +56,7 @@ spec:
           labelSelectorPath: .status.selector
       schema:
         openAPIV3Schema:
-          description: An etcd cluster that forms, scales and heals by itself.
+          description: An etcd cluster that bootstraps, scales and repairs itself automatically.
           type: object
           properties:
             apiVersion:
@@ -66,12 +66,13 @@ spec:
             metadata:
               type: object
             spec:
-              description: What the cluster should be. Every field has a default.
+              description: The desired state of the cluster. Every field has a default.
               type: object
               properties:
                 size:
-                  description: "How many members. Odd, because an even number survives no more failures than one less. 0
-                    hibernates the cluster: no Pods, all data and the whole membership kept."
+                  description: "The number of members. It must be odd, because an even-sized cluster tolerates no more failures
+                    than a cluster with one member fewer. Set it to 0 to hibernate the cluster: no Pods run,
+                    and all data and the membership are preserved."
                   type: integer
                   default: 3
                   format: int32
@@ -79,99 +80,102 @@ spec:
                   maximum: 9
                   x-kubernetes-validations:
                     - rule: self == 0 || self % 2 == 1
-                      message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate: an even number survives no more failures than
-                        one member less; use the next odd number"
+                      message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate, because an even-sized cluster tolerates no more
+                        failures than a cluster with one member fewer: use the next odd number"
                 version:
-                  description: etcd's version, with or without a leading `v`. 3.5, 3.6 and 3.7 are supported, one minor up at a
-                    time.
+                  description: The etcd version, with or without a leading `v`. Versions 3.5, 3.6 and 3.7 are supported. Upgrade
+                    one minor version at a time.
                   type: string
                   default: v3.6.16
                   pattern: ^v?3\.[0-9]+\.[0-9]+$
                   maxLength: 16
                   x-kubernetes-validations:
                     - rule: self.matches('^v?3\\.[567]\\.')
-                      message: version must be 3.5, 3.6 or 3.7; upgrade an older cluster to 3.5 by its own means before bringing it
-                        here
+                      message: "version must be 3.5, 3.6 or 3.7: upgrade an older cluster to 3.5 before you migrate it to this
+                        operator"
                 repository:
-                  description: "Image repository of etcd, without a tag: `version` says which."
+                  description: The repository of the etcd image, without a tag. The tag is derived from `version`.
                   type: string
                   default: quay.io/coreos/etcd
                   pattern: ^[A-Za-z0-9][A-Za-z0-9._:/@-]*$
                   maxLength: 255
                   x-kubernetes-validations:
                     - rule: "!self.matches('@|:[^/]*$')"
-                      message: "repository must not carry a tag or a digest, since version says which image is meant: remove it, and
-                        set version; or use image, which takes a whole reference"
+                      message: "repository must not include a tag or digest, because version selects the tag: remove the tag or
+                        digest and set version, or use image for a full image reference"
                 image:
-                  description: A whole reference to an image of etcd, in place of `repository`, such as
-                    `registry.example:5000/mirror/etcd@sha256:…` or one with a tag of your own. `version` says
-                    what is in it.
+                  description: A full etcd image reference to use instead of `repository`, such as
+                    `registry.example:5000/mirror/etcd@sha256:…` or a reference with a custom tag. `version`
+                    must match the etcd version in the image.
                   type: string
                   minLength: 1
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches('^(([a-zA-Z0-9]([-.a-zA-Z0-9]*[a-zA-Z0-9])?|\\[[0-9a-fA-F:]+\\])(:[0-9]{1,5})?\\/)?[a-z0-9]+((\\.|_|__|-+)[a-z0-9]+)*(\\/[a-z0-9]+((\\.|_|__|-+)[a-z0-9]+)*)*(:[a-zA-Z0-9_][-.a-zA-Z0-9_]{0,127})?(@[a-z0-9]+:[0-9a-f]{32,128})?$')
-                      message: "image must be a reference that a registry knows, such as registry.example:5000/mirror/etcd:v3.6.16
-                        or one that ends with @sha256: and the digest: correct it"
+                      message: "image is not a valid image reference: use a reference such as
+                        registry.example:5000/mirror/etcd:v3.6.16, or one that ends with @sha256: and the
+                        digest"
                 storage:
-                  description: Where members keep their data.
+                  description: The storage for member data.
                   type: object
                   properties:
                     size:
-                      description: "Size of each member's volume, from 512Mi on. Growing it expands the volumes; it cannot shrink
-                        once the cluster is formed. For `Ephemeral` it is what etcd keeps to; the emptyDir may
-                        take 4Gi more. When absent: what `volumeClaimTemplate` requests, else 10Gi."
+                      description: "The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot
+                        be decreased after the cluster has formed. With `medium: Ephemeral`, etcd is
+                        configured to stay within this size, and the emptyDir size limit is 4Gi higher. When
+                        absent: what `volumeClaimTemplate` requests, else 10Gi."
                       anyOf:
                         - type: integer
                         - type: string
                       pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                       x-kubernetes-int-or-string: true
                     storageClassName:
-                      description: "StorageClass of the volumes. It cannot change once the cluster is formed. When absent: what
-                        `volumeClaimTemplate` names, else the default of the Kubernetes cluster."
+                      description: "The StorageClass of the volumes. It cannot be changed after the cluster has formed. When absent:
+                        what `volumeClaimTemplate` names, else the default of the Kubernetes cluster."
                       type: string
                       maxLength: 253
                     medium:
-                      description: "`Persistent` volumes survive their Pod; `Ephemeral` data lives in an emptyDir and goes with it,
-                        so that a member that is rescheduled joins anew. It cannot change once the cluster is
-                        formed."
+                      description: "`Persistent` stores data in PersistentVolumeClaims, which outlive their Pods. `Ephemeral` stores
+                        data in an emptyDir, which is deleted with its Pod, so a rescheduled member rejoins as
+                        a new member. The medium cannot be changed after the cluster has formed."
                       type: string
                       enum:
                         - Persistent
                         - Ephemeral
                       default: Persistent
                     retentionPolicy:
-                      description: What becomes of the volumes of members that are gone. Hibernation never deletes any.
+                      description: What happens to the volumes of removed members. Hibernation never deletes volumes.
                       type: object
                       properties:
                         whenDeleted:
-                          description: When the EtcdCluster is deleted.
+                          description: Whether to retain or delete the volumes when the EtcdCluster is deleted.
                           type: string
                           enum:
                             - Retain
                             - Delete
                           default: Retain
                         whenScaled:
-                          description: When a member is scaled away. `Delete` deletes once all that stay are healthy voters and it is no
-                            longer listed.
+                          description: Whether to retain or delete the volume of a member that a scale-down removes. With `Delete`, the
+                            volume is deleted after the member has left the member list and all remaining
+                            members are healthy voting members.
                           type: string
                           enum:
                             - Retain
                             - Delete
                           default: Retain
                     volumeClaimTemplate:
-                      description: A whole claim template, for what `size` and `storageClassName` cannot say; those win where both
-                        speak.
+                      description: A full PersistentVolumeClaim template, for settings other than `size` and `storageClassName`.
+                        Those two fields take precedence over the template.
                       type: object
                       required:
                         - spec
                       properties:
                         metadata:
-                          description: Labels and annotations of the claims.
+                          description: Labels and annotations to add to the PersistentVolumeClaims.
                           type: object
                           properties:
                             labels:
-                              description: Beside those of the operator.
+                              description: Labels to add, in addition to those that the operator sets.
                               type: object
                               additionalProperties:
                                 description: The value of a label.
@@ -185,19 +189,20 @@ spec:
                                     'app.kubernetes.io/managed-by', 'app.kubernetes.io/version']))
                                   message: "storage.volumeClaimTemplate.metadata.labels must not set etcd.etcd.io/* or app.kubernetes.io/name,
                                     app.kubernetes.io/instance, app.kubernetes.io/component,
-                                    app.kubernetes.io/managed-by, app.kubernetes.io/version, by which the
-                                    operator finds its objects: remove them"
+                                    app.kubernetes.io/managed-by, app.kubernetes.io/version, because the
+                                    operator uses these labels to find its objects: remove them"
                             annotations:
-                              description: Added as they are.
+                              description: Annotations to add.
                               type: object
                               additionalProperties:
                                 type: string
                         spec:
-                          description: Spec of the claims. Beside the size it cannot change once the cluster is formed.
+                          description: The spec of the PersistentVolumeClaims. After the cluster has formed, only the size can be
+                            changed.
                           type: object
                           properties:
                             accessModes:
-                              description: 'How a volume may be mounted. When absent: ["ReadWriteOnce"].'
+                              description: 'The access modes of the volumes. When absent: ["ReadWriteOnce"].'
                               type: array
                               items:
                                 type: string
@@ -209,11 +214,11 @@ spec:
                               x-kubernetes-list-type: atomic
                               maxItems: 4
                             resources:
-                              description: "`requests.storage` is the size."
+                              description: The storage resources of the volumes. `requests.storage` is the volume size.
                               type: object
                               properties:
                                 requests:
-                                  description: What is reserved.
+                                  description: The minimum amount of each resource to reserve.
                                   type: object
                                   additionalProperties:
                                     description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -224,7 +229,7 @@ spec:
                                     x-kubernetes-int-or-string: true
                                   maxProperties: 16
                                 limits:
-                                  description: The most that may be used.
+                                  description: The maximum amount of each resource that may be used.
                                   type: object
                                   additionalProperties:
                                     description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -235,20 +240,20 @@ spec:
                                     x-kubernetes-int-or-string: true
                                   maxProperties: 16
                             storageClassName:
-                              description: StorageClass of the volumes.
+                              description: The StorageClass of the volumes.
                               type: string
                               maxLength: 253
                             volumeMode:
-                              description: etcd needs a file system.
+                              description: The volume mode. etcd requires `Filesystem`.
                               type: string
                               enum:
                                 - Filesystem
                             selector:
-                              description: Which existing volumes may be taken.
+                              description: Selects the existing PersistentVolumes that can be bound.
                               type: object
                               properties:
                                 matchLabels:
-                                  description: Labels an object must have.
+                                  description: The labels that an object must have.
                                   type: object
                                   additionalProperties:
                                     description: The value of a label.
@@ -257,21 +262,21 @@ spec:
                                     maxLength: 63
                                   maxProperties: 64
                                 matchExpressions:
-                                  description: Conditions on an object's labels; all must hold.
+                                  description: Label selector requirements. An object must meet all of them.
                                   type: array
                                   items:
-                                    description: One condition on an object's labels.
+                                    description: A label selector requirement.
                                     type: object
                                     required:
                                       - key
                                       - operator
                                     properties:
                                       key:
-                                        description: Name of the label.
+                                        description: The label key.
                                         type: string
                                         maxLength: 317
                                       operator:
-                                        description: What must be true of it.
+                                        description: The relationship between the label and `values`.
                                         type: string
                                         enum:
                                           - In
@@ -291,87 +296,90 @@ spec:
                                   x-kubernetes-list-type: atomic
                                   maxItems: 16
                             volumeAttributesClassName:
-                              description: VolumeAttributesClass of the volumes.
+                              description: The VolumeAttributesClass of the volumes.
                               type: string
                               maxLength: 253
                   x-kubernetes-validations:
                     - rule: "!has(self.medium) || self.medium != 'Ephemeral' || !(has(self.storageClassName) ||
                         has(self.volumeClaimTemplate) || has(self.retentionPolicy))"
-                      message: "storage.medium Ephemeral has no claims: remove storageClassName, volumeClaimTemplate and
-                        retentionPolicy, or use Persistent"
+                      message: "storage.medium Ephemeral does not use PersistentVolumeClaims: remove storageClassName,
+                        volumeClaimTemplate and retentionPolicy, or set medium to Persistent"
                 security:
-                  description: TLS, etcd's own authentication, and who may reach the cluster.
+                  description: TLS, etcd authentication and network access settings.
                   type: object
                   properties:
                     tls:
-                      description: "Encryption. Absent: plain text, which a condition says aloud."
+                      description: TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports this.
                       type: object
                       properties:
                         enabled:
-                          description: Whether traffic is encrypted and both ends are authenticated.
+                          description: Whether to use mutual TLS, which encrypts traffic and authenticates both ends.
                           type: boolean
                           default: true
                         clientTLSEnabled:
-                          description: "Encrypts the client side. When absent: what `enabled` says."
+                          description: "Whether to use TLS for client traffic. When absent: what `enabled` says."
                           type: boolean
                         peerTLSEnabled:
-                          description: "Encrypts the peer side. When absent: what `enabled` says."
+                          description: "Whether to use TLS for peer traffic between members. When absent: what `enabled` says."
                           type: boolean
                         autoTLS:
-                          description: "The operator issues and renews all certificates. When absent: true unless `certificateSecret` or
-                            `issuerRef` is given."
+                          description: "Whether the operator issues and renews all certificates. When absent: true unless
+                            `certificateSecret` or `issuerRef` is given."
                           type: boolean
                         certificateSecret:
-                          description: A Secret with `tls.crt` and `tls.key` of the members, in place of `autoTLS`; `caSecret` belongs
-                            to it. The certificate is for all members and both sides, with their names behind
-                            the headless Service. What is put there is taken over within a minute, once
-                            members could use it.
+                          description: The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an
+                            alternative to `autoTLS`. Requires `caSecret`. All members use this certificate
+                            for both client and peer traffic, so it must cover their DNS names under the
+                            headless Service. An updated Secret is loaded within a minute, provided that the
+                            members can use its contents.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         caSecret:
-                          description: "A Secret with `ca.crt`: beside `certificateSecret` or `issuerRef` the authorities that signed;
-                            alone, with `tls.key`, an authority that the operator issues from."
+                          description: The name of a Secret with `ca.crt`. With `certificateSecret` or `issuerRef`, it holds the CAs
+                            that signed the certificates. Without them, it must also contain `tls.key`, and
+                            the operator issues certificates from this CA.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         issuerRef:
-                          description: A cert-manager issuer that signs the members' certificates, in place of `autoTLS`.
+                          description: A cert-manager issuer that signs the members' certificates, as an alternative to `autoTLS`.
                           type: object
                           required:
                             - name
                           properties:
                             name:
-                              description: Name of the issuer.
+                              description: The name of the issuer.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                             kind:
-                              description: "Kind of the issuer: `Issuer`, `ClusterIssuer`, or what the issuers of `group` are called."
+                              description: "The kind of the issuer: `Issuer`, `ClusterIssuer`, or the kind of an external issuer in
+                                `group`."
                               type: string
                               default: Issuer
                               pattern: ^[A-Z][A-Za-z0-9]*$
                               maxLength: 63
                             group:
-                              description: API group of the issuer, for those that are not cert-manager's own.
+                              description: The API group of the issuer. Set it for an external issuer.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                               default: cert-manager.io
                         extraSANs:
-                          description: "Further names and addresses under which clients reach the cluster: DNS names, also with `*.`
-                            before them, and IPv4 and IPv6 addresses. They stand in the certificates that etcd
-                            shows to clients."
+                          description: "Additional subject alternative names (SANs) for the server certificates that etcd presents to
+                            clients: DNS names, wildcard names that start with `*.`, and IPv4 or IPv6
+                            addresses."
                           type: array
                           items:
-                            description: A name or an address in a certificate.
+                            description: A DNS name or an IP address in a certificate.
                             type: string
                             minLength: 1
                             maxLength: 253
                           x-kubernetes-list-type: set
                           maxItems: 64
                         autoRotate:
-                          description: Renews certificates that the operator or an issuer made before they expire.
+                          description: Whether to renew certificates from the operator or from a cert-manager issuer before they expire.
                           type: boolean
                           default: true
                         rotationPeriod:
@@ -382,27 +390,27 @@ spec:
                       x-kubernetes-validations:
                         - rule: "[has(self.certificateSecret), has(self.issuerRef), (has(self.autoTLS) && self.autoTLS)].filter(source,
                             source).size() <= 1"
-                          message: "security.tls must name one source of certificates: autoTLS, certificateSecret (with caSecret), or
-                            issuerRef; remove the others"
+                          message: "security.tls must have only one source of certificates: set one of autoTLS, certificateSecret (with
+                            caSecret) and issuerRef, and remove the others"
                         - rule: "!(!has(self.enabled) || self.enabled) || !has(self.autoTLS) || self.autoTLS ||
                             has(self.certificateSecret) || has(self.issuerRef)"
-                          message: "security.tls has no source of certificates: set autoTLS to true, or name certificateSecret and
-                            caSecret, or issuerRef, or set enabled to false"
+                          message: "security.tls has no source of certificates: set autoTLS to true, set certificateSecret and caSecret,
+                            set issuerRef, or set enabled to false"
                         - rule: "!has(self.certificateSecret) || has(self.caSecret)"
-                          message: "security.tls.certificateSecret needs caSecret beside it: without the authority nobody can check the
-                            certificates"
+                          message: "security.tls.certificateSecret requires caSecret, because certificates cannot be verified without
+                            their CA: set caSecret"
                         - rule: (!has(self.enabled) || self.enabled) || !((has(self.clientTLSEnabled) && self.clientTLSEnabled) ||
                             (has(self.peerTLSEnabled) && self.peerTLSEnabled))
-                          message: "security.tls.enabled is false while clientTLSEnabled or peerTLSEnabled is true: set enabled to true,
-                            or remove the other two"
+                          message: "security.tls.enabled is false, but clientTLSEnabled or peerTLSEnabled is true: set enabled to true,
+                            or remove clientTLSEnabled and peerTLSEnabled"
                         - rule: "!(!has(self.enabled) || self.enabled) || !has(self.clientTLSEnabled) || self.clientTLSEnabled ||
                             !has(self.peerTLSEnabled) || self.peerTLSEnabled"
-                          message: "security.tls.enabled is true while clientTLSEnabled and peerTLSEnabled are both false: set one of
-                            them to true, or enabled to false"
+                          message: "security.tls.enabled is true, but clientTLSEnabled and peerTLSEnabled are both false: set one of
+                            them to true, or set enabled to false"
                         - rule: "!has(self.issuerRef) || (has(self.issuerRef.group) && self.issuerRef.group != 'cert-manager.io') ||
                             !has(self.issuerRef.kind) || self.issuerRef.kind in ['Issuer', 'ClusterIssuer']"
-                          message: "security.tls.issuerRef.kind must be Issuer or ClusterIssuer, which are all that cert-manager has:
-                            correct it, or name in issuerRef.group the API group that has this kind"
+                          message: "security.tls.issuerRef.kind must be Issuer or ClusterIssuer for the API group cert-manager.io:
+                            correct the kind, or set issuerRef.group to the API group of the external issuer"
                         - rule: "!has(self.extraSANs) || self.extraSANs.all(name,
                             name.matches('^((\\\\*\\\\.)?([a-zA-Z0-9]([-a-zA-Z0-9]{0,61}[a-zA-Z0-9])?\\\\.)*[\
                             a-zA-Z]([-a-zA-Z0-9]{0,61}[a-zA-Z0-9])?|((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[\
@@ -412,78 +420,82 @@ spec:
                             ,3}|([0-9a-fA-F]{1,4}:){1,3}(:[0-9a-fA-F]{1,4}){1,4}|([0-9a-fA-F]{1,4}:){1,2}(:[0\
                             -9a-fA-F]{1,4}){1,5}|([0-9a-fA-F]{1,4}:){1,1}(:[0-9a-fA-F]{1,4}){1,6}|([0-9a-fA-F\
                             ]{1,4}:){1,7}:|:((:[0-9a-fA-F]{1,4}){1,7}|:)))$'))"
-                          message: "security.tls.extraSANs must hold DNS names such as etcd.example.com or *.example.com, and IP
-                            addresses such as 192.0.2.7 or 2001:db8::7, without port or scheme: correct them"
+                          message: "security.tls.extraSANs must contain only DNS names such as etcd.example.com or *.example.com, and IP
+                            addresses such as 192.0.2.7 or 2001:db8::7, without a port or scheme: correct the
+                            invalid entries"
                         - rule: "!has(self.extraSANs) || self.extraSANs.size() == 0 || !has(self.certificateSecret)"
-                          message: "security.tls.extraSANs is about certificates that are issued here, and certificateSecret has one
-                            that is finished: have it issued with those names, and remove extraSANs"
+                          message: "security.tls.extraSANs cannot be used with certificateSecret, because the operator cannot add names
+                            to a user-provided certificate: issue the certificate with those names, and remove
+                            extraSANs"
                         - rule: "!has(self.rotationPeriod) || (!has(self.certificateSecret) && (!has(self.autoRotate) ||
                             self.autoRotate))"
-                          message: "security.tls.rotationPeriod is about certificates that are issued here: remove it, or remove
-                            certificateSecret (its content is taken up whenever it changes) and set autoRotate
-                            to true"
+                          message: "security.tls.rotationPeriod applies only to automatically renewed certificates, and a
+                            certificateSecret is reloaded whenever it changes: remove rotationPeriod, or
+                            remove certificateSecret and set autoRotate to true"
                     auth:
-                      description: "etcd's own authentication: whom it knows, and what each of them may do."
+                      description: "etcd authentication and role-based access control: users, roles and permissions."
                       type: object
                       properties:
                         enabled:
-                          description: "Whether etcd asks clients who they are. From then on what `users` and `roles` say is kept up:
-                            whatever was changed of them by hand is changed back within a minute. Users and
-                            roles stay when it is turned off."
+                          description: Whether etcd requires clients to authenticate. While authentication is enabled, the operator
+                            enforces `users` and `roles`, and reverts manual changes to them within a minute.
+                            Disabling authentication does not delete users or roles.
                           type: boolean
                           default: false
                         unmanaged:
-                          description: "What becomes of users and roles that are not listed here, whoever made them: `Remove` removes
-                            them within a minute, `Keep` leaves them to others."
+                          description: What to do with users and roles that are not listed here, regardless of how they were created.
+                            `Remove` deletes them within a minute. `Keep` leaves them unchanged.
                           type: string
                           enum:
                             - Remove
                             - Keep
                           default: Remove
                         rootPasswordSecret:
-                          description: Secret with the key `password` for etcd's root user; when absent, one is made up and kept in
-                            Secret `NAME-root`.
+                          description: The Secret with the password of the etcd root user in the key `password`. If not set, the
+                            operator generates a password and stores it in the Secret `NAME-root`.
                           type: object
                           required:
                             - name
                           properties:
                             name:
-                              description: Name of the object.
+                              description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                         users:
-                          description: Users beside root.
+                          description: The etcd users, in addition to root.
                           type: array
                           items:
-                            description: One user of etcd.
+                            description: An etcd user.
                             type: object
                             required:
                               - name
                             properties:
                               name:
-                                description: Name, which is also the common name of the user's client certificate.
+                                description: The name of the user. It is also the common name (CN) of the user's client certificate.
                                 type: string
                                 minLength: 1
                                 maxLength: 64
                               passwordSecret:
-                                description: "Secret with the key `password`: up to 72 bytes, taken as they are. Without it the user has no
-                                  password, and authenticates by certificate alone: the operator issues it and
-                                  keeps it in Secret `NAME-user-USER-tls`."
+                                description: The Secret with the user's password in the key `password`. The value is used verbatim and can be
+                                  up to 72 bytes long. If not set, the user has no password and authenticates
+                                  only with a client certificate, which the operator issues and stores in the
+                                  Secret `NAME-user-USER-tls`.
                                 type: object
                                 required:
                                   - name
                                 properties:
                                   name:
-                                    description: Name of the object.
+                                    description: The name of the object.
                                     type: string
                                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                     maxLength: 253
                               roles:
-                                description: "Roles the user has: those of `roles`, and etcd's own `root`."
+                                description: "The roles granted to the user: roles defined in `security.auth.roles`, or etcd's built-in `root`
+                                  role."
                                 type: array
                                 items:
-                                  description: Name of a role of etcd.
+                                  description: The name of an etcd role.
                                   type: string
                                   minLength: 1
                                   maxLength: 64
@@ -494,42 +506,42 @@ spec:
                             - name
                           maxItems: 64
                         roles:
-                          description: Roles that users have.
+                          description: The etcd roles that can be granted to users.
                           type: array
                           items:
-                            description: One role of etcd.
+                            description: An etcd role.
                             type: object
                             required:
                               - name
                             properties:
                               name:
-                                description: Name of the role.
+                                description: The name of the role.
                                 type: string
                                 minLength: 1
                                 maxLength: 64
                               permissions:
-                                description: What the role may do.
+                                description: The permissions that the role grants.
                                 type: array
                                 items:
-                                  description: What a role may do with one range of keys.
+                                  description: A permission for one key or key prefix.
                                   type: object
                                   required:
                                     - access
                                     - key
                                   properties:
                                     access:
-                                      description: Read, write, or both.
+                                      description: The type of access to grant.
                                       type: string
                                       enum:
                                         - Read
                                         - Write
                                         - ReadWrite
                                     key:
-                                      description: The key, or the prefix; empty only for a prefix, and then all keys are meant.
+                                      description: The key or key prefix. It can be empty only if `prefix` is true, which matches all keys.
                                       type: string
                                       maxLength: 1024
                                     prefix:
-                                      description: Whether all keys with this prefix are meant.
+                                      description: If true, the permission applies to all keys that start with `key`.
                                       type: boolean
                                       default: false
                                 x-kubernetes-list-type: atomic
@@ -540,40 +552,43 @@ spec:
                           maxItems: 64
                       x-kubernetes-validations:
                         - rule: "!has(self.users) || self.users.all(user, user.name != 'root')"
-                          message: "security.auth.users must not name root: it always exists, and rootPasswordSecret is its password"
+                          message: "security.auth.users must not include root, because that user always exists: remove the entry, and
+                            use rootPasswordSecret to set its password"
                         - rule: "!has(self.users) || self.users.all(user, user.name != 'quorate-operator')"
-                          message: "security.auth.users must not name quorate-operator: a certificate of that name opens the agents’
-                            pages; choose another name"
+                          message: "security.auth.users must not include quorate-operator, because a certificate with that name grants
+                            access to the agent API: choose another name"
                         - rule: "!has(self.roles) || self.roles.all(role, role.name != 'root')"
-                          message: "security.auth.roles must not define root: etcd has that role, which may do everything; give it to
-                            users as it is, or choose another name"
+                          message: "security.auth.roles must not define root, because etcd has a built-in root role with full access:
+                            grant the built-in role to users, or choose another name"
                         - rule: "!has(self.users) || self.users.all(user, !has(user.roles) || user.roles.all(wanted, wanted == 'root' ||
                             (has(self.roles) && self.roles.exists(role, role.name == wanted))))"
-                          message: security.auth.users must only have roles that security.auth.roles defines, or root; add the role
-                            there
+                          message: "security.auth.users can have only the role root and roles that are defined in security.auth.roles:
+                            define the missing role there"
                         - rule: "!has(self.roles) || self.roles.all(role, !has(role.permissions) || role.permissions.all(each, each.key
                             != '' || (has(each.prefix) && each.prefix)))"
-                          message: "security.auth.roles must name a key in each permission: there is none of an empty name; for all keys
-                            set prefix to true"
+                          message: "each permission in security.auth.roles must have a non-empty key unless prefix is true: set key, or
+                            set prefix to true to match all keys"
                     networkPolicy:
-                      description: "Renders NetworkPolicies: peers only among members, agents only from members and operator."
+                      description: Creates a NetworkPolicy for the member Pods. Only members can reach the peer port. Only members,
+                        the operator and the cluster's restore Jobs can reach the agent API. The client and
+                        metrics ports stay open.
                       type: boolean
                       default: false
                   x-kubernetes-validations:
                     - rule: "!(has(self.auth) && has(self.auth.enabled)) || !self.auth.enabled || (has(self.tls) &&
                         (!has(self.tls.enabled) || self.tls.enabled) && (!has(self.tls.clientTLSEnabled) ||
                         self.tls.clientTLSEnabled))"
-                      message: "security.auth.enabled needs TLS for clients: passwords would cross the network in the clear, and
-                        agents prove by certificate that they are root; set security.tls (autoTLS: true makes
-                        all certificates), or auth.enabled to false"
+                      message: "security.auth.enabled requires client TLS, because passwords would be sent in plain text and agents
+                        authenticate as root with a certificate: set security.tls (autoTLS: true issues all
+                        certificates), or set security.auth.enabled to false"
                 resources:
-                  description: "Compute resources of the etcd containers, just as they are given: what is left out beside a
-                    request or a limit is not set, such as the limit of the CPU. When absent: requests of 100m
-                    and 128Mi, limits of 1000m and 1Gi."
+                  description: "The compute resources of the etcd containers. They replace the defaults and are not merged with
+                    them: if you set any request or limit, the values that you omit, such as the CPU limit,
+                    stay unset. When absent: requests of 100m and 128Mi, limits of 1000m and 1Gi."
                   type: object
                   properties:
                     requests:
-                      description: What is reserved.
+                      description: The minimum amount of each resource to reserve.
                       type: object
                       additionalProperties:
                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -584,7 +599,7 @@ spec:
                         x-kubernetes-int-or-string: true
                       maxProperties: 16
                     limits:
-                      description: The most that may be used.
+                      description: The maximum amount of each resource that may be used.
                       type: object
                       additionalProperties:
                         description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -609,8 +624,8 @@ spec:
                         1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0,
                         'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0,
                         'Ei': 1152921504606847000.0}[self.limits['cpu'].find('[a-zA-Z]*$')])"
-                      message: "resources.requests.cpu must not be more than resources.limits.cpu, or no Pod can be made: raise the
-                        limit or lower the request"
+                      message: "resources.requests.cpu must not exceed resources.limits.cpu, or Kubernetes cannot create the Pod:
+                        increase the limit, or decrease the request"
                     - rule: "!(has(self.requests) && has(self.limits) && 'memory' in self.requests && 'memory' in self.limits) ||
                         (type(self.requests['memory']) == int ? double(self.requests['memory']) :
                         double(self.requests['memory'].find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9,
@@ -626,20 +641,21 @@ spec:
                         1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi':
                         1125899906842624.0, 'Ei':
                         1152921504606847000.0}[self.limits['memory'].find('[a-zA-Z]*$')])"
-                      message: "resources.requests.memory must not be more than resources.limits.memory, or no Pod can be made:
-                        raise the limit or lower the request"
+                      message: "resources.requests.memory must not exceed resources.limits.memory, or Kubernetes cannot create the
+                        Pod: increase the limit, or decrease the request"
                 agent:
-                  description: The agents that run beside etcd.
+                  description: Settings for the agent, the sidecar that manages etcd in each member Pod.
                   type: object
                   properties:
                     resources:
-                      description: "Compute resources of the agents' containers, and of the one that prepares the Pod where sidecars
-                        are ordinary containers; just as they are given. When absent: requests of 20m and
-                        96Mi, a limit of 192Mi, and one of 500m where `resources` limits the CPU of etcd."
+                      description: "The compute resources of the agent containers. If the agent does not run as a native sidecar,
+                        they also apply to the init container that prepares the Pod. They replace the defaults
+                        and are not merged with them. When absent: requests of 20m and 96Mi, a limit of 192Mi,
+                        and one of 500m where `resources` limits the CPU of etcd."
                       type: object
                       properties:
                         requests:
-                          description: What is reserved.
+                          description: The minimum amount of each resource to reserve.
                           type: object
                           additionalProperties:
                             description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -650,7 +666,7 @@ spec:
                             x-kubernetes-int-or-string: true
                           maxProperties: 16
                         limits:
-                          description: The most that may be used.
+                          description: The maximum amount of each resource that may be used.
                           type: object
                           additionalProperties:
                             description: A Kubernetes quantity, such as `10Gi`, `500m` or `2`.
@@ -676,8 +692,8 @@ spec:
                             1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti':
                             1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                             1152921504606847000.0}[self.limits['cpu'].find('[a-zA-Z]*$')])"
-                          message: "agent.resources.requests.cpu must not be more than agent.resources.limits.cpu, or no Pod can be
-                            made: raise the limit or lower the request"
+                          message: "agent.resources.requests.cpu must not exceed agent.resources.limits.cpu, or Kubernetes cannot create
+                            the Pod: increase the limit, or decrease the request"
                         - rule: "!(has(self.requests) && has(self.limits) && 'memory' in self.requests && 'memory' in self.limits) ||
                             (type(self.requests['memory']) == int ? double(self.requests['memory']) :
                             double(self.requests['memory'].find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n':
@@ -693,66 +709,68 @@ spec:
                             1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti':
                             1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                             1152921504606847000.0}[self.limits['memory'].find('[a-zA-Z]*$')])"
-                          message: "agent.resources.requests.memory must not be more than agent.resources.limits.memory, or no Pod can
-                            be made: raise the limit or lower the request"
+                          message: "agent.resources.requests.memory must not exceed agent.resources.limits.memory, or Kubernetes cannot
+                            create the Pod: increase the limit, or decrease the request"
                 etcd:
-                  description: How etcd itself is tuned.
+                  description: etcd configuration options.
                   type: object
                   properties:
                     quotaBackendBytes:
-                      description: "Size of the database at which etcd refuses writes, such as `4Gi`. The volume has to hold it
-                        twice, and etcd's log; etcd advises against more than 8Gi. When absent: 2Gi, or what
-                        the volume holds."
+                      description: "The database size at which etcd rejects writes, such as `4Gi`. The volume must hold twice this
+                        size plus the WAL. etcd recommends at most 8Gi. When absent: 2Gi, or what the volume
+                        holds."
                       anyOf:
                         - type: integer
                         - type: string
                       pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                       x-kubernetes-int-or-string: true
                     autoCompactionMode:
-                      description: "How history is compacted by itself. When absent: periodic."
+                      description: "The mode of automatic history compaction. Requires `autoCompactionRetention`. When absent:
+                        periodic."
                       type: string
                       enum:
                         - periodic
                         - revision
                     autoCompactionRetention:
-                      description: "How much history stays: a duration such as `30m` for `periodic`, a number for `revision`. All of
-                        it when absent."
+                      description: "How much history automatic compaction retains: a duration such as `30m` in `periodic` mode, or a
+                        number of revisions in `revision` mode. If not set, all history is retained."
                       type: string
                       maxLength: 32
                     corruptionChecks:
-                      description: "When the data of members is compared. `Always`: after each compaction, whenever a member starts,
-                        and after a change of the voters or the leader, except for starts that defragment a
-                        large database. Only the first holds no client up, so `AfterCompaction` is for
-                        databases of gigabytes that are compacted regularly. When absent: Always."
+                      description: "When the members' data is compared to detect corruption. `Always` checks after each compaction,
+                        whenever a member starts (unless that start defragments a large database), and after
+                        the voting members or the leader change. `AfterCompaction` checks only after each
+                        compaction, which is the only check that does not block clients. Use it for
+                        multi-gigabyte databases that are compacted regularly. When absent: Always."
                       type: string
                       enum:
                         - Always
                         - AfterCompaction
                     snapshotCount:
-                      description: "Committed entries between two snapshots of the raft log. When absent: 100000 in etcd 3.5, 10000
-                        since 3.6."
+                      description: "The number of committed entries between two raft snapshots. When absent: 100000 in etcd 3.5,
+                        10000 since 3.6."
                       type: integer
                       format: int64
                       minimum: 1
                     heartbeatIntervalMs:
-                      description: "Milliseconds between two heartbeats of the leader. When absent: 100."
+                      description: "The interval between leader heartbeats, in milliseconds. When absent: 100."
                       type: integer
                       format: int32
                       minimum: 10
                       maximum: 5000
                     electionTimeoutMs:
-                      description: "Milliseconds without a heartbeat until a follower stands for election; at least five heartbeats.
-                        When absent: 1000."
+                      description: "How long a follower waits without a heartbeat before it starts an election, in milliseconds.
+                        Must be at least five times `heartbeatIntervalMs`. When absent: 1000."
                       type: integer
                       format: int32
                       minimum: 50
                       maximum: 50000
                     extraArgs:
-                      description: Further options by etcd's own names, such as `max-request-bytes`. What the agent owns is refused
-                        by name.
+                      description: Additional etcd options, keyed by etcd flag name, such as `max-request-bytes`. Options that the
+                        agent manages are rejected.
                       type: object
                       additionalProperties:
-                        description: The value of an option, as on etcd's command line.
+                        description: The value of an etcd option, written as on the etcd command line.
                         type: string
                         maxLength: 1000
                       maxProperties: 64
@@ -771,7 +789,7 @@ spec:
                             'metrics', 'snapshot-catchup-entries', 'tls-max-version', 'tls-min-version',
                             'warning-apply-duration', 'warning-unary-request-duration',
                             'watch-progress-notify-interval'])
-                          message: "etcd.extraArgs may hold only auth-token, auth-token-ttl, backend-batch-interval,
+                          message: "etcd.extraArgs supports only auth-token, auth-token-ttl, backend-batch-interval,
                             backend-batch-limit, backend-bbolt-freelist-type, bcrypt-cost,
                             bootstrap-defrag-threshold-megabytes, cipher-suites, compact-hash-check-time,
                             compaction-batch-limit, compaction-sleep-interval, corrupt-check-time, cors,
@@ -783,44 +801,45 @@ spec:
                             max-concurrent-streams, max-request-bytes, max-snapshots, max-txn-ops, max-wals,
                             memory-mlock, metrics, snapshot-catchup-entries, tls-max-version, tls-min-version,
                             warning-apply-duration, warning-unary-request-duration,
-                            watch-progress-notify-interval; everything else is set by the agent, is a field of
-                            its own, or is unknown to etcd: remove it"
+                            watch-progress-notify-interval; any other option is managed by the agent, has its
+                            own field, or is unknown to etcd: remove the unsupported option"
                         - rule: self.all(name, !(name in ['enable-distributed-tracing', 'enable-grpc-gateway', 'enable-pprof',
                             'memory-mlock']) || self[name].matches('^(true|false)$'))
-                          message: "etcd.extraArgs: each of enable-distributed-tracing, enable-grpc-gateway, enable-pprof, memory-mlock
-                            is true or false; correct the value"
+                          message: "in etcd.extraArgs, the value of enable-distributed-tracing, enable-grpc-gateway, enable-pprof,
+                            memory-mlock must be true or false: correct the value"
                         - rule: self.all(name, !(name in ['auth-token-ttl', 'backend-batch-limit', 'bcrypt-cost',
                             'bootstrap-defrag-threshold-megabytes', 'compaction-batch-limit',
                             'distributed-tracing-sampling-rate', 'max-concurrent-streams',
                             'max-request-bytes', 'max-snapshots', 'max-txn-ops', 'max-wals',
                             'snapshot-catchup-entries']) || self[name].matches('^[0-9]{1,15}$'))
-                          message: "etcd.extraArgs: each of auth-token-ttl, backend-batch-limit, bcrypt-cost,
+                          message: "in etcd.extraArgs, the value of auth-token-ttl, backend-batch-limit, bcrypt-cost,
                             bootstrap-defrag-threshold-megabytes, compaction-batch-limit,
                             distributed-tracing-sampling-rate, max-concurrent-streams, max-request-bytes,
-                            max-snapshots, max-txn-ops, max-wals, snapshot-catchup-entries is a whole number;
-                            correct the value"
+                            max-snapshots, max-txn-ops, max-wals, snapshot-catchup-entries must be a
+                            non-negative integer: correct the value"
                         - rule: self.all(name, !(name in ['backend-batch-interval', 'compact-hash-check-time',
                             'compaction-sleep-interval', 'corrupt-check-time', 'downgrade-check-time',
                             'grpc-keepalive-interval', 'grpc-keepalive-min-time', 'grpc-keepalive-timeout',
                             'warning-apply-duration', 'warning-unary-request-duration',
                             'watch-progress-notify-interval']) ||
                             self[name].matches('^([0-9]{1,9}(\\.[0-9]{1,9})?(ns|us|ms)|[0-9]{1,6}(\\.[0-9]{1,9})?s|[0-9]{1,4}(\\.[0-9]{1,9})?m|[0-9]{1,3}(\\.[0-9]{1,9})?h){1,2}$'))
-                          message: "etcd.extraArgs: each of backend-batch-interval, compact-hash-check-time, compaction-sleep-interval,
-                            corrupt-check-time, downgrade-check-time, grpc-keepalive-interval,
-                            grpc-keepalive-min-time, grpc-keepalive-timeout, warning-apply-duration,
-                            warning-unary-request-duration, watch-progress-notify-interval is a duration such
-                            as 500ms or 1m30s; correct the value"
+                          message: "in etcd.extraArgs, the value of backend-batch-interval, compact-hash-check-time,
+                            compaction-sleep-interval, corrupt-check-time, downgrade-check-time,
+                            grpc-keepalive-interval, grpc-keepalive-min-time, grpc-keepalive-timeout,
+                            warning-apply-duration, warning-unary-request-duration,
+                            watch-progress-notify-interval must be a duration such as 500ms or 1m30s: correct
+                            the value"
                         - rule: self.all(name, !(name in ['auth-token', 'backend-bbolt-freelist-type', 'cors',
                             'distributed-tracing-address', 'distributed-tracing-instance-id',
                             'distributed-tracing-service-name', 'host-whitelist', 'log-format', 'log-level',
                             'metrics', 'tls-max-version', 'tls-min-version']) || self[name].matches('^[
                             -~]{1,1000}$'))
-                          message: "etcd.extraArgs: each of auth-token, backend-bbolt-freelist-type, cors, distributed-tracing-address,
-                            distributed-tracing-instance-id, distributed-tracing-service-name, host-whitelist,
-                            log-format, log-level, metrics, tls-max-version, tls-min-version is a text of one
-                            line; correct the value"
+                          message: "in etcd.extraArgs, the value of auth-token, backend-bbolt-freelist-type, cors,
+                            distributed-tracing-address, distributed-tracing-instance-id,
+                            distributed-tracing-service-name, host-whitelist, log-format, log-level, metrics,
+                            tls-max-version, tls-min-version must be a single line of text: correct the value"
                         - rule: self.all(name, !(name in ['cipher-suites']) || self[name].matches('^[ -~]{1,1000}$'))
-                          message: "etcd.extraArgs: each of cipher-suites is a list with commas; correct the value"
+                          message: "in etcd.extraArgs, the value of cipher-suites must be a comma-separated list: correct the value"
                         - rule: (!('backend-bbolt-freelist-type' in self) || self['backend-bbolt-freelist-type'] in ['array', 'map']) &&
                             (!('log-format' in self) || self['log-format'] in ['json', 'console']) &&
                             (!('log-level' in self) || self['log-level'] in ['debug', 'info', 'warn', 'error',
@@ -828,15 +847,15 @@ spec:
                             'extensive']) && (!('tls-max-version' in self) || self['tls-max-version'] in
                             ['TLS1.2', 'TLS1.3']) && (!('tls-min-version' in self) || self['tls-min-version']
                             in ['TLS1.2', 'TLS1.3'])
-                          message: "etcd.extraArgs: backend-bbolt-freelist-type is one of array, map; log-format is one of json,
-                            console; log-level is one of debug, info, warn, error, panic, fatal; metrics is
-                            one of basic, extensive; tls-max-version is one of TLS1.2, TLS1.3; tls-min-version
-                            is one of TLS1.2, TLS1.3; correct the value"
+                          message: "in etcd.extraArgs, backend-bbolt-freelist-type must be one of array, map; log-format must be one of
+                            json, console; log-level must be one of debug, info, warn, error, panic, fatal;
+                            metrics must be one of basic, extensive; tls-max-version must be one of TLS1.2,
+                            TLS1.3; tls-min-version must be one of TLS1.2, TLS1.3: correct the value"
                   x-kubernetes-validations:
                     - rule: "(has(self.electionTimeoutMs) ? self.electionTimeoutMs : 1000) >= 5 * (has(self.heartbeatIntervalMs) ?
                         self.heartbeatIntervalMs : 100)"
-                      message: "etcd.electionTimeoutMs must be at least five times etcd.heartbeatIntervalMs (defaults 1000 and 100),
-                        or etcd does not start: raise the one or lower the other"
+                      message: "etcd.electionTimeoutMs (default 1000) must be at least five times etcd.heartbeatIntervalMs (default
+                        100), or etcd does not start: increase the timeout, or decrease the interval"
                     - rule: "(has(self.quotaBackendBytes) ? (type(self.quotaBackendBytes) == int ? double(self.quotaBackendBytes) :
                         double(self.quotaBackendBytes.find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9,
                         'u': 0.000001, 'm': 0.001, '': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G': 1000000000.0,
@@ -845,25 +864,27 @@ spec:
                         1125899906842624.0, 'Ei':
                         1152921504606847000.0}[self.quotaBackendBytes.find('[a-zA-Z]*$')]) >= 1048576.0 :
                         true)"
-                      message: etcd.quotaBackendBytes must be at least 1Mi; leave it out for what the volume holds, up to 2Gi
+                      message: "etcd.quotaBackendBytes must be at least 1Mi: increase it, or omit it to use the largest quota that
+                        fits the volume, up to 2Gi"
                     - rule: "!has(self.autoCompactionMode) || has(self.autoCompactionRetention)"
-                      message: "etcd.autoCompactionMode does nothing by itself: say in etcd.autoCompactionRetention how much history
-                        stays"
+                      message: "etcd.autoCompactionMode has no effect without etcd.autoCompactionRetention: set
+                        etcd.autoCompactionRetention to the amount of history to retain"
                     - rule: "!has(self.autoCompactionRetention) || (has(self.autoCompactionMode) && self.autoCompactionMode ==
                         'revision' ? self.autoCompactionRetention.matches('^[0-9]{1,15}$') :
                         self.autoCompactionRetention.matches('^([0-9]{1,6}|([0-9]{1,6}(s|m|h)){1,3})$'))"
-                      message: etcd.autoCompactionRetention must be a number of revisions for the mode revision, such as 10000, and
-                        a duration or hours for periodic, such as 30m or 1
+                      message: "etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such
+                        as 10000 for revision, and a duration such as 30m or a number of hours such as 1 for
+                        periodic"
                 podTemplate:
-                  description: What the members' Pods get beside what the operator sets.
+                  description: Settings for the member Pods, in addition to those that the operator sets.
                   type: object
                   properties:
                     metadata:
-                      description: Labels and annotations of the Pods.
+                      description: Labels and annotations to add to the Pods.
                       type: object
                       properties:
                         labels:
-                          description: Beside those of the operator.
+                          description: Labels to add, in addition to those that the operator sets.
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -877,15 +898,15 @@ spec:
                                 'app.kubernetes.io/managed-by', 'app.kubernetes.io/version']))
                               message: "podTemplate.metadata.labels must not set etcd.etcd.io/* or app.kubernetes.io/name,
                                 app.kubernetes.io/instance, app.kubernetes.io/component,
-                                app.kubernetes.io/managed-by, app.kubernetes.io/version, by which the operator
-                                finds its objects: remove them"
+                                app.kubernetes.io/managed-by, app.kubernetes.io/version, because the operator
+                                uses these labels to find its objects: remove them"
                         annotations:
-                          description: Added as they are.
+                          description: Annotations to add.
                           type: object
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: Nodes the Pods may run on.
+                      description: The node selector of the Pods.
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -894,79 +915,81 @@ spec:
                         maxLength: 63
                       maxProperties: 64
                     affinity:
-                      description: "Affinity of the Pods. When absent: apart from each other by node, if possible."
+                      description: "The affinity rules of the Pods. They replace the default Pod anti-affinity. When absent: apart
+                        from each other by node, if possible."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: Taints the Pods tolerate.
+                      description: The tolerations of the Pods.
                       type: array
                       items:
-                        description: A Kubernetes object that is handed on unchanged.
+                        description: A Kubernetes structure that is passed through unchanged.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     topologySpreadConstraints:
-                      description: "How the Pods are spread. When absent: over zones, if possible."
+                      description: "The topology spread constraints of the Pods. When absent: over zones, if possible."
                       type: array
                       items:
-                        description: A Kubernetes object that is handed on unchanged.
+                        description: A Kubernetes structure that is passed through unchanged.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                       maxItems: 16
                     priorityClassName:
-                      description: PriorityClass of the Pods.
+                      description: The PriorityClass of the Pods.
                       type: string
                       maxLength: 253
                     imagePullSecrets:
-                      description: Secrets to pull images with.
+                      description: The Secrets to use for pulling images.
                       type: array
                       items:
-                        description: Names another object in the same namespace.
+                        description: A reference to another object in the same namespace.
                         type: object
                         required:
                           - name
                         properties:
                           name:
-                            description: Name of the object.
+                            description: The name of the object.
                             type: string
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                             maxLength: 253
                       x-kubernetes-list-type: atomic
                       maxItems: 16
                     securityContext:
-                      description: "Security context of the Pods, laid over the assumed one. When absent: what Pod Security's
-                        `restricted` wants."
+                      description: "The security context of the Pods. Each field that you set overrides the default for that field.
+                        When absent: what Pod Security's `restricted` wants."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     terminationGracePeriodSeconds:
-                      description: Seconds a Pod has to stop; half of them may be spent on leaving.
+                      description: How long a Pod may take to stop, in seconds. A member can use all but the last 2 seconds to leave
+                        the cluster or transfer leadership.
                       type: integer
                       default: 60
                       format: int64
                       minimum: 20
                       maximum: 3600
                     env:
-                      description: Environment of the etcd containers; `ETCD_*` is refused, since `etcd` above is the place for
-                        options.
+                      description: Environment variables of the etcd containers. `ETCD_*` variables are rejected; set etcd options
+                        in `spec.etcd` instead.
                       type: array
                       items:
-                        description: One variable of a container's environment.
+                        description: An environment variable of a container.
                         type: object
                         required:
                           - name
                         properties:
                           name:
-                            description: Its name.
+                            description: The name of the variable.
                             type: string
                             minLength: 1
                             maxLength: 253
                           value:
-                            description: Its value.
+                            description: The value of the variable.
                             type: string
                           valueFrom:
-                            description: Where its value comes from, as Kubernetes has it.
+                            description: The source of the variable's value, as in a Kubernetes container spec.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: map
@@ -975,15 +998,16 @@ spec:
                       maxItems: 64
                       x-kubernetes-validations:
                         - rule: self.all(variable, !variable.name.startsWith('ETCD_'))
-                          message: "podTemplate.env must not set ETCD_*, which etcd ignores when it has a configuration file: use the
-                            fields of etcd, or etcd.extraArgs"
+                          message: "podTemplate.env must not set ETCD_* variables, because etcd ignores them when it uses a
+                            configuration file: set the options in spec.etcd or spec.etcd.extraArgs"
                     spec:
-                      description: "A piece of a Pod's spec, merged into that of the Pods as `kubectl patch` does it: lists by their
-                        keys, such as the names of containers, volumes and variables. The containers are
-                        `etcd` and `agent`. `$patch: delete` removes, and `$patch: replace` keeps nothing of
-                        what was there; `null` removes, too, but `kubectl apply` drops it without
-                        `--server-side`. What keeps the data safe is refused by name. Jobs of backups and
-                        restores take from it where, and as which user, Pods run."
+                      description: "A partial Pod spec that is merged into the member Pods as a strategic merge patch, as with
+                        `kubectl patch`. Lists such as containers, volumes and environment variables are
+                        merged by key. The containers are named `etcd` and `agent`. `$patch: delete` removes a
+                        value, and `$patch: replace` replaces it completely. `null` also removes a value, but
+                        `kubectl apply` drops it unless you use `--server-side`. Changes to settings that
+                        protect the data are rejected. Backup and restore Jobs inherit the settings that
+                        control where their Pods run and as which user."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 jobPodTemplate:
@@ -992,11 +1016,11 @@ spec:
                   type: object
                   properties:
                     metadata:
-                      description: Labels and annotations of the Pods.
+                      description: Labels and annotations to add to the Pods.
                       type: object
                       properties:
                         labels:
-                          description: Beside those of the operator.
+                          description: Labels to add, in addition to those that the operator sets.
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -1005,12 +1029,12 @@ spec:
                             maxLength: 63
                           maxProperties: 64
                         annotations:
-                          description: Added as they are.
+                          description: Annotations to add.
                           type: object
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: "Nodes that the Pods may run on. When absent: that of the members."
+                      description: "The node selector of the Pods. When absent: that of the members."
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -1019,34 +1043,35 @@ spec:
                         maxLength: 63
                       maxProperties: 64
                     affinity:
-                      description: "Affinity of the Pods. When absent: the node affinity of the members."
+                      description: "The affinity rules of the Pods. When absent: the node affinity of the members."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: "Taints that the Pods tolerate. When absent: those of the members."
+                      description: "The tolerations of the Pods. When absent: those of the members."
                       type: array
                       items:
-                        description: A Kubernetes object that is handed on unchanged.
+                        description: A Kubernetes structure that is passed through unchanged.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     priorityClassName:
-                      description: "PriorityClass of the Pods. When absent: that of the members."
+                      description: "The PriorityClass of the Pods. When absent: that of the members."
                       type: string
                       maxLength: 253
                     spec:
-                      description: A part of a Pod spec, merged like `podTemplate.spec` of an EtcdCluster. The container name `job`
-                        stands for the main container of every Pod. The names `backup`, `archive`, `check`,
-                        `drill`, `restore` and `defrag` apply to one kind of Pod.
+                      description: A partial Pod spec, merged in the same way as `podTemplate.spec` of an EtcdCluster. The container
+                        name `job` matches the main container of every Job Pod. The names `backup`, `archive`,
+                        `check`, `drill`, `restore` and `defrag` each match the main container of one kind of
+                        Pod.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 clientService:
-                  description: The Service that clients use.
+                  description: Settings for the Service that clients connect to.
                   type: object
                   properties:
                     type:
-                      description: Type of the Service.
+                      description: The type of the Service.
                       type: string
                       enum:
                         - ClusterIP
@@ -1054,18 +1079,19 @@ spec:
                         - LoadBalancer
                       default: ClusterIP
                     annotations:
-                      description: Annotations of the Service.
+                      description: Annotations to add to the Service.
                       type: object
                       additionalProperties:
                         type: string
                     loadBalancerClass:
-                      description: "Which implementation makes the load balancer. When absent: the default of the Kubernetes
-                        cluster."
+                      description: "The load balancer implementation to use. Requires type `LoadBalancer`. When absent: the default
+                        of the Kubernetes cluster."
                       type: string
                       minLength: 1
                       maxLength: 317
                     loadBalancerSourceRanges:
-                      description: "Networks whose clients the load balancer lets in, such as `10.0.0.0/8`. When absent: all."
+                      description: "The client networks that the load balancer accepts traffic from, such as `10.0.0.0/8`. Requires
+                        type `LoadBalancer`. When absent: all."
                       type: array
                       items:
                         description: A network in CIDR notation.
@@ -1074,25 +1100,26 @@ spec:
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     nodePort:
-                      description: "The port on every node. When absent: one that Kubernetes picks."
+                      description: "The port on each node on which the Service is exposed. Requires type `NodePort` or
+                        `LoadBalancer`. When absent: one that Kubernetes picks."
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 65535
                   x-kubernetes-validations:
                     - rule: "!has(self.nodePort) || (has(self.type) && self.type != 'ClusterIP')"
-                      message: "clientService.nodePort needs a Service with ports on nodes: set clientService.type to NodePort or
-                        LoadBalancer, or remove nodePort"
+                      message: "clientService.nodePort requires a Service type with node ports: set clientService.type to NodePort
+                        or LoadBalancer, or remove nodePort"
                     - rule: "!(has(self.loadBalancerClass) || (has(self.loadBalancerSourceRanges) &&
                         self.loadBalancerSourceRanges.size() > 0)) || (has(self.type) && self.type ==
                         'LoadBalancer')"
-                      message: "clientService.loadBalancerClass and loadBalancerSourceRanges do nothing without a load balancer: set
+                      message: "clientService.loadBalancerClass and loadBalancerSourceRanges apply only to a load balancer: set
                         clientService.type to LoadBalancer, or remove them"
                     - rule: "!has(self.loadBalancerClass) ||
                         self.loadBalancerClass.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\\\\/)?[A-Za-z0-9]([-\
                         A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')"
-                      message: "clientService.loadBalancerClass must look like the name of a label, such as service.k8s.aws/nlb:
-                        correct it"
+                      message: "clientService.loadBalancerClass must have the format of a label key, such as service.k8s.aws/nlb:
+                        correct the value"
                     - rule: "!has(self.loadBalancerSourceRanges) || self.loadBalancerSourceRanges.all(range,
                         range.matches('^(((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\\\\.){3}(25[0-5]|2[0-\
                         4][0-9]|1[0-9][0-9]|[1-9]?[0-9])\\\\/(3[0-2]|[12]?[0-9])|(([0-9a-fA-F]{1,4}:){7}[0-9a\
@@ -1101,17 +1128,17 @@ spec:
                         ]{1,4}:){1,3}(:[0-9a-fA-F]{1,4}){1,4}|([0-9a-fA-F]{1,4}:){1,2}(:[0-9a-fA-F]{1,4}){1,5\
                         }|([0-9a-fA-F]{1,4}:){1,1}(:[0-9a-fA-F]{1,4}){1,6}|([0-9a-fA-F]{1,4}:){1,7}:|:((:[0-9\
                         a-fA-F]{1,4}){1,7}|:))\\\\/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))$'))"
-                      message: clientService.loadBalancerSourceRanges must hold networks such as 10.0.0.0/8 or 2001:db8::/32; for
-                        one address add /32, or /128 for IPv6
+                      message: "clientService.loadBalancerSourceRanges must contain CIDR ranges such as 10.0.0.0/8 or 2001:db8::/32:
+                        for a single address, append /32 (IPv4) or /128 (IPv6)"
                     - rule: "self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || (has(self.loadBalancerClass) ?
                         has(oldSelf.loadBalancerClass) && self.loadBalancerClass == oldSelf.loadBalancerClass
                         : !(has(oldSelf.loadBalancerClass)))"
-                      message: "clientService.loadBalancerClass of a load balancer that exists cannot change: set clientService.type
-                        to ClusterIP first, then to LoadBalancer with the other class"
+                      message: "clientService.loadBalancerClass cannot be changed on an existing load balancer: set
+                        clientService.type to ClusterIP first, and then to LoadBalancer with the new class"
                 ipFamilies:
-                  description: "IP families of the Services of the cluster. The first one of a Service that has an address
-                    cannot change: delete the Service `NAME-client`, which is then made anew. When absent:
-                    that of the Kubernetes cluster."
+                  description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
+                    Service with a cluster IP to change. To change it, delete the Service `NAME-client`; the
+                    operator re-creates it. When absent: that of the Kubernetes cluster."
                   type: array
                   items:
                     type: string
@@ -1121,24 +1148,24 @@ spec:
                   x-kubernetes-list-type: atomic
                   maxItems: 2
                 ipFamilyPolicy:
-                  description: "Whether those Services have one family or both. When absent: SingleStack, or RequireDualStack
-                    where `ipFamilies` names both."
+                  description: "Whether the cluster's Services are single-stack or dual-stack. When absent: SingleStack, or
+                    RequireDualStack where `ipFamilies` names both."
                   type: string
                   enum:
                     - SingleStack
                     - PreferDualStack
                     - RequireDualStack
                 maintenance:
-                  description: Regular upkeep.
+                  description: Scheduled maintenance.
                   type: object
                   properties:
                     defrag:
-                      description: Gives back space that compaction freed.
+                      description: Defragmentation, which returns the space freed by compaction to the file system.
                       type: object
                       properties:
                         schedule:
-                          description: "When, as a cron line of five fields in UTC, or a word such as `@weekly`. When absent: only when
-                            etcd has run out of space."
+                          description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. When
+                            absent: only when etcd has run out of space."
                           type: string
                           maxLength: 128
                           x-kubernetes-validations:
@@ -1146,9 +1173,8 @@ spec:
                                 +)?(@yearly|@annually|@monthly|@weekly|@daily|@midnight|@hourly|@every
                                 +0*[1-9][0-9]{0,4}[wdhm]([0-9]{1,5}[dhms])*|[^ @=]+( +[^ ]+){4}) *$')
                               message: 'maintenance.defrag.schedule must have five fields (minute, hour, day of month, month, day of week)
-                                such as "0 2 * * *", or be a word such as @daily, or an interval of at least a
-                                minute such as "@every 6h": if it has a field for seconds or years, remove
-                                that field'
+                                such as "0 2 * * *", or be a macro such as @daily, or an interval of at least
+                                one minute such as "@every 6h": remove any field for seconds or years'
                             - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ @=]+( +[^ ]+){4} *$') || self.matches('(?i)^
                                 *((CRON_)?TZ=[^ ]+
                                 +)?([*?]|(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?(,+([*?]\
@@ -1167,57 +1193,61 @@ spec:
                                 u|fri|sat))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri\
                                 |sat)(-(0*([0-7])|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]{0,3})?)*,*
                                 *$')"
-                              message: "maintenance.defrag.schedule has a value that cron does not know: use 0-59 for minutes, 0-23 for
-                                hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for
-                                weekdays; L, W and # are not supported"
+                              message: "maintenance.defrag.schedule contains an invalid cron value (L, W and # are not supported): use 0-59
+                                for minutes, 0-23 for hours, 1-31 for days, 1-12 or JAN-DEC for months, and
+                                0-7 or SUN-SAT for weekdays"
                             - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ ]+ +[^ ]+ +((3[01][,-]?)+ +(0?2|feb)|31
                                 +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
-                              message: "maintenance.defrag.schedule names a day that its month never has, so it would never run: choose
-                                another day, or set suspend to true to pause a schedule"
+                              message: "maintenance.defrag.schedule specifies a day that does not exist in its month, so it would never run:
+                                choose another day, or set suspend to true to pause a backup schedule"
                             - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
                                 timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
-                              message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with its exact capitalisation, such
-                                as Europe/Berlin, Asia/Shanghai or UTC; offsets such as UTC+8 and
-                                abbreviations such as CEST are not zones: correct it"
+                              message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with exact capitalization, such as
+                                Europe/Berlin, Asia/Shanghai or UTC, and not an offset such as UTC+8 or an
+                                abbreviation such as CEST: correct the time zone"
                         freeRatio:
-                          description: Share of a database that must be free before it is worth the stand-still.
+                          description: The fraction of a database that must be unused before it is defragmented. A member does not serve
+                            requests during defragmentation.
                           type: number
                           default: 0.3
                           minimum: 0.01
                           maximum: 0.99
                 backupBeforeDelete:
-                  description: Makes a last backup before the cluster is deleted, for up to 15 minutes.
+                  description: Takes a final backup before the cluster is deleted. Deletion waits up to 15 minutes for the
+                    backup.
                   type: object
                   required:
                     - backupName
                   properties:
                     backupName:
-                      description: "Name of an EtcdBackup in the same namespace: it is stored where, and as, that one stores its
-                        own."
+                      description: The name of an EtcdBackup in the same namespace. The final backup uses the same store and
+                        settings.
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                 recovery:
-                  description: The one explicit way out of a lost quorum. Nothing else ever recovers by itself.
+                  description: Requests a recovery from quorum loss. The operator never starts such a recovery automatically.
                   type: object
                   required:
                     - generation
                     - from
                   properties:
                     generation:
-                      description: One more than `status.generation`; anything else does nothing. It only grows.
+                      description: Must be `status.generation` plus 1; any other value has no effect. The value cannot be decreased.
                       type: integer
                       format: int32
                       minimum: 2
                     attempt:
-                      description: "A recovery runs at most once. Raise this number to try again after a recovery failed or was
-                        cancelled; `status.quorumLoss.nextRecovery` has the values to use. When absent: 1."
+                      description: "The attempt number. Each attempt runs at most once, so increase this number to retry a recovery
+                        that failed or was canceled. `status.quorumLoss.nextRecovery` shows the values to use.
+                        When absent: 1."
                       type: integer
                       format: int32
                       minimum: 1
                     from:
-                      description: "Where the new generation's data comes from: a member that is left, a backup, or a point in time
-                        of a `continuous` one. `Snapshot` is another word for `Backup`."
+                      description: "The source of the recovered data: a surviving member (`Survivor`), a backup (`Backup`), or a
+                        point in time of a continuous backup (`PointInTime`). `Snapshot` is an alias for
+                        `Backup`."
                       type: string
                       enum:
                         - Survivor
@@ -1225,68 +1255,74 @@ spec:
                         - PointInTime
                         - Snapshot
                     survivor:
-                      description: "The member whose data counts, such as `demo-2`. When absent: the one with the newest log."
+                      description: "The surviving member to recover from, such as `demo-2`. Used only with `from: Survivor`. When
+                        absent: the one with the newest log."
                       type: string
                       maxLength: 63
                     backupName:
-                      description: "Name of the EtcdBackup. When absent: one that backs up this cluster regularly."
+                      description: "The name of the EtcdBackup to recover from. Not used with `from: Survivor`. When absent: one
+                        that backs up this cluster regularly."
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                     pointInTime:
-                      description: The state of this moment, where every change was stored.
+                      description: "The point to recover to. With continuous backup, exactly this point is restored. Otherwise, the
+                        newest scheduled backup at or before this point is restored. Not used with `from:
+                        Survivor`."
                       type: object
                       properties:
                         time:
-                          description: At this time or before.
+                          description: The time to restore to. Changes made after this time are not restored.
                           type: string
                           format: date-time
                         revision:
-                          description: At this revision or before.
+                          description: The revision to restore to. Later revisions are not restored.
                           type: integer
                           format: int64
                           minimum: 1
                     history:
-                      description: Selects a history if the store has several that fit.
+                      description: The history to recover from, if several histories in the store match.
                       type: string
                       maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.generation >= oldSelf.generation
-                      message: "recovery.generation can only grow: a smaller number was already used up; to correct one that was too
-                        high, remove recovery, then set it anew"
+                      message: "recovery.generation cannot be decreased, because lower values are treated as already used: to
+                        correct a value that is too high, remove recovery and then add it again"
                 pause:
-                  description: "Leaves everything as it is until false again: the operator only observes."
+                  description: If true, the operator makes no changes to the cluster and only observes it.
                   type: boolean
                   default: false
               default: {}
               x-kubernetes-validations:
                 - rule: "!has(self.image) || !has(self.repository) || self.repository == 'quay.io/coreos/etcd'"
-                  message: "image is a whole reference, and repository is a part of one: remove either"
+                  message: "image and repository must not both be set, because image already includes the repository: remove one
+                    of them"
                 - rule: "!has(self.image) || !self.image.matches(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$') ||
                     self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$').find('3\\\\.[0-9]+\\\\.[0-9]\
                     +') == (has(self.version) ? self.version : '3.6.16').find('3\\\\.[0-9]+\\\\.[0-9]+')"
-                  message: "version (the newest 3.6 when absent) must say which etcd is in image, whose tag names another one:
-                    agents go by it; correct version or image"
+                  message: "version (default: the newest 3.6) must match the etcd version in the tag of image, because the
+                    agents rely on version: correct version or image"
                 - rule: "!(has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral' &&
                     has(self.agent) && has(self.agent.resources) && has(self.agent.resources.limits) &&
                     'ephemeral-storage' in self.agent.resources.limits) || (has(self.resources) &&
                     has(self.resources.limits) && 'ephemeral-storage' in self.resources.limits)"
-                  message: "agent.resources.limits.ephemeral-storage alone would be the limit of the whole Pod, the data of
-                    storage.medium Ephemeral included: set resources.limits.ephemeral-storage, too, or remove
-                    it"
+                  message: "agent.resources.limits.ephemeral-storage alone would limit the entire Pod, including the etcd data
+                    with storage.medium Ephemeral: also set resources.limits.ephemeral-storage, or remove the
+                    agent limit"
                 - rule: "!(has(self.size) && self.size == 0 && has(self.storage) && has(self.storage.medium) &&
                     self.storage.medium == 'Ephemeral')"
-                  message: "size 0 would lose all data with storage.medium Ephemeral, which lives as long as the Pods: keep at
+                  message: "size 0 would lose all data, because storage.medium Ephemeral deletes the data with the Pods: keep at
                     least 1 member, or delete the cluster"
                 - rule: "!has(self.ipFamilies) || self.ipFamilies.size() < 2 || (self.ipFamilies[0] != self.ipFamilies[1] &&
                     (!has(self.ipFamilyPolicy) || self.ipFamilyPolicy != 'SingleStack'))"
-                  message: "ipFamilies with two entries means IPv4 and IPv6 at once, each named once, and no ipFamilyPolicy
-                    SingleStack: keep one family, or set the policy to PreferDualStack or RequireDualStack"
+                  message: "ipFamilies with two entries must list IPv4 and IPv6 once each, and cannot be used with
+                    ipFamilyPolicy SingleStack: list one family, or list both and set ipFamilyPolicy to
+                    PreferDualStack or RequireDualStack"
                 - rule: "!has(self.version) || !self.version.matches('^v?3\\\\.5\\\\.') || !(has(self.etcd) &&
                     has(self.etcd.extraArgs)) || ['log-format', 'warning-unary-request-duration'].all(name,
                     !(name in self.etcd.extraArgs))"
-                  message: "etcd 3.5 does not read log-format and warning-unary-request-duration from its configuration: remove
-                    them from etcd.extraArgs, or upgrade first"
+                  message: "etcd 3.5 does not read log-format and warning-unary-request-duration from its configuration file:
+                    remove these options from etcd.extraArgs, or upgrade etcd first"
                 - rule: "(has(self.etcd) && has(self.etcd.quotaBackendBytes) ? has(oldSelf.etcd) &&
                     has(oldSelf.etcd.quotaBackendBytes) && self.etcd.quotaBackendBytes ==
                     oldSelf.etcd.quotaBackendBytes : !(has(oldSelf.etcd) &&
@@ -1317,15 +1353,16 @@ spec:
                     1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi':
                     1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                     1152921504606847000.0}[self.etcd.quotaBackendBytes.find('[a-zA-Z]*$')]) : true)"
-                  message: "etcd.quotaBackendBytes is too large for storage.size (10Gi when absent), which has to hold the
-                    database twice and its log: leave the quota out to have what fits, or make storage.size
-                    2.3 times the quota and 436Mi more, such as 5Gi for 2Gi and 19Gi for 8Gi"
+                  message: "etcd.quotaBackendBytes is too large for storage.size (default 10Gi), because the volume must hold
+                    two copies of the database and the WAL: omit the quota to use a value that fits, or set
+                    storage.size to 2.3 times the quota plus 436Mi, such as 5Gi for a 2Gi quota or 19Gi for an
+                    8Gi quota"
             status:
-              description: What the cluster is.
+              description: The observed state of the cluster.
               type: object
               properties:
                 phase:
-                  description: Where the cluster stands, derived anew in each reconcile.
+                  description: A summary of the cluster's state. The operator recomputes it on every reconciliation.
                   type: string
                   enum:
                     - Creating
@@ -1338,55 +1375,55 @@ spec:
                     - Deleting
                     - Stopped
                 size:
-                  description: Size that was asked for.
+                  description: The desired number of members.
                   type: integer
                   format: int32
                 currentReplicas:
-                  description: Pods that exist.
+                  description: The number of member Pods that exist.
                   type: integer
                   format: int32
                 readyReplicas:
-                  description: Members that serve clients.
+                  description: The number of members that are serving clients.
                   type: integer
                   format: int32
                 leaderID:
-                  description: Member ID of the leader, in hexadecimal.
+                  description: The member ID of the leader, in hexadecimal.
                   type: string
                 leader:
-                  description: Name of the leader's Pod.
+                  description: The name of the leader's Pod.
                   type: string
                 clusterID:
-                  description: etcd's cluster ID, in hexadecimal.
+                  description: The etcd cluster ID, in hexadecimal.
                   type: string
                 clientEndpoints:
-                  description: Where clients connect.
+                  description: The endpoints that clients connect to.
                   type: array
                   items:
                     type: string
                   x-kubernetes-list-type: atomic
                 members:
-                  description: The members, by what they and the leader say.
+                  description: The status of each member, as reported by the member and by the leader.
                   type: array
                   items:
-                    description: One member, as last heard of.
+                    description: The last reported state of one member.
                     type: object
                     required:
                       - name
                     properties:
                       name:
-                        description: Name of the Pod and of the member.
+                        description: The name of the member and of its Pod.
                         type: string
                       id:
-                        description: Member ID in hexadecimal; empty before it is registered.
+                        description: The member ID, in hexadecimal. Empty until the member is registered in the cluster.
                         type: string
                       peerURL:
-                        description: The URL other members use.
+                        description: The URL that other members connect to.
                         type: string
                       clientURL:
-                        description: The URL clients use.
+                        description: The URL that clients connect to.
                         type: string
                       role:
-                        description: What the member is to the cluster.
+                        description: The role of the member in the cluster.
                         type: string
                         enum:
                           - Leader
@@ -1394,41 +1431,41 @@ spec:
                           - Learner
                           - Unstarted
                       ready:
-                        description: Whether it serves clients.
+                        description: Whether the member is serving clients.
                         type: boolean
                       version:
-                        description: etcd's version.
+                        description: The etcd version that the member runs.
                         type: string
                       dbSizeBytes:
-                        description: Size of its database in bytes.
+                        description: The size of the member's database, in bytes.
                         type: integer
                         format: int64
                       raftIndex:
-                        description: Its raft index.
+                        description: The member's raft index.
                         type: string
                       lagEntries:
-                        description: Raft entries it is behind the leader.
+                        description: The number of raft entries by which the member lags behind the leader.
                         type: integer
                         format: int64
                       reason:
-                        description: Why its agent does what it does, in one word.
+                        description: A CamelCase reason for what the member's agent is currently doing, or for why its Pod cannot run.
                         type: string
                       message:
-                        description: Why its agent does what it does, in a sentence.
+                        description: A human-readable explanation of `reason`.
                         type: string
                       observedAt:
-                        description: When it was last heard of.
+                        description: When the member's state was last observed.
                         type: string
                         format: date-time
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
                 conditions:
-                  description: "What holds and what does not: Available, Ready, Progressing, Degraded, QuorumLost, TLSReady,
-                    AuthReady, BackupReady, UpgradeBlocked, DataLost."
+                  description: "The conditions of the cluster: Available, Ready, Progressing, Degraded, QuorumLost, TLSReady,
+                    AuthReady, BackupReady, PredecessorFound, UpgradeBlocked and DataLost."
                   type: array
                   items:
-                    description: One observation about an object, as `kubectl wait` reads it.
+                    description: A standard Kubernetes status condition, which `kubectl wait` can wait for.
                     type: object
                     required:
                       - type
@@ -1438,32 +1475,32 @@ spec:
                       - lastTransitionTime
                     properties:
                       type:
-                        description: What is observed.
+                        description: The type of the condition.
                         type: string
                         minLength: 1
                         maxLength: 316
                       status:
-                        description: Whether it holds.
+                        description: The status of the condition.
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       reason:
-                        description: Why, in one word.
+                        description: A CamelCase reason for the status.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: "Why, in a sentence: what was seen and what is done about it."
+                        description: A human-readable explanation of what was observed and what action is taken or needed.
                         type: string
                         maxLength: 32768
                       lastTransitionTime:
-                        description: Since when.
+                        description: When the status last changed.
                         type: string
                         format: date-time
                       observedGeneration:
-                        description: The generation of the object that was observed.
+                        description: The `metadata.generation` that this condition describes.
                         type: integer
                         format: int64
                         minimum: 0
@@ -1496,13 +1533,13 @@ spec:
                           - message
                         properties:
                           name:
-                            description: Name of the Pod and of the member.
+                            description: The name of the member and of its Pod.
                             type: string
                           message:
                             description: Why the member is lost.
                             type: string
                           node:
-                            description: The node of its Pod.
+                            description: The node of the member's Pod.
                             type: string
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
@@ -1517,19 +1554,20 @@ spec:
                           - name
                         properties:
                           name:
-                            description: Name of the Pod and of the member.
+                            description: The name of the member and of its Pod.
                             type: string
                           raftTerm:
-                            description: The term of the last entry in its raft log.
+                            description: The term of the last entry in the member's raft log.
                             type: string
                           raftIndex:
-                            description: The index of the last entry in its raft log.
+                            description: The index of the last entry in the member's raft log.
                             type: string
                           rolledBackFrom:
-                            description: The index that it had applied, if its volume was rolled back.
+                            description: The index that the member had applied before its volume was rolled back. Set only after such a
+                              rollback.
                             type: string
                           error:
-                            description: Why its raft log cannot be read.
+                            description: Why the member's raft log cannot be read.
                             type: string
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
@@ -1538,7 +1576,7 @@ spec:
                       description: "Whether a recovery with `from: Survivor` is possible."
                       type: boolean
                     restore:
-                      description: Name of the EtcdRestore of a recovery that is running or about to start.
+                      description: The name of the EtcdRestore for a recovery that is running or about to start.
                       type: string
                     nextRecovery:
                       description: The values of `spec.recovery` that start a recovery. Absent while a recovery is running.
@@ -1556,23 +1594,24 @@ spec:
                           type: integer
                           format: int32
                 message:
-                  description: The message of the worst condition, for one line of `kubectl get -o wide`.
+                  description: The message of the most severe condition. `kubectl get -o wide` shows it.
                   type: string
                 version:
-                  description: The lowest version any member runs.
+                  description: The lowest etcd version that any member runs.
                   type: string
                 targetVersion:
-                  description: The version being rolled out.
+                  description: The etcd version that is being rolled out.
                   type: string
                 generation:
-                  description: "Incarnation of the data: 1, and one more for each restore or declared recovery."
+                  description: The generation of the cluster's data. It starts at 1 and increases by 1 with each restore or
+                    recovery. It is unrelated to `metadata.generation`.
                   type: integer
                   format: int32
                 selector:
-                  description: Label selector of the members' Pods, for the scale subresource.
+                  description: The label selector of the member Pods, for the scale subresource.
                   type: string
                 lastBackupTime:
-                  description: When a backup last completed.
+                  description: When the last backup completed.
                   type: string
                   format: date-time
                 lastUpdateTime:
@@ -1580,16 +1619,16 @@ spec:
                   type: string
                   format: date-time
                 observedGeneration:
-                  description: The generation of the object this status is about.
+                  description: The `metadata.generation` that this status describes.
                   type: integer
                   format: int64
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 52
-              message: "the name of an EtcdCluster has at most 52 characters, since Kubernetes appends to it in labels:
-                choose a shorter one"
+              message: "the name of an EtcdCluster must be at most 52 characters long, because Kubernetes appends a suffix
+                to it in labels: choose a shorter name"
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
-              message: "the name of an EtcdCluster begins with a letter and has only lower-case letters, digits and hyphens,
-                since Services are named after it: choose such a name"
+              message: "the name of an EtcdCluster must start with a letter and contain only lowercase letters, digits and
+                hyphens, because its Services are named after it: choose another name"
             - rule: "has(self.status) || !(has(self.spec)) || ((has(self.spec.storage) && has(self.spec.storage.size) ?
                 (type(self.spec.storage.size) == int ? double(self.spec.storage.size) :
                 double(self.spec.storage.size.find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9, 'u':
@@ -1611,8 +1650,8 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.storage.volumeClaimTemplate.spec.resources.requests['storage\
                 '].find('[a-zA-Z]*$')]) : 10737418240.0)) >= 536870912.0)"
-              message: "storage.size must be at least 512Mi: the log of an etcd takes 192 MB whatever it stores, and the
-                same again where a member joins anew"
+              message: "storage.size must be at least 512Mi, because the WAL takes 192 MB regardless of the amount of data,
+                and another 192 MB when a member rejoins as a new member: increase storage.size"
             - rule: "has(self.status) || !(has(self.spec)) || ((has(self.spec.etcd) && has(self.spec.etcd.quotaBackendBytes)
                 ? (has(self.spec.storage) && has(self.spec.storage.size) ? (type(self.spec.storage.size) ==
                 int ? double(self.spec.storage.size) :
@@ -1641,9 +1680,10 @@ spec:
                 1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi':
                 1048576.0, 'Gi': 1073741824.0, 'Ti': 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.etcd.quotaBackendBytes.find('[a-zA-Z]*$')]) : true))"
-              message: "etcd.quotaBackendBytes is too large for storage.size (10Gi when absent), which has to hold the
-                database twice and its log: leave the quota out to have what fits, or make storage.size 2.3
-                times the quota and 436Mi more, such as 5Gi for 2Gi and 19Gi for 8Gi"
+              message: "etcd.quotaBackendBytes is too large for storage.size (default 10Gi), because the volume must hold
+                two copies of the database and the WAL: omit the quota to use a value that fits, or set
+                storage.size to 2.3 times the quota plus 436Mi, such as 5Gi for a 2Gi quota or 19Gi for an 8Gi
+                quota"
             - rule: "has(self.status) || !(has(self.spec)) || (!(has(self.spec.storage) && has(self.spec.storage.medium) &&
                 self.spec.storage.medium == 'Ephemeral' && has(self.spec.resources) &&
                 has(self.spec.resources.limits) && 'ephemeral-storage' in self.spec.resources.limits) ||
@@ -1676,8 +1716,9 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.storage.volumeClaimTemplate.spec.resources.requests['storage\
                 '].find('[a-zA-Z]*$')]) : 10737418240.0)) + 4294967296.0)"
-              message: "resources.limits.ephemeral-storage counts the data of storage.medium Ephemeral, too, and Kubernetes
-                evicts the Pod beyond it: make it storage.size and 4Gi, or remove it"
+              message: "resources.limits.ephemeral-storage is too low, because it includes the etcd data with storage.medium
+                Ephemeral and Kubernetes evicts a Pod that exceeds it: set it to at least storage.size plus
+                4Gi, or remove it"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) && has(self.spec.storage.size) ?
                 (type(self.spec.storage.size) == int ? double(self.spec.storage.size) :
@@ -1721,14 +1762,14 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[oldSelf.spec.storage.volumeClaimTemplate.spec.resources.requests['stor\
                 age'].find('[a-zA-Z]*$')]) : 10737418240.0)))"
-              message: "storage.size can only grow, since volumes cannot shrink (10Gi is assumed when absent): keep the
+              message: "storage.size (default 10Gi) cannot be decreased, because volumes cannot shrink: keep the current
                 size, or restore a backup into a new cluster with smaller volumes"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) && has(self.spec.storage.medium) ?
                 self.spec.storage.medium : 'Persistent') == (has(oldSelf.spec.storage) &&
                 has(oldSelf.spec.storage.medium) ? oldSelf.spec.storage.medium : 'Persistent'))"
-              message: "storage.medium cannot change on a living cluster: restore a backup into a new cluster that has the
-                other medium"
+              message: "storage.medium cannot be changed after the cluster has formed: restore a backup into a new cluster
+                that uses the other medium"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) &&
                 has(self.spec.storage.storageClassName) ? [self.spec.storage.storageClassName] :
@@ -1742,8 +1783,8 @@ spec:
                 has(oldSelf.spec.storage.volumeClaimTemplate.spec) &&
                 has(oldSelf.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
                 [oldSelf.spec.storage.volumeClaimTemplate.spec.storageClassName] : [])))"
-              message: "storage.storageClassName cannot change once the cluster is formed, since volumes keep their class:
-                restore a backup into a new cluster that names the other class"
+              message: "storage.storageClassName cannot be changed after the cluster has formed, because existing volumes
+                keep their class: restore a backup into a new cluster that uses the other class"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) &&
                 has(self.spec.storage.volumeClaimTemplate) && has(self.spec.storage.volumeClaimTemplate.spec)
@@ -1786,5 +1827,5 @@ spec:
                 !(has(oldSelf.spec.storage) && has(oldSelf.spec.storage.volumeClaimTemplate) &&
                 has(oldSelf.spec.storage.volumeClaimTemplate.spec) &&
                 has(oldSelf.spec.storage.volumeClaimTemplate.spec.volumeAttributesClassName))))"
-              message: "storage.volumeClaimTemplate.spec cannot change but for its size: restore a backup into a new cluster
-                whose volumes are as you want them"
+              message: "storage.volumeClaimTemplate.spec cannot be changed after the cluster has formed, except for the
+                size: restore a backup into a new cluster with the desired volume settings"

@@ -82,8 +82,8 @@ variables:
 validations:
   - expression: variables.maxSize == '' || (oldObject != null && variables.size <= variables.oldSize) ||
       (variables.maxSize.matches('^[0-9]{1,3}$') && variables.size <= int(variables.maxSize))
-    message: "size must not grow beyond the limit that an administrator has set for this namespace (max-size, a
-      whole number): choose a smaller size, or ask for a higher limit"
+    message: "size must not exceed the limit that an administrator set for this namespace (max-size, an integer):
+      choose a smaller size, or ask for a higher limit"
     reason: Invalid
   - expression: "variables.maxVolumeSize == '' || (oldObject != null && variables.volumeSize <=
       variables.oldVolumeSize) ||
@@ -95,6 +95,6 @@ validations:
       1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi': 1048576.0, 'Gi': 1073741824.0, 'Ti':
       1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
       1152921504606847000.0}[variables.maxVolumeSize.find('[a-zA-Z]*$')]))"
-    message: "storage.size (10Gi when absent) must not grow beyond the limit that an administrator has set for
-      this namespace (max-volume-size, a quantity): choose smaller volumes, or ask for a higher limit"
+    message: "storage.size (default 10Gi) must not exceed the limit that an administrator set for this namespace
+      (max-volume-size, a quantity): choose a smaller volume size, or ask for a higher limit"
     reason: Invalid

@@ -33,9 +33,9 @@ validations:
       'activeDeadlineSeconds', 'hostname', 'subdomain', 'terminationGracePeriodSeconds',
       'serviceAccount'].all(name, !(name in object.spec.podTemplate.spec)))
     message: "podTemplate.spec must not set restartPolicy, activeDeadlineSeconds, hostname, subdomain,
-      terminationGracePeriodSeconds, serviceAccount, by which members are found, stopped and started again:
-      remove them; podTemplate.terminationGracePeriodSeconds and podTemplate.spec.serviceAccountName can be
-      set"
+      terminationGracePeriodSeconds, serviceAccount, because these fields control how members are discovered,
+      stopped and restarted: remove them; you can set podTemplate.terminationGracePeriodSeconds and
+      podTemplate.spec.serviceAccountName instead"
     reason: Invalid
   - expression: request.kind.kind != 'EtcdCluster' || object == null || !(has(object.spec) &&
       has(object.spec.podTemplate) && has(object.spec.podTemplate.spec)) || (oldObject != null &&
@@ -50,8 +50,9 @@ validations:
       'agent', 'gate']) || ['command', 'args', 'workingDir', 'image', 'lifecycle', 'restartPolicy',
       'restartPolicyRules', 'startupProbe', 'readinessProbe'].all(name, !(name in item)))))
     message: "podTemplate.spec must not set command, args, workingDir, image, lifecycle, restartPolicy,
-      restartPolicyRules, startupProbe, readinessProbe of the containers etcd, agent, gate, by which etcd
-      starts only as its agent has decided: remove them; image sets that of etcd, and etcd its options"
+      restartPolicyRules, startupProbe, readinessProbe on the containers etcd, agent, gate, because the agent
+      must control how etcd starts: remove these fields, and use spec.image for the etcd image and spec.etcd
+      for etcd options"
     reason: Invalid
   - expression: request.kind.kind != 'EtcdCluster' || object == null || !(has(object.spec) &&
       has(object.spec.podTemplate) && has(object.spec.podTemplate.spec)) || (oldObject != null &&
@@ -60,36 +61,36 @@ validations:
       ((!has(object.spec.podTemplate.spec.volumes) || object.spec.podTemplate.spec.volumes == null ||
       object.spec.podTemplate.spec.volumes.all(item, !has(item.name) || !(item.name in ['data', 'gate',
       'api-access', 'tls-client', 'tls-peer', 'tls-agent']))))
-    message: "podTemplate.spec.volumes must not name data, gate, api-access, tls-client, tls-peer, tls-agent,
-      which are the members’ own: choose other names"
+    message: "podTemplate.spec.volumes must not use the reserved names data, gate, api-access, tls-client,
+      tls-peer, tls-agent: choose other volume names"
     reason: Invalid
   - expression: request.kind.kind != 'EtcdCluster' || object == null || !(has(object.metadata.annotations) &&
       'etcd.etcd.io/adopt' in object.metadata.annotations && has(object.metadata.annotations) &&
       'etcd.etcd.io/discard' in object.metadata.annotations) || (oldObject != null &&
       has(oldObject.metadata.annotations) && 'etcd.etcd.io/adopt' in oldObject.metadata.annotations &&
       has(oldObject.metadata.annotations) && 'etcd.etcd.io/discard' in oldObject.metadata.annotations)
-    message: "the annotations etcd.etcd.io/adopt and etcd.etcd.io/discard contradict each other: data is either
-      taken up or set aside; remove one of them"
+    message: "the annotations etcd.etcd.io/adopt and etcd.etcd.io/discard must not both be set, because existing
+      data is either adopted or quarantined: remove one of them"
     reason: Invalid
   - expression: request.kind.kind != 'EtcdCluster' || object != null || !(has(oldObject.metadata.annotations) &&
       'etcd.etcd.io/delete-protection' in oldObject.metadata.annotations &&
       oldObject.metadata.annotations['etcd.etcd.io/delete-protection'] == 'true')
-    message: "the annotation etcd.etcd.io/delete-protection keeps this cluster from being deleted: remove the
-      annotation first, if you mean it"
+    message: "the cluster is protected from deletion by the annotation etcd.etcd.io/delete-protection: to delete
+      the cluster, remove the annotation first"
     reason: Invalid
   - expression: request.kind.kind != 'EtcdBackup' || object == null || !(has(object.spec) &&
       has(object.spec.clusterNamespace)) || object.spec.clusterNamespace == request.namespace || (oldObject !=
       null && has(oldObject.spec) && has(oldObject.spec.clusterNamespace) && object.spec.clusterNamespace ==
       oldObject.spec.clusterNamespace)
-    message: "clusterNamespace must be the namespace of this object: references never leave a namespace; remove
-      it, or create this object there"
+    message: "clusterNamespace must be the namespace of this object, because cross-namespace references are not
+      supported: remove clusterNamespace, or create this object in that namespace"
     reason: Invalid
   - expression: request.kind.kind != 'EtcdRestore' || object == null || !(has(object.spec) &&
       has(object.spec.backupNamespace)) || object.spec.backupNamespace == request.namespace || (oldObject !=
       null && has(oldObject.spec) && has(oldObject.spec.backupNamespace) && object.spec.backupNamespace ==
       oldObject.spec.backupNamespace)
-    message: "backupNamespace must be the namespace of this object: references never leave a namespace; remove it,
-      or create this object there"
+    message: "backupNamespace must be the namespace of this object, because cross-namespace references are not
+      supported: remove backupNamespace, or create this object in that namespace"
     reason: Invalid
   - expression: request.kind.kind != 'EtcdRestore' || object == null || !has(object.spec.clusterTemplate) ||
       !(has(object.spec) && has(object.spec.clusterTemplate.podTemplate) &&
@@ -99,9 +100,9 @@ validations:
       (['restartPolicy', 'activeDeadlineSeconds', 'hostname', 'subdomain', 'terminationGracePeriodSeconds',
       'serviceAccount'].all(name, !(name in object.spec.clusterTemplate.podTemplate.spec)))
     message: "podTemplate.spec must not set restartPolicy, activeDeadlineSeconds, hostname, subdomain,
-      terminationGracePeriodSeconds, serviceAccount, by which members are found, stopped and started again:
-      remove them; podTemplate.terminationGracePeriodSeconds and podTemplate.spec.serviceAccountName can be
-      set"
+      terminationGracePeriodSeconds, serviceAccount, because these fields control how members are discovered,
+      stopped and restarted: remove them; you can set podTemplate.terminationGracePeriodSeconds and
+      podTemplate.spec.serviceAccountName instead"
     reason: Invalid
   - expression: request.kind.kind != 'EtcdRestore' || object == null || !has(object.spec.clusterTemplate) ||
       !(has(object.spec) && has(object.spec.clusterTemplate.podTemplate) &&
@@ -119,8 +120,9 @@ validations:
       ['etcd', 'agent', 'gate']) || ['command', 'args', 'workingDir', 'image', 'lifecycle', 'restartPolicy',
       'restartPolicyRules', 'startupProbe', 'readinessProbe'].all(name, !(name in item)))))
     message: "podTemplate.spec must not set command, args, workingDir, image, lifecycle, restartPolicy,
-      restartPolicyRules, startupProbe, readinessProbe of the containers etcd, agent, gate, by which etcd
-      starts only as its agent has decided: remove them; image sets that of etcd, and etcd its options"
+      restartPolicyRules, startupProbe, readinessProbe on the containers etcd, agent, gate, because the agent
+      must control how etcd starts: remove these fields, and use spec.image for the etcd image and spec.etcd
+      for etcd options"
     reason: Invalid
   - expression: request.kind.kind != 'EtcdRestore' || object == null || !has(object.spec.clusterTemplate) ||
       !(has(object.spec) && has(object.spec.clusterTemplate.podTemplate) &&
@@ -131,6 +133,6 @@ validations:
       object.spec.clusterTemplate.podTemplate.spec.volumes == null ||
       object.spec.clusterTemplate.podTemplate.spec.volumes.all(item, !has(item.name) || !(item.name in
       ['data', 'gate', 'api-access', 'tls-client', 'tls-peer', 'tls-agent']))))
-    message: "podTemplate.spec.volumes must not name data, gate, api-access, tls-client, tls-peer, tls-agent,
-      which are the members’ own: choose other names"
+    message: "podTemplate.spec.volumes must not use the reserved names data, gate, api-access, tls-client,
+      tls-peer, tls-agent: choose other volume names"
     reason: Invalid

@@ -1,0 +1,68 @@
+/** The etcd options of an EtcdCluster. See etcd-cluster.ts for how these types are used. */
+
+import type { Quantity } from './kubernetes.ts';
+
+/** etcd configuration options. Options that are not set use etcd's defaults. */
+export interface EtcdOptionsSpec {
+  /**
+   * The database size at which etcd rejects writes, such as `4Gi`. The volume must hold twice this size plus the WAL.
+   * etcd recommends at most 8Gi.
+   * @assumed 2Gi, or what the volume holds
+   */
+  readonly quotaBackendBytes?: Quantity;
+  /**
+   * The mode of automatic history compaction. Requires `autoCompactionRetention`.
+   * @assumed periodic
+   */
+  readonly autoCompactionMode?: 'periodic' | 'revision';
+  /**
+   * How much history automatic compaction retains: a duration such as `30m` in `periodic` mode, or a number of
+   * revisions in `revision` mode. If not set, all history is retained.
+   * @maxLength 32
+   */
+  readonly autoCompactionRetention?: string;
+  /**
+   * When the members' data is compared to detect corruption. `Always` checks after each compaction, whenever a member
+   * starts (unless that start defragments a large database), and after the voting members or the leader change.
+   * `AfterCompaction` checks only after each compaction, which is the only check that does not block clients. Use it
+   * for multi-gigabyte databases that are compacted regularly.
+   * @assumed Always
+   */
+  readonly corruptionChecks?: 'Always' | 'AfterCompaction';
+  /**
+   * The number of committed entries between two raft snapshots.
+   * @assumed 100000 in etcd 3.5, 10000 since 3.6
+   * @format int64
+   * @minimum 1
+   */
+  readonly snapshotCount?: number;
+  /**
+   * The interval between leader heartbeats, in milliseconds.
+   * @assumed 100
+   * @format int32
+   * @minimum 10
+   * @maximum 5000
+   */
+  readonly heartbeatIntervalMs?: number;
+  /**
+   * How long a follower waits without a heartbeat before it starts an election, in milliseconds. Must be at least five
+   * times `heartbeatIntervalMs`.
+   * @assumed 1000
+   * @format int32
+   * @minimum 50
+   * @maximum 50000
+   */
+  readonly electionTimeoutMs?: number;
+  /**
+   * Additional etcd options, keyed by etcd flag name, such as `max-request-bytes`. Options that the agent manages are
+   * rejected.
+   * @maxProperties 64
+   */
+  readonly extraArgs?: Readonly<Record<string, OptionText>>;
+}
+
+/**
+ * The value of an etcd option, written as on the etcd command line.
+ * @maxLength 1000
+ */
+export type OptionText = string;
