@@ -14,17 +14,16 @@ import type { ResourceSettings } from './resource-settings.ts';
 import { tlsMountsOf } from './tls.ts';
 import { API_ACCESS_VOLUME, GATE_VOLUME } from './volumes.ts';
 
-/** Name of the agent's container. */
 export const AGENT_CONTAINER = 'agent';
 
-/** Creates the pipe if it is missing. The second test is for another container that creates it at the same moment. */
+/** Creates the pipe if it is missing. The second test covers another container creating the pipe concurrently. */
 const MAKE_PIPE: readonly string[] = [
   '/bin/sh',
   '-c',
   `test -p ${GATE_PATH} || mkfifo -m 0644 ${GATE_PATH} || test -p ${GATE_PATH}`,
 ];
 
-/** Checked rarely: an agent that hangs does no harm until its etcd restarts. */
+/** The probe is infrequent, because a hung agent does no harm until its etcd restarts. */
 const LIVENESS: Probe = {
   httpGet: { path: '/livez', port: PORTS.agent },
   periodSeconds: 10,
@@ -33,9 +32,9 @@ const LIVENESS: Probe = {
 };
 
 /**
- * The agent as a native sidecar. Kubernetes starts the next container only when its postStart hook has ended, so
- * etcd's always finds the pipe; without it etcd would fail and wait for its restart. It has no startup probe, which
- * would only delay etcd, and no readiness of its own.
+ * Builds the agent as a native sidecar. Kubernetes starts the next container only after the postStart hook has
+ * finished, so the etcd container always finds the pipe. Without the pipe, etcd would fail and wait for a restart. The
+ * agent has no readiness probe, and no startup probe, which would only delay etcd.
  */
 export function agentSidecar(resolved: ResolvedSpec): Container {
   return {
@@ -45,28 +44,29 @@ export function agentSidecar(resolved: ResolvedSpec): Container {
 }
 
 /**
- * The agent as a container next to etcd's. Both are told to stop at the same time, so its own preStop hook keeps it
- * alive until the departure that etcd's hook asks for is over. Both hooks get the same answer.
+ * Builds the agent as an ordinary container. Kubernetes stops both containers at the same time, so the agent has its
+ * own preStop hook, which keeps it running until the departure that etcd's hook requested is complete. Both hooks
+ * receive the same response.
  */
 export function agentNextToEtcd(resolved: ResolvedSpec): Container {
   return agent(resolved, { preStop: { httpGet: { path: '/leave', port: PORTS.agent } } });
 }
 
-/** Creates the pipe before any container starts, for Kubernetes without native sidecars. */
-export function pipeMaker(settings: ResourceSettings, stated: StatedResources): Container {
+/** Builds the init container that creates the pipe, for Kubernetes versions without native sidecars. */
+export function pipeMaker(settings: ResourceSettings, configured: StatedResources): Container {
   return {
     name: 'gate',
     image: settings.agent.image,
     imagePullPolicy: settings.agent.pullPolicy,
     command: MAKE_PIPE,
-    resources: resourcesBesideEtcd(PIPE_RESOURCES, stated),
+    resources: resourcesBesideEtcd(PIPE_RESOURCES, configured),
     volumeMounts: [{ name: GATE_VOLUME, mountPath: GATE_FOLDER }],
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: CONTAINER_SECURITY,
   };
 }
 
-/** What the spec says of the containers that we put beside etcd's. */
+/** Returns the resource settings in the spec that apply to the agent and pipe containers. */
 export function statedForAgent({ spec: { agent, resources } }: Pick<ResolvedSpec, 'spec'>): StatedResources {
   return { own: agent?.resources, ofEtcd: resources };
 }

@@ -7,13 +7,13 @@ import type { ResolvedSpec } from './resolved-spec.ts';
 import { tlsEnvironmentOf } from './tls.ts';
 import { toldVolumeBytes } from './volume-bytes.ts';
 
-/** The agent's configuration. It is the same for every Pod and every size of the cluster. */
+/** Returns the environment that configures the agent. It is the same for every Pod and every cluster size. */
 export function agentEnvironment(resolved: ResolvedSpec): readonly EnvironmentVariable[] {
   const { names, ownerUid, settings, spec, version } = resolved;
   const volumeBytes = toldVolumeBytes(spec, resolved.volumeBytes);
   return [
     value('QUORATE_CLUSTER', names.cluster),
-    // Tells this cluster from an earlier one of the same name while the API server cannot be asked.
+    // Distinguishes this cluster from an earlier cluster with the same name while the API server is unavailable.
     ...(ownerUid === undefined ? [] : [value('QUORATE_CLUSTER_UID', ownerUid)]),
     fromPod('QUORATE_NAMESPACE', 'metadata.namespace'),
     value('QUORATE_SERVICE', names.peerService),
@@ -21,7 +21,7 @@ export function agentEnvironment(resolved: ResolvedSpec): readonly EnvironmentVa
     fromPod('QUORATE_POD_NAME', 'metadata.name'),
     fromPod('QUORATE_POD_UID', 'metadata.uid'),
     fromPod('QUORATE_POD_IP', 'status.podIPs'),
-    // On all addresses, so that port-forwarding works, too.
+    // Listen on all addresses, so that port forwarding also works.
     value('QUORATE_LISTEN_ADDRESS', '0.0.0.0'),
     value('QUORATE_HOST_TEMPLATE', '{fqdn}'),
     value('QUORATE_CLIENT_PORT', PORTS.client),
@@ -34,7 +34,8 @@ export function agentEnvironment(resolved: ResolvedSpec): readonly EnvironmentVa
     value('QUORATE_GATE', GATE_PATH),
     ...(stopsEtcdInPlace(resolved) ? [value('QUORATE_STOP_ETCD', 'true')] : []),
     value('QUORATE_ETCD_VERSION', formatEtcdVersion(version)),
-    // Not read from the ConfigMap: an agent that restarts must not see new options before it is its member's turn.
+    // The options are not read from the ConfigMap, because a restarted agent must not see new options before the
+    // rollout reaches its member.
     value('QUORATE_ETCD_OPTIONS', resolved.options),
     value('QUORATE_GRACE_SECONDS', gracePeriodSecondsOf(spec)),
     value('QUORATE_API_TOKEN_FILE', `${API_ACCESS_PATH}/token`),

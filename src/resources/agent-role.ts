@@ -1,6 +1,6 @@
 /**
- * What agents may do in Kubernetes: three reads and one write, of objects with these names only. The Job that defragments
- * runs as one of them, and replaces Pods for it.
+ * The RBAC permissions of the agents: three reads and one write, restricted to named objects. The defragmentation Job
+ * uses the same ServiceAccount, and can also evict member Pods.
  */
 
 import type { AppliedObject } from './applied-object.ts';
@@ -30,7 +30,7 @@ type RoleBinding = AppliedObject & {
   readonly subjects: readonly { readonly kind: 'ServiceAccount'; readonly name: string }[];
 };
 
-/** Names every Pod that can ever exist, so that scaling changes no permission. */
+/** Builds the agent Role. It lists every possible Pod name, so that scaling never changes the permissions. */
 export function agentRole(resolved: ResolvedSpec): Role {
   const { names } = resolved;
   return {
@@ -62,8 +62,8 @@ function evictionRule(cluster: string): PolicyRule {
 }
 
 /**
- * Binds the role to the agents, also those whose Pods are still to be replaced since their owner has named another
- * ServiceAccount. A subject without a namespace is in that of the binding.
+ * Binds the Role to the agents. If the user sets another ServiceAccount, the default ServiceAccount stays bound for the
+ * Pods that have not been replaced yet. A subject without a namespace is in the namespace of the binding.
  */
 export function agentRoleBinding(resolved: ResolvedSpec): RoleBinding {
   const { agent } = resolved.names;

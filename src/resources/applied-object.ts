@@ -1,4 +1,4 @@
-/** Who owns an object (meta/v1 OwnerReference); the garbage collector removes it after its owner. */
+/** A meta/v1 OwnerReference. The garbage collector deletes an object after its owner is deleted. */
 export type OwnerReference = {
   readonly apiVersion: string;
   readonly kind: string;
@@ -8,7 +8,9 @@ export type OwnerReference = {
   readonly blockOwnerDeletion: boolean;
 };
 
-/** The metadata that we apply. Without a namespace, the object is created wherever it is applied. */
+/**
+ * The metadata that the operator applies. An object without a namespace is created in the namespace it is applied to.
+ */
 export type AppliedMetadata = {
   readonly name: string;
   readonly namespace?: string;
@@ -17,7 +19,7 @@ export type AppliedMetadata = {
   readonly ownerReferences?: readonly OwnerReference[];
 };
 
-/** An object for server-side apply, with exactly the fields that we own. */
+/** An object for server-side apply, with exactly the fields that the operator owns. */
 export type AppliedObject = {
   readonly apiVersion: string;
   readonly kind: string;

@@ -6,7 +6,7 @@ import { DATA_VOLUME } from './names.ts';
 import { quantityTexts } from './quantity-texts.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 
-/** What a member's PersistentVolumeClaim is made from. */
+/** The template of a member's PersistentVolumeClaim. */
 export type ClaimTemplate = {
   readonly apiVersion: 'v1';
   readonly kind: 'PersistentVolumeClaim';
@@ -24,8 +24,8 @@ export type ClaimTemplate = {
 };
 
 /**
- * A claim that stays has no owner, and bears the label by which Argo CD before 3.0 tells what belongs to an Application. It
- * would delete the claims of a cluster that is taken out of Git, with all data.
+ * A retained PVC has no owner, and has the label that Argo CD before 3.0 uses to track the resources of an Application.
+ * Without these annotations, Argo CD would delete the PVCs, and all data, of a cluster that is removed from Git.
  */
 export const KEPT_BY_ARGO_CD: Annotations = {
   'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
@@ -33,8 +33,8 @@ export const KEPT_BY_ARGO_CD: Annotations = {
 };
 
 /**
- * The claim template; undefined for Ephemeral. The claim templates of a StatefulSet are immutable, so it has no label
- * that depends on the release or the version of etcd.
+ * Builds the PVC template, or returns undefined for Ephemeral storage. The PVC templates of a StatefulSet are
+ * immutable, so the template has no label that depends on the operator release or the etcd version.
  */
 export function claimTemplateOf({ names, spec: { storage } }: ResolvedSpec): ClaimTemplate | undefined {
   if (storage?.medium === 'Ephemeral') {

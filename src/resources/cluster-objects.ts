@@ -11,33 +11,33 @@ import { clientService, peerService } from './services.ts';
 import { type SetWish, statefulSet } from './stateful-set.ts';
 
 /**
- * Every object of a cluster that each reconcile applies. The order makes sure that every object finds what it needs;
- * the StatefulSet is last. The formation record is not included (see `formationConfigMap`).
+ * Returns the objects of a cluster that every reconciliation applies, in dependency order, with the StatefulSet last.
+ * The formation record is not included (see `formationConfigMap`).
  */
-export function clusterObjects(resolved: ResolvedSpec, wish: SetWish): readonly AppliedObject[] {
+export function clusterObjects(resolved: ResolvedSpec, options: SetWish): readonly AppliedObject[] {
   return [
     serviceAccount(resolved),
     agentRole(resolved),
     agentRoleBinding(resolved),
-    // Only an operator would keep it up to date.
+    // Without an operator, nothing would keep this ConfigMap up to date.
     ...(resolved.ownerUid === undefined ? [] : [optionsConfigMap(resolved)]),
     peerService(resolved),
     clientService(resolved),
     disruptionBudget(resolved),
-    ...(wantsNetworkPolicy(resolved) ? [networkPolicy(resolved)] : []),
+    ...(isNetworkPolicyEnabled(resolved) ? [networkPolicy(resolved)] : []),
     ...(wantsDefrag(resolved) ? [defragCronJob(resolved)] : []),
-    statefulSet(resolved, wish),
+    statefulSet(resolved, options),
   ];
 }
 
-/** Objects that this cluster does not need and others do. They are deleted if they are ours. */
+/** Returns the optional objects that this cluster does not need. The operator deletes them if it owns them. */
 export function surplusObjects(resolved: ResolvedSpec): readonly AppliedObject[] {
   return [
-    ...(wantsNetworkPolicy(resolved) ? [] : [networkPolicy(resolved)]),
+    ...(isNetworkPolicyEnabled(resolved) ? [] : [networkPolicy(resolved)]),
     ...(wantsDefrag(resolved) ? [] : [defragCronJob(resolved)]),
   ];
 }
 
-function wantsNetworkPolicy({ spec }: ResolvedSpec): boolean {
+function isNetworkPolicyEnabled({ spec }: ResolvedSpec): boolean {
   return spec.security?.networkPolicy === true;
 }

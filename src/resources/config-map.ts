@@ -10,13 +10,16 @@ type ConfigMap = AppliedObject & {
   readonly data: Readonly<Record<string, string>>;
 };
 
-/** Key of etcd's options in the ConfigMap `NAME-config`. */
+/** The key of the etcd options in the ConfigMap `NAME-config`. */
 const OPTIONS_KEY = 'etcd-options.json';
 
-/** Key of the record in the ConfigMap `NAME-formation`, by which the agent finds it. */
+/** The key in the ConfigMap `NAME-formation` from which the agent reads the record. */
 const RECORD_KEY = 'record';
 
-/** The wanted options of etcd, for people and tools. Each Pod uses those that it was created with. */
+/**
+ * Builds the ConfigMap that shows the desired etcd options to users and tools. Each Pod uses the options that it was
+ * created with.
+ */
 export function optionsConfigMap(resolved: ResolvedSpec): ConfigMap {
   return {
     apiVersion: 'v1',
@@ -27,24 +30,24 @@ export function optionsConfigMap(resolved: ResolvedSpec): ConfigMap {
 }
 
 /**
- * The ConfigMap with the formation record. It is *created* once, and from then on only agents write it. Applying it
- * again would undo their changes. `notes` stand beside it.
+ * Builds the ConfigMap with the formation record. It is *created* once, and after that only agents write the record.
+ * Applying it again would undo their changes. `entries` are additional keys of the ConfigMap.
  */
 export function formationConfigMap(
   resolved: ResolvedSpec,
   record: FormationRecord,
-  notes: Readonly<Record<string, string>> = {},
+  entries: Readonly<Record<string, string>> = {},
 ): ConfigMap {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
     metadata: objectMetadata(resolved, resolved.names.formation),
-    data: { ...notes, [RECORD_KEY]: formatFormationRecord(record) },
+    data: { ...entries, [RECORD_KEY]: formatFormationRecord(record) },
   };
 }
 
 /**
- * The record of a cluster that was never formed. It may only be written if that is certain.
+ * Returns the record of a cluster that has never formed. Write it only if it is certain that the cluster never formed.
  * @param clusterUid metadata.uid of the EtcdCluster, or of the StatefulSet if there is no operator
  */
 export function unformedRecord(clusterUid: string, version: EtcdVersion): FormationRecord {

@@ -8,74 +8,74 @@ const ETCD_DEFAULT: Resources = {
 };
 
 /**
- * A settled agent holds 71 MB, of which 52 MB are pages of the Node binary that agents of one node share, and
- * uses 0.2 % of a core. While it starts, or has its garbage collected late, it takes up to twice that.
+ * In steady state, an agent uses 0.2% of a core and 71 MB, of which 52 MB are pages of the Node.js binary that the
+ * agents on a node share. At startup, or if garbage collection is late, the agent uses up to twice that amount.
  */
 export const AGENT_RESOURCES: Resources = {
   requests: { cpu: '20m', memory: '96Mi' },
   limits: { memory: '192Mi' },
 };
 
-/** A snapshot of any size takes about what is requested here on its way to a store. */
+/** Streaming a snapshot of any size to a store uses about the requested amount. */
 export const BACKUP_RESOURCES: Resources = {
   requests: { cpu: '50m', memory: '128Mi' },
   limits: { memory: '256Mi' },
 };
 
-/** etcdutl maps the whole database, whose pages count and can be had back. */
+/** etcdutl memory-maps the entire database. Those pages count toward the limit, but can be reclaimed. */
 export const RESTORE_RESOURCES: Resources = {
   requests: { cpu: '100m', memory: '256Mi' },
   limits: { memory: '1Gi' },
 };
 
-/** For an etcd that never gets past its first file. */
+/** For the etcd container that only provides binaries. Its etcd blocks on reading the configuration file. */
 export const LENT_RESOURCES: Resources = {
   requests: { cpu: '10m', memory: '32Mi' },
   limits: { memory: '128Mi' },
 };
 
-/** For a shell that creates one pipe and ends. */
+/** For a shell that creates one pipe and exits. */
 export const PIPE_RESOURCES: Resources = {
   requests: { cpu: '10m', memory: '16Mi' },
   limits: { memory: '32Mi' },
 };
 
-/** An agent needs 0.2 s of a core to start, during which its etcd may not: half a core makes that 0.4 s. */
+/** An agent needs 0.2 s of CPU time to start, and etcd must wait for it. With half a core, that takes 0.4 s. */
 const CPU_LIMIT = '500m';
 
-/** What an owner says of the containers beside etcd's. */
+/** The resource settings in the spec that affect a container other than etcd. */
 export type StatedResources = {
-  /** For the very container. */
+  /** The resources set for the container. */
   readonly own: ResourceRequirements | undefined;
-  /** For etcd's. */
+  /** The resources set for the etcd container. */
   readonly ofEtcd: ResourceRequirements | undefined;
 };
 
 /**
- * The resources of etcd's container: just what is stated, or the defaults where nothing is. A default beside what is
- * stated could not be taken away, and an etcd that is throttled misses heartbeats.
+ * Returns the resources of the etcd container: exactly the configured values, or the defaults if none are configured.
+ * The two are not merged, because users could then not remove a default limit, and a throttled etcd misses heartbeats.
  *
- * Neither GOMAXPROCS nor GOMEMLIMIT is set. Today's patches of 3.5, 3.6 and 3.7 are built with Go 1.26, which
- * heeds CPU limits by itself; and much of etcd's memory is its mapped database, which Go's limit does not see,
- * so that no share of the container's limit is the right one. `podTemplate.env` can set either.
+ * Neither GOMAXPROCS nor GOMEMLIMIT is set. The current patch releases of 3.5, 3.6 and 3.7 are built with Go 1.26,
+ * which respects CPU limits automatically. Much of etcd's memory is its memory-mapped database, which GOMEMLIMIT does
+ * not count, so no fixed fraction of the container limit is correct. Users can set both in `podTemplate.env`.
  */
-export function etcdResourcesOf(stated: ResourceRequirements | undefined): Resources {
-  return resourcesIn(stated) ?? ETCD_DEFAULT;
+export function etcdResourcesOf(configured: ResourceRequirements | undefined): Resources {
+  return resourcesIn(configured) ?? ETCD_DEFAULT;
 }
 
 /**
- * The resources of a container beside etcd's: just what is stated for it, else `needed`. It has no limit of the CPU,
- * which would only slow it, unless etcd is given one: whoever limits that may have to, since where a quota counts limits
- * Kubernetes takes no Pod with a container that has none.
+ * Returns the resources of a container other than etcd: exactly the configured values, or else `defaults`. The defaults
+ * include a CPU limit, which only slows the container down, only if etcd has one. The user might have set that limit
+ * because of a ResourceQuota on limits, which makes Kubernetes reject a Pod if any container has no limit.
  */
-export function resourcesBesideEtcd(needed: Resources, { own, ofEtcd }: StatedResources): Resources {
-  const limited = { ...needed, limits: { cpu: CPU_LIMIT, ...needed.limits } };
-  return resourcesIn(own) ?? (ofEtcd?.limits?.['cpu'] === undefined ? needed : limited);
+export function resourcesBesideEtcd(defaults: Resources, { own, ofEtcd }: StatedResources): Resources {
+  const limited = { ...defaults, limits: { cpu: CPU_LIMIT, ...defaults.limits } };
+  return resourcesIn(own) ?? (ofEtcd?.limits?.['cpu'] === undefined ? defaults : limited);
 }
 
-/** Undefined where nothing is stated, which is also what charts make of no value: `{}`. */
-function resourcesIn(stated: ResourceRequirements | undefined): Resources | undefined {
-  const { requests, limits } = stated ?? {};
+/** Returns the configured resources, or undefined if there are none. Helm charts render an unset value as `{}`. */
+function resourcesIn(configured: ResourceRequirements | undefined): Resources | undefined {
+  const { requests, limits } = configured ?? {};
   return requests === undefined && limits === undefined
     ? undefined
     : {

@@ -1,4 +1,4 @@
-/** The part of a container (core/v1) that our Pods set. */
+/** The subset of a core/v1 Container that quorate's Pods use. */
 import type { EnvironmentVariable } from '../api/types/kubernetes.ts';
 
 type HttpGet = { readonly path: string; readonly port: number };
@@ -31,7 +31,7 @@ export type Container = {
   readonly imagePullPolicy: 'Always' | 'IfNotPresent' | 'Never';
   readonly command: readonly string[];
   readonly workingDir?: string;
-  /** Set on init containers that keep running: native sidecars. */
+  /** Set on native sidecars, which are init containers that keep running. */
   readonly restartPolicy?: 'Always';
   readonly env?: readonly EnvironmentVariable[];
   readonly ports?: readonly {
@@ -49,7 +49,7 @@ export type Container = {
   readonly securityContext: ContainerSecurity;
 };
 
-/** What Pod Security's `restricted` asks of each container, and a read-only root file system. */
+/** The container settings that the `restricted` Pod Security Standard requires, plus a read-only root file system. */
 type ContainerSecurity = {
   readonly allowPrivilegeEscalation: false;
   readonly readOnlyRootFilesystem: true;

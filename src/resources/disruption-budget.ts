@@ -16,19 +16,20 @@ type PodDisruptionBudget = AppliedObject & {
 };
 
 /**
- * One member may be away at a time, whatever the size, so scaling changes nothing here. A member that does not serve
- * may always be evicted: protecting it would block a drain for ever and help nobody.
+ * Builds the PodDisruptionBudget. One member may be unavailable at a time, regardless of the cluster size, so scaling
+ * does not change the budget. An unready member can always be evicted, because protecting it would block a node drain
+ * indefinitely with no benefit.
  */
 export function disruptionBudget(resolved: ResolvedSpec): PodDisruptionBudget {
   const { names, settings } = resolved;
-  const isKnown = settings.kubernetesMinor >= KNOWN_SINCE.unhealthyPodEviction;
+  const supportsEvictionPolicy = settings.kubernetesMinor >= KNOWN_SINCE.unhealthyPodEviction;
   return {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',
     metadata: objectMetadata(resolved, names.cluster),
     spec: {
       maxUnavailable: 1,
-      ...(isKnown ? { unhealthyPodEvictionPolicy: 'AlwaysAllow' } : {}),
+      ...(supportsEvictionPolicy ? { unhealthyPodEvictionPolicy: 'AlwaysAllow' } : {}),
       selector: { matchLabels: selectorLabelsOf(names.cluster) },
     },
   };

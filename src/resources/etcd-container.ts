@@ -8,13 +8,13 @@ import type { ResolvedSpec } from './resolved-spec.ts';
 import { tlsMountsOf } from './tls.ts';
 import { GATE_VOLUME } from './volumes.ts';
 
-/** Name of etcd's container, for `kubectl logs` and for programs that read a Pod's status. */
+/** The name of the etcd container, for `kubectl logs` and for programs that read a Pod's status. */
 export const ETCD_CONTAINER = 'etcd';
 
 /**
- * etcd, from the official image, which has no shell. It waits on its configuration file, a named pipe, until the
- * agent has decided. Its preStop hook lets the agent leave the cluster or hand over leadership before etcd is
- * stopped.
+ * Builds the etcd container from the official image, which has no shell. etcd blocks on its configuration file, a named
+ * pipe, until the agent has decided how to start it. The preStop hook lets the agent remove the member from the cluster
+ * or transfer leadership before etcd is stopped.
  */
 export function etcdContainer(resolved: ResolvedSpec): Container {
   const { image, spec, version } = resolved;
@@ -24,7 +24,7 @@ export function etcdContainer(resolved: ResolvedSpec): Container {
     image,
     imagePullPolicy: 'IfNotPresent',
     command: ['etcd', `--config-file=${GATE_PATH}`],
-    // If etcd started without a configuration, it would create its data here; it must not be able to (ADR 0002).
+    // If etcd started without a configuration, it would create its data here, so this must not be writable (ADR 0002).
     workingDir: '/',
     ...(env === undefined ? {} : { env }),
     ports: [

@@ -1,13 +1,13 @@
 import { numberOf } from '../api/quantity.ts';
-import type { EtcdOptionsSpec } from '../api/types/etcd-cluster.ts';
+import type { EtcdOptionsSpec } from '../api/types/etcd-options-spec.ts';
 import type { Quantity } from '../api/types/kubernetes.ts';
 import { parseEtcdOptions } from '../model/etcd-options.ts';
 import type { EtcdVersion } from '../model/etcd-version.ts';
 import type { Problem } from '../model/problem.ts';
 
 /**
- * `spec.etcd` as the JSON that the agent reads, with one option on each line; or why etcd `version` cannot run with
- * it. Equal options always give the same text.
+ * Returns `spec.etcd` as the JSON that the agent reads, with one option per line, or a problem if etcd `version` cannot
+ * run with these options. Equal options always produce the same text.
  */
 export function etcdOptionsText(
   spec: EtcdOptionsSpec | undefined,
@@ -33,12 +33,15 @@ export function etcdOptionsText(
   return 'invalid' in options
     ? {
         reason: 'OptionsInvalid',
-        message: `spec.etcd cannot be used, correct it: ${options.invalid.join('; ')}.`,
+        message: `spec.etcd is invalid: ${options.invalid.join('; ')}. Correct these options.`,
       }
     : text;
 }
 
-/** Whole bytes. An invalid quantity becomes `null`, which the parser of the options refuses. */
+/**
+ * Converts a quantity to an integer number of bytes. An invalid quantity becomes `null`, which the options parser
+ * rejects.
+ */
 function bytesOf(quantity: Quantity | undefined): number | null | undefined {
   if (quantity === undefined) {
     return undefined;

@@ -9,25 +9,29 @@ export type EtcdProbes = {
   readonly readinessProbe: Probe;
 };
 
-/** A year of one probe each second. etcd may have to wait long for its configuration, and no probe may end that. */
+/**
+ * One year at one probe per second. etcd might wait a long time for its configuration, and must not be killed for that.
+ */
 const STARTUP_FAILURES_MAX = 365 * 24 * 60 * 60;
 
-/** Longer than a single question may take, so that each failure costs exactly this. */
+/** Longer than the probe timeout, so that each failure takes exactly one period. */
 const LIVENESS_PERIOD_SECONDS = 20;
 
-/** The first patches of 3.5 with the `/livez` that we need, and with a `/readyz` that fails for a learner. */
+/** The first 3.5 patch releases with a usable `/livez`, and with a `/readyz` that fails for a learner. */
 const LIVEZ_SINCE_PATCH = 12;
 const LEARNER_UNREADY_SINCE_PATCH = 19;
 
 /**
- * etcd is asked on its metrics listener, which opens at once; its client port is served only with a quorum.
- * Liveness is a local read, given ten minutes, since none is answered while the database is defragmented: neither
- * that, a lost quorum, an alarm nor a slow disk restarts anybody. Readiness is a linearizable read by a voter, so that
- * a dead agent takes nobody out of the client Service.
+ * Returns the probes of the etcd container. They use the metrics listener, which opens immediately, because the client
+ * port is served only with a quorum.
  *
- * Whether it has started, its agent says. A member that was fed a snapshot may be a voter 7 s before its client port is
- * served, while it waits for the answer to its registration (3.5 to 3.7), or may have to be defragmented first, and clients
- * would be sent to it.
+ * Liveness is a local read that may fail for ten minutes, because etcd answers no reads during defragmentation. As a
+ * result, defragmentation, quorum loss, an alarm or a slow disk does not restart a member. Readiness is a linearizable
+ * read on a voter, so a failed agent does not remove its member from the client Service.
+ *
+ * The startup probe queries the agent, so that clients are not sent to a member too early. A member that received a
+ * snapshot can be a voter 7 s before it serves its client port, while it waits for the response to its registration
+ * (3.5 to 3.7). The member might also need to be defragmented first.
  */
 export function etcdProbesOf(version: EtcdVersion): EtcdProbes {
   return {
@@ -44,7 +48,10 @@ export function etcdProbesOf(version: EtcdVersion): EtcdProbes {
 
 const STARTED: Handler = { httpGet: { path: '/started', port: PORTS.agent } };
 
-/** Older patches have no check that is independent of the cluster's state, so only the port is tested. */
+/**
+ * Returns the liveness check. Older patch releases have no check that is independent of cluster state, so only the port
+ * is tested.
+ */
 function livenessOf(version: EtcdVersion): Handler {
   const port = PORTS.metrics;
   return isBefore(version, LIVEZ_SINCE_PATCH)
@@ -52,7 +59,7 @@ function livenessOf(version: EtcdVersion): Handler {
     : { httpGet: { path: '/livez', port } };
 }
 
-/** Older patches report a learner as ready, so its agent is asked. */
+/** Returns the readiness check. Older patch releases report a learner as ready, so the agent is queried instead. */
 function readinessOf(version: EtcdVersion): Handler {
   const port = isBefore(version, LEARNER_UNREADY_SINCE_PATCH) ? PORTS.agent : PORTS.metrics;
   return { httpGet: { path: '/readyz', port } };

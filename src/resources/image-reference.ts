@@ -1,15 +1,15 @@
 import { type EtcdVersion, formatEtcdVersion } from '../model/etcd-version.ts';
 import type { Problem } from '../model/problem.ts';
 
-/** A tag or a digest; the colon of a registry's port has a slash behind it. */
+/** Matches a tag or a digest. The colon before a registry port does not match, because a slash follows it. */
 const TAG_OR_DIGEST = /@|:[^/]*$/;
 
-/** Bitnami's etcd, wherever it is mirrored: its tags are bare version numbers. */
+/** Matches Bitnami's etcd repository and its mirrors, whose tags have no leading `v`. */
 const BARE_TAGS = /(^|\/)bitnami[a-z]*\//;
 
 /**
- * The image of etcd `version` in `repository`. etcd's own repositories, and what mirrors them, tag `v3.6.16`;
- * Bitnami's tag `3.6.16`.
+ * Returns the image of etcd `version` in `repository`. The official repositories and their mirrors use tags such as
+ * `v3.6.16`, and Bitnami uses tags such as `3.6.16`.
  */
 export function imageReferenceOf(
   repository: string,
@@ -19,7 +19,7 @@ export function imageReferenceOf(
     const kind = repository.includes('@') ? 'digest' : 'tag';
     return {
       reason: 'RepositoryInvalid',
-      message: `spec.repository "${repository}" carries a ${kind}, and spec.version says which image is meant: remove the ${kind}.`,
+      message: `spec.repository "${repository}" must not include a ${kind}, because spec.version selects the image: remove the ${kind}.`,
     };
   }
   return `${repository}:${BARE_TAGS.test(repository) ? '' : 'v'}${formatEtcdVersion(version)}`;

@@ -16,7 +16,7 @@ export const CLAIM: ResourceType = {
   kind: 'PersistentVolumeClaim',
   plural: 'persistentvolumeclaims',
 };
-/** Both belong to no namespace. */
+/** PersistentVolumes and Nodes are cluster-scoped. */
 export const VOLUME: ResourceType = {
   apiVersion: 'v1',
   kind: 'PersistentVolume',
@@ -26,7 +26,9 @@ export const NODE: ResourceType = { apiVersion: 'v1', kind: 'Node', plural: 'nod
 export const SECRET: ResourceType = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets' };
 export const CONFIG_MAP: ResourceType = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps' };
 
-/** Objects that the operator applies. Of most of them it only has to know whether somebody changed them. */
+/**
+ * The kinds that the operator applies. For most of them, the operator only needs to detect changes by other clients.
+ */
 export const APPLIED_KINDS: readonly ResourceType[] = [
   CONFIG_MAP,
   STATEFUL_SET,
@@ -44,12 +46,12 @@ export type ObjectKey = Pick<AppliedObject, 'apiVersion' | 'kind'> & {
   readonly metadata: { readonly name: string };
 };
 
-/** The StatefulSet of the cluster called `name`. */
+/** Returns the key of the StatefulSet of the cluster `name`. */
 export function keyOfSet(name: string): ObjectKey {
   return { apiVersion: STATEFUL_SET.apiVersion, kind: STATEFUL_SET.kind, metadata: { name } };
 }
 
-/** The formation record of the cluster called `name`. */
+/** Returns the key of the formation record of the cluster `name`. */
 export function keyOfRecord(name: string): ObjectKey {
   return {
     apiVersion: CONFIG_MAP.apiVersion,
@@ -58,7 +60,10 @@ export function keyOfRecord(name: string): ObjectKey {
   };
 }
 
-/** The type of an object that names its kind. @throws TypeError for a kind the operator does not apply */
+/**
+ * Returns the resource type for the `apiVersion` and `kind` of an object.
+ * @throws TypeError for a kind that the operator does not apply
+ */
 export function appliedKindOf(object: { readonly apiVersion: string; readonly kind: string }): ResourceType {
   const type = [...APPLIED_KINDS, JOB, DEPLOYMENT].find(
     ({ kind, apiVersion }) => kind === object.kind && apiVersion === object.apiVersion,

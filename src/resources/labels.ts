@@ -1,20 +1,23 @@
 /**
- * Two sets of labels: the ones by which Pods are selected never change, and objects carry more, such as the version.
- * Selectors and claim templates are immutable, so they may only use the first set.
+ * There are two sets of labels. Selector labels never change. Objects have additional labels, such as the version.
+ * Selectors and PVC templates are immutable, so they may use only the selector labels.
  */
 import type { Labels } from '../api/types/kubernetes.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../model/etcd-version.ts';
 
-/** `app.kubernetes.io/managed-by` of everything the operator makes. */
+/** The value of `app.kubernetes.io/managed-by` on every object that the operator creates. */
 export const MANAGED_BY = 'quorate';
 
-/** On every object of a cluster; its value is the cluster's name. */
+/** Set on every object of a cluster. Its value is the name of the cluster. */
 export const CLUSTER_LABEL = 'etcd.etcd.io/cluster';
 
 /** The role of an object in the cluster. */
 export type Component = 'database' | 'peer' | 'client' | 'defrag';
 
-/** Labels that every member's Pod has and no other Pod may have, such as that of a backup. They never change. */
+/**
+ * Returns the labels that select the member Pods. They never change, and must not match other Pods, such as backup
+ * Pods.
+ */
 export function selectorLabelsOf(cluster: string): Labels {
   return {
     'app.kubernetes.io/name': 'etcd',
@@ -24,17 +27,17 @@ export function selectorLabelsOf(cluster: string): Labels {
   };
 }
 
-/** The same as the text of a label selector, as the scale subresource wants it. */
+/** Returns the selector labels as a label selector string, for the scale subresource. */
 export function selectorTextOf(cluster: string): string {
   return Object.entries(selectorLabelsOf(cluster))
     .map(([name, value]) => `${name}=${value}`)
     .join(',');
 }
 
-/** On the Pods of Jobs, instead of `CLUSTER_LABEL`. Its value is the name of the cluster. */
+/** Set on Job Pods instead of `CLUSTER_LABEL`. Its value is the name of the cluster. */
 export const TARGET_CLUSTER_LABEL = 'etcd.etcd.io/target-cluster';
 
-/** Returns the labels of a Job's Pod. None of them has the value that members have, except `managed-by`. */
+/** Returns the labels of a Job Pod. Except for `managed-by`, their values differ from those of member Pods. */
 export function jobPodLabelsOf(cluster: string, instance: string, task: string): Labels {
   return {
     'app.kubernetes.io/name': `etcd-${task}`,
@@ -45,12 +48,12 @@ export function jobPodLabelsOf(cluster: string, instance: string, task: string):
   };
 }
 
-/** Returns the labels of the Job of a restore into this cluster. In earlier releases, its Pod had them too. */
+/** Returns the labels of the restore Job for this cluster. In earlier releases, the Job's Pod also had these labels. */
 export function restoreLabelsOf(cluster: string): Labels {
   return { ...selectorLabelsOf(cluster), 'app.kubernetes.io/component': 'restore' };
 }
 
-/** All labels of an object, for places that can be changed only. */
+/** Returns all labels of an object. Use them only in mutable fields. */
 export function labelsOf(
   cluster: { readonly name: string; readonly version: EtcdVersion; readonly isManaged: boolean },
   component: Component,

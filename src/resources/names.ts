@@ -1,37 +1,38 @@
-/** Names of the objects of one cluster, all derived from its name. */
+/** The names of a cluster's objects, all derived from the name of the cluster. */
 import { createHash } from 'node:crypto';
 import { ORDINAL_MAX, podNameOf, serviceHostOf } from '../model/naming.ts';
 
-/** What the objects of one cluster are called. */
 export type ObjectNames = {
   /** The EtcdCluster, its StatefulSet, its PodDisruptionBudget and its NetworkPolicy. */
   readonly cluster: string;
-  /** ServiceAccount, Role and RoleBinding of the agents. Not just `NAME`, since that could be `default`. */
+  /**
+   * The ServiceAccount, Role and RoleBinding of the agents. The name has a suffix, because `NAME` could be `default`.
+   */
   readonly agent: string;
-  /** ConfigMap with etcd's options. */
+  /** The ConfigMap with the etcd options. */
   readonly config: string;
-  /** ConfigMap with the formation record; the agent derives the same name. */
+  /** The ConfigMap with the formation record. The agent derives the same name. */
   readonly formation: string;
-  /** Headless Service behind which members find each other. */
+  /** The headless Service through which members find each other. */
   readonly peerService: string;
   /** The Service that clients use. */
   readonly clientService: string;
-  /** Secret with the CA; no Pod gets it. */
+  /** The Secret with the CA. No Pod mounts it. */
   readonly caSecret: string;
-  /** Secrets with the certificates that etcd shows to clients, that etcd shows to peers, and that agents show. */
+  /** The Secrets with etcd's server certificate, etcd's peer certificate and the agents' certificate. */
   readonly serverSecret: string;
   readonly peerSecret: string;
   readonly agentSecret: string;
-  /** Secret with a certificate for clients. */
+  /** The Secret with a client certificate. */
   readonly clientSecret: string;
-  /** Secret with the password of etcd's user root, if none is given. */
+  /** The Secret with the generated password of the etcd root user, if the user provides no password. */
   readonly rootSecret: string;
 };
 
-/** Name of the volume that holds a member's data, and of the claim template it comes from. */
+/** The name of the volume that holds a member's data, and of its PVC template. */
 export const DATA_VOLUME = 'data';
 
-/** The names for the cluster called `cluster`. */
+/** Returns the names of the objects of `cluster`. */
 export function objectNamesOf(cluster: string): ObjectNames {
   return {
     cluster,
@@ -50,16 +51,16 @@ export function objectNamesOf(cluster: string): ObjectNames {
 }
 
 /**
- * What the operator's Secret is called where `name`, the usual one, belongs to somebody else: people have certificates
- * of their own in Secrets such as `etcd-server-tls`. No cluster's usual names end like this.
+ * Returns the alternate name for an operator Secret whose usual name is taken, because users keep their own
+ * certificates in Secrets such as `etcd-server-tls`. No usual name of any cluster has this suffix.
  */
 export function asideNameOf(name: string): string {
   return `${name}-quorate`;
 }
 
 /**
- * Secret with the certificate of the etcd user called `user`. Names that no object can have are replaced by the
- * beginning of their SHA-256.
+ * Returns the name of the Secret with the certificate of the etcd user `user`. A user name that is not valid in an
+ * object name is replaced with a prefix of its SHA-256.
  */
 export function userTlsSecretOf(cluster: string, user: string): string {
   const label = LABEL.test(user)
@@ -68,12 +69,12 @@ export function userTlsSecretOf(cluster: string, user: string): string {
   return `${cluster}-user-${label}-tls`;
 }
 
-/** RFC 1123, by which Kubernetes checks names (1.34). */
+/** An RFC 1123 label, as Kubernetes 1.34 validates it. */
 const LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
-/** The chance that two of 64 users have the same one is 1 in 10¹⁵. */
+/** The probability of a collision among 64 users is 1 in 10¹⁵. */
 const DIGEST_CHARS = 16;
 
-/** The DNS name under which members, agents and the operator reach the member in the Pod called `pod`. */
+/** Returns the DNS name that members, agents and the operator use to reach the member in `pod`. */
 export function memberHostOf(
   { peerService }: ObjectNames,
   pod: string,
@@ -83,12 +84,12 @@ export function memberHostOf(
   return `${pod}.${serviceHostOf(peerService, namespace, clusterDomain)}`;
 }
 
-/** Name of the claim of `ordinal`, as the StatefulSet controller makes it. */
+/** Returns the name that the StatefulSet controller gives to the PVC of `ordinal`. */
 export function claimNameOf(cluster: string, ordinal: number): string {
   return `${DATA_VOLUME}-${podNameOf(cluster, ordinal)}`;
 }
 
-/** The names of all Pods a cluster can ever have. */
+/** Returns the names of all Pods that a cluster can ever have. */
 export function everyPodNameOf(cluster: string): readonly string[] {
   return Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => podNameOf(cluster, ordinal));
 }

@@ -22,9 +22,9 @@ type NetworkPolicy = AppliedObject & {
 };
 
 /**
- * The peer port is open to members, the agents' port to members, the operator, and the Job that recovers a lost cluster, and
- * clients and metrics to all.
- * Probes and hooks of the kubelet are never blocked, since a node can always reach its own Pods.
+ * Builds the NetworkPolicy. The peer port is open to members. The agent ports are open to members, the operator and the
+ * restore Job that recovers the cluster. The client and metrics ports are open to all. Kubelet probes and hooks are
+ * never blocked, because a node can always reach its own Pods.
  */
 export function networkPolicy(resolved: ResolvedSpec): NetworkPolicy {
   const { names, settings } = resolved;
@@ -54,7 +54,7 @@ export function networkPolicy(resolved: ResolvedSpec): NetworkPolicy {
   };
 }
 
-/** Namespaces have their name as a label since Kubernetes 1.21. */
+/** Returns the peer that selects the operator. Every namespace has a label with its name since Kubernetes 1.21. */
 function operatorOf(operator: ResolvedSpec['settings']['operator']): readonly Peer[] {
   return operator === undefined
     ? []

@@ -3,7 +3,7 @@ import type { AppliedMetadata, OwnerReference } from './applied-object.ts';
 import { type Component, labelsOf } from './labels.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 
-/** The metadata of the object called `name`: labels, namespace, owner. */
+/** Returns the metadata of the object `name`: its labels, namespace and owner. */
 export function objectMetadata(
   { names, namespace, ownerUid, version }: Pick<ResolvedSpec, 'names' | 'namespace' | 'ownerUid' | 'version'>,
   name: string,
@@ -21,8 +21,8 @@ export function objectMetadata(
 }
 
 /**
- * Makes the EtcdCluster of that name and UID the owner of an object. Blocking the deletion of the owner needs the
- * right to update its finalizers (admission plugin OwnerReferencesPermissionEnforcement).
+ * Returns an owner reference to an EtcdCluster. Setting `blockOwnerDeletion` requires permission to update the owner's
+ * finalizers (admission plugin OwnerReferencesPermissionEnforcement).
  */
 export function ownerReferenceOf(name: string, uid: string): OwnerReference {
   return {

@@ -1,25 +1,24 @@
-/** Where volumes are mounted, the same in both containers. */
+/** The mount paths of volumes, which are the same in the etcd and agent containers. */
 
 /** The member's volume. */
 export const VOLUME_PATH = '/var/lib/etcd';
 
 /**
- * The directory of the gate. It is mounted as a whole, so that a pipe that is created later shows up in both
- * containers.
+ * The directory of the gate. The entire directory is mounted, so that a pipe created later appears in both containers.
  */
 export const GATE_FOLDER = '/run/quorate';
 
 /** The named pipe that etcd reads as its configuration file. */
 export const GATE_PATH = `${GATE_FOLDER}/etcd.yaml`;
 
-/** Where certificates are mounted, a folder for each side. */
+/** The mount path of the certificates, with one subdirectory each for client, peer and agent. */
 export const TLS_PATH = '/etc/quorate/tls';
 
-/** Where client libraries expect the API server's token and certificate. */
+/** The path at which client libraries expect the ServiceAccount token and the API server's CA certificate. */
 export const API_ACCESS_PATH = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** Node and the program in our image (see `scripts/image`). */
+/** The Node.js binary and the main program in the quorate image (see `scripts/image`). */
 export const IMAGE_NODE = '/usr/local/bin/node';
 export const IMAGE_PROGRAM = '/app/bin/quorate.cjs';
-/** The program of backups, which agents and operator never load. */
+/** The program for Jobs, which the agents and the operator never load. */
 export const BACKUP_PROGRAM = '/app/bin/backup.cjs';

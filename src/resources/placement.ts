@@ -1,8 +1,8 @@
-/** Where Pods run if the spec does not say: spread out, but never at the price of not running. */
+/** The default placement of member Pods. They are spread out if possible, but spreading never blocks scheduling. */
 import type { PassThrough } from '../api/types/kubernetes.ts';
 import { selectorLabelsOf } from './labels.ts';
 
-/** Not on one node, if possible. */
+/** Returns an anti-affinity that prefers different nodes. */
 export function affinityOf(cluster: string): PassThrough {
   return {
     podAntiAffinity: {
@@ -19,7 +19,7 @@ export function affinityOf(cluster: string): PassThrough {
   };
 }
 
-/** Evenly over zones, if possible. */
+/** Returns a constraint that prefers an even spread across zones. */
 export function topologySpreadOf(cluster: string): readonly PassThrough[] {
   return [
     {

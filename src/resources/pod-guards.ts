@@ -1,4 +1,7 @@
-/** Whether an owner's piece of a Pod's spec leaves what `src/api/validation/members-pods.ts` keeps, however it is written. */
+/**
+ * Checks that a user's Pod spec patch, however it is written, does not change the parts that
+ * `src/api/validation/protected-pod-fields.ts` protects.
+ */
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { PassThrough } from '../api/types/kubernetes.ts';
@@ -14,28 +17,30 @@ import { ETCD_CONTAINER } from './etcd-container.ts';
 import { DATA_VOLUME } from './names.ts';
 import { GATE_VOLUME } from './volumes.ts';
 
-/** What begins the names of variables by which containers are configured, whose owners are fields of the spec. */
-const OWN_VARIABLES: Readonly<Record<string, string>> = { etcd: 'ETCD_', agent: 'QUORATE_' };
+/** For each container, the prefix of the environment variables that only spec fields may control. */
+const RESERVED_PREFIXES: Readonly<Record<string, string>> = { etcd: 'ETCD_', agent: 'QUORATE_' };
 
-/** The first thing that a piece of an owner's has changed and must not, as a sentence; undefined if there is none. */
-export function brokenGuard(own: PassThrough, merged: PassThrough): string | undefined {
+/**
+ * Returns a sentence that describes the first forbidden change from `base` to `merged`, or undefined if there is none.
+ */
+export function brokenGuard(base: PassThrough, merged: PassThrough): string | undefined {
   return [
     ...changedFields(
       '',
       POD_FIELDS,
-      { restartPolicy: 'Always', ...own },
+      { restartPolicy: 'Always', ...base },
       { restartPolicy: 'Always', ...merged },
     ),
-    ...changedVolumes(own, merged),
+    ...changedVolumes(base, merged),
     ...['initContainers', 'containers'].flatMap((list) => [
-      ...itemsIn(own, list).flatMap((container) => changedContainer(list, container, itemsIn(merged, list))),
-      ...itemsIn(merged, list).flatMap((container) => readsGate(list, container, itemsIn(own, list))),
+      ...itemsIn(base, list).flatMap((container) => changedContainer(list, container, itemsIn(merged, list))),
+      ...itemsIn(merged, list).flatMap((container) => readsGate(list, container, itemsIn(base, list))),
     ]),
     ...evictsData(merged),
     ...(typeof merged['serviceAccountName'] === 'string'
       ? []
       : [
-          'podTemplate.spec.serviceAccountName cannot be removed: agents ask Kubernetes by it; name another one',
+          'podTemplate.spec.serviceAccountName cannot be removed: the agents need it to access the Kubernetes API; set it to another ServiceAccount instead',
         ]),
   ][0];
 }
@@ -43,75 +48,90 @@ export function brokenGuard(own: PassThrough, merged: PassThrough): string | und
 function changedFields(
   prefix: string,
   reasons: Reasons,
-  own: PassThrough,
+  base: PassThrough,
   merged: PassThrough,
 ): readonly string[] {
   return Object.entries(reasons).flatMap(([path, why]) =>
-    isDeepStrictEqual(valueAt(own, path), valueAt(merged, path))
+    isDeepStrictEqual(valueAt(base, path), valueAt(merged, path))
       ? []
       : [`podTemplate.spec.${prefix}${path} cannot be changed: ${why}`],
   );
 }
 
-function changedVolumes(own: PassThrough, merged: PassThrough): readonly string[] {
-  const ours = new Map(itemsIn(own, 'volumes').map((volume) => [volume['name'], volume]));
-  const theirs = new Map(itemsIn(merged, 'volumes').map((volume) => [volume['name'], volume]));
+function changedVolumes(base: PassThrough, merged: PassThrough): readonly string[] {
+  const required = new Map(itemsIn(base, 'volumes').map((volume) => [volume['name'], volume]));
+  const patched = new Map(itemsIn(merged, 'volumes').map((volume) => [volume['name'], volume]));
   return MEMBERS_VOLUMES.flatMap((name) =>
-    isDeepStrictEqual(ours.get(name), theirs.get(name))
+    isDeepStrictEqual(required.get(name), patched.get(name))
       ? []
-      : [`podTemplate.spec.volumes[${name}] cannot be changed: it is the members’ own; choose another name`],
+      : [
+          `podTemplate.spec.volumes[${name}] cannot be changed: the name is reserved for a member volume; choose another name`,
+        ],
   );
 }
 
-function changedContainer(list: string, own: PassThrough, merged: readonly PassThrough[]): readonly string[] {
-  const name = String(own['name']);
-  const place = `${list}[${name}]`;
+function changedContainer(
+  list: string,
+  base: PassThrough,
+  merged: readonly PassThrough[],
+): readonly string[] {
+  const name = String(base['name']);
+  const containerPath = `${list}[${name}]`;
   const container = merged.find((each) => each['name'] === name);
   if (container === undefined) {
-    return [`podTemplate.spec.${place} cannot be removed: no member works without it`];
+    return [
+      `podTemplate.spec.${containerPath} cannot be removed: a member cannot run without this container`,
+    ];
   }
   return [
-    ...changedFields(`${place}.`, CONTAINER_FIELDS, own, container),
-    ...changedVariables(place, own, container),
-    ...changedMounts(place, own, container),
+    ...changedFields(`${containerPath}.`, CONTAINER_FIELDS, base, container),
+    ...changedVariables(containerPath, base, container),
+    ...changedMounts(containerPath, base, container),
   ];
 }
 
-function changedVariables(place: string, own: PassThrough, merged: PassThrough): readonly string[] {
-  const prefix = OWN_VARIABLES[String(own['name'])];
-  const ofOurs = (container: PassThrough): readonly PassThrough[] =>
+function changedVariables(containerPath: string, base: PassThrough, merged: PassThrough): readonly string[] {
+  const prefix = RESERVED_PREFIXES[String(base['name'])];
+  const reservedVariables = (container: PassThrough): readonly PassThrough[] =>
     itemsIn(container, 'env').filter(({ name }) => prefix !== undefined && String(name).startsWith(prefix));
-  return isDeepStrictEqual(ofOurs(own), ofOurs(merged))
+  return isDeepStrictEqual(reservedVariables(base), reservedVariables(merged))
     ? []
     : [
-        `podTemplate.spec.${place}.env cannot set ${prefix}*: fields of the spec stand for all that can be chosen`,
+        `podTemplate.spec.${containerPath}.env cannot set or change ${prefix}* variables: use the fields of the EtcdCluster spec instead`,
       ];
 }
 
-/** A volume that is mounted over a folder of ours would hide what is there, such as the data. */
-function changedMounts(place: string, own: PassThrough, merged: PassThrough): readonly string[] {
-  const ours = itemsIn(own, 'volumeMounts');
-  const isInOurs = ({ mountPath }: PassThrough): boolean =>
-    ours.some((mount) => posix.normalize(`/${mountPath}/`).startsWith(`${mount['mountPath']}/`));
-  const left = itemsIn(merged, 'volumeMounts').filter(isInOurs);
-  const isKept =
-    ours.length === left.length && ours.every((mount) => left.some((each) => isDeepStrictEqual(each, mount)));
-  return isKept
+/**
+ * Reports changes to the required mounts. A volume that is mounted inside one of them would hide files, such as the
+ * data.
+ */
+function changedMounts(containerPath: string, base: PassThrough, merged: PassThrough): readonly string[] {
+  const required = itemsIn(base, 'volumeMounts');
+  const isUnderRequiredMount = ({ mountPath }: PassThrough): boolean =>
+    required.some((mount) => posix.normalize(`/${mountPath}/`).startsWith(`${mount['mountPath']}/`));
+  const remaining = itemsIn(merged, 'volumeMounts').filter(isUnderRequiredMount);
+  const isUnchanged =
+    required.length === remaining.length &&
+    required.every((mount) => remaining.some((each) => isDeepStrictEqual(each, mount)));
+  return isUnchanged
     ? []
     : [
-        `podTemplate.spec.${place}.volumeMounts cannot change ${ours.map(({ mountPath }) => mountPath).join(', ')}, nor anything below: members keep their data and what they start with there`,
+        `podTemplate.spec.${containerPath}.volumeMounts cannot change ${required.map(({ mountPath }) => mountPath).join(', ')} or any path below: members store their data and startup configuration there`,
       ];
 }
 
-/** Whoever else opens the pipe takes etcd's configuration away. */
-function readsGate(list: string, container: PassThrough, own: readonly PassThrough[]): readonly string[] {
-  const isOurs = own.some(({ name }) => name === container['name']);
-  return !isOurs && itemsIn(container, 'volumeMounts').some(({ name }) => name === GATE_VOLUME)
+/** Reports a user container that mounts the gate. Any other reader of the pipe would consume etcd's configuration. */
+function readsGate(list: string, container: PassThrough, base: readonly PassThrough[]): readonly string[] {
+  const isBuiltIn = base.some(({ name }) => name === container['name']);
+  return !isBuiltIn && itemsIn(container, 'volumeMounts').some(({ name }) => name === GATE_VOLUME)
     ? [`podTemplate.spec.${list}[${container['name']}] cannot mount the volume ${GATE_VOLUME}: ${START}`]
     : [];
 }
 
-/** Kubernetes adds up the limits that it finds, and compares the sum with all that the Pod has written, data included. */
+/**
+ * Reports ephemeral-storage limits that would cause an eviction. Kubernetes adds up the limits of all containers, and
+ * compares the sum with everything that the Pod has written, including the etcd data.
+ */
 function evictsData(merged: PassThrough): readonly string[] {
   const hasData = itemsIn(merged, 'volumes').some(({ name }) => name === DATA_VOLUME);
   const limited = ['initContainers', 'containers']
@@ -120,7 +140,7 @@ function evictsData(merged: PassThrough): readonly string[] {
     .map(({ name }) => name);
   return hasData && limited.length > 0 && !limited.includes(ETCD_CONTAINER)
     ? [
-        `podTemplate.spec cannot limit ephemeral-storage of ${limited.join(', ')} alone, for the limit is the whole Pod’s, whose data is ephemeral: set resources.limits.ephemeral-storage, too`,
+        `podTemplate.spec cannot limit ephemeral-storage for only ${limited.join(', ')}, because the limit would apply to the entire Pod, including the ephemeral etcd data: also set resources.limits.ephemeral-storage`,
       ]
     : [];
 }

@@ -1,16 +1,16 @@
 import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
 
-/** The default in the schema. Most of it is for a member that leaves but has to wait until the others can do without it. */
+/** The schema default. Most of this time is for a departing member that must wait until it can be removed safely. */
 const GRACE_SECONDS_DEFAULT = 60;
 
-/** Seconds a Pod has to stop. */
+/** Returns the termination grace period of the member Pods, in seconds. */
 export function gracePeriodSecondsOf(spec: EtcdClusterSpec): number {
   return spec.podTemplate?.terminationGracePeriodSeconds ?? GRACE_SECONDS_DEFAULT;
 }
 
 /**
- * Ephemeral data is deleted with its Pod, so for a restore the agent must stop etcd inside the running Pod. That needs a
- * shared process namespace, which the owner of the cluster can decline.
+ * Returns whether the agent can stop etcd inside the running Pod. A restore needs this for Ephemeral storage, because
+ * the data is deleted with the Pod. It requires a shared process namespace, which the user can disable.
  */
 export function stopsEtcdInPlace({ spec }: { readonly spec: EtcdClusterSpec }): boolean {
   const shared = spec.podTemplate?.spec?.['shareProcessNamespace'];

@@ -1,6 +1,6 @@
 import type { MergeKeys } from './strategic-merge.ts';
 
-const OF_CONTAINERS = [
+const CONTAINER_MERGE_KEYS = [
   ['env', 'name'],
   ['ports', 'containerPort'],
   ['volumeDevices', 'devicePath'],
@@ -8,8 +8,8 @@ const OF_CONTAINERS = [
 ] as const;
 
 /**
- * Which lists in a Pod's spec are merged, and by which field of their items; all others are replaced whole. As Kubernetes
- * publishes it (`x-kubernetes-patch-merge-key` in its OpenAPI, 1.34), with which a test compares it.
+ * The lists in a Pod spec that are merged, with the merge key of each. All other lists are replaced. A test compares
+ * this table with `x-kubernetes-patch-merge-key` in the OpenAPI schema of Kubernetes 1.34.
  */
 export const POD_MERGE_KEYS: MergeKeys = new Map([
   ['containers', 'name'],
@@ -21,6 +21,6 @@ export const POD_MERGE_KEYS: MergeKeys = new Map([
   ['topologySpreadConstraints', 'topologyKey'],
   ['volumes', 'name'],
   ...['containers', 'initContainers'].flatMap((list) =>
-    OF_CONTAINERS.map(([name, key]) => [`${list}.${name}`, key] as const),
+    CONTAINER_MERGE_KEYS.map(([name, key]) => [`${list}.${name}`, key] as const),
   ),
 ]);

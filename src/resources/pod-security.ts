@@ -1,12 +1,12 @@
 import type { PassThrough } from '../api/types/kubernetes.ts';
 
 /**
- * The user of distroless images, `nonroot`. Kubernetes only changes the files of a volume if it does not belong to
- * this group yet.
+ * The `nonroot` user of distroless images. Kubernetes changes the ownership of a volume's files only if the volume does
+ * not already belong to this group.
  */
 const NON_ROOT_ID = 65_532;
 
-/** What Pod Security's `restricted` asks of each Pod. */
+/** The Pod settings that the `restricted` Pod Security Standard requires. */
 export const POD_SECURITY: PassThrough = {
   runAsNonRoot: true,
   runAsUser: NON_ROOT_ID,

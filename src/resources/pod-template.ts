@@ -18,7 +18,7 @@ export type PodTemplate = {
   readonly spec: PodSpec;
 };
 
-/** The part of a Pod's spec (core/v1) that we set. */
+/** The subset of a core/v1 PodSpec that the operator sets. */
 type PodSpec = {
   readonly serviceAccountName: string;
   readonly automountServiceAccountToken: false;
@@ -38,38 +38,38 @@ type PodSpec = {
 };
 
 /**
- * The template of the members' Pods. It must not depend on anything that scaling changes, or a new size would restart
+ * Builds the template of the member Pods. It must not depend on anything that scaling changes, or scaling would restart
  * all members.
  */
 export function podTemplate(resolved: ResolvedSpec): PodTemplate {
-  const own = ownTemplate(resolved);
-  const piece = resolved.spec.podTemplate?.spec;
-  return piece === undefined ? own : { ...own, spec: withPiece(own.spec, piece) };
+  const base = baseTemplate(resolved);
+  const patch = resolved.spec.podTemplate?.spec;
+  return patch === undefined ? base : { ...base, spec: applyPatch(base.spec, patch) };
 }
 
-/** Names in a piece are as long as their author likes. */
-const SENTENCE_CHARS_MAX = 1_000;
+/** Messages are truncated, because names in a patch can be arbitrarily long. */
+const MESSAGE_CHARS_MAX = 1_000;
 
-/** Why the owner's piece of a Pod's spec cannot be merged into ours; undefined where it can, or there is none. */
+/** Returns why `podTemplate.spec` cannot be merged into the Pod spec, or undefined if the patch is valid or absent. */
 export function whyNoPod(resolved: ResolvedSpec): string | undefined {
-  const piece = resolved.spec.podTemplate?.spec;
-  if (piece === undefined) {
+  const patch = resolved.spec.podTemplate?.spec;
+  if (patch === undefined) {
     return undefined;
   }
-  const fault = patchFault(piece, POD_MERGE_KEYS);
+  const fault = patchFault(patch, POD_MERGE_KEYS);
   if (fault !== undefined) {
-    return `podTemplate.spec cannot be merged: ${fault}`.slice(0, SENTENCE_CHARS_MAX);
+    return `podTemplate.spec cannot be merged: ${fault}`.slice(0, MESSAGE_CHARS_MAX);
   }
-  const own = ownTemplate(resolved).spec;
-  return brokenGuard(own, withPiece(own, piece))?.slice(0, SENTENCE_CHARS_MAX);
+  const base = baseTemplate(resolved).spec;
+  return brokenGuard(base, applyPatch(base, patch))?.slice(0, MESSAGE_CHARS_MAX);
 }
 
-/** The guards see to it that what makes it one of ours is still there. */
-function withPiece(own: PodSpec, piece: PassThrough): PodSpec {
-  return strategicMerge(own, piece, POD_MERGE_KEYS) as PodSpec;
+/** Applies the user's patch. The cast is safe because `validatePodPatch` ensures that the required parts remain. */
+function applyPatch(base: PodSpec, patch: PassThrough): PodSpec {
+  return strategicMerge(base, patch, POD_MERGE_KEYS) as PodSpec;
 }
 
-function ownTemplate(resolved: ResolvedSpec): PodTemplate {
+function baseTemplate(resolved: ResolvedSpec): PodTemplate {
   const { names, version, ownerUid, spec } = resolved;
   const { metadata, securityContext } = spec.podTemplate ?? {};
   const cluster = { name: names.cluster, version, isManaged: ownerUid !== undefined };
@@ -102,7 +102,7 @@ function containersOf(resolved: ResolvedSpec): Pick<PodSpec, 'initContainers' | 
     case 'native':
       return { initContainers: [agentSidecar(resolved)], containers: [etcd] };
     case 'ordinary':
-      // Containers start in this order, and the agent takes longer than etcd.
+      // Containers start in this order, and the agent takes longer to start than etcd.
       return {
         initContainers: [pipeMaker(resolved.settings, statedForAgent(resolved))],
         containers: [agentNextToEtcd(resolved), etcd],
@@ -112,7 +112,7 @@ function containersOf(resolved: ResolvedSpec): Pick<PodSpec, 'initContainers' | 
 
 function placementOf({
   names,
-  spec: { podTemplate: given = {} },
+  spec: { podTemplate: settings = {} },
 }: ResolvedSpec): Pick<
   PodSpec,
   | 'affinity'
@@ -122,10 +122,10 @@ function placementOf({
   | 'priorityClassName'
   | 'imagePullSecrets'
 > {
-  const { nodeSelector, tolerations, priorityClassName, imagePullSecrets } = given;
+  const { nodeSelector, tolerations, priorityClassName, imagePullSecrets } = settings;
   return {
-    affinity: given.affinity ?? affinityOf(names.cluster),
-    topologySpreadConstraints: given.topologySpreadConstraints ?? topologySpreadOf(names.cluster),
+    affinity: settings.affinity ?? affinityOf(names.cluster),
+    topologySpreadConstraints: settings.topologySpreadConstraints ?? topologySpreadOf(names.cluster),
     ...(nodeSelector === undefined ? {} : { nodeSelector }),
     ...(tolerations === undefined ? {} : { tolerations }),
     ...(priorityClassName === undefined ? {} : { priorityClassName }),

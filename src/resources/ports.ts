@@ -2,12 +2,12 @@
 export const PORTS = {
   client: 2379,
   peer: 2380,
-  /** Probes and metrics of etcd, always plain HTTP. */
+  /** etcd's probes and metrics. Always plain HTTP. */
   metrics: 2381,
-  /** The agent's HTTP; with TLS, only the pages for probes and hooks. */
+  /** The agent's HTTP API. With TLS, it serves only the endpoints for probes and hooks. */
   agent: 2382,
-  /** The agent's pages for siblings and operator, under TLS. */
+  /** The agent's TLS endpoints for other agents and the operator. */
   agentTls: 2383,
-  /** The agent's metrics, always plain HTTP. Pods do not declare it, so that none had to restart for it. */
+  /** The agent's metrics. Always plain HTTP. Pods do not declare this port, so that adding it restarted no Pod. */
   agentMetrics: 2386,
 } as const;

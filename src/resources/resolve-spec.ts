@@ -16,8 +16,9 @@ import type { ResourceSettings } from './resource-settings.ts';
 import type { ResolvedTls } from './tls-mode.ts';
 
 /**
- * Fills in defaults and checks what the builders need, or says why nothing can be built. The rules of src/api are for
- * the caller to check. `encryption` is the mode for now, since a cluster may be on its way to the one in its spec.
+ * Applies defaults and checks the inputs of the object builders, or returns the problem that prevents building. The
+ * caller must check the rules in src/api. `encryption` is the current TLS mode, which differs from the spec during a
+ * transition.
  */
 export function resolveSpec(
   source: ClusterSource,
@@ -25,13 +26,13 @@ export function resolveSpec(
   encryption: ResolvedTls | 'plain',
 ): ResolvedSpec | Problem<'VersionUnsupported' | 'RepositoryInvalid' | 'OptionsInvalid' | 'SpecInvalid'> {
   const { spec } = source;
-  const written = spec.version ?? DEFAULT_ETCD_VERSION;
-  const version = parseEtcdVersion(written);
+  const versionText = spec.version ?? DEFAULT_ETCD_VERSION;
+  const version = parseEtcdVersion(versionText);
   if (version === undefined || !isSupported(version)) {
     const minors = SUPPORTED_MINORS.map((minor) => `3.${minor}`).join(', ');
     return {
       reason: 'VersionUnsupported',
-      message: `spec.version is "${written}"; etcd ${minors} are supported, such as ${DEFAULT_ETCD_VERSION}.`,
+      message: `spec.version "${versionText}" is not supported. Use a release of etcd ${minors}, such as ${DEFAULT_ETCD_VERSION}.`,
     };
   }
   const image = spec.image ?? imageReferenceOf(spec.repository ?? REPOSITORY_DEFAULT, version);
@@ -55,8 +56,11 @@ export function resolveSpec(
     settings,
     tls: encryption === 'plain' ? undefined : encryption,
   };
-  const refusal = whyNoPod(resolved) ?? whyNoJobPod('jobPodTemplate', spec.jobPodTemplate);
-  return refusal === undefined
+  const error = whyNoPod(resolved) ?? whyNoJobPod('jobPodTemplate', spec.jobPodTemplate);
+  return error === undefined
     ? resolved
-    : { reason: 'SpecInvalid', message: `spec.${refusal}. Until this is corrected nothing is changed.` };
+    : {
+        reason: 'SpecInvalid',
+        message: `spec.${error}. The operator makes no changes until this is corrected.`,
+      };
 }

@@ -4,19 +4,22 @@ import type { ObjectNames } from './names.ts';
 import type { ResourceSettings } from './resource-settings.ts';
 import type { ResolvedTls } from './tls-mode.ts';
 
-/** The cluster whose objects are to be built. */
+/** The cluster to build objects for. */
 export type ClusterSource = {
   readonly name: string;
   /** Undefined for manifests that can be applied to any namespace. */
   readonly namespace: string | undefined;
-  /** metadata.uid of the EtcdCluster that will own the objects; undefined if there is no operator. */
+  /** metadata.uid of the EtcdCluster that will own the objects. Undefined if there is no operator. */
   readonly uid: string | undefined;
   readonly spec: EtcdClusterSpec;
-  /** What the smallest volume has while they still grow to the size in the spec, in bytes; undefined: they have it. */
+  /**
+   * The size of the smallest volume in bytes, while volumes are expanding. Undefined once all have the size in the
+   * spec.
+   */
   readonly volumeBytes?: number | undefined;
 };
 
-/** Everything that the builders of objects need: the spec with its defaults, checked. */
+/** All inputs of the object builders: the validated spec with its defaults. */
 export type ResolvedSpec = {
   readonly names: ObjectNames;
   readonly namespace: string | undefined;
@@ -25,11 +28,11 @@ export type ResolvedSpec = {
   /** See `ClusterSource`. */
   readonly volumeBytes: number | undefined;
   readonly version: EtcdVersion;
-  /** etcd's image. */
+  /** The etcd image. */
   readonly image: string;
-  /** etcd's options as the agent reads them, in JSON. */
+  /** The etcd options, as the JSON that the agent reads. */
   readonly options: string;
   readonly settings: ResourceSettings;
-  /** Undefined for a cluster that speaks plain text. */
+  /** Undefined for a cluster without TLS. */
   readonly tls: ResolvedTls | undefined;
 };

@@ -1,41 +1,44 @@
 import type { Labels } from '../api/types/kubernetes.ts';
 
 /**
- * How the agent runs beside etcd. `native`: an init container that keeps running (Kubernetes 1.29 and
- * newer); it starts before etcd and ends after it. `ordinary`: a container next to etcd's.
+ * How the agent runs in the member Pod.
+ * `native`: a native sidecar (Kubernetes 1.29 and newer), which starts before etcd and stops after it.
+ * `ordinary`: a regular container next to the etcd container.
  */
 type SidecarMode = 'native' | 'ordinary';
 
-/** The image of the agent. It holds Node, the program, `/bin/sh` and `mkfifo`. */
+/** The agent image. It contains Node.js, the program, `/bin/sh` and `mkfifo`. */
 type AgentImage = {
-  /** With tag or digest. */
+  /** The image reference, with a tag or digest. */
   readonly image: string;
   readonly pullPolicy: 'Always' | 'IfNotPresent' | 'Never';
-  /** The whole command line, such as `node --lite-mode /app/quorate.cjs agent`. */
+  /** The full command line, such as `node --lite-mode /app/quorate.cjs agent`. */
   readonly command: readonly string[];
-  /** Environment that keeps Node small; nothing that configures the agent. */
+  /** Environment variables that reduce the memory use of Node.js. They do not configure the agent. */
   readonly environment: Readonly<Record<string, string>>;
 };
 
-/** What the operator decides for all clusters, and no spec can change. */
+/** Operator settings that apply to all clusters and that no spec can override. */
 export type ResourceSettings = {
   readonly agent: AgentImage;
-  /** Such as `cluster.local`, without dots at its ends. */
+  /** The cluster DNS domain, such as `cluster.local`, without leading or trailing dots. */
   readonly clusterDomain: string;
   readonly sidecarMode: SidecarMode;
-  /** Of Kubernetes 1.x. An API server refuses to apply fields that it does not know yet. */
+  /**
+   * The minor version of Kubernetes 1.x. An API server rejects the server-side apply of fields that it does not know.
+   */
   readonly kubernetesMinor: number;
-  /** By which proxy Jobs reach a store, in the usual variables; none unless given. */
+  /** The standard proxy environment variables that Jobs use to reach a store, if configured. */
   readonly proxy?: Readonly<Record<string, string>>;
-  /** The operator's Pods, which NetworkPolicies let reach the agents; undefined if it runs elsewhere. */
+  /** The operator's Pods, which NetworkPolicies allow to reach the agents. Undefined if it runs outside Kubernetes. */
   readonly operator: { readonly namespace: string; readonly labels: Labels } | undefined;
 };
 
-/** The first minors of Kubernetes that have a field. */
+/** The first Kubernetes minor version that supports each field. */
 export const KNOWN_SINCE = {
-  /** StatefulSet `persistentVolumeClaimRetentionPolicy`; obeyed by default since 1.27. */
+  /** StatefulSet `persistentVolumeClaimRetentionPolicy`. It is enabled by default since 1.27. */
   claimRetention: 23,
-  /** PodDisruptionBudget `unhealthyPodEvictionPolicy`; obeyed by default since 1.27. */
+  /** PodDisruptionBudget `unhealthyPodEvictionPolicy`. It is enabled by default since 1.27. */
   unhealthyPodEviction: 26,
   /** CronJob `timeZone`. 1.24 has the field, but drops it by default. */
   cronTimeZone: 25,

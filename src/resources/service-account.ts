@@ -8,7 +8,7 @@ type ServiceAccount = AppliedObject & {
   readonly automountServiceAccountToken: false;
 };
 
-/** The identity of the agents. Only the agent's container gets its token. */
+/** Builds the ServiceAccount of the agents. Only the agent container mounts its token. */
 export function serviceAccount(resolved: ResolvedSpec): ServiceAccount {
   return {
     apiVersion: 'v1',

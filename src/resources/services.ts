@@ -30,8 +30,8 @@ type Service = AppliedObject & {
 };
 
 /**
- * `appProtocol` is IANA's service name, as Kubernetes wants it. etcd has gRPC and HTTP/1 on one port, so either name
- * would mislead proxies. With a name they do not know, they detect the protocol or leave it alone.
+ * `appProtocol` is an IANA service name, as Kubernetes requires. etcd serves gRPC and HTTP/1 on one port, so either of
+ * those names would mislead proxies. Given an unknown name, proxies detect the protocol or pass the traffic through.
  */
 const CLIENT_PORT = portOf('client', PORTS.client, 'etcd-client');
 
@@ -45,8 +45,8 @@ const PEER_PORTS: readonly ServicePort[] = [
 const AGENT_TLS_PORT = portOf('agent-tls', PORTS.agentTls, 'https');
 
 /**
- * The DNS names of the members. They are published before a Pod is ready, or members that wait for each other would
- * never find each other.
+ * Builds the headless Service that provides the members' DNS names. The names are published before a Pod is ready,
+ * because members that wait for each other could otherwise never connect.
  */
 export function peerService(resolved: ResolvedSpec): Service {
   const { names } = resolved;
@@ -65,7 +65,7 @@ export function peerService(resolved: ResolvedSpec): Service {
   };
 }
 
-/** The address for clients. Only members that can serve are behind it. */
+/** Builds the Service for clients. Only ready members are its endpoints. */
 export function clientService(resolved: ResolvedSpec): Service {
   const { names, spec } = resolved;
   const { type = 'ClusterIP', annotations, nodePort, ...balancer } = spec.clientService ?? {};
@@ -83,12 +83,16 @@ export function clientService(resolved: ResolvedSpec): Service {
   };
 }
 
-/** Of all Services alike: members that listen on one family are not found under the other. */
+/**
+ * Returns the IP family settings. All Services use the same, because members are reachable only on the family they
+ * listen on.
+ */
 function familiesOf({ spec }: ResolvedSpec): Pick<Service['spec'], 'ipFamilies' | 'ipFamilyPolicy'> {
   const { ipFamilies = [], ipFamilyPolicy } = spec;
-  // What the API server assumes of a new Service. One that is there would keep its policy, and fail for it.
-  const assumed = [undefined, 'SingleStack', 'RequireDualStack'] as const;
-  const policy = ipFamilyPolicy ?? assumed[ipFamilies.length];
+  // The policy that the API server infers for a new Service. It is set explicitly, because an existing Service would
+  // keep its old policy and the update would fail.
+  const inferred = [undefined, 'SingleStack', 'RequireDualStack'] as const;
+  const policy = ipFamilyPolicy ?? inferred[ipFamilies.length];
   return {
     ...(ipFamilies.length === 0 ? {} : { ipFamilies }),
     ...(policy === undefined ? {} : { ipFamilyPolicy: policy }),

@@ -30,43 +30,43 @@ type StatefulSet = AppliedObject & {
   };
 };
 
-/** What each reconcile decides about the StatefulSet. */
+/** The StatefulSet settings that each reconciliation decides. */
 export type SetWish = {
-  /** The number of Pods. It differs from `spec.size` while a step has to wait. */
+  /** The number of Pods. It differs from `spec.size` while a scaling step must wait. */
   readonly replicas: number;
   /**
-   * `spec.volumeClaimTemplates` of the StatefulSet as it exists. They are immutable, so they have to be repeated
-   * exactly; volumes grow by their claims. Undefined if the StatefulSet does not exist yet.
+   * `spec.volumeClaimTemplates` of the existing StatefulSet, or undefined if it does not exist yet. The templates are
+   * immutable, so they must be repeated exactly. Volumes are expanded through their PVCs.
    */
   readonly claimTemplates: readonly PassThrough[] | undefined;
-  /** Ordinals of members that are scaled away and whose volumes the operator deletes once they have left. */
+  /** The ordinals of members removed by a scale-down. The operator deletes their volumes after they have left. */
   readonly volumesToDelete?: readonly number[];
-  /** When its controller was last told to try again, as RFC 3339; undefined while it has nothing to try. */
+  /** When the operator last triggered a retry by the StatefulSet controller (RFC 3339). Undefined if none is needed. */
   readonly triedAt?: string | undefined;
 };
 
-/** Any change of a StatefulSet has its controller look at it at once. */
+/** Any change to a StatefulSet makes its controller reconcile it immediately. */
 const TRIED_AT_ANNOTATION = 'etcd.etcd.io/tried-at';
 
 /**
- * The StatefulSet of the members. `Parallel`, since members take their turns by themselves. `OnDelete`, since whoever
- * replaces Pods has to know whether the other members are healthy and which one leads. Without an operator,
- * Kubernetes replaces them one after another.
+ * Builds the StatefulSet of the members. It uses `Parallel`, because the members coordinate their own order. It uses
+ * `OnDelete`, because replacing a Pod safely requires knowing whether the other members are healthy and which member is
+ * the leader. Without an operator, Kubernetes replaces the Pods one at a time.
  */
-export function statefulSet(resolved: ResolvedSpec, wish: SetWish): StatefulSet {
+export function statefulSet(resolved: ResolvedSpec, options: SetWish): StatefulSet {
   const { names, ownerUid } = resolved;
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
-    metadata: objectMetadata(resolved, names.cluster, 'database', annotationsOf(resolved, wish)),
+    metadata: objectMetadata(resolved, names.cluster, 'database', annotationsOf(resolved, options)),
     spec: {
-      replicas: wish.replicas,
+      replicas: options.replicas,
       serviceName: names.peerService,
       podManagementPolicy: 'Parallel',
       updateStrategy: { type: ownerUid === undefined ? 'RollingUpdate' : 'OnDelete' },
       selector: { matchLabels: selectorLabelsOf(names.cluster) },
       template: podTemplate(resolved),
-      ...claimsOf(resolved, wish),
+      ...claimsOf(resolved, options),
     },
   };
 }
@@ -87,18 +87,18 @@ function annotationsOf(
 }
 
 /**
- * Kubernetes always keeps the volumes of members that are scaled away: it would delete them together with the Pods, even
- * where a member could not leave the cluster. The operator deletes them instead.
+ * Returns the PVC settings. `whenScaled` is always `Retain`, because Kubernetes would delete the volumes with the Pods
+ * even if a member failed to leave the cluster. The operator deletes those volumes instead.
  */
 function claimsOf(
   resolved: ResolvedSpec,
-  wish: SetWish,
+  options: SetWish,
 ): Pick<StatefulSet['spec'], 'volumeClaimTemplates' | 'persistentVolumeClaimRetentionPolicy'> {
   const template = claimTemplateOf(resolved);
   if (template === undefined) {
     return {};
   }
-  const volumeClaimTemplates = wish.claimTemplates ?? [template];
+  const volumeClaimTemplates = options.claimTemplates ?? [template];
   if (resolved.settings.kubernetesMinor < KNOWN_SINCE.claimRetention) {
     return { volumeClaimTemplates };
   }

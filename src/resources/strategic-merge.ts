@@ -1,26 +1,27 @@
 /**
- * Kubernetes' strategic merge: what `kubectl patch` does (apimachinery's `strategicpatch`, 1.34). Maps are merged field by
- * field, and lists by a key where they have one; `null` removes a field, and `$patch` says `delete` or `replace`.
+ * Implements the Kubernetes strategic merge patch, as in `kubectl patch` (apimachinery's `strategicpatch`, 1.34). Maps
+ * are merged field by field, and lists are merged by key if they have one. `null` removes a field, and the `$patch`
+ * directive can be `delete` or `replace`.
  */
 import type { PassThrough } from '../api/types/kubernetes.ts';
 
-/** Keys of lists by their path, such as `containers.env`. */
+/** The merge key of each list, by path, such as `containers.env`. */
 export type MergeKeys = ReadonlyMap<string, string>;
 
 const DIRECTIVE = '$patch';
 const DIRECTIVES: readonly unknown[] = ['delete', 'replace'];
 
-/** A Pod's spec has about fifteen levels. */
+/** A Pod spec is about 15 levels deep. */
 const DEPTH_MAX = 32;
 
-/** What of `patch` cannot be merged, such as `containers[0] has no name`; undefined if all can. */
+/** Returns why `patch` cannot be merged, such as `containers[0] has no name`, or undefined if the patch is valid. */
 export function patchFault(patch: unknown, keys: MergeKeys): string | undefined {
   return faultIn(patch, keys, { path: '', field: '', depth: 0 });
 }
 
-/** `own` with `patch` merged into it. The patch must have no fault. */
-export function strategicMerge(own: PassThrough, patch: PassThrough, keys: MergeKeys): PassThrough {
-  return mergeMaps(own, patch, keys, '');
+/** Returns `base` with `patch` merged into it. The patch must have passed `findPatchFault`. */
+export function strategicMerge(base: PassThrough, patch: PassThrough, keys: MergeKeys): PassThrough {
+  return mergeMaps(base, patch, keys, '');
 }
 
 type Place = { readonly path: string; readonly field: string; readonly depth: number };
@@ -33,9 +34,9 @@ function faultIn(patch: unknown, keys: MergeKeys, { path, field, depth }: Place)
     const key = keys.get(path);
     return firstOf(patch.entries(), ([index, item]) => {
       const at = `${field}[${index}]`;
-      const isWhole =
+      const hasMergeKey =
         key === undefined || (isMap(item) && (item[DIRECTIVE] === 'replace' || item[key] != null));
-      return isWhole ? faultIn(item, keys, { path, field: at, depth: depth + 1 }) : `${at} has no ${key}`;
+      return hasMergeKey ? faultIn(item, keys, { path, field: at, depth: depth + 1 }) : `${at} has no ${key}`;
     });
   }
   if (!isMap(patch)) {
@@ -43,49 +44,56 @@ function faultIn(patch: unknown, keys: MergeKeys, { path, field, depth }: Place)
   }
   return firstOf(Object.entries(patch), ([name, value]) => {
     if (name === DIRECTIVE) {
-      return DIRECTIVES.includes(value) ? undefined : `${below(field, name)} is neither delete nor replace`;
+      return DIRECTIVES.includes(value) ? undefined : `${childPath(field, name)} must be delete or replace`;
     }
     return name.startsWith('$')
-      ? `${below(field, name)} is for programs that compute a patch; ${DIRECTIVE} removes and replaces`
-      : faultIn(value, keys, { path: below(path, name), field: below(field, name), depth: depth + 1 });
+      ? `${childPath(field, name)} is an unsupported patch directive; use ${DIRECTIVE} to delete or replace a value`
+      : faultIn(value, keys, {
+          path: childPath(path, name),
+          field: childPath(field, name),
+          depth: depth + 1,
+        });
   });
 }
 
-function mergeMaps(own: PassThrough, patch: PassThrough, keys: MergeKeys, path: string): PassThrough {
+function mergeMaps(base: PassThrough, patch: PassThrough, keys: MergeKeys, path: string): PassThrough {
   const { [DIRECTIVE]: directive, ...fields } = patch;
   if (directive === 'delete') {
     return {};
   }
-  const merged = new Map(directive === 'replace' ? [] : Object.entries(own));
+  const merged = new Map(directive === 'replace' ? [] : Object.entries(base));
   for (const [name, value] of Object.entries(fields)) {
     if (value === null) {
       merged.delete(name);
     } else {
-      merged.set(name, mergeValues(merged.get(name), value, keys, below(path, name)));
+      merged.set(name, mergeValues(merged.get(name), value, keys, childPath(path, name)));
     }
   }
   return Object.fromEntries(merged);
 }
 
-function mergeValues(own: unknown, patch: unknown, keys: MergeKeys, path: string): unknown {
+function mergeValues(base: unknown, patch: unknown, keys: MergeKeys, path: string): unknown {
   if (Array.isArray(patch)) {
     const key = keys.get(path);
     return key === undefined
       ? patch.map((item) => mergeValues(undefined, item, keys, path))
-      : mergeLists(Array.isArray(own) ? own : [], patch, { keys, path, key });
+      : mergeLists(Array.isArray(base) ? base : [], patch, { keys, path, key });
   }
-  return isMap(patch) ? mergeMaps(isMap(own) ? own : {}, patch, keys, path) : patch;
+  return isMap(patch) ? mergeMaps(isMap(base) ? base : {}, patch, keys, path) : patch;
 }
 
-/** New items come first, and the others keep their order, in which Kubernetes starts containers and expands variables. */
+/**
+ * Merges two lists by key. New items come first. Existing items keep their order, because Kubernetes starts containers
+ * and expands variables in that order.
+ */
 function mergeLists(
-  own: readonly PassThrough[],
+  base: readonly PassThrough[],
   patch: readonly PassThrough[],
   { keys, path, key }: { readonly keys: MergeKeys; readonly path: string; readonly key: string },
 ): readonly PassThrough[] {
   const isReplaced = patch.some((item) => item[DIRECTIVE] === 'replace');
   const deleted = new Set(patch.filter((item) => item[DIRECTIVE] === 'delete').map((item) => item[key]));
-  const before = isReplaced ? [] : own.filter((item) => !deleted.has(item[key]));
+  const before = isReplaced ? [] : base.filter((item) => !deleted.has(item[key]));
   const merged = new Map<unknown, { readonly from: PassThrough | undefined; readonly item: PassThrough }>();
   for (const item of patch.filter((each) => each[DIRECTIVE] === undefined)) {
     const known = merged.get(item[key]);
@@ -105,7 +113,7 @@ function mergeLists(
   return [...placed, ...untouched];
 }
 
-function below(path: string, name: string): string {
+function childPath(path: string, name: string): string {
   return path === '' ? name : `${path}.${name}`;
 }
 

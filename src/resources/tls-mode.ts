@@ -2,48 +2,50 @@
 import type { EtcdSide } from '../model/certificates.ts';
 import { asideNameOf } from './names.ts';
 
-/** `both` and `prepared` are on the way to TLS and back; see ADR 0012. */
+/** `both` and `prepared` are intermediate modes for enabling and disabling TLS; see ADR 0012. */
 export type TlsMode = {
-  /** What clients may use: plain text, both, or TLS. */
+  /** The protocols that clients can use: plain text, both, or TLS. */
   readonly client: 'plain' | 'both' | 'tls';
-  /** `prepared`: members accept plain text, and have the certificates that members with TLS ask for. */
+  /** With `prepared`, members accept plain text, and already have the certificates that TLS peers require. */
   readonly peer: 'plain' | 'prepared' | 'tls';
-  /** Usual names of Secrets that belong to somebody else: Pods mount ours, which have other names. */
+  /**
+   * The usual Secret names that are taken by Secrets of other owners. Pods mount the operator's alternate Secrets
+   * instead.
+   */
   readonly aside?: readonly string[];
 };
 
 export type ResolvedTls = TlsMode & {
-  /** SHA-256 of the CAs that members trust on each side, as hex. When it changes, members restart. */
+  /** The SHA-256 of the trusted client CAs and peer CAs, in hexadecimal. Members restart when it changes. */
   readonly trust: Readonly<Record<EtcdSide, string>>;
   /**
-   * Whether all members' certificates have the one common name that we give, so that no other certificate opens the
-   * peer port.
+   * Whether all peer certificates have the operator's common name, so that the peer port can reject other certificates.
    */
   readonly isPeerNamed: boolean;
 };
 
-/** An annotation on Pods with the mode that they were created for. */
+/** On a Pod: the TLS mode that the Pod was created for. */
 export const TLS_ANNOTATION = 'etcd.etcd.io/tls';
 
 export const PLAIN: TlsMode = { client: 'plain', peer: 'plain' };
 
-/** Whether neither side is encrypted, nor on its way there. */
+/** Returns whether both client and peer traffic are plain text, with no transition in progress. */
 export function isPlain({ client, peer }: TlsMode): boolean {
   return client === 'plain' && peer === 'plain';
 }
 
-/** `mode` as people read it. */
+/** Formats a mode for users. */
 export function tlsModeText({ client, peer }: TlsMode): string {
   return `client=${client},peer=${peer}`;
 }
 
-/** The value of the annotation for `mode`. */
+/** Returns the value of the annotation for `mode`. */
 export function tlsAnnotationOf(mode: TlsMode): string {
   const { aside = [] } = mode;
   return `${tlsModeText(mode)}${aside.length === 0 ? '' : `,aside=${aside.join('+')}`}`;
 }
 
-/** The mode in the annotation `text`; plain text if there is none. */
+/** Parses the mode from the annotation value `text`. A missing annotation means plain text. */
 export function tlsModeIn(text: string | undefined): TlsMode {
   const client = /\bclient=(both|tls)\b/.exec(text ?? '')?.[1] ?? 'plain';
   const peer = /\bpeer=(prepared|tls)\b/.exec(text ?? '')?.[1] ?? 'plain';
@@ -55,7 +57,7 @@ export function tlsModeIn(text: string | undefined): TlsMode {
   };
 }
 
-/** What the Secret that is usually called `name` is called where members are of this mode. */
+/** Returns the name of the Secret that Pods in this mode mount in place of the usual name `name`. */
 export function mountedSecretOf(name: string, { aside = [] }: TlsMode): string {
   return aside.includes(name) ? asideNameOf(name) : name;
 }

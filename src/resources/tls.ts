@@ -1,4 +1,4 @@
-/** What a Pod needs for TLS: the Secrets, where they are mounted, and the agent's configuration. */
+/** The TLS parts of a member Pod: the Secret volumes, their mounts, and the agent's configuration. */
 
 import type { Annotations, EnvironmentVariable } from '../api/types/kubernetes.ts';
 import type { VolumeMount } from './container.ts';
@@ -7,7 +7,7 @@ import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import { mountedSecretOf, TLS_ANNOTATION, type TlsMode, tlsAnnotationOf } from './tls-mode.ts';
 
-/** Common name of the certificates that members show each other, if we issue them. */
+/** The common name of the peer certificates that the operator issues. */
 export const PEER_NAME = 'etcd-peer';
 
 type Source = { readonly secret: { readonly name: string; readonly items: readonly Item[] } };
@@ -18,66 +18,70 @@ export type TlsVolume = {
   readonly projected: { readonly defaultMode: number; readonly sources: readonly Source[] };
 };
 
-/** Readable for the Pod's group, which both containers belong to, and for nobody else. */
+/** Readable only by the file's owner and the Pod's group, which both containers belong to. */
 const FILE_MODE = 0o440;
 
-type Folder = 'client' | 'peer' | 'agent';
+type Directory = 'client' | 'peer' | 'agent';
 
-/** The Secrets as volumes; none without TLS. */
+/** Returns the Secret volumes, or an empty list without TLS. */
 export function tlsVolumesOf(resolved: ResolvedSpec): readonly TlsVolume[] {
   const { tls, names } = resolved;
   if (tls === undefined) {
     return [];
   }
   const secrets = { client: names.serverSecret, peer: names.peerSecret, agent: names.agentSecret };
-  return foldersOf(tls).map((folder) => ({
-    name: volumeNameOf(folder),
+  return directoriesOf(tls).map((directory) => ({
+    name: volumeNameOf(directory),
     projected: {
       defaultMode: FILE_MODE,
-      sources: [wholeSecret(mountedSecretOf(secrets[folder], tls))],
+      sources: [tlsSecretSource(mountedSecretOf(secrets[directory], tls))],
     },
   }));
 }
 
-/** etcd gets its own certificates and trusted CAs, the agent all of them. */
+/** Returns the TLS mounts of a container. etcd mounts only its own certificates and CAs, and the agent mounts all. */
 export function tlsMountsOf({ tls }: ResolvedSpec, container: 'etcd' | 'agent'): readonly VolumeMount[] {
-  const folders = tls === undefined ? [] : foldersOf(tls);
-  return folders
-    .filter((folder) => container === 'agent' || folder !== 'agent')
-    .map((folder) => ({ name: volumeNameOf(folder), mountPath: `${TLS_PATH}/${folder}`, readOnly: true }));
+  const directories = tls === undefined ? [] : directoriesOf(tls);
+  return directories
+    .filter((directory) => container === 'agent' || directory !== 'agent')
+    .map((directory) => ({
+      name: volumeNameOf(directory),
+      mountPath: `${TLS_PATH}/${directory}`,
+      readOnly: true,
+    }));
 }
 
-/** What the agent is told; nothing without TLS. */
+/** Returns the agent's TLS environment variables, or an empty list without TLS. */
 export function tlsEnvironmentOf({ tls }: ResolvedSpec): readonly EnvironmentVariable[] {
   if (tls === undefined) {
     return [];
   }
-  const folders = foldersOf(tls).map((folder) =>
-    value(`QUORATE_TLS_${folder.toUpperCase()}`, `${TLS_PATH}/${folder}`),
+  const directories = directoriesOf(tls).map((directory) =>
+    value(`QUORATE_TLS_${directory.toUpperCase()}`, `${TLS_PATH}/${directory}`),
   );
   return [
     value('QUORATE_CLIENT_SCHEME', tls.client === 'tls' ? 'https' : 'http'),
     value('QUORATE_PEER_SCHEME', tls.peer === 'tls' ? 'https' : 'http'),
-    ...folders,
+    ...directories,
     ...(tls.client === 'plain' ? [] : [value('QUORATE_TLS_CLIENT_TRUST', tls.trust.client)]),
     ...(tls.peer === 'plain' ? [] : [value('QUORATE_TLS_PEER_TRUST', tls.trust.peer)]),
     ...(tls.isPeerNamed && tls.peer !== 'plain' ? [value('QUORATE_TLS_PEER_NAME', PEER_NAME)] : []),
-    value('QUORATE_AGENT_CHANNEL', isOnTheWay(tls) ? 'either' : 'tls'),
+    value('QUORATE_AGENT_CHANNEL', isTransitional(tls) ? 'either' : 'tls'),
     value('QUORATE_AGENT_TLS_PORT', PORTS.agentTls),
   ];
 }
 
-/** Annotations of the Pods. */
+/** Returns the TLS annotations of the Pods. */
 export function tlsAnnotationsOf({ tls }: ResolvedSpec): Annotations {
   return tls === undefined ? {} : { [TLS_ANNOTATION]: tlsAnnotationOf(tls) };
 }
 
-/** Whether members of this mode run beside members of another one. */
-function isOnTheWay({ client, peer }: TlsMode): boolean {
+/** Returns whether this is an intermediate mode, in which members run alongside members of another mode. */
+function isTransitional({ client, peer }: TlsMode): boolean {
   return client === 'both' || peer === 'prepared';
 }
 
-function foldersOf({ client, peer }: TlsMode): readonly Folder[] {
+function directoriesOf({ client, peer }: TlsMode): readonly Directory[] {
   return [
     ...(client === 'plain' ? [] : ['client' as const]),
     ...(peer === 'plain' ? [] : ['peer' as const]),
@@ -85,11 +89,11 @@ function foldersOf({ client, peer }: TlsMode): readonly Folder[] {
   ];
 }
 
-function volumeNameOf(folder: Folder): string {
-  return `tls-${folder}`;
+function volumeNameOf(directory: Directory): string {
+  return `tls-${directory}`;
 }
 
-function wholeSecret(name: string): Source {
+function tlsSecretSource(name: string): Source {
   return { secret: { name, items: [item('tls.crt'), item('tls.key'), item('ca.crt')] } };
 }
 

@@ -5,10 +5,10 @@ import { volumeSizeOf } from '../api/validation/storage-rules.ts';
 import { LOG_AHEAD_BYTES, QUOTA_BYTES_DEFAULT, quotaFitting } from '../model/space-budget.ts';
 
 /**
- * The size that the agent is told, in bytes: where its etcd has to get by with less than it would take by itself, and
- * where no file system says how large the volume is. Undefined elsewhere, so that the Pods of such a cluster stay as
- * they are. `volumeBytes` is what volumes have that still grow: members restart for a larger quota once all have room
- * for it.
+ * Returns the volume size to pass to the agent, in bytes. It is needed only if the volume is too small for etcd's
+ * quota, or if the file system does not report the volume's size. Otherwise it is undefined, so that the Pod template
+ * does not change. `volumeBytes` is the current size of volumes that are still expanding: members restart with a larger
+ * quota only after all volumes are large enough.
  */
 export function toldVolumeBytes(
   { storage, etcd, resources }: EtcdClusterSpec,
@@ -16,20 +16,20 @@ export function toldVolumeBytes(
 ): number | undefined {
   const bytes = volumeBytes ?? bytesOf(volumeSizeOf(storage));
   if (storage?.medium === 'Ephemeral') {
-    // Kubernetes evicts the Pod beyond either.
+    // Kubernetes evicts the Pod if it exceeds either limit.
     return Math.min(bytes, bytesOf(resources?.limits?.['ephemeral-storage'] ?? bytes));
   }
   return quotaFitting(bytes) < bytesOf(etcd?.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT) ? bytes : undefined;
 }
 
-/** The limit of the emptyDir: an etcd that was told `storage.size` keeps to it, and this is for what it cannot help. */
+/** Returns the size limit of the emptyDir. etcd normally stays within `storage.size`; the margin is for WAL growth. */
 export function emptyDirLimitOf({ storage }: EtcdClusterSpec): string {
   return `${Math.ceil((bytesOf(volumeSizeOf(storage)) + LOG_AHEAD_BYTES) / MEBIBYTE)}Mi`;
 }
 
 const MEBIBYTE = 1024 ** 2;
 
-/** A value that is no quantity keeps no rule, and no object is built of it. */
+/** Converts a quantity to bytes. An invalid quantity fails validation, so no object is ever built from it. */
 function bytesOf(quantity: Quantity): number {
   return Math.floor(numberOf(quantity) ?? 0);
 }

@@ -3,10 +3,10 @@ import type { ResolvedSpec } from './resolved-spec.ts';
 import { type TlsVolume, tlsVolumesOf } from './tls.ts';
 import { emptyDirLimitOf } from './volume-bytes.ts';
 
-/** Name of the volume in which the gate is. */
+/** The name of the volume that contains the gate. */
 export const GATE_VOLUME = 'gate';
 
-/** Name of the volume with what the agent needs to reach the API server. */
+/** The name of the volume with the agent's credentials for the API server. */
 export const API_ACCESS_VOLUME = 'api-access';
 
 type EmptyDir = { readonly medium?: 'Memory'; readonly sizeLimit: string };
@@ -26,10 +26,10 @@ export type Volume = { readonly name: string } & (
   | TlsVolume
 );
 
-/** As long as the tokens Kubernetes mounts by itself; the kubelet renews them after four fifths of it. */
+/** The same lifetime as the tokens that Kubernetes mounts automatically. The kubelet renews a token after 80% of it. */
 const TOKEN_SECONDS = 3607;
 
-/** Pipes hold no bytes on the file system; the rest is for whatever is moved aside there. */
+/** A pipe uses no file system space. The limit allows for other files that are moved out of the pipe's way. */
 const GATE_SIZE_MAX = '1Mi';
 
 export const gateVolume = {
@@ -37,26 +37,26 @@ export const gateVolume = {
   emptyDir: { medium: 'Memory', sizeLimit: GATE_SIZE_MAX },
 } as const satisfies Volume;
 
-/** What a Pod needs to reach the API server as its ServiceAccount. */
+/** The credentials that a Pod needs to access the API server as its ServiceAccount. */
 export const apiAccess = {
   name: API_ACCESS_VOLUME,
   projected: {
     sources: [
       { serviceAccountToken: { path: 'token', expirationSeconds: TOKEN_SECONDS } },
-      // In every namespace since Kubernetes 1.20.
+      // This ConfigMap exists in every namespace since Kubernetes 1.20.
       { configMap: { name: 'kube-root-ca.crt', items: [{ key: 'ca.crt', path: 'ca.crt' }] } },
     ],
   },
 } as const satisfies Volume;
 
 /**
- * The volumes that every Pod brings along. Persistent data is not among them: the StatefulSet adds each
- * Pod's own claim. The token is a volume of its own, so that only the agent's container gets it.
+ * Returns the volumes in the Pod template. The persistent data volume is not included, because the StatefulSet adds
+ * each Pod's PVC. The token is a separate volume, so that only the agent container mounts it.
  */
 export function volumesOf(resolved: ResolvedSpec): readonly Volume[] {
   const { spec } = resolved;
-  const own: readonly Volume[] = [gateVolume, apiAccess, ...tlsVolumesOf(resolved)];
+  const common: readonly Volume[] = [gateVolume, apiAccess, ...tlsVolumesOf(resolved)];
   return spec.storage?.medium === 'Ephemeral'
-    ? [{ name: DATA_VOLUME, emptyDir: { sizeLimit: emptyDirLimitOf(spec) } }, ...own]
-    : own;
+    ? [{ name: DATA_VOLUME, emptyDir: { sizeLimit: emptyDirLimitOf(spec) } }, ...common]
+    : common;
 }

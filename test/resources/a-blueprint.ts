@@ -1,4 +1,4 @@
-/** What the builders are tried on. */
+/** Fixtures for testing the object builders. */
 
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { resolveSpec } from '../../src/resources/resolve-spec.ts';
@@ -28,7 +28,7 @@ export function aSource(spec: EtcdClusterSpec = {}, fields: Partial<ClusterSourc
   return { name: 'demo', namespace: 'shop', uid, spec, ...fields };
 }
 
-/** A blueprint that can be built, or an assertion's error with the reason why not. */
+/** Returns a resolved spec, or throws an error with the reason why the spec cannot be resolved. */
 export function aResolvedSpec(
   spec: EtcdClusterSpec = {},
   settings: Partial<ResourceSettings> = {},
@@ -42,7 +42,7 @@ export function aResolvedSpec(
   return resolved;
 }
 
-/** Both sides over TLS, with certificates that the operator issues. */
+/** Client and peer TLS, with certificates that the operator issues. */
 export const TLS: ResolvedTls = {
   client: 'tls',
   peer: 'tls',
@@ -54,7 +54,7 @@ export function aWish(fields: Partial<SetWish> = {}): SetWish {
   return { replicas: 3, claimTemplates: undefined, ...fields };
 }
 
-/** A spec in which every field says something other than the default. */
+/** A spec in which every field differs from its default. */
 export const FULL_SPEC: EtcdClusterSpec = {
   size: 5,
   version: 'v3.7.3',

@@ -19,8 +19,8 @@ const DOWNWARD: Readonly<Record<string, string>> = {
 
 const sourceSchema = v.strictObject({ fieldRef: v.strictObject({ fieldPath: v.string() }) });
 
-/** The environment as the kubelet makes it for Pod `demo-2`. */
-function asInAPod(resolved: ResolvedSpec): Readonly<Record<string, string>> {
+/** Returns the environment as the kubelet resolves it for the Pod `demo-2`. */
+function resolveEnvironment(resolved: ResolvedSpec): Readonly<Record<string, string>> {
   const entries = agentEnvironment(resolved).map((each) => [each.name, textOf(each)]);
   return { ...Object.fromEntries(entries), KUBERNETES_SERVICE_HOST: '10.96.0.1' };
 }
@@ -34,16 +34,16 @@ function textOf({ value, valueFrom }: EnvironmentVariable): string | undefined {
 }
 
 describe('the agent’s environment', () => {
-  it('is one the agent takes, and nothing in it is unknown to it', () => {
+  it('is valid for the agent, and has no unknown variables', () => {
     for (const resolved of [aResolvedSpec(), aResolvedSpec(FULL_SPEC), aResolvedSpec({ version: '3.5.9' })]) {
-      const finding = readAgentConfig(asInAPod(resolved));
+      const finding = readAgentConfig(resolveEnvironment(resolved));
       assert.deepEqual(finding.ok ? [] : finding.problems, []);
     }
   });
 
-  it('leads to the names, ports and paths of the other objects', () => {
+  it('matches the names, ports and paths of the other objects', () => {
     const resolved = aResolvedSpec(FULL_SPEC);
-    const finding = readAgentConfig(asInAPod(resolved));
+    const finding = readAgentConfig(resolveEnvironment(resolved));
     assert.ok(finding.ok);
     const { config } = finding;
     assert.equal(
@@ -64,7 +64,7 @@ describe('the agent’s environment', () => {
     assert.deepEqual(config.etcdOptions.extraArgs, { 'log-level': 'warn', 'max-request-bytes': '3145728' });
   });
 
-  it('has no variable twice', () => {
+  it('has no duplicate variables', () => {
     const names = agentEnvironment(aResolvedSpec()).map(({ name }) => name);
     assert.equal(new Set(names).size, names.length);
   });

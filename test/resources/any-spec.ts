@@ -1,4 +1,4 @@
-/** Specs as the API server lets them pass, for properties. */
+/** Generates specs that the API server accepts, for property tests. */
 
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import type { ClusterSource } from '../../src/resources/resolved-spec.ts';
@@ -48,7 +48,7 @@ const podTemplate = fc.record(
   { requiredKeys: [] },
 );
 
-/** Everything but the resources, of which only requests within limits are valid. */
+/** All fields except the resources, which are valid only if the requests are within the limits. */
 const rest = fc.record(
   {
     size: fc.constantFrom(0, 1, 3, 5, 7, 9),
@@ -69,7 +69,7 @@ const rest = fc.record(
   { requiredKeys: [] },
 );
 
-/** One of the two, since a request given beside a smaller limit is refused at admission. */
+/** Requests or limits, but not both, because a request above its limit is rejected at admission. */
 const resources = fc.oneof(
   fc.record({ requests: quantities }),
   fc.record({ limits: quantities }),

@@ -1,4 +1,4 @@
-/** What the operator does with objects, over plain HTTP: server-side apply, with nothing unknown let pass. */
+/** Applies objects over plain HTTP as the operator does: with server-side apply and strict field validation. */
 import assert from 'node:assert/strict';
 import type { AppliedObject } from '../../src/resources/applied-object.ts';
 import type { PodTemplate } from '../../src/resources/pod-template.ts';
@@ -21,12 +21,12 @@ type Named = Pick<AppliedObject, 'apiVersion' | 'kind'> & {
   readonly metadata: { readonly name: string; readonly namespace?: string };
 };
 
-/** Where the API server keeps `object`. */
+/** Returns the API path of `object`. */
 export function pathOfObject({ apiVersion, kind, metadata }: Named): string {
   return `${collectionOfObject({ apiVersion, kind, metadata })}/${metadata.name}`;
 }
 
-/** Applies `object` and returns it as the server has it; fails with the server's words. */
+/** Applies `object` and returns the stored object. Fails with the API server's message. */
 export async function apply(api: RealApiClient, object: Named): Promise<unknown> {
   const query = '?fieldManager=quorate&force=true&fieldValidation=Strict';
   const answer = await api.send('PATCH', `${pathOfObject(object)}${query}`, object, {
@@ -37,7 +37,7 @@ export async function apply(api: RealApiClient, object: Named): Promise<unknown>
   return answer.body;
 }
 
-/** The Pod of `ordinal` as the StatefulSet controller makes it. */
+/** Returns the Pod that the StatefulSet controller creates for `ordinal`. */
 export function podOf(
   of: {
     readonly namespace: string;
@@ -58,7 +58,7 @@ export function podOf(
   };
 }
 
-/** Creates the first Pod of a set; nothing warns of it. */
+/** Creates the first Pod of a StatefulSet, and asserts that the API server returns no warnings. */
 export async function createPod(
   api: RealApiClient,
   namespace: string,

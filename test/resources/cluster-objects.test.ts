@@ -22,13 +22,13 @@ function kindsOf(objects: readonly AppliedObject[]): readonly string[] {
 }
 
 describe('the objects of a cluster', () => {
-  it('are what the operator’s client applies', () => {
+  it('have the type that the operator’s client applies', () => {
     const objects: readonly KubeObject[] = clusterObjects(aResolvedSpec(), aWish());
     const set: KubeObject = statefulSet(aResolvedSpec(), aWish());
     assert.deepEqual(objects.at(-1), set);
   });
 
-  it('come in an order in which nothing misses another', () => {
+  it('are in dependency order', () => {
     assert.deepEqual(kindsOf(clusterObjects(aResolvedSpec(), aWish())), [
       'ServiceAccount demo-agent',
       'Role demo-agent',
@@ -41,20 +41,20 @@ describe('the objects of a cluster', () => {
     ]);
   });
 
-  it('include what not every cluster wants, and say where it is not wanted', () => {
-    const some = ['NetworkPolicy demo', 'CronJob demo-defrag'];
+  it('include optional objects if they are enabled, and list them as surplus otherwise', () => {
+    const optional = ['NetworkPolicy demo', 'CronJob demo-defrag'];
     const maintenance = { defrag: { schedule: '@weekly' } };
-    const [wanted, unwanted] = [aResolvedSpec({ ...FULL_SPEC, maintenance }), aResolvedSpec()];
-    const kinds = kindsOf(clusterObjects(wanted, aWish()));
+    const [enabled, disabled] = [aResolvedSpec({ ...FULL_SPEC, maintenance }), aResolvedSpec()];
+    const kinds = kindsOf(clusterObjects(enabled, aWish()));
     assert.deepEqual(
-      some.filter((kind) => !kinds.includes(kind)),
+      optional.filter((kind) => !kinds.includes(kind)),
       [],
     );
-    assert.deepEqual(surplusObjects(wanted), []);
-    assert.deepEqual(kindsOf(surplusObjects(unwanted)), some);
+    assert.deepEqual(surplusObjects(enabled), []);
+    assert.deepEqual(kindsOf(surplusObjects(disabled)), optional);
   });
 
-  it('are owned by the EtcdCluster, and by nobody where there is none', () => {
+  it('are owned by the EtcdCluster, and have no owner without an operator', () => {
     for (const { metadata } of clusterObjects(aResolvedSpec(FULL_SPEC), aWish())) {
       assert.deepEqual(
         metadata.ownerReferences?.map(({ kind, name, controller }) => [kind, name, controller]),
@@ -68,7 +68,7 @@ describe('the objects of a cluster', () => {
     }
   });
 
-  it('lie in the cluster’s namespace, or wherever they are applied', () => {
+  it('are in the cluster’s namespace, or have no namespace if none is set', () => {
     const namespaces = clusterObjects(aResolvedSpec(), aWish()).map(({ metadata }) => metadata.namespace);
     assert.deepEqual(new Set(namespaces), new Set(['shop']));
     const anywhere = clusterObjects(aResolvedSpec({}, {}, { namespace: undefined }), aWish());
@@ -77,7 +77,7 @@ describe('the objects of a cluster', () => {
 });
 
 describe('the formation record', () => {
-  it('begins as one that was never formed, with the learners of its version', () => {
+  it('starts as Unformed, with the learner limit of the etcd version', () => {
     for (const [version, maxLearners] of [
       ['3.5.35', 1],
       ['3.6.16', 8],
@@ -93,21 +93,21 @@ describe('the formation record', () => {
     }
   });
 
-  it('is never among what is applied again and again', () => {
+  it('is not among the objects that every reconciliation applies', () => {
     const names = kindsOf(clusterObjects(aResolvedSpec(FULL_SPEC), aWish()));
     assert.ok(!names.includes('ConfigMap demo-formation'));
   });
 });
 
 describe('the agent’s role', () => {
-  it('names every object, and lists or watches none', () => {
+  it('is restricted to named objects, and cannot list or watch', () => {
     const { rules } = agentRole(aResolvedSpec());
     assert.ok(rules.every(({ resourceNames }) => resourceNames.length > 0));
     const verbs = rules.flatMap((rule) => rule.verbs.map((verb) => `${verb} ${rule.resources}`));
     assert.deepEqual(verbs, ['get statefulsets', 'get configmaps', 'update configmaps', 'get pods']);
   });
 
-  it('lets the Job that defragments replace Pods whose volumes stay, and nobody else', () => {
+  it('allows Pod eviction only with scheduled defragmentation and persistent volumes', () => {
     const maintenance = { defrag: { schedule: '@weekly' } };
     const evicts = (spec: EtcdClusterSpec): boolean =>
       agentRole(aResolvedSpec(spec)).rules.some(({ resources }) => resources.includes('pods/eviction'));
@@ -124,7 +124,7 @@ describe('the agent’s role', () => {
 });
 
 describe('the Services', () => {
-  it('publish members before they are ready, and clients only after', () => {
+  it('publish unready members to peers, but not to clients', () => {
     const { spec: peers } = peerService(aResolvedSpec());
     const { spec: clients } = clientService(aResolvedSpec());
     assert.deepEqual([peers.clusterIP, peers.publishNotReadyAddresses], ['None', true]);
@@ -135,7 +135,7 @@ describe('the Services', () => {
     );
   });
 
-  it('are of the given type and carry the given annotations, the clients’ alone', () => {
+  it('apply the configured type and annotations to the client Service only', () => {
     const resolved = aResolvedSpec(FULL_SPEC);
     assert.equal(clientService(resolved).spec.type, 'NodePort');
     assert.deepEqual(clientService(resolved).metadata.annotations, {
@@ -144,7 +144,7 @@ describe('the Services', () => {
     assert.equal(peerService(resolved).metadata.annotations, undefined);
   });
 
-  it('have the port, the class and the networks that are given', () => {
+  it('have the configured node port, load balancer class and source ranges', () => {
     const loadBalancerSourceRanges = ['192.0.2.0/24'];
     const { spec } = clientService(
       aResolvedSpec({
@@ -161,7 +161,7 @@ describe('the Services', () => {
     assert.deepEqual(spec.loadBalancerSourceRanges, loadBalancerSourceRanges);
   });
 
-  it('are all of the given IP families', () => {
+  it('all have the configured IP families', () => {
     const familiesOf = (spec: EtcdClusterSpec) =>
       [peerService(aResolvedSpec(spec)), clientService(aResolvedSpec(spec))].map(
         ({ spec: { ipFamilies, ipFamilyPolicy } }) => [ipFamilies, ipFamilyPolicy],
@@ -177,7 +177,7 @@ describe('the Services', () => {
   });
 });
 
-describe('whatever valid spec there is, its objects', () => {
+describe('for any valid spec, the objects', () => {
   const anyResolvedSpec: fc.Arbitrary<ResolvedSpec> = fc
     .tuple(anyIdentity, anySpec, anySettings)
     .map(([identity, spec, settings]) => {
@@ -185,21 +185,21 @@ describe('whatever valid spec there is, its objects', () => {
       assert.ok(!('reason' in resolved), JSON.stringify(resolved));
       return resolved;
     });
-  const holds = (judge: (resolved: ResolvedSpec, objects: readonly AppliedObject[]) => void): void => {
+  const assertForAll = (check: (resolved: ResolvedSpec, objects: readonly AppliedObject[]) => void): void => {
     const replicas = fc.integer({ min: 0, max: 9 });
     fc.assert(
       fc.property(anyResolvedSpec, replicas, (resolved, count) =>
-        judge(resolved, clusterObjects(resolved, aWish({ replicas: count }))),
+        check(resolved, clusterObjects(resolved, aWish({ replicas: count }))),
       ),
     );
   };
 
-  it('are plain JSON without gaps', () => {
-    holds((_, objects) => assert.deepEqual(JSON.parse(JSON.stringify(objects)), objects));
+  it('are plain JSON without undefined values', () => {
+    assertForAll((_, objects) => assert.deepEqual(JSON.parse(JSON.stringify(objects)), objects));
   });
 
-  it('select the Pods by labels that the Pods have and that nothing ever changes', () => {
-    holds(({ names }, objects) => {
+  it('select the Pods by labels that the Pods have and that never change', () => {
+    assertForAll(({ names }, objects) => {
       const selector = selectorLabelsOf(names.cluster);
       assert.ok(Object.values(selector).every((value) => value.length <= 63));
       const set = objects.find(({ kind }) => kind === 'StatefulSet');
@@ -215,8 +215,8 @@ describe('whatever valid spec there is, its objects', () => {
     });
   });
 
-  it('have a template in which every mount has its volume, and every port and variable its own name', () => {
-    holds((resolved) => {
+  it('have a template in which every mount has a volume, and ports and variables are unique', () => {
+    assertForAll((resolved) => {
       const { volumes, initContainers, containers } = statefulSet(resolved, aWish()).spec.template.spec;
       const claims = resolved.spec.storage?.medium === 'Ephemeral' ? [] : ['data'];
       const known = new Set([...volumes.map(({ name }) => name), ...claims]);
@@ -231,7 +231,7 @@ describe('whatever valid spec there is, its objects', () => {
   });
 
   it('have the same template at every size', () => {
-    holds((resolved) => {
+    assertForAll((resolved) => {
       const at = (replicas: number): string => {
         const resized = { ...resolved, spec: { ...resolved.spec, size: replicas } };
         return JSON.stringify(statefulSet(resized, aWish({ replicas })).spec.template);
@@ -240,8 +240,8 @@ describe('whatever valid spec there is, its objects', () => {
     });
   });
 
-  it('have names that Kubernetes takes', () => {
-    holds(({ names }, objects) => {
+  it('have names that Kubernetes accepts', () => {
+    assertForAll(({ names }, objects) => {
       assert.ok(objects.every(({ metadata }) => /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/.test(metadata.name)));
       assert.ok(claimNameOf(names.cluster, 8).length <= 63);
     });

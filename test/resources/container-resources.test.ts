@@ -8,34 +8,38 @@ import { aResolvedSpec } from './a-blueprint.ts';
 describe('the resources of etcd’s container', () => {
   const defaults = { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '1000m', memory: '1Gi' } };
 
-  for (const [title, stated, expected] of [
-    ['are the defaults where nothing is stated', undefined, defaults],
-    ['are the defaults where a chart has rendered nothing', {}, defaults],
+  for (const [title, configured, expected] of [
+    ['are the defaults if none are configured', undefined, defaults],
+    ['are the defaults if a chart renders an empty object', {}, defaults],
     [
-      'are what is stated, as texts',
+      'are the configured values, as strings',
       { requests: { cpu: 1, memory: '64Mi' }, limits: { cpu: 2, memory: '128Mi' } },
       { requests: { cpu: '1', memory: '64Mi' }, limits: { cpu: '2', memory: '128Mi' } },
     ],
     [
-      'have no limit of the CPU beside one of the memory',
+      'have no CPU limit if only a memory limit is configured',
       { requests: { cpu: '200m', memory: '512Mi' }, limits: { memory: '2Gi' } },
       { requests: { cpu: '200m', memory: '512Mi' }, limits: { memory: '2Gi' } },
     ],
-    ['have no limits beside requests', { requests: { cpu: '2' } }, { requests: { cpu: '2' } }],
-    ['are none where that is stated', { limits: {} }, { limits: {} }],
     [
-      'may be of any kind',
+      'have no limits if only requests are configured',
+      { requests: { cpu: '2' } },
+      { requests: { cpu: '2' } },
+    ],
+    ['are empty if empty limits are configured', { limits: {} }, { limits: {} }],
+    [
+      'can include any resource name',
       { limits: { 'hugepages-2Mi': '4Mi', memory: '1Gi' } },
       { limits: { 'hugepages-2Mi': '4Mi', memory: '1Gi' } },
     ],
   ] as const) {
     it(title, () => {
-      assert.deepEqual(etcdResourcesOf(stated), expected);
+      assert.deepEqual(etcdResourcesOf(configured), expected);
     });
   }
 });
 
-describe('the resources of the containers beside it', () => {
+describe('the resources of the other containers', () => {
   const limitsOf = (spec: EtcdClusterSpec, sidecarMode: 'native' | 'ordinary' = 'native') => {
     const { initContainers, containers } = podTemplate(aResolvedSpec(spec, { sidecarMode })).spec;
     return Object.fromEntries(
@@ -45,12 +49,12 @@ describe('the resources of the containers beside it', () => {
     );
   };
 
-  it('have no limit of the CPU, which would keep etcd waiting for its agent', () => {
+  it('have no CPU limit, which would make etcd wait for its agent', () => {
     assert.deepEqual(limitsOf({}), { agent: { memory: '192Mi' } });
     assert.deepEqual(limitsOf({ resources: { limits: { memory: '2Gi' } } }), { agent: { memory: '192Mi' } });
   });
 
-  it('have one where etcd has one, for a quota may count it', () => {
+  it('have a CPU limit if etcd has one, because a ResourceQuota might require it', () => {
     const resources = { limits: { cpu: '500m', memory: '512Mi' } };
     assert.deepEqual(limitsOf({ resources }), { agent: { cpu: '500m', memory: '192Mi' } });
     assert.deepEqual(limitsOf({ resources }, 'ordinary'), {
@@ -59,7 +63,7 @@ describe('the resources of the containers beside it', () => {
     });
   });
 
-  it('are what is stated for them', () => {
+  it('are the values configured for the agent', () => {
     const agent = { resources: { limits: { memory: '1Gi' } } };
     const resources = { limits: { cpu: '500m' } };
     assert.deepEqual(limitsOf({ agent, resources }, 'ordinary'), {

@@ -11,7 +11,7 @@ function probesOf(text: string): EtcdProbes {
 
 describe('the probes of etcd', () => {
   for (const version of [...TESTED_ETCD_VERSIONS, '3.5.19', '3.6.0']) {
-    it(`ask the agent whether etcd ${version} has started, and from then on etcd itself, on its metrics listener`, () => {
+    it(`query the agent for the startup of etcd ${version}, and then etcd’s metrics listener`, () => {
       const { startupProbe, livenessProbe, readinessProbe } = probesOf(version);
       assert.deepEqual(handlerOf(startupProbe), { httpGet: { path: '/started', port: 2382 } });
       assert.deepEqual(handlerOf(livenessProbe), { httpGet: { path: '/livez', port: 2381 } });
@@ -19,23 +19,23 @@ describe('the probes of etcd', () => {
     });
   }
 
-  it('ask the agent for readiness where etcd calls learners ready', () => {
+  it('query the agent for readiness if etcd reports learners as ready', () => {
     const { livenessProbe, readinessProbe } = probesOf('3.5.18');
     assert.deepEqual(handlerOf(livenessProbe), { httpGet: { path: '/livez', port: 2381 } });
     assert.deepEqual(handlerOf(readinessProbe), { httpGet: { path: '/readyz', port: 2382 } });
   });
 
-  it('only knock where etcd cannot be asked', () => {
+  it('use a TCP liveness check if etcd has no usable /livez', () => {
     const { livenessProbe } = probesOf('3.5.9');
     assert.deepEqual(handlerOf(livenessProbe), { tcpSocket: { port: 2381 } });
   });
 
-  it('let etcd stand still for as long as 8 GB take on a slow disk, at 36 s for each', () => {
+  it('tolerate the defragmentation of 8 GB on a slow disk, at 36 s per GB', () => {
     const { periodSeconds, timeoutSeconds, failureThreshold } = probesOf('3.6.16').livenessProbe;
     assert.ok(Math.min(periodSeconds, timeoutSeconds) * failureThreshold > 8 * 36);
   });
 
-  it('let etcd wait at the gate for as long as it takes', () => {
+  it('let etcd wait at the gate for at least a year', () => {
     const { periodSeconds, failureThreshold } = probesOf('3.6.16').startupProbe;
     assert.ok(periodSeconds * failureThreshold >= 365 * 24 * 3600);
     assert.ok(failureThreshold < 2 ** 31);

@@ -1,6 +1,6 @@
 /**
- * What the builders make, whole, in files to be read. After a wanted change:
- * `node --test --test-update-snapshots test/resources/golden.test.ts`, and read the difference.
+ * Compares the complete output of the builders with golden files. After an intended change, run `node --test
+ * --test-update-snapshots test/resources/golden.test.ts` and review the diff.
  */
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -19,7 +19,7 @@ const CASES: Readonly<Record<string, readonly [EtcdClusterSpec, Partial<Resource
     'an ordinary sidecar': [{}, { sidecarMode: 'ordinary', kubernetesMinor: 28 }],
     'ephemeral data': [{ size: 1, storage: { medium: 'Ephemeral', size: '2Gi' } }],
     'TLS on both sides': [{ security: { tls: {}, networkPolicy: true } }, {}, TLS],
-    'on the way to TLS with given certificates': [
+    'transition to TLS with user-provided certificates': [
       { security: { tls: { certificateSecret: 'own', caSecret: 'own-ca' } } },
       {},
       {
@@ -35,12 +35,12 @@ const CASES: Readonly<Record<string, readonly [EtcdClusterSpec, Partial<Resource
     ],
   };
 
-/** Anchors and folded lines make a difference hard to read. */
+/** Anchors and folded lines make a diff hard to read. */
 const YAML_STYLE = { lineWidth: 0, aliasDuplicateObjects: false };
 
 describe('the objects of a cluster', () => {
   for (const [title, [spec, settings, tls]] of Object.entries(CASES)) {
-    it(`are those in the file: ${title}`, (context) => {
+    it(`match the golden file: ${title}`, (context) => {
       const resolved = aResolvedSpec(spec, settings, {}, tls);
       const objects = [
         formationConfigMap(resolved, unformedRecord('its-uid', resolved.version)),

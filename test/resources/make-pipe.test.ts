@@ -10,52 +10,52 @@ import { GATE_PATH } from '../../src/resources/paths.ts';
 import { aGate } from '../support/a-gate.ts';
 import { aResolvedSpec, someSettings } from './a-blueprint.ts';
 
-const PIPE_MAKER = pipeMaker(someSettings(), { own: undefined, ofEtcd: undefined });
+const PIPE_CONTAINER = pipeMaker(someSettings(), { own: undefined, ofEtcd: undefined });
 
-/** The command of the Pod, with the pipe at `path`. */
+/** Runs the Pod's pipe command with the pipe at `path`. */
 async function makePipe(path: string): Promise<void> {
-  const [program = '', ...given] = PIPE_MAKER.command;
+  const [program = '', ...args] = PIPE_CONTAINER.command;
   await promisify(execFile)(
     program,
-    given.map((text) => text.replaceAll(GATE_PATH, path)),
+    args.map((text) => text.replaceAll(GATE_PATH, path)),
   );
 }
 
-function aFolder(context: TestContext): string {
-  const folder = mkdtempSync(join(tmpdir(), 'pipe-'));
-  context.after(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
+function createTempDirectory(context: TestContext): string {
+  const directory = mkdtempSync(join(tmpdir(), 'pipe-'));
+  context.after(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }
 
-describe('the command that makes the pipe', () => {
-  it('makes it, and leaves one that is there as it is', async (context) => {
-    const path = join(aFolder(context), 'etcd.yaml');
+describe('the command that creates the pipe', () => {
+  it('creates the pipe, and leaves an existing pipe unchanged', async (context) => {
+    const path = join(createTempDirectory(context), 'etcd.yaml');
     await makePipe(path);
-    const made = lstatSync(path);
-    assert.ok(made.isFIFO());
+    const created = lstatSync(path);
+    assert.ok(created.isFIFO());
     await makePipe(path);
-    assert.equal(lstatSync(path).ino, made.ino);
+    assert.equal(lstatSync(path).ino, created.ino);
   });
 
-  it('succeeds whoever is first', async (context) => {
-    const path = join(aFolder(context), 'etcd.yaml');
+  it('succeeds when several instances run concurrently', async (context) => {
+    const path = join(createTempDirectory(context), 'etcd.yaml');
     await Promise.all([makePipe(path), makePipe(path), makePipe(path)]);
     assert.ok(lstatSync(path).isFIFO());
   });
 
-  it('gets along with an agent that starts at the same time', async (context) => {
+  it('succeeds when an agent starts concurrently', async (context) => {
     const { gate, path } = await aGate(context, 6);
     await Promise.all([gate.start(context.signal), makePipe(path), makePipe(path)]);
     assert.ok(lstatSync(path).isFIFO());
     assert.deepEqual(gate.state(), { kind: 'idle' });
   });
 
-  it('fails where it cannot, so that no etcd is started without it', async (context) => {
-    await assert.rejects(makePipe(join(aFolder(context), 'missing', 'etcd.yaml')));
+  it('fails if it cannot create the pipe, so that etcd never starts without it', async (context) => {
+    await assert.rejects(makePipe(join(createTempDirectory(context), 'missing', 'etcd.yaml')));
   });
 
-  it('is the one that the sidecar runs', () => {
-    const { command } = PIPE_MAKER;
+  it('is also the postStart hook of the native sidecar', () => {
+    const { command } = PIPE_CONTAINER;
     assert.deepEqual(agentSidecar(aResolvedSpec()).lifecycle?.postStart, { exec: { command } });
   });
 });

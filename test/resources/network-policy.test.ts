@@ -1,4 +1,4 @@
-/** Who reaches which port of a member, by the policy as it is rendered. */
+/** Checks which Pods can reach which member ports under the rendered NetworkPolicy. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -28,7 +28,7 @@ function memberOf(resolved: ResolvedSpec): NetworkPod {
   return { namespace: resolved.namespace ?? '', labels: podTemplate(resolved).metadata.labels };
 }
 
-/** As the chart renders its Pods. */
+/** Returns the operator Pod as the chart renders it. */
 function operatorPod(): NetworkPod {
   const text = readFileSync(join(import.meta.dirname, '..', '..', INSTALL_FILE), 'utf8');
   const deployment = parseAllDocuments(text)
@@ -43,63 +43,65 @@ const PODS = {
   'another member': memberOf(aResolvedSpec({ ...SPEC, version: '3.7.3' }, SETTINGS)),
   'the operator': operatorPod(),
   'a member of another cluster': memberOf(aResolvedSpec(SPEC, SETTINGS, { name: 'other' })),
-  'a member of a namesake elsewhere': memberOf(aResolvedSpec(SPEC, SETTINGS, { namespace: 'elsewhere' })),
-  'who calls himself the operator': { ...operatorPod(), namespace: 'shop' },
+  'a member of a cluster with the same name in another namespace': memberOf(
+    aResolvedSpec(SPEC, SETTINGS, { namespace: 'elsewhere' }),
+  ),
+  'a Pod with the operator’s labels in another namespace': { ...operatorPod(), namespace: 'shop' },
   'another Pod of the operator’s namespace': { namespace: OPERATOR, labels: {} },
-  'a Pod of the cluster that is no member': {
+  'a Pod of the cluster that is not a member': {
     ...MEMBER,
     labels: { ...MEMBER.labels, 'app.kubernetes.io/component': 'backup' },
   },
-  'anybody else': { namespace: 'shop', labels: { app: 'shop' } },
+  'any other Pod': { namespace: 'shop', labels: { app: 'shop' } },
 } as const satisfies Readonly<Record<string, NetworkPod>>;
 
-type Who = keyof typeof PODS;
+type ClientName = keyof typeof PODS;
 
-const EVERYBODY = [PORTS.client, PORTS.metrics, PORTS.agentMetrics];
-const AGENTS = [PORTS.agent, PORTS.agentTls];
-/** With TLS. Without, nobody listens on the last port, and nobody is let in. */
-const REACHED: Readonly<Record<Who, readonly number[]>> = {
-  'another member': [...EVERYBODY, PORTS.peer, ...AGENTS],
-  'the operator': [...EVERYBODY, ...AGENTS],
-  'a member of another cluster': EVERYBODY,
-  'a member of a namesake elsewhere': EVERYBODY,
-  'who calls himself the operator': EVERYBODY,
-  'another Pod of the operator’s namespace': EVERYBODY,
-  'a Pod of the cluster that is no member': EVERYBODY,
-  'anybody else': EVERYBODY,
+const PUBLIC_PORTS = [PORTS.client, PORTS.metrics, PORTS.agentMetrics];
+const AGENT_PORTS = [PORTS.agent, PORTS.agentTls];
+/** The reachable ports with TLS. Without TLS, the agent's TLS port is unused and blocked. */
+const REACHED: Readonly<Record<ClientName, readonly number[]>> = {
+  'another member': [...PUBLIC_PORTS, PORTS.peer, ...AGENT_PORTS],
+  'the operator': [...PUBLIC_PORTS, ...AGENT_PORTS],
+  'a member of another cluster': PUBLIC_PORTS,
+  'a member of a cluster with the same name in another namespace': PUBLIC_PORTS,
+  'a Pod with the operator’s labels in another namespace': PUBLIC_PORTS,
+  'another Pod of the operator’s namespace': PUBLIC_PORTS,
+  'a Pod of the cluster that is not a member': PUBLIC_PORTS,
+  'any other Pod': PUBLIC_PORTS,
 };
 
-/** Every port of a member, and one that none has. */
+/** Every port of a member, and one port that members do not use. */
 const ALL_PORTS = [...Object.values(PORTS), 22];
 
-function reachedBy(who: NetworkPod, resolved: ResolvedSpec): readonly number[] {
+function reachedBy(client: NetworkPod, resolved: ResolvedSpec): readonly number[] {
   const policy = networkPolicy(resolved);
-  return ALL_PORTS.filter((port) => isLetThrough([policy], who, memberOf(resolved), port));
+  return ALL_PORTS.filter((port) => isLetThrough([policy], client, memberOf(resolved), port));
 }
 
 const sorted = (ports: readonly number[]): readonly number[] => ports.toSorted();
 
 describe('the NetworkPolicy of a cluster', () => {
-  for (const who of Object.keys(PODS) as Who[]) {
-    it(`lets ${who} reach ${sorted(REACHED[who]).join(', ')} and no other port`, () => {
+  for (const client of Object.keys(PODS) as ClientName[]) {
+    it(`lets ${client} reach ${sorted(REACHED[client]).join(', ')} and no other port`, () => {
       assert.deepEqual(
-        sorted(reachedBy(PODS[who], aResolvedSpec(SPEC, SETTINGS, {}, TLS))),
-        sorted(REACHED[who]),
+        sorted(reachedBy(PODS[client], aResolvedSpec(SPEC, SETTINGS, {}, TLS))),
+        sorted(REACHED[client]),
       );
       assert.deepEqual(
-        sorted(reachedBy(PODS[who], PLAIN)),
-        sorted(REACHED[who].filter((port) => port !== PORTS.agentTls)),
+        sorted(reachedBy(PODS[client], PLAIN)),
+        sorted(REACHED[client].filter((port) => port !== PORTS.agentTls)),
       );
     });
   }
 
-  it('lets members alone reach agents where nobody knows from where the operator comes', () => {
+  it('lets only members reach the agents if the operator’s Pods are unknown', () => {
     const resolved = aResolvedSpec(SPEC, { operator: undefined }, {}, TLS);
-    assert.deepEqual(sorted(reachedBy(PODS['the operator'], resolved)), sorted(EVERYBODY));
+    assert.deepEqual(sorted(reachedBy(PODS['the operator'], resolved)), sorted(PUBLIC_PORTS));
     assert.deepEqual(sorted(reachedBy(PODS['another member'], resolved)), sorted(REACHED['another member']));
   });
 
-  it('lets nobody reach peers and agents by labels that anybody may give, but by those of a member', () => {
+  it('opens the peer and agent ports to no labels other than those of a member', () => {
     const label = fc.stringMatching(/^[a-z]{1,5}(\.io\/[a-z]{1,5})?$/);
     const known = fc.constantFrom(...Object.keys(MEMBER.labels));
     const value = fc.oneof(label, fc.constantFrom(...Object.values(MEMBER.labels)));
@@ -107,26 +109,27 @@ describe('the NetworkPolicy of a cluster', () => {
     const namespace = fc.constantFrom('shop', 'elsewhere', OPERATOR);
     const { matchLabels } = networkPolicy(PLAIN).spec.podSelector;
     fc.assert(
-      fc.property(namespace, labels, (place, given) => {
+      fc.property(namespace, labels, (place, podLabels) => {
         const isMember =
-          place === 'shop' && Object.entries(matchLabels).every(([name, wanted]) => given[name] === wanted);
-        const reached = reachedBy({ namespace: place, labels: given }, PLAIN);
+          place === 'shop' &&
+          Object.entries(matchLabels).every(([name, expected]) => podLabels[name] === expected);
+        const reached = reachedBy({ namespace: place, labels: podLabels }, PLAIN);
         assert.deepEqual(
           sorted(reached),
-          sorted(isMember ? [...EVERYBODY, PORTS.peer, PORTS.agent] : EVERYBODY),
+          sorted(isMember ? [...PUBLIC_PORTS, PORTS.peer, PORTS.agent] : PUBLIC_PORTS),
         );
       }),
     );
   });
 
-  it('is about members of its own cluster alone', () => {
+  it('applies only to the members of its own cluster', () => {
     const policy = networkPolicy(PLAIN);
     for (const other of [
       'a member of another cluster',
-      'a member of a namesake elsewhere',
-      'anybody else',
+      'a member of a cluster with the same name in another namespace',
+      'any other Pod',
     ] as const) {
-      assert.ok(isLetThrough([policy], PODS['anybody else'], PODS[other], PORTS.peer), other);
+      assert.ok(isLetThrough([policy], PODS['any other Pod'], PODS[other], PORTS.peer), other);
     }
   });
 });

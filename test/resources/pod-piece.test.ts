@@ -12,26 +12,26 @@ import { withAnyPart } from '../support/wrong-types.ts';
 import { aResolvedSpec, aSource, someSettings, TLS } from './a-blueprint.ts';
 import { PIECES, REFUSED_PIECES } from './pod-pieces.ts';
 
-const withPiece = (spec: PassThrough): EtcdClusterSpec => ({ podTemplate: { spec } });
-const podOf = (piece: PassThrough) => podTemplate(aResolvedSpec(withPiece(piece))).spec;
+const withPatch = (spec: PassThrough): EtcdClusterSpec => ({ podTemplate: { spec } });
+const podOf = (podPatch: PassThrough) => podTemplate(aResolvedSpec(withPatch(podPatch))).spec;
 
-function refusalOf(spec: EtcdClusterSpec): string | undefined {
+function errorOf(spec: EtcdClusterSpec): string | undefined {
   const resolved = resolveSpec(aSource(spec), someSettings(), 'plain');
   return 'reason' in resolved ? `${resolved.reason}: ${resolved.message}` : undefined;
 }
 
-describe('a piece of a Pod’s spec', () => {
-  for (const [title, piece] of Object.entries(PIECES)) {
-    it(`is taken with TLS, too: ${title}`, () => {
-      assert.ok(podTemplate(aResolvedSpec(withPiece(piece), {}, {}, TLS)).spec.containers.length > 0);
+describe('a Pod spec patch', () => {
+  for (const [title, podPatch] of Object.entries(PIECES)) {
+    it(`is also accepted with TLS: ${title}`, () => {
+      assert.ok(podTemplate(aResolvedSpec(withPatch(podPatch), {}, {}, TLS)).spec.containers.length > 0);
     });
   }
 
-  it('changes nothing where it says nothing', () => {
+  it('changes nothing if it is empty', () => {
     assert.deepEqual(podOf({}), podTemplate(aResolvedSpec()).spec);
   });
 
-  it('puts new containers before those that are there, whose order stays', () => {
+  it('puts new containers before the existing containers, which keep their order', () => {
     const own = { containers: [{ name: 'a' }, { name: 'b' }, { name: 'c' }] };
     const patch = { containers: [{ name: 'new' }, { name: 'c', image: 'c' }, { name: 'a', image: 'a' }] };
     const { containers } = strategicMerge(own, patch, POD_MERGE_KEYS);
@@ -43,8 +43,8 @@ describe('a piece of a Pod’s spec', () => {
     ]);
   });
 
-  it('may name another ServiceAccount, which gets what agents may do', () => {
-    const binding = agentRoleBinding(aResolvedSpec(withPiece({ serviceAccountName: 'cloud' })));
+  it('can set another ServiceAccount, which is bound to the agent Role', () => {
+    const binding = agentRoleBinding(aResolvedSpec(withPatch({ serviceAccountName: 'cloud' })));
     assert.deepEqual(
       binding.subjects.map(({ name }) => name),
       ['demo-agent', 'cloud'],
@@ -53,33 +53,36 @@ describe('a piece of a Pod’s spec', () => {
   });
 });
 
-describe('what of a piece of a Pod’s spec is refused', () => {
-  it('is said of whatever there is in it, of any type, and never more than a sentence', () => {
-    const pieces = [...Object.values(PIECES), ...REFUSED_PIECES.slice(0, -1).map(([piece]) => piece)];
+describe('Pod spec patch validation', () => {
+  it('handles values of any type, and returns a message of bounded length', () => {
+    const patches = [...Object.values(PIECES), ...REFUSED_PIECES.slice(0, -1).map(([podPatch]) => podPatch)];
     fc.assert(
-      fc.property(withAnyPart(fc.constantFrom(...pieces)), (piece) => {
-        const isPiece = typeof piece === 'object' && piece !== null && !Array.isArray(piece);
-        const refusal = isPiece ? refusalOf(withPiece({ ...piece })) : undefined;
-        assert.ok((refusal ?? '').length < 1_000);
+      fc.property(withAnyPart(fc.constantFrom(...patches)), (podPatch) => {
+        const isObject = typeof podPatch === 'object' && podPatch !== null && !Array.isArray(podPatch);
+        const error = isObject ? errorOf(withPatch({ ...podPatch })) : undefined;
+        assert.ok((error ?? '').length < 1_000);
       }),
     );
   });
 
-  for (const [piece, said] of REFUSED_PIECES) {
-    it(`is named: ${JSON.stringify(piece).slice(0, 100)}`, () => {
-      const refusal = refusalOf(withPiece(piece));
-      assert.match(refusal ?? '', /^SpecInvalid: spec\.podTemplate\.spec/);
-      assert.match(refusal ?? '', said);
+  for (const [podPatch, expected] of REFUSED_PIECES) {
+    it(`rejects and names the field: ${JSON.stringify(podPatch).slice(0, 100)}`, () => {
+      const error = errorOf(withPatch(podPatch));
+      assert.match(error ?? '', /^SpecInvalid: spec\.podTemplate\.spec/);
+      assert.match(error ?? '', expected);
     });
   }
 
-  it('are limits that would evict ephemeral data', () => {
+  it('rejects limits that would evict a Pod with ephemeral data', () => {
     const limits = { 'ephemeral-storage': '100Mi' };
     const sidecar = { containers: [{ name: 'logs', image: 'logs', resources: { limits } }] };
     const storage = { medium: 'Ephemeral', size: '1Gi' } as const;
-    assert.equal(refusalOf(withPiece(sidecar)), undefined);
-    assert.match(refusalOf({ ...withPiece(sidecar), storage }) ?? '', /ephemeral-storage of logs alone/);
+    assert.equal(errorOf(withPatch(sidecar)), undefined);
+    assert.match(
+      errorOf({ ...withPatch(sidecar), storage }) ?? '',
+      /^SpecInvalid: .*\blogs\b.*resources\.limits\.ephemeral-storage/,
+    );
     const resources = { limits: { 'ephemeral-storage': '5Gi' } };
-    assert.equal(refusalOf({ ...withPiece(sidecar), storage, resources }), undefined);
+    assert.equal(errorOf({ ...withPatch(sidecar), storage, resources }), undefined);
   });
 });

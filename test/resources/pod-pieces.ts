@@ -1,4 +1,4 @@
-/** Pieces of a Pod's spec as owners write them, most of them known from the values of other charts of etcd. */
+/** Pod spec patches as users write them. Most come from the values of other etcd Helm charts. */
 import type { PassThrough } from '../../src/api/types/kubernetes.ts';
 
 export const PIECES: Readonly<Record<string, PassThrough>> = {
@@ -30,7 +30,7 @@ export const PIECES: Readonly<Record<string, PassThrough>> = {
     ],
     volumes: [{ name: 'zone', hostPath: { path: '/etc/localtime' } }],
   },
-  'names and addresses': {
+  'DNS settings and host aliases': {
     dnsPolicy: 'None',
     dnsConfig: {
       nameservers: ['192.0.2.53'],
@@ -59,17 +59,17 @@ export const PIECES: Readonly<Record<string, PassThrough>> = {
       },
     ],
   },
-  'no user of its own, as OpenShift picks one': {
+  'no fixed user, because OpenShift assigns one': {
     securityContext: { runAsUser: null, runAsGroup: null, fsGroup: null },
   },
-  'no security context of the Pod at all': { securityContext: { $patch: 'delete' } },
+  'no Pod security context': { securityContext: { $patch: 'delete' } },
   'another security context': { securityContext: { $patch: 'replace', runAsNonRoot: true, runAsUser: 1001 } },
   'removed and replaced lists': {
     affinity: null,
     topologySpreadConstraints: [{ $patch: 'delete', topologyKey: 'topology.kubernetes.io/zone' }],
     containers: [{ name: 'etcd', ports: [{ $patch: 'replace' }, { containerPort: 2379 }] }],
   },
-  'settings of our containers': {
+  'settings of the etcd and agent containers': {
     initContainers: [
       {
         name: 'agent',
@@ -88,14 +88,17 @@ export const PIECES: Readonly<Record<string, PassThrough>> = {
   },
 };
 
-/** What is refused, and what is said of it. */
+/** Patches that are rejected, each with a pattern that the message must match. */
 export const REFUSED_PIECES: readonly (readonly [PassThrough, RegExp])[] = [
   [{ restartPolicy: 'Never' }, /spec\.restartPolicy cannot be changed/],
   [{ hostname: 'etcd' }, /hostname/],
   [{ subdomain: 'etcd' }, /subdomain/],
-  [{ terminationGracePeriodSeconds: 5 }, /podTemplate\.terminationGracePeriodSeconds sets both/],
+  [
+    { terminationGracePeriodSeconds: 5 },
+    /spec\.terminationGracePeriodSeconds .*podTemplate\.terminationGracePeriodSeconds/,
+  ],
   [{ activeDeadlineSeconds: 5 }, /activeDeadlineSeconds/],
-  [{ serviceAccount: 'mine' }, /serviceAccountName, which can be set/],
+  [{ serviceAccount: 'mine' }, /spec\.serviceAccount .*serviceAccountName/],
   [{ serviceAccountName: null }, /serviceAccountName cannot be removed/],
   [{ containers: null }, /containers\[etcd\] cannot be removed/],
   [{ containers: [{ $patch: 'delete', name: 'etcd' }] }, /containers\[etcd\] cannot be removed/],
@@ -122,21 +125,21 @@ export const REFUSED_PIECES: readonly (readonly [PassThrough, RegExp])[] = [
     { volumeMounts: null },
     { volumeMounts: [{ mountPath: '/var/lib/etcd', name: 'other' }] },
     { volumeMounts: [{ mountPath: '/var//lib/etcd/data/', name: 'other' }] },
-  ].map((piece) => [{ containers: [{ name: 'etcd', ...piece }] }, /containers\[etcd\]\./] as const),
+  ].map((patch) => [{ containers: [{ name: 'etcd', ...patch }] }, /containers\[etcd\]\./] as const),
   ...[
     { env: [{ name: 'QUORATE_GRACE_SECONDS', value: '1' }] },
     { env: null },
     { restartPolicy: null },
     { image: 'other' },
     { volumeMounts: [{ $patch: 'delete', mountPath: '/run/quorate' }] },
-  ].map((piece) => [{ initContainers: [{ name: 'agent', ...piece }] }, /initContainers\[agent\]\./] as const),
+  ].map((patch) => [{ initContainers: [{ name: 'agent', ...patch }] }, /initContainers\[agent\]\./] as const),
   [
     { containers: [{ name: 'spy', image: 'spy', volumeMounts: [{ name: 'gate', mountPath: '/gate' }] }] },
     /containers\[spy\] cannot mount the volume gate/,
   ],
   [{ containers: [{ image: 'nameless' }] }, /cannot be merged: containers\[0\] has no name/],
   [{ containers: ['etcd'] }, /containers\[0\] has no name/],
-  [{ containers: [{ name: 'etcd', $patch: 'merge' }] }, /containers\[0\]\.\$patch is neither/],
-  [{ '$setElementOrder/containers': [{ name: 'etcd' }] }, /is for programs that compute a patch/],
+  [{ containers: [{ name: 'etcd', $patch: 'merge' }] }, /containers\[0\]\.\$patch .*delete.*replace/],
+  [{ '$setElementOrder/containers': [{ name: 'etcd' }] }, /\$setElementOrder\/containers .*\$patch/],
   [JSON.parse(`{"affinity":${'{"a":'.repeat(500)}1${'}'.repeat(500)}}`), /nested too deeply/],
 ];

@@ -7,7 +7,7 @@ import { type PodTemplate, podTemplate } from '../../src/resources/pod-template.
 import { statefulSet } from '../../src/resources/stateful-set.ts';
 import { aResolvedSpec, aWish, FULL_SPEC } from './a-blueprint.ts';
 
-/** A change of it restarts every member of every cluster at the next upgrade of the operator. */
+/** If this hash changes, the next operator upgrade restarts every member of every cluster. */
 const GOLDEN_HASH = 'd0ff38c51b4fb868';
 
 function hashOf(template: PodTemplate): string {
@@ -24,7 +24,7 @@ describe('the Pod template', () => {
     assert.deepEqual(hashes, Array(hashes.length).fill(GOLDEN_HASH));
   });
 
-  it('is the same while nothing but the cluster around it changes', () => {
+  it('does not change with settings that do not affect the Pods', () => {
     const before = hashOf(podTemplate(aResolvedSpec()));
     for (const spec of [
       { pause: true },
@@ -38,12 +38,12 @@ describe('the Pod template', () => {
     }
   });
 
-  it('changes with etcd’s options, which every member gets at its turn', () => {
+  it('changes with the etcd options, so that they are rolled out one member at a time', () => {
     const template = podTemplate(aResolvedSpec({ etcd: { snapshotCount: 5000 } }));
     assert.notEqual(hashOf(template), GOLDEN_HASH);
   });
 
-  it('starts the agent first and etcd after it, by a sidecar of Kubernetes’ own', () => {
+  it('starts the agent before etcd, as a native sidecar', () => {
     const { initContainers, containers } = podTemplate(aResolvedSpec()).spec;
     assert.deepEqual(
       initContainers.map(({ name, restartPolicy }) => [name, restartPolicy]),
@@ -58,7 +58,7 @@ describe('the Pod template', () => {
     assert.equal(initContainers[0]?.readinessProbe, undefined);
   });
 
-  it('makes the pipe before both where there are no such sidecars', () => {
+  it('creates the pipe in an init container if native sidecars are unavailable', () => {
     const { initContainers, containers } = podTemplate(aResolvedSpec({}, { sidecarMode: 'ordinary' })).spec;
     assert.deepEqual(
       initContainers.map(({ name, restartPolicy }) => [name, restartPolicy]),
@@ -71,7 +71,7 @@ describe('the Pod template', () => {
     assert.deepEqual(containers[0]?.lifecycle, { preStop: { httpGet: { path: '/leave', port: 2382 } } });
   });
 
-  it('gives the agent’s container the token, and no other', () => {
+  it('mounts the token only in the agent container', () => {
     for (const sidecarMode of ['native', 'ordinary'] as const) {
       const { spec } = podTemplate(aResolvedSpec({}, { sidecarMode }));
       assert.equal(spec.automountServiceAccountToken, false);
@@ -85,7 +85,7 @@ describe('the Pod template', () => {
     }
   });
 
-  it('shares the directory of the pipe, never the pipe alone', () => {
+  it('mounts the directory of the pipe, never only the pipe', () => {
     const { spec } = podTemplate(aResolvedSpec());
     const mounts = [...spec.initContainers, ...spec.containers].flatMap(({ volumeMounts }) => volumeMounts);
     const gates = mounts.filter(({ name }) => name === 'gate');
@@ -93,7 +93,7 @@ describe('the Pod template', () => {
     assert.ok(gates.every((mount) => mount.mountPath === '/run/quorate' && !('subPath' in mount)));
   });
 
-  it('lays the given security context over its own', () => {
+  it('merges the configured security context over the default', () => {
     const { securityContext } = podTemplate(aResolvedSpec(FULL_SPEC)).spec;
     assert.deepEqual(securityContext, {
       runAsNonRoot: true,
@@ -105,29 +105,29 @@ describe('the Pod template', () => {
     });
   });
 
-  it('passes on everything else that is given', () => {
-    const given = FULL_SPEC.podTemplate ?? {};
+  it('passes through all other configured settings', () => {
+    const configured = FULL_SPEC.podTemplate ?? {};
     const { spec, metadata } = podTemplate(aResolvedSpec(FULL_SPEC));
-    assert.equal(spec.nodeSelector, given.nodeSelector);
-    assert.equal(spec.affinity, given.affinity);
-    assert.equal(spec.tolerations, given.tolerations);
-    assert.equal(spec.topologySpreadConstraints, given.topologySpreadConstraints);
-    assert.equal(spec.priorityClassName, given.priorityClassName);
-    assert.equal(spec.imagePullSecrets, given.imagePullSecrets);
+    assert.equal(spec.nodeSelector, configured.nodeSelector);
+    assert.equal(spec.affinity, configured.affinity);
+    assert.equal(spec.tolerations, configured.tolerations);
+    assert.equal(spec.topologySpreadConstraints, configured.topologySpreadConstraints);
+    assert.equal(spec.priorityClassName, configured.priorityClassName);
+    assert.equal(spec.imagePullSecrets, configured.imagePullSecrets);
     assert.equal(spec.terminationGracePeriodSeconds, 120);
-    assert.equal(spec.containers[0]?.env, given.env);
+    assert.equal(spec.containers[0]?.env, configured.env);
     assert.equal(metadata.labels['team'], 'shop');
     assert.equal(metadata.annotations['example.com/scrape'], 'yes');
   });
 
-  it('keeps the labels by which Pods are found, whatever is given', () => {
+  it('keeps the selector labels, even if the user overrides them', () => {
     const labels = { 'app.kubernetes.io/instance': 'other', team: 'shop' };
     const { metadata } = podTemplate(aResolvedSpec({ podTemplate: { metadata: { labels } } }));
     assert.equal(metadata.labels['app.kubernetes.io/instance'], 'demo');
     assert.equal(metadata.labels['team'], 'shop');
   });
 
-  it('spreads its Pods over nodes and zones, and never leaves one out for it', () => {
+  it('spreads the Pods across nodes and zones without blocking scheduling', () => {
     const { affinity, topologySpreadConstraints } = podTemplate(aResolvedSpec()).spec;
     const text = JSON.stringify([affinity, topologySpreadConstraints]);
     assert.match(text, /preferredDuringScheduling/);

@@ -12,7 +12,7 @@ function problemOf(spec: EtcdClusterSpec): Problem {
   return resolved;
 }
 
-describe('a blueprint', () => {
+describe('resolveSpec', () => {
   it('has a default for everything', () => {
     const { image, options, names } = aResolvedSpec();
     assert.equal(image, `quay.io/coreos/etcd:v${DEFAULT_ETCD_VERSION}`);
@@ -43,12 +43,12 @@ describe('a blueprint', () => {
     ['mirror.example/hub/bitnami/etcd', '3.6.16', 'mirror.example/hub/bitnami/etcd:3.6.16'],
     ['registry.example/not-bitnami-at-all', '3.6.16', 'registry.example/not-bitnami-at-all:v3.6.16'],
   ] as const) {
-    it(`names the tag that ${repository} has for ${version}`, () => {
+    it(`uses the tag format of ${repository} for ${version}`, () => {
       assert.equal(aResolvedSpec({ repository, version }).image, image);
     });
   }
 
-  it('takes a whole reference as it is', () => {
+  it('uses a full image reference unchanged', () => {
     const image = `registry.example:5000/mirror/etcd@sha256:${'0a'.repeat(32)}`;
     assert.equal(aResolvedSpec({ image, version: '3.5.35' }).image, image);
   });
@@ -58,20 +58,20 @@ describe('a blueprint', () => {
     ['quay.io/coreos/etcd@sha256:0123', 'digest'],
     ['quay.io/coreos/etcd:v3.6.16@sha256:0123', 'digest'],
   ] as const) {
-    it(`refuses ${repository}, since the version says which image is meant`, () => {
+    it(`rejects ${repository}, because the version selects the image`, () => {
       const { reason, message } = problemOf({ repository });
       assert.equal(reason, 'RepositoryInvalid');
       assert.match(message, new RegExp(`remove the ${what}`));
     });
   }
 
-  it('refuses versions nobody has tried', () => {
+  it('rejects unsupported versions', () => {
     for (const version of ['3.4.23', '4.0.0', '3.8.1', 'latest']) {
       assert.equal(problemOf({ version }).reason, 'VersionUnsupported');
     }
   });
 
-  it('refuses options that this etcd would refuse or ignore', () => {
+  it('rejects options that this etcd version would reject or ignore', () => {
     const { reason, message } = problemOf({
       version: '3.5.35',
       etcd: { electionTimeoutMs: 300, extraArgs: { 'log-format': 'json', 'data-dir': '/tmp' } },
@@ -81,7 +81,7 @@ describe('a blueprint', () => {
     assert.equal(problemOf({ etcd: { quotaBackendBytes: 'much' } }).reason, 'OptionsInvalid');
   });
 
-  it('has the same text for the same options, in whatever order they were written', () => {
+  it('produces the same text for the same options, regardless of their order', () => {
     const one = aResolvedSpec({ etcd: { extraArgs: { 'max-wals': '3', cors: '*' }, snapshotCount: 7 } });
     const other = aResolvedSpec({ etcd: { snapshotCount: 7, extraArgs: { cors: '*', 'max-wals': '3' } } });
     assert.equal(one.options, other.options);

@@ -7,20 +7,20 @@ import { aResolvedSpec, aWish } from './a-blueprint.ts';
 
 const PASSWORD = 'correct-horse-battery-staple';
 
-it('a password in the environment of a Pod stays there: no command, label or annotation repeats it', () => {
+it('a password in a Pod’s environment does not appear in any command, label or annotation', () => {
   const env = [
     { name: 'PASSWORD', value: PASSWORD },
     { name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'shop', key: 'token' } } },
   ];
   const objects = clusterObjects(aResolvedSpec({ podTemplate: { env } }), aWish());
   const found = objects.flatMap((object) => placesOf(object, PASSWORD, object.kind));
-  assert.ok(found.length > 0, 'it was planted');
+  assert.ok(found.length > 0, 'the password is in the objects');
   for (const place of found) {
     assert.match(place, /^StatefulSet\.spec\.template\.spec\.(initC|c)ontainers\.\d+\.env\.\d+\.value$/);
   }
 });
 
-it('a local Pod is told nothing secret by its arguments, which everybody on the machine can read', () => {
+it('a local Pod has no secrets in its arguments, which all users of the machine can read', () => {
   const block = blockToTry(0, 0);
   const template = {
     names: namesOf('demo', 'default', block),
@@ -42,7 +42,7 @@ it('a local Pod is told nothing secret by its arguments, which everybody on the 
   }
 });
 
-/** Paths to every text in `value` that holds `needle`, names of fields included. */
+/** Returns the paths of all strings and field names in `value` that contain `needle`. */
 function placesOf(value: unknown, needle: string, path: string): readonly string[] {
   if (typeof value === 'string') {
     return value.includes(needle) ? [path] : [];

@@ -3,25 +3,25 @@ import { describe, it } from 'node:test';
 import { specOfVersion } from '../../src/resources/spec-of-version.ts';
 import { versionOf } from '../support/a-render-input.ts';
 
-describe('the spec of a cluster that may have to keep its version', () => {
+describe('the spec of a cluster whose upgrade might be held back', () => {
   const image = 'registry.example/etcd@sha256:new';
   const running = 'registry.example/etcd@sha256:old';
 
-  it('has the image that it names, once that version may run', () => {
+  it('uses the configured image once the desired version may run', () => {
     const spec = specOfVersion({ image, version: 'v3.7.3' }, versionOf('3.7.3'), running);
     assert.deepEqual(spec, { image, version: '3.7.3' });
   });
 
-  it('keeps the image of the version that it keeps', () => {
+  it('keeps the running image while the cluster stays on its version', () => {
     const spec = specOfVersion({ image, version: 'v3.7.3' }, versionOf('3.6.16'), running);
     assert.deepEqual(spec, { image: running, version: '3.6.16' });
   });
 
-  it('takes the image of the default version where none is said', () => {
+  it('uses the configured image for the default version if no version is set', () => {
     assert.equal(specOfVersion({ image }, versionOf('3.6.16'), running).image, image);
   });
 
-  it('has no image where versions name it', () => {
+  it('sets no image if the image is derived from the version', () => {
     assert.deepEqual(specOfVersion({ version: 'v3.7.3' }, versionOf('3.6.16'), running), {
       version: '3.6.16',
     });

@@ -12,27 +12,27 @@ const OBJECTS = parseAllDocuments(FILES.get('manifests/standalone/etcd.yaml') ??
   each.toJS(),
 );
 
-describe('what stands alone', () => {
+describe('the standalone manifests', () => {
   for (const [path, text] of FILES) {
-    it(`is what ${path} says (otherwise run scripts/generate-standalone.ts)`, () => {
+    it(`match ${path} (if not, run scripts/generate-standalone.ts)`, () => {
       assert.equal(readFileSync(join(ROOT, path), 'utf8'), text);
     });
   }
 
-  it('has no operator that owns it, and no namespace of its own', () => {
+  it('have no owner and no namespace', () => {
     for (const object of OBJECTS) {
       assert.equal(valueAt(object, 'metadata.ownerReferences'), undefined);
       assert.equal(valueAt(object, 'metadata.namespace'), undefined);
     }
   });
 
-  it('never applies the record of formation, which would take back what was formed', () => {
+  it('do not include the formation record, because applying it would reset a formed cluster', () => {
     const names = OBJECTS.map((object) => `${object.kind} ${object.metadata.name}`);
     assert.ok(names.includes('StatefulSet etcd'));
     assert.ok(!names.includes('ConfigMap etcd-formation'));
   });
 
-  it('makes that record of the StatefulSet’s own name and UID', () => {
+  it('create the formation record from the name and UID of the StatefulSet', () => {
     const template = FILES.get('manifests/standalone/formation.gotemplate') ?? '';
     const text = template
       .replace(/^\{\{\/\*.*?\*\/ -\}\}\s*/s, '')

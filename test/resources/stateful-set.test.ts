@@ -6,20 +6,20 @@ import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteIn } from '../../src/resou
 import { aResolvedSpec, aWish, FULL_SPEC } from './a-blueprint.ts';
 
 describe('the StatefulSet', () => {
-  it('starts and stops all Pods at once, behind the headless Service', () => {
+  it('starts and stops all Pods in parallel, and uses the headless Service', () => {
     const { spec } = statefulSet(aResolvedSpec(), aWish());
     assert.equal(spec.podManagementPolicy, 'Parallel');
     assert.equal(spec.serviceName, 'demo-peer');
     assert.equal(spec.replicas, 3);
   });
 
-  it('is rolled by the operator, and by Kubernetes where there is none', () => {
+  it('is rolled out by the operator, or by Kubernetes if there is no operator', () => {
     const typeFor = (uid: string | undefined): string =>
       statefulSet(aResolvedSpec({}, {}, { uid }), aWish()).spec.updateStrategy.type;
     assert.deepEqual([typeFor('its-uid'), typeFor(undefined)], ['OnDelete', 'RollingUpdate']);
   });
 
-  it('keeps the volumes of members that are scaled away, which may be the last copy, and notes whose are to go', () => {
+  it('retains volumes on scale-down, which might be the last copy, and records which volumes to delete', () => {
     const retentionFor = (spec = FULL_SPEC): unknown =>
       statefulSet(aResolvedSpec(spec), aWish()).spec.persistentVolumeClaimRetentionPolicy;
     assert.deepEqual(retentionFor({}), { whenDeleted: 'Retain', whenScaled: 'Retain' });
@@ -30,18 +30,18 @@ describe('the StatefulSet', () => {
     assert.deepEqual([volumesToDeleteIn(undefined), volumesToDeleteIn('all')], [[], []]);
   });
 
-  it('has no field that its API server does not know', () => {
+  it('has no field that the API server does not support', () => {
     const { spec } = statefulSet(aResolvedSpec(FULL_SPEC, { kubernetesMinor: 22 }), aWish());
     assert.equal('persistentVolumeClaimRetentionPolicy' in spec, false);
   });
 
-  it('repeats the claim templates it was made with, since they cannot change', () => {
+  it('repeats its existing PVC templates, because they are immutable', () => {
     const claimTemplates = [{ metadata: { name: 'data' }, spec: {} }];
     const { spec } = statefulSet(aResolvedSpec({ storage: { size: '99Gi' } }), aWish({ claimTemplates }));
     assert.equal(spec.volumeClaimTemplates, claimTemplates);
   });
 
-  it('has no claims for ephemeral data, which ends with its Pod, and leaves its log room to run ahead', () => {
+  it('uses an emptyDir instead of PVCs for ephemeral data, with a margin for WAL growth', () => {
     const { spec } = statefulSet(aResolvedSpec({ storage: { medium: 'Ephemeral', size: '2Gi' } }), aWish());
     assert.equal('volumeClaimTemplates' in spec, false);
     assert.equal('persistentVolumeClaimRetentionPolicy' in spec, false);
@@ -52,8 +52,8 @@ describe('the StatefulSet', () => {
   });
 });
 
-describe('the claim template', () => {
-  it('asks for 10Gi of the default class', () => {
+describe('the PVC template', () => {
+  it('requests 10Gi of the default class', () => {
     assert.deepEqual(claimTemplateOf(aResolvedSpec())?.spec, {
       accessModes: ['ReadWriteOnce'],
       volumeMode: 'Filesystem',
@@ -61,7 +61,7 @@ describe('the claim template', () => {
     });
   });
 
-  it('is what was given; size and class win over those of a whole template', () => {
+  it('uses the configured template, but size and storageClassName take precedence', () => {
     const storage = { ...FULL_SPEC.storage, storageClassName: 'slow' };
     assert.deepEqual(claimTemplateOf(aResolvedSpec({ storage }))?.spec, {
       accessModes: ['ReadWriteOncePod'],
@@ -72,7 +72,7 @@ describe('the claim template', () => {
     });
   });
 
-  it('carries nothing that another version would have otherwise', () => {
+  it('does not depend on the etcd version', () => {
     const before = claimTemplateOf(aResolvedSpec({ version: '3.5.35' }));
     assert.deepEqual(claimTemplateOf(aResolvedSpec({ version: '3.6.16' })), before);
     assert.equal(JSON.stringify(before).includes('version":"3'), false);

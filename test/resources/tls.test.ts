@@ -21,7 +21,7 @@ function environmentOf(tls: ResolvedTls): Readonly<Record<string, string | undef
 }
 
 describe('TLS in the Pods', () => {
-  it('is told of in one annotation, which is read back', () => {
+  it('is recorded in one annotation, which can be parsed again', () => {
     const modes: readonly TlsMode[] = [
       PLAIN,
       { client: 'both', peer: 'prepared' },
@@ -36,7 +36,7 @@ describe('TLS in the Pods', () => {
     assert.deepEqual(tlsModeIn('client=ssl,peer=yes'), PLAIN);
   });
 
-  it('mounts no Secret that is somebody else’s, neither in Pods nor in Jobs', () => {
+  it('never mounts a Secret of another owner, in member Pods or in Jobs', () => {
     const mode = { ...TLS, aside: ['demo-server-tls'] };
     const mounted = [podTemplate(aResolvedSpec(SPEC, {}, {}, mode)).spec, tlsVolumes('demo', mode)];
     for (const each of mounted) {
@@ -45,7 +45,7 @@ describe('TLS in the Pods', () => {
     }
   });
 
-  it('gives the agents’ certificate to no etcd, and the CA’s key to nobody', () => {
+  it('does not mount the agent certificate in etcd, or the CA key in any container', () => {
     const template = podTemplate(aResolvedSpec(SPEC, {}, {}, TLS));
     const [etcd] = template.spec.containers;
     assert.deepEqual(
@@ -55,37 +55,41 @@ describe('TLS in the Pods', () => {
     assert.ok(!JSON.stringify(template).includes('demo-ca"'));
   });
 
-  it('speaks otherwise only once all others can: https for one’s own side at the end of the way', () => {
-    const onTheWay = environmentOf({ ...TLS, client: 'both', peer: 'prepared' });
+  it('switches to https only at the end of the transition, when all members support it', () => {
+    const transitional = environmentOf({ ...TLS, client: 'both', peer: 'prepared' });
     assert.deepEqual(
-      [onTheWay['QUORATE_CLIENT_SCHEME'], onTheWay['QUORATE_PEER_SCHEME'], onTheWay['QUORATE_AGENT_CHANNEL']],
+      [
+        transitional['QUORATE_CLIENT_SCHEME'],
+        transitional['QUORATE_PEER_SCHEME'],
+        transitional['QUORATE_AGENT_CHANNEL'],
+      ],
       ['http', 'http', 'either'],
     );
-    const there = environmentOf(TLS);
+    const complete = environmentOf(TLS);
     assert.deepEqual(
-      [there['QUORATE_CLIENT_SCHEME'], there['QUORATE_PEER_SCHEME'], there['QUORATE_AGENT_CHANNEL']],
+      [complete['QUORATE_CLIENT_SCHEME'], complete['QUORATE_PEER_SCHEME'], complete['QUORATE_AGENT_CHANNEL']],
       ['https', 'https', 'tls'],
     );
   });
 
-  it('asks peers for the name in their certificates only where all have it', () => {
+  it('requires the peer common name only if all certificates have it', () => {
     assert.equal(environmentOf({ ...TLS, isPeerNamed: false })['QUORATE_TLS_PEER_NAME'], undefined);
     assert.equal(environmentOf(TLS)['QUORATE_TLS_PEER_NAME'], 'etcd-peer');
   });
 
-  it('restarts members when whom they trust changes, and for no new certificate', () => {
+  it('restarts members when the trusted CAs change, but not for a new certificate', () => {
     const template = (peer: string) =>
       JSON.stringify(podTemplate(aResolvedSpec(SPEC, {}, {}, { ...TLS, trust: { ...TLS.trust, peer } })));
     assert.notEqual(template('a'), template('b'));
     assert.ok(!template('a').includes('serial'));
   });
 
-  it('asks the agent whether etcd has started, since a kubelet cannot ask etcd', () => {
+  it('queries the agent for the startup probe, because the kubelet cannot query etcd', () => {
     const { startupProbe } = podTemplate(aResolvedSpec(SPEC, {}, {}, TLS)).spec.containers[0] ?? {};
     assert.deepEqual(startupProbe, { ...startupProbe, httpGet: { path: '/started', port: 2382 } });
   });
 
-  it('changes nothing about a cluster that speaks plain text', () => {
+  it('adds nothing to a cluster without TLS', () => {
     const objects = clusterObjects(aResolvedSpec(), aWish());
     assert.doesNotMatch(JSON.stringify(objects), /tls|TLS|2383|https/);
   });

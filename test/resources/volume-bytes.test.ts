@@ -9,8 +9,8 @@ function ephemeral(size: string, limits: Readonly<Record<string, string>> = {}):
   return { storage: { medium: 'Ephemeral', size }, resources: { limits } };
 }
 
-describe('the size of its volume that an agent is told', () => {
-  it('is none where the volume holds what is wanted, so that Pods stay as they are', () => {
+describe('the volume size that is passed to the agent', () => {
+  it('is omitted if the volume fits the quota, so that the Pods do not change', () => {
     assert.equal(toldVolumeBytes({}), undefined);
     assert.equal(
       toldVolumeBytes({ storage: { size: '50Gi' }, etcd: { quotaBackendBytes: '8Gi' } }),
@@ -18,23 +18,27 @@ describe('the size of its volume that an agent is told', () => {
     );
   });
 
-  it('is that of a volume which does not hold the quota, given or assumed', () => {
+  it('is set if the volume is too small for the configured or default quota', () => {
     assert.equal(toldVolumeBytes({ storage: { size: '1Gi' } }), GIBIBYTE);
-    assert.equal(toldVolumeBytes({ storage: { size: '20Gi' } }, GIBIBYTE), GIBIBYTE, 'while it still grows');
+    assert.equal(
+      toldVolumeBytes({ storage: { size: '20Gi' } }, GIBIBYTE),
+      GIBIBYTE,
+      'while the volume is expanding',
+    );
     assert.equal(toldVolumeBytes({ etcd: { quotaBackendBytes: '8Gi' } }), 10 * GIBIBYTE);
   });
 
-  it('is that of every emptyDir, whose file system is the node’s', () => {
+  it('is always set for an emptyDir, which uses the node’s file system', () => {
     assert.equal(toldVolumeBytes(ephemeral('100Gi')), 100 * GIBIBYTE);
   });
 
-  it('is no more than the Pod may take of the node', () => {
+  it('does not exceed the Pod’s ephemeral-storage limit', () => {
     assert.equal(toldVolumeBytes(ephemeral('4Gi', { 'ephemeral-storage': '1Gi' })), GIBIBYTE);
   });
 });
 
 describe('the limit of an emptyDir', () => {
-  it('leaves room for a log that grows faster than etcd drops it: beyond it the Pod is evicted', () => {
+  it('leaves a margin for a WAL that grows faster than etcd purges it, to avoid an eviction', () => {
     assert.equal(emptyDirLimitOf(ephemeral('512Mi')), '4608Mi');
   });
 });

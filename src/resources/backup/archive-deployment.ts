@@ -16,7 +16,7 @@ type Deployment = AppliedObject & {
   };
 };
 
-/** Three in a row, so that a node which is busy for a moment restarts nothing. */
+/** Requires three consecutive failures, so that a briefly overloaded node does not cause a restart. */
 const LIVENESS = {
   httpGet: { path: '/livez', port: ARCHIVE_PORT },
   periodSeconds: 20,
@@ -24,12 +24,12 @@ const LIVENESS = {
   failureThreshold: 3,
 } as const;
 
-/** Name of the Deployment that stores the changes between the backups of a schedule. */
+/** Returns the name of the continuous backup Deployment of a schedule. */
 export function archiveNameOf(backup: { readonly name: string }): string {
   return `${backup.name}-archive`;
 }
 
-/** What stores all changes since the last backup of a schedule. */
+/** Builds the continuous backup Deployment, which stores all changes since the last backup of a schedule. */
 export function archiveDeployment(resolved: ResolvedBackup): Deployment {
   const metadata = backupMetadata(resolved);
   const name = archiveNameOf(resolved.backup);
@@ -44,7 +44,8 @@ export function archiveDeployment(resolved: ResolvedBackup): Deployment {
     metadata: { ...metadata, name, labels },
     spec: {
       replicas: isPaused(resolved) ? 0 : 1,
-      // Two would do no harm, but a volume may take only one at a time; etcd keeps what comes meanwhile.
+      // Two Pods would be harmless, but a volume might allow only one at a time. etcd retains the changes made in
+      // between.
       strategy: { type: 'Recreate' },
       selector: {
         matchLabels: { 'app.kubernetes.io/component': 'archive', 'app.kubernetes.io/instance': name },

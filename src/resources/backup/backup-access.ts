@@ -1,19 +1,22 @@
-/** Who the Job of a backup is to the API server, and the little that it may do there. */
+/** The ServiceAccount and the minimal RBAC permissions of a backup Job. */
 import type { AppliedObject } from '../applied-object.ts';
 import { backupMetadata, jobNameOf, type ResolvedBackup } from './backup-blueprint.ts';
 
-type Access = AppliedObject & Readonly<Record<string, unknown>>;
+type RbacObject = AppliedObject & Readonly<Record<string, unknown>>;
 
-/** Somebody's own ServiceAccount gets the right, too: it may be one that a cloud knows. */
+/**
+ * Returns the ServiceAccount of the Job. A user-provided account, which might have a cloud identity, gets the same
+ * Role.
+ */
 export function serviceAccountOf(resolved: Pick<ResolvedBackup, 'backup'>): string {
   return resolved.backup.spec.serviceAccountName ?? jobNameOf(resolved);
 }
 
-export function backupAccess(resolved: Pick<ResolvedBackup, 'backup'>): readonly Access[] {
+export function backupAccess(resolved: Pick<ResolvedBackup, 'backup'>): readonly RbacObject[] {
   const { backup } = resolved;
   const metadata = backupMetadata(resolved);
   const group = 'rbac.authorization.k8s.io';
-  const account: Access = {
+  const account: RbacObject = {
     apiVersion: 'v1',
     kind: 'ServiceAccount',
     metadata,
@@ -37,7 +40,10 @@ export function backupAccess(resolved: Pick<ResolvedBackup, 'backup'>): readonly
   ];
 }
 
-/** A schedule makes objects whose names nobody knows before, and removes those that have had their time. */
+/**
+ * Returns the RBAC rules of a backup Job. A schedule creates EtcdBackups whose names are not known in advance, so its
+ * rules cannot be restricted by name.
+ */
 export function backupRules(backup: string, isSchedule: boolean) {
   const apiGroups = ['etcd.etcd.io'];
   return isSchedule

@@ -8,7 +8,7 @@ import { CLUSTER_LABEL, MANAGED_BY } from '../labels.ts';
 import type { ResourceSettings } from '../resource-settings.ts';
 import type { TlsMode } from '../tls-mode.ts';
 
-/** Everything that the objects of one EtcdBackup are built from. */
+/** All inputs for building the objects of one EtcdBackup. */
 export type ResolvedBackup = {
   readonly backup: {
     readonly name: string;
@@ -20,35 +20,38 @@ export type ResolvedBackup = {
   readonly cluster: {
     readonly name: string;
     readonly uid: string;
-    /** Of its formation record. */
+    /** The generation in the cluster's formation record. */
     readonly generation: number;
     readonly clusterId?: string | undefined;
-    /** The history that its data was restored from. */
+    /** The history that the cluster's data was restored from. */
     readonly parent?: string | undefined;
     readonly createdAtMs?: number;
     readonly isHibernated?: boolean;
     readonly version: EtcdVersion;
     readonly tls: TlsMode;
-    /** etcd's. */
+    /** The etcd image. */
     readonly image: string;
-    /** Of its members' volumes, such as `10Gi`: whatever fits there fits on one of that size. */
+    /** The size of the member volumes, such as `10Gi`. The cluster's data fits on a work volume of the same size. */
     readonly volumeSize: string;
     readonly storageClassName: string | undefined;
-    /** Where its Pods may run, and who pulls their images: a backup's Pod is treated alike. */
+    /** The Pod settings of the members. Backup Pods inherit their placement and image pull Secrets. */
     readonly podTemplate: PodTemplateSpec | undefined;
     readonly jobPodTemplate?: JobPodTemplate | undefined;
-    /** What its owner says of etcd's containers. */
+    /** The resources that the user set for the etcd containers. */
     readonly resources?: ResourceRequirements | undefined;
   };
   readonly settings: ResourceSettings;
 };
 
-/** Name of the Job, of its ServiceAccount unless one is given, and of what that may do. */
+/** Returns the name of the Job, its Role and RoleBinding, and its ServiceAccount unless the user provides one. */
 export function jobNameOf({ backup }: { readonly backup: { readonly name: string } }): string {
   return `${backup.name}-backup`;
 }
 
-/** All objects of a backup are removed after its EtcdBackup. Nobody has to wait for that. */
+/**
+ * Returns the metadata of a backup's objects. They are garbage collected after the EtcdBackup, without blocking its
+ * deletion.
+ */
 export function backupMetadata(resolved: Pick<ResolvedBackup, 'backup'>): AppliedMetadata {
   const { backup } = resolved;
   return {
@@ -79,7 +82,7 @@ export function backupLabels({ backup }: Pick<ResolvedBackup, 'backup'>): Readon
   };
 }
 
-/** A hibernated cluster has no member to back up, and its data does not change. */
+/** Returns whether backups are paused. A hibernated cluster has no member to back up, and its data does not change. */
 export function isPaused({ backup, cluster }: Pick<ResolvedBackup, 'backup' | 'cluster'>): boolean {
   return backup.spec.suspend === true || cluster.isHibernated === true;
 }

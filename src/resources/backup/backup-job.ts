@@ -26,12 +26,12 @@ export type CronJob = AppliedObject & {
   readonly spec: CronJobSpec;
 };
 
-/** What the API fills in. */
-const MAX_LAG_MS = 10_000;
-/** Faster than a store answers, segments would only wait for one another. */
+/** The schema default of `continuous.maxLag`. */
+const MAX_LAG_MS_DEFAULT = 10_000;
+/** With a shorter lag, segments would be produced faster than the store responds, and would only queue up. */
 const MAX_LAG_MS_MIN = 1_000;
 
-/** The Job that makes one backup. Kubernetes tries it again when its Pod, or the node below it, fails. */
+/** Builds the Job that takes one backup. Kubernetes retries the Job if its Pod or its node fails. */
 export function backupJob(resolved: ResolvedBackup): Job {
   return {
     apiVersion: 'batch/v1',
@@ -41,20 +41,21 @@ export function backupJob(resolved: ResolvedBackup): Job {
   };
 }
 
-/** What makes the backups of a schedule, also while no operator runs. */
+/** Builds the CronJob that takes the backups of a schedule, even while the operator is not running. */
 export function backupCronJob(resolved: ResolvedBackup, schedule: string): CronJob {
   const template = { metadata: { labels: backupLabels(resolved) }, spec: jobSpec(resolved) };
   return cronJob(resolved, resolved.backup.name, schedule, template);
 }
 
-/** Runs `jobTemplate` by the clock of the schedule's own time zone, as long as that is not suspended. */
+/** Builds a CronJob that runs `jobTemplate` in the time zone of the backup schedule, unless that schedule is paused. */
 export function cronJob(
   resolved: ResolvedBackup,
   name: string,
   schedule: string,
   jobTemplate: CronJobSpec['jobTemplate'],
 ): CronJob {
-  const { schedule: own = '', timeZone = parseCronLine(own).timeZone } = resolved.backup.spec;
+  const { schedule: backupSchedule = '', timeZone = parseCronLine(backupSchedule).timeZone } =
+    resolved.backup.spec;
   return {
     apiVersion: 'batch/v1',
     kind: 'CronJob',
@@ -73,7 +74,7 @@ function jobSpec(resolved: ResolvedBackup): JobSpec {
   return jobSpecOf({ ...pod, environment: [...pod.environment, job] });
 }
 
-/** The Pod that reads a cluster and writes to the store of its backups. */
+/** Returns the settings of a Pod that reads from a cluster and writes to its backup store. */
 export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
   const {
     cluster,
@@ -83,8 +84,8 @@ export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
     task,
     labels: jobPodLabelsOf(cluster.name, `${name}-${task}`, task),
     serviceAccount: serviceAccountOf(resolved),
-    environment: [jsonVariable(ORDER_VARIABLE, orderOf(resolved))],
-    // No room for the snapshot, which is never kept on its way.
+    environment: [jsonVariable(ORDER_VARIABLE, jobConfigOf(resolved))],
+    // No work volume is needed, because the snapshot is streamed to the store.
     volumes: [...storeVolumes(spec, spec.encryption), ...tlsVolumes(cluster.name, cluster.tls)],
     needs: BACKUP_RESOURCES,
     stated: { own: spec.resources, ofEtcd: cluster.resources },
@@ -94,7 +95,7 @@ export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
   };
 }
 
-function orderOf({ backup, cluster, settings }: ResolvedBackup): BackupOrder {
+function jobConfigOf({ backup, cluster, settings }: ResolvedBackup): BackupOrder {
   const { name, namespace, uid, generation, spec } = backup;
   const { clusterId: id, parent } = cluster;
   return {
@@ -108,7 +109,7 @@ function orderOf({ backup, cluster, settings }: ResolvedBackup): BackupOrder {
       ...(parent === undefined ? {} : { parent }),
     },
     members: membersOf(cluster, settings),
-    // The rules of the API have made sure that the part which the type names is there.
+    // Validation guarantees that the field matching `storageType` is set.
     store: storeOf(spec) as OrderedStore,
     secrets: secretSourcesOf(spec, spec.encryption),
     compression: spec.compression ?? false,
@@ -118,7 +119,7 @@ function orderOf({ backup, cluster, settings }: ResolvedBackup): BackupOrder {
   };
 }
 
-/** How a Job reaches the members of a cluster. */
+/** Returns the settings that a Job needs to connect to the members of a cluster. */
 export function membersOf(
   { name, tls }: Pick<ResolvedBackup['cluster'], 'name' | 'tls'>,
   { clusterDomain }: Pick<ResolvedBackup['settings'], 'clusterDomain'>,
@@ -154,5 +155,5 @@ function scheduleOf(backup: ResolvedBackup['backup']): NonNullable<BackupOrder['
 }
 
 export function maxLagMsOf({ maxLag }: NonNullable<EtcdBackupSpec['continuous']>): number {
-  return maxLag === undefined ? MAX_LAG_MS : Math.max(MAX_LAG_MS_MIN, timeSpanMs(maxLag));
+  return maxLag === undefined ? MAX_LAG_MS_DEFAULT : Math.max(MAX_LAG_MS_MIN, timeSpanMs(maxLag));
 }

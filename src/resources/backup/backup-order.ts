@@ -1,4 +1,4 @@
-/** What the operator tells the Job of a backup: everything but secrets, which are mounted. */
+/** The config that the operator passes to a backup Job. Secrets are not included; they are mounted as files. */
 
 import * as v from 'valibot';
 import { DEFAULT_ETCD_VERSION } from '../../model/etcd-version.ts';
@@ -9,7 +9,7 @@ const text = v.string();
 const optional = v.exactOptional(text);
 const count = v.pipe(v.number(), v.integer(), v.minValue(1));
 
-/** As in the spec of the EtcdBackup, without the names of Secrets. */
+/** The store as in the EtcdBackup spec, without the names of Secrets. */
 export const storeSchema = v.variant('storageType', [
   v.object({
     storageType: v.literal('S3'),
@@ -52,9 +52,9 @@ export const secretsSchema = v.exactOptional(
   ),
 );
 
-const keptSchema = v.partial(v.object({ hourly: count, daily: count, weekly: count, monthly: count }));
+const keepSchema = v.partial(v.object({ hourly: count, daily: count, weekly: count, monthly: count }));
 
-/** How members are reached; see `ClusterNames`. */
+/** How to connect to the members; see `ClusterNames`. */
 export const membersSchema = v.object({
   service: text,
   clusterDomain: text,
@@ -62,8 +62,8 @@ export const membersSchema = v.object({
   clientPort: count,
 });
 
-const orderSchema = v.object({
-  /** The EtcdBackup that the Job is of. */
+const configSchema = v.object({
+  /** The EtcdBackup that the Job belongs to. */
   backup: v.object({ name: text, namespace: text, uid: text, generation: count }),
   cluster: v.object({
     name: text,
@@ -78,30 +78,30 @@ const orderSchema = v.object({
   secrets: secretsSchema,
   compression: v.boolean(),
   isEncrypted: v.boolean(),
-  /** Of what goes to the store, and comes back from there. */
+  /** The rate limit for uploading to the store and reading back from it. */
   bytesPerSecond: v.exactOptional(count),
-  /** Where the EtcdBackup is a schedule: each run makes one that is done once, and removes what has had its time. */
+  /** Set if the EtcdBackup is a schedule. Each run creates a one-time EtcdBackup and deletes expired backups. */
   schedule: v.nullable(
     v.object({
-      /** Where changes are stored, too: how much of the latest past may be missing. */
+      /** Set for continuous backup: the maximum period of recent changes that a restore may lose. */
       maxLagMs: v.exactOptional(count),
-      /** The spec of those. */
+      /** The spec of the one-time EtcdBackup that each run creates. */
       runSpec: v.record(v.string(), v.unknown()),
       retention: v.object({
         maxBackups: v.exactOptional(count),
         maxAgeMs: v.exactOptional(count),
-        keep: v.exactOptional(keptSchema),
+        keep: v.exactOptional(keepSchema),
       }),
     }),
   ),
 });
 
-export type BackupOrder = v.InferOutput<typeof orderSchema>;
+export type BackupOrder = v.InferOutput<typeof configSchema>;
 export type OrderedStore = BackupOrder['store'];
 
-/** The variable that it is in. */
+/** The environment variable that holds the job config. */
 export const ORDER_VARIABLE = 'QUORATE_BACKUP_ORDER';
-/** The one with the name of the Job. */
+/** The environment variable that holds the name of the Job. */
 export const JOB_VARIABLE = 'QUORATE_JOB';
 /** The field managers with which Pods write their parts of the status of an EtcdBackup. */
 export const STATUS_OWNERS = {
@@ -113,14 +113,20 @@ export const STATUS_OWNERS = {
 
 /** The archive writes its status at this interval. */
 export const ARCHIVE_REPORT_MS = 15_000;
-/** Where the Pod that stores changes serves its metrics, and says whether it lives. */
+/** The port on which the archive Pod serves its metrics and its liveness endpoint. */
 export const ARCHIVE_PORT = 2385;
-/** An annotation of EtcdBackups that a schedule has made: the Job that carries them out, so that nobody makes another. */
+/**
+ * On an EtcdBackup that a schedule created: the name of the Job that runs it, so that the operator starts no second
+ * Job.
+ */
 export const JOB_ANNOTATION = 'etcd.etcd.io/job';
-/** A label of theirs with the name of the schedule. */
+/** On an EtcdBackup that a schedule created: the name of the schedule. */
 export const SCHEDULE_LABEL = 'etcd.etcd.io/schedule';
 
-/** @throws Error that names the first field which is not as it should be */
+/**
+ * Parses the config of a backup Job.
+ * @throws Error that names the first invalid field
+ */
 export function parseBackupOrder(json: string): BackupOrder {
-  return v.parse(orderSchema, JSON.parse(json));
+  return v.parse(configSchema, JSON.parse(json));
 }

@@ -6,17 +6,20 @@ import type { JobSpec } from './job-pod.ts';
 import { jobSpecOf } from './job-pod.ts';
 import { storeVolumes } from './job-volumes.ts';
 
-/** After a failed check, the operator starts another one when Kubernetes has removed the Job. */
-const KEPT_SECONDS = 60;
+/** After a failed check, the operator starts another check once Kubernetes has removed the Job. */
+const TTL_SECONDS = 60;
 
 export function checkNameOf(backup: { readonly name: string }): string {
   return `${backup.name}-check`;
 }
 
-/** On the Job: the generation of the schedule and the UID of the cluster that it checks. */
+/** On the Job: the generation of the schedule and the UID of the cluster that the Job checks. */
 export const CHECKED_ANNOTATION = 'etcd.etcd.io/checks';
 
-/** Lists the store when a schedule is created or changed, so that a mistake shows before the first backup is due. */
+/**
+ * Builds the Job that lists the store when a schedule is created or changed, so that a configuration error is reported
+ * before the first backup is due.
+ */
 export function checkJob(resolved: ResolvedBackup): AppliedObject & { readonly spec: JobSpec } {
   const { backup, cluster } = resolved;
   const labels = { ...backupLabels(resolved), 'app.kubernetes.io/component': 'check' };
@@ -29,6 +32,6 @@ export function checkJob(resolved: ResolvedBackup): AppliedObject & { readonly s
     apiVersion: 'batch/v1',
     kind: 'Job',
     metadata: { ...backupMetadata(resolved), name: checkNameOf(backup), labels, annotations },
-    spec: { ...jobSpecOf(pod), backoffLimit: 1, ttlSecondsAfterFinished: KEPT_SECONDS },
+    spec: { ...jobSpecOf(pod), backoffLimit: 1, ttlSecondsAfterFinished: TTL_SECONDS },
   };
 }

@@ -17,25 +17,27 @@ export type CronJobSpec = {
   };
 };
 
-type When = {
+type ScheduleOptions = {
   readonly schedule: string;
   readonly timeZone?: string | undefined;
   readonly suspend?: boolean | undefined;
-  /** Whether a missed run is started however late it is. Otherwise it is started within an hour, or skipped. */
+  /**
+   * Whether a missed run starts regardless of how late it is. Otherwise, the run starts within an hour or is skipped.
+   */
   readonly catchesUp?: boolean;
 };
 
 const LATE_SECONDS_MAX = 3_600;
 
-/** Runs `jobTemplate` on a schedule, one Job at a time. */
+/** Builds a CronJob spec that runs `jobTemplate` on a schedule, one Job at a time. */
 export function cronJobSpec(
-  { schedule, timeZone, suspend, catchesUp }: When,
+  { schedule, timeZone, suspend, catchesUp }: ScheduleOptions,
   jobTemplate: CronJobSpec['jobTemplate'],
   { kubernetesMinor }: Pick<ResourceSettings, 'kubernetesMinor'>,
 ): CronJobSpec {
   const { line, timeZone: zone = timeZone } = parseCronLine(schedule);
   return {
-    // Without a zone, Kubernetes uses the zone of its controller manager. Before the field existed, a prefix set it.
+    // Without a time zone, Kubernetes uses that of the controller manager. Versions without `timeZone` need a prefix.
     ...(kubernetesMinor >= KNOWN_SINCE.cronTimeZone
       ? { schedule: line, timeZone: zone ?? 'Etc/UTC' }
       : { schedule: `CRON_TZ=${zone ?? 'UTC'} ${line}` }),

@@ -7,8 +7,10 @@ import { jobSpecOf } from './job-pod.ts';
 import { workVolume } from './job-volumes.ts';
 import { uniqueNameEndingWith } from './run-name.ts';
 
-/** The work volume is deleted with the Pod. The result of a restore test is in the status of its schedule. */
-const KEPT_SECONDS = 60;
+/**
+ * The Job is removed quickly, because that also deletes its work volume. The result is in the status of the schedule.
+ */
+const TTL_SECONDS = 60;
 
 /** Returns the name of the CronJob that runs the restore tests of a schedule. */
 export function drillNameOf(backup: { readonly name: string }): string {
@@ -26,7 +28,7 @@ export function drillCronJob(resolved: ResolvedBackup, schedule: string): CronJo
       needs: RESTORE_RESOURCES,
       etcdImage: cluster.image,
     }),
-    ttlSecondsAfterFinished: KEPT_SECONDS,
+    ttlSecondsAfterFinished: TTL_SECONDS,
   };
   return cronJob(resolved, drillNameOf(backup), schedule, { metadata: { labels }, spec });
 }

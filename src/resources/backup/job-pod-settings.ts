@@ -1,4 +1,4 @@
-/** Applies the settings of users to the Pod of a Job: first what it inherits from the members, then its own templates. */
+/** Applies user settings to a Job Pod: first the settings inherited from the members, then the Job templates. */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
@@ -13,22 +13,22 @@ const JOB_TASKS = ['backup', 'restore', 'archive', 'check', 'drill', 'defrag'] a
 
 export type JobTask = (typeof JOB_TASKS)[number];
 
-/** In a template, this name stands for the main container of any task. */
+/** In a template, this container name matches the main container of every task. */
 const MAIN_CONTAINER = 'job';
 
-/** The fields of the members' Pod spec that say where, and as which user, Pods run. */
+/** The fields of the member Pod spec that control where Pods run and as which user. */
 const INHERITED_FIELDS = [
   ...['nodeSelector', 'tolerations', 'priorityClassName', 'imagePullSecrets', 'securityContext'],
   ...['runtimeClassName', 'schedulerName', 'dnsPolicy', 'dnsConfig', 'hostAliases'],
 ];
 
-/** Only the settings of service meshes are inherited. Other labels would make Job Pods match the selectors of members. */
+/** Only service mesh settings are inherited. Other labels would make Job Pods match the selectors of members. */
 const MESH_KEY =
   /^([a-z0-9.-]+\.)?(istio\.io|linkerd\.io|kuma\.io|consul\.hashicorp\.com|openservicemesh\.io)\//;
 
-/** Returns the settings that the Pods of Jobs inherit from the members, as two templates in order of precedence. */
+/** Returns the settings that Job Pods inherit from the members, as two templates. The second takes precedence. */
 export function inheritedTemplates(members: PodTemplateSpec = {}): readonly JobPodTemplate[] {
-  const ofMesh = (entries: Readonly<Record<string, string>> = {}) =>
+  const meshEntries = (entries: Readonly<Record<string, string>> = {}) =>
     Object.fromEntries(Object.entries(entries).filter(([key]) => MESH_KEY.test(key)));
   const placementOf = (fields: object): PassThrough => {
     const nodeAffinity = valueAt(fields, 'affinity.nodeAffinity');
@@ -38,13 +38,16 @@ export function inheritedTemplates(members: PodTemplateSpec = {}): readonly JobP
     };
   };
   const metadata = {
-    labels: ofMesh(members.metadata?.labels),
-    annotations: ofMesh(members.metadata?.annotations),
+    labels: meshEntries(members.metadata?.labels),
+    annotations: meshEntries(members.metadata?.annotations),
   };
   return [{ metadata, spec: placementOf(members) }, { spec: placementOf(members.spec ?? {}) }];
 }
 
-/** The named fields of a template replace inherited values, and its `spec` is merged. */
+/**
+ * Applies a template to a Pod spec. The named fields of the template replace inherited values, and its `spec` is
+ * merged.
+ */
 export function withTemplate(spec: PassThrough, template: JobPodTemplate, task: JobTask): PassThrough {
   const { metadata: _metadata, spec: patch = {}, ...fields } = template;
   return strategicMerge({ ...spec, ...fields }, patchFor(task, patch), POD_MERGE_KEYS);
@@ -61,7 +64,7 @@ function patchFor(task: JobTask, patch: PassThrough): PassThrough {
   return { ...patch, containers: own };
 }
 
-/** Returns why a template cannot be used, as a sentence that starts with `field`, or undefined if it can. */
+/** Returns why a template is invalid, as a sentence that starts with `field`, or undefined if the template is valid. */
 export function whyNoJobPod(field: string, template: JobPodTemplate | undefined): string | undefined {
   const { spec: patch = {}, metadata } = template ?? {};
   const fault = patchFault(patch, POD_MERGE_KEYS);
@@ -75,7 +78,7 @@ export function whyNoJobPod(field: string, template: JobPodTemplate | undefined)
     return `${field}.metadata.labels cannot set ${label}, which the operator uses to find Pods: remove it`;
   }
   const changed = JOB_TASKS.flatMap((task) => protectedChanges(task, patch))[0];
-  return changed && `${field}.spec cannot change ${changed}: remove it`;
+  return changed && `${field}.spec cannot change ${changed}: remove that setting`;
 }
 
 function protectedChanges(task: JobTask, patch: PassThrough): readonly string[] {
@@ -97,7 +100,7 @@ function protectedChanges(task: JobTask, patch: PassThrough): readonly string[] 
     ...('restartPolicy' in patch ? ['restartPolicy'] : []),
     ...(merged['serviceAccountName'] === own.serviceAccountName
       ? []
-      : ['serviceAccountName; use spec.serviceAccountName of the EtcdBackup or EtcdRestore']),
+      : ['serviceAccountName, which is set by spec.serviceAccountName of the EtcdBackup or EtcdRestore']),
     ...(merged['shareProcessNamespace'] === true
       ? []
       : ['shareProcessNamespace, which restores need to run etcdutl']),

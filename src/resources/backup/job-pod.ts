@@ -1,4 +1,4 @@
-/** The Pod of a Job, or of a Deployment, that moves data between a cluster and a store. */
+/** Builds the Pod of a Job or Deployment that moves data between a cluster and a store. */
 
 import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
 import type { EnvironmentVariable, PassThrough } from '../../api/types/kubernetes.ts';
@@ -36,19 +36,19 @@ export type JobPod = {
   readonly needs: Resources;
   readonly stated: StatedResources;
   readonly ports?: NonNullable<Container['ports']>;
-  /** Set if the task needs the programs of etcd. */
+  /** The etcd image. Set only if the task needs the etcd binaries. */
   readonly etcdImage?: string;
   readonly livenessProbe?: NonNullable<Container['livenessProbe']>;
-  /** The template of the members. */
+  /** The Pod settings of the members. */
   readonly podTemplate: PodTemplateSpec | undefined;
-  /** The templates for Jobs. A later one takes precedence. */
+  /** The Job Pod templates. A later template takes precedence. */
   readonly templates: readonly (JobPodTemplate | undefined)[];
   readonly settings: ResourceSettings;
 };
 
 /**
- * Keep streams from piling up garbage. V8 frees buffers once they outweigh the largest young generation that it could have,
- * which only the second flag lowers; the third frees sooner those that have grown old on their way.
+ * Node.js flags that limit the garbage that streams accumulate. V8 frees buffers once their size exceeds the maximum
+ * young generation size, which only the second flag lowers. The third flag frees buffers in the old generation sooner.
  */
 export const JOB_NODE_FLAGS: readonly string[] = [
   '--max-semi-space-size=1',
@@ -56,16 +56,16 @@ export const JOB_NODE_FLAGS: readonly string[] = [
   '--optimize-for-size',
 ];
 
-/** The exit code of a task that failed with an error that no retry can cure. */
+/** The exit code of a task that failed with a permanent error, which a retry cannot fix. */
 export const PERMANENT_EXIT_CODE = 3;
 
-/** With the backoff of Kubernetes, these retries take about a quarter of an hour. */
+/** With the Kubernetes backoff, these retries take about 15 minutes. */
 const RETRIES_MAX = 6;
 
-/** 8 GiB, the largest quota that etcd advises, take as long over 3 Mbit/s. */
+/** The time needed to transfer 8 GiB, the largest quota that etcd recommends, at 3 Mbit/s. */
 const SECONDS_MAX = 6 * 3_600;
 
-/** Kubernetes retries the Job if its Pod or its node fails. */
+/** Builds the spec of a Job. Kubernetes retries the Job if its Pod or its node fails. */
 export function jobSpecOf(pod: JobPod): JobSpec {
   const onExitCodes = { containerName: pod.task, operator: 'In', values: [PERMANENT_EXIT_CODE] };
   return {
@@ -94,7 +94,7 @@ export function podOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PassThrou
   };
 }
 
-/** The kubelet would expand `$(NAME)` and `$$` in the value of a variable, so `$` is escaped. */
+/** Returns a variable with a JSON value. `$` is escaped, because the kubelet would expand `$(NAME)` and `$$`. */
 export function jsonVariable(name: string, value: unknown): EnvironmentVariable {
   return { name, value: JSON.stringify(value).replaceAll('$', '\\u0024') };
 }

@@ -1,4 +1,4 @@
-/** Volumes of the Pods of Jobs that move data between a cluster and a store. */
+/** The volumes of Job Pods that move data between a cluster and a store. */
 
 import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
@@ -10,25 +10,28 @@ import { mountedSecretOf, type TlsMode } from '../tls-mode.ts';
 import { apiAccess } from '../volumes.ts';
 import { BACKUPS_PATH, SECRETS_PATH, secretPathOf, secretSourcesOf } from './secret-files.ts';
 
-/** A volume of the Pod, and where it is mounted. */
+/** A Pod volume and its mount path. */
 export type MountedVolume = {
   readonly volume: PassThrough & { readonly name: string };
   readonly mountPath: string;
   readonly isWritten?: true;
 };
 
-/** Readable for the Pod's group, and for nobody else. */
+/** Readable only by the file's owner and the Pod's group. */
 const FILE_MODE = 0o440;
 
-/** What the Pod needs to reach the API server. */
+/** The credentials for the API server. */
 export const API_VOLUME: MountedVolume = { volume: apiAccess, mountPath: API_ACCESS_PATH };
 
-/** What the Pod needs to reach the API server and a store: its token, secrets, and a volume for `Local`. */
+/**
+ * Returns the volumes for reaching the API server and a store: the token, the Secrets, and the PVC of a `Local` store.
+ */
 export function storeVolumes(
   store: BackupStore,
   encryption: BackupEncryption | undefined,
 ): readonly MountedVolume[] {
-  // They are optional, because the Job names a missing Secret or key more clearly than a Pod that cannot start.
+  // The Secrets are optional, because the Job reports a missing Secret or key more clearly than a Pod that cannot
+  // start.
   const sources = secretSourcesOf(store, encryption).map(({ file, secret, keys }) => ({
     secret: {
       name: secret,
@@ -51,7 +54,7 @@ export function storeVolumes(
   ];
 }
 
-/** What agents show to etcd and to one another, and the CA of what etcd shows to clients. */
+/** Returns the volumes with the certificate that agents present to etcd and to each other, and etcd's server CA. */
 export function tlsVolumes(cluster: string, tls: TlsMode): readonly MountedVolume[] {
   if (tls.client === 'plain') {
     return [];
@@ -68,7 +71,9 @@ export function tlsVolumes(cluster: string, tls: TlsMode): readonly MountedVolum
   ];
 }
 
-/** A volume of its own, which goes with the Pod: a node's disk need not have room for a database. */
+/**
+ * Returns a generic ephemeral volume, which is deleted with the Pod. The node's disk might be too small for a database.
+ */
 export function workVolume({
   volumeSize,
   storageClassName,

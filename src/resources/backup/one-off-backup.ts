@@ -1,11 +1,11 @@
-/** Builds single backups that use the settings of an existing EtcdBackup. */
+/** Builds one-time backups that use the settings of an existing EtcdBackup. */
 
 import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
 import type { KeptBackup } from '../read/read-backup.ts';
 import { nameEndingWith } from './run-name.ts';
 import { podSettingsOf, storeOf } from './store-identity.ts';
 
-/** Returns the spec of a single backup with the store, the encryption and the Pod settings of `model`. */
+/** Returns the spec of a one-time backup with the store, encryption and Pod settings of `model`. */
 export function onceLike(model: Pick<KeptBackup, 'name' | 'spec'>, clusterName: string): EtcdBackupSpec {
   const { compression, encryption, rateLimit, resources } = model.spec;
   const present = Object.entries({ compression, encryption, rateLimit, resources }).filter(
@@ -14,7 +14,7 @@ export function onceLike(model: Pick<KeptBackup, 'name' | 'spec'>, clusterName: 
   return { clusterName, ...storeOf(model.spec), ...Object.fromEntries(present), ...podSettingsOf(model) };
 }
 
-/** Such as `demo-before-3-7-g4`. */
+/** Returns the name of a safety backup or final backup, such as `demo-before-3-7-g4`. */
 export function lastBackupName(cluster: string, occasion: string): string {
   return nameEndingWith(cluster, `-${occasion}`);
 }

@@ -3,7 +3,7 @@ import type { BackupEncryption, BackupStore } from '../../api/types/backup-store
 
 export const SECRETS_PATH = '/etc/quorate/store';
 
-/** Where the volume of a `Local` store is mounted. */
+/** The mount path of the volume of a `Local` store. */
 export const BACKUPS_PATH = '/backups';
 
 export const SECRET_FILES = [
@@ -24,8 +24,8 @@ export type SecretSource = {
   readonly group?: string;
 };
 
-/** The key names that are tried if the user states none: ours, and those of the providers' tools. */
-const USUAL_KEYS: Readonly<Record<SecretFile, readonly string[]>> = {
+/** The key names to try if the user specifies none: quorate's names, and those that the cloud providers' tools use. */
+const DEFAULT_KEYS: Readonly<Record<SecretFile, readonly string[]>> = {
   accessKey: ['accessKey', 'AWS_ACCESS_KEY_ID', 'ACCESS_KEY_ID'],
   secretKey: ['secretKey', 'AWS_SECRET_ACCESS_KEY', 'SECRET_ACCESS_KEY'],
   sessionToken: ['sessionToken', 'AWS_SESSION_TOKEN'],
@@ -48,8 +48,8 @@ export function secretSourcesOf(
   const { name: aws, keys: awsKeys } = s3?.credentialsSecret ?? {};
   const { name: blob, keys: blobKeys } = azure?.credentialsSecret ?? {};
   const s3Field = (other: string): string => (aws === undefined ? other : 's3.credentialsSecret');
-  // If the user states the name of one Azure key, the other one is not guessed.
-  const ofAzure = (file: 'accountKey' | 'sasToken'): SecretSource[] =>
+  // If the user specifies the name of one Azure key, the default names of the other key are not tried.
+  const azureSource = (file: 'accountKey' | 'sasToken'): SecretSource[] =>
     blobKeys?.[file] === undefined && (blobKeys?.accountKey ?? blobKeys?.sasToken) !== undefined
       ? []
       : source(file, 'azure.credentialsSecret', blob, blobKeys?.[file], 'azure');
@@ -70,8 +70,8 @@ export function secretSourcesOf(
       gcs?.credentialsSecret?.name,
       gcs?.credentialsSecret?.key,
     ),
-    ...ofAzure('accountKey'),
-    ...ofAzure('sasToken'),
+    ...azureSource('accountKey'),
+    ...azureSource('sasToken'),
     ...source('key', 'encryption.keySecret', encryption?.keySecret.name, encryption?.keySecret.key),
   ];
 }
@@ -80,14 +80,14 @@ function source(
   file: SecretFile,
   field: string,
   secret: string | undefined,
-  stated: string | undefined,
+  keyName: string | undefined,
   group: string | null = file,
 ): SecretSource[] {
-  const keys = stated === undefined ? [...USUAL_KEYS[file]] : [stated];
+  const keys = keyName === undefined ? [...DEFAULT_KEYS[file]] : [keyName];
   return secret === undefined ? [] : [{ file, secret, keys, field, ...(group === null ? {} : { group }) }];
 }
 
-/** Returns whether the store is reached with the cloud identity of the Pod, because no Secret is named. */
+/** Returns whether the Pod's cloud identity is used to access the store, because the spec refers to no Secret. */
 export function usesPodIdentity({ s3, gcs, azure, local }: BackupStore): boolean {
   return (
     (local ??

@@ -11,7 +11,7 @@ export type PodSettings = Pick<EtcdBackupSpec, 'serviceAccountName' | 'podTempla
 /** Returns the settings for a run, a safety backup or a restore that uses the store of this EtcdBackup. */
 export function podSettingsOf(backup: { readonly name: string; readonly spec: EtcdBackupSpec }): PodSettings {
   const { podTemplate, ...spec } = backup.spec;
-  // A cloud binds permissions to the name of a ServiceAccount, which may be the one that the operator created.
+  // A cloud provider binds permissions to the name of a ServiceAccount, which can be the one that the operator created.
   const { serviceAccountName = usesPodIdentity(spec) ? jobNameOf({ backup }) : undefined } = spec;
   return {
     ...(serviceAccountName === undefined ? {} : { serviceAccountName }),
@@ -19,14 +19,17 @@ export function podSettingsOf(backup: { readonly name: string; readonly spec: Et
   };
 }
 
-/** Azure injects a workload identity only into Pods with this label. */
+/**
+ * Returns the template for Azure Workload Identity, if needed. Azure injects the identity only into Pods with this
+ * label.
+ */
 export function identityTemplateOf(store: BackupStore | undefined): JobPodTemplate | undefined {
   return store?.azure !== undefined && usesPodIdentity(store)
     ? { metadata: { labels: { 'azure.workload.identity/use': 'true' } } }
     : undefined;
 }
 
-/** Returns the fields that say where backups are stored. */
+/** Returns the fields that specify where backups are stored. */
 export function storeOf({ storageType, s3, gcs, azure, local }: BackupStore): BackupStore {
   return {
     storageType,

@@ -18,11 +18,13 @@ type DefragCronJob = AppliedObject & {
   readonly spec: CronJobSpec;
 };
 
-/** What has the databases of a cluster defragmented regularly, also while no operator runs. */
+/**
+ * Builds the CronJob that defragments the members of a cluster on a schedule, even while the operator is not running.
+ */
 export function defragCronJob(resolved: ResolvedSpec): DefragCronJob {
   const { names, namespace = '', spec, settings, tls = PLAIN } = resolved;
   const { schedule = '@yearly' } = spec.maintenance?.defrag ?? {};
-  const order: DefragOrder = {
+  const config: DefragOrder = {
     cluster: names.cluster,
     namespace,
     members: membersOf({ name: names.cluster, tls }, settings),
@@ -37,7 +39,7 @@ export function defragCronJob(resolved: ResolvedSpec): DefragCronJob {
       task: 'defrag',
       labels: jobPodLabelsOf(names.cluster, metadata.name, 'defrag'),
       serviceAccount: names.agent,
-      environment: [{ name: DEFRAG_ORDER_VARIABLE, value: JSON.stringify(order) }],
+      environment: [{ name: DEFRAG_ORDER_VARIABLE, value: JSON.stringify(config) }],
       volumes: [API_VOLUME, ...tlsVolumes(names.cluster, tls)],
       needs: BACKUP_RESOURCES,
       stated: { own: undefined, ofEtcd: spec.resources },
@@ -50,7 +52,7 @@ export function defragCronJob(resolved: ResolvedSpec): DefragCronJob {
     apiVersion: 'batch/v1',
     kind: 'CronJob',
     metadata,
-    // A cluster that hibernates has nobody to ask.
+    // A hibernated cluster has no running members to defragment.
     spec: cronJobSpec({ schedule, suspend: spec.size === 0 }, template, settings),
   };
 }

@@ -1,23 +1,26 @@
-/** What the operator tells the Job that defragments a cluster. */
+/** The config that the operator passes to the defragmentation Job. */
 import * as v from 'valibot';
 import { membersSchema } from '../backup/backup-order.ts';
 
-const orderSchema = v.object({
+const configSchema = v.object({
   cluster: v.string(),
   namespace: v.string(),
   members: membersSchema,
-  /** The share of a database that has to be free before it is written anew. */
+  /** The fraction of a database that must be unused before it is defragmented. */
   freeRatio: v.pipe(v.number(), v.minValue(0), v.maxValue(1)),
-  /** Whether the Pod of a member with a large database is replaced for it, so that its clients go to the others. */
+  /** Whether to defragment a large database by replacing the member's Pod, so that clients move to other members. */
   restarts: v.optional(v.boolean(), false),
 });
 
-export type DefragOrder = v.InferOutput<typeof orderSchema>;
+export type DefragOrder = v.InferOutput<typeof configSchema>;
 
-/** The variable that it is in. */
+/** The environment variable that holds the job config. */
 export const DEFRAG_ORDER_VARIABLE = 'QUORATE_DEFRAG_ORDER';
 
-/** @throws Error that names the first field which is not as it should be */
+/**
+ * Parses the config of a defragmentation Job.
+ * @throws Error that names the first invalid field
+ */
 export function parseDefragOrder(json: string): DefragOrder {
-  return v.parse(orderSchema, JSON.parse(json));
+  return v.parse(configSchema, JSON.parse(json));
 }

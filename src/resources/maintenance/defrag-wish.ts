@@ -1,20 +1,23 @@
-/** What the spec of a cluster says of defragmenting it. */
+/** Reads the defragmentation settings from the spec of a cluster. */
 import type { ResolvedSpec } from '../resolved-spec.ts';
 
-/** As the schema says it where the spec does not. */
-const FREE_RATIO = 0.3;
+/** The schema default of `maintenance.defrag.freeRatio`. */
+const FREE_RATIO_DEFAULT = 0.3;
 
 export function wantsDefrag({ spec, ownerUid }: Pick<ResolvedSpec, 'spec' | 'ownerUid'>): boolean {
   return ownerUid !== undefined && spec.maintenance?.defrag?.schedule !== undefined;
 }
 
-/** The share of a database that has to be free before it is written anew. */
+/** Returns the fraction of a database that must be unused before it is defragmented. */
 export function freeRatioOf({ spec }: Pick<ResolvedSpec, 'spec'>): number {
-  return spec.maintenance?.defrag?.freeRatio ?? FREE_RATIO;
+  return spec.maintenance?.defrag?.freeRatio ?? FREE_RATIO_DEFAULT;
 }
 
-/** The same for an etcd that starts; undefined where none does it. An emptyDir would go with the Pod that is replaced. */
+/**
+ * Returns the free ratio for defragmentation at member startup, or undefined if that is disabled. It is disabled for
+ * Ephemeral storage, because replacing the Pod would delete the emptyDir.
+ */
 export function freeRatioAtStart(resolved: Pick<ResolvedSpec, 'spec' | 'ownerUid'>): number | undefined {
-  const isKept = resolved.spec.storage?.medium !== 'Ephemeral';
-  return wantsDefrag(resolved) && isKept ? freeRatioOf(resolved) : undefined;
+  const isPersistent = resolved.spec.storage?.medium !== 'Ephemeral';
+  return wantsDefrag(resolved) && isPersistent ? freeRatioOf(resolved) : undefined;
 }

@@ -1,4 +1,4 @@
-/** What the cluster's reconciler needs to know about its restores. */
+/** Queries about a cluster's restores, for the cluster reconciler. */
 import { isOutagePlanned, type Transaction } from '../../model/restore-record.ts';
 import { nameEndingWith } from '../backup/run-name.ts';
 import type { ObservedCluster } from './observed-cluster.ts';
@@ -9,7 +9,10 @@ export function restoreInEffect({ record }: ObservedCluster): Transaction | unde
   return active?.kind === 'New' || (active?.cutover ?? active?.fenced) !== undefined ? active : undefined;
 }
 
-/** While members are stopped for a restore, the StatefulSet must not change, and no Pod or volume may be deleted. */
+/**
+ * Returns whether members are stopped for a restore. While they are, the StatefulSet must not change, and no Pod or
+ * volume may be deleted.
+ */
 export function isFrozenForRestore(observed: ObservedCluster): boolean {
   return observed.statefulSet !== undefined && isOutagePlanned(restoreInEffect(observed));
 }
@@ -19,7 +22,7 @@ export function recoveryNameOf(cluster: string, generation: number, attempt = 1)
   return nameEndingWith(cluster, `-recovery-g${generation}${attempt > 1 ? `-a${attempt}` : ''}`);
 }
 
-/** Returns whether a restore of this name has finished, whatever its result. */
+/** Returns whether the restore with this name has finished, regardless of its result. */
 export function hasFinished({ record }: ObservedCluster, name: string): boolean {
   return record.kind === 'present' && record.restores?.history.some((each) => each.name === name) === true;
 }

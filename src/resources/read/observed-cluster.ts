@@ -1,4 +1,6 @@
-/** What the operator knows of one cluster at one instant. All plans and the status are pure functions of this. */
+/**
+ * The observed state of one cluster at one point in time. All plans and the status are pure functions of this state.
+ */
 
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
@@ -13,30 +15,29 @@ import type { RestoreRecord } from '../../model/restore-record.ts';
 import type { RestoreSource } from '../../model/restore-source.ts';
 import type { TlsMode } from '../tls-mode.ts';
 
-/** An EtcdCluster of which every field has the type that its schema gives it. */
+/** An EtcdCluster in which every field has the type that the schema specifies. */
 export type TypedCluster = EtcdCluster & {
   /**
-   * The first field of the spec that has another type; such fields are left out. API servers with our CRD refuse
-   * them.
+   * The first spec field that violates the schema. Such fields are omitted. An API server with the CRD rejects them.
    */
   readonly fault?: SchemaFault;
 };
 
 export type ObservedCluster = {
-  /** Wall clock, in milliseconds since 1970, since it is written into status. */
+  /** The wall clock in milliseconds since 1970. A wall clock is needed because times are written to the status. */
   readonly nowMs: number;
-  /** Its `status` is the one written last, from which facts are taken that nobody reports any more. */
+  /** Its `status` is the last one written, and supplies facts that members no longer report. */
   readonly cluster: TypedCluster;
-  /** Undefined: there is none. */
+  /** Undefined if the StatefulSet does not exist. */
   readonly statefulSet: ObservedStatefulSet | undefined;
-  /** By ordinal, ascending. */
+  /** Sorted by ascending ordinal. */
   readonly pods: readonly ObservedPod[];
-  /** Volumes of this cluster, by ordinal, including those of Pods that are gone. */
+  /** The PVCs of this cluster, sorted by ordinal, including those whose Pods no longer exist. */
   readonly claims: readonly ObservedClaim[];
   readonly record: ObservedRecord;
-  /** Of its backups. */
+  /** The backup schedules of this cluster. */
   readonly schedules?: readonly ObservedSchedule[];
-  /** What the operator's administrator is to correct, in a sentence. */
+  /** A sentence that describes what the operator's administrator must correct. */
   readonly advice?: string | undefined;
 };
 
@@ -44,18 +45,21 @@ export type ObservedStatefulSet = {
   readonly name: string;
   readonly uid: string;
   readonly replicas: number;
-  /** Revision of the current template; null while the controller has not seen the last change. */
+  /** The revision of the current template. Null until the StatefulSet controller has observed the last change. */
   readonly updateRevision: string | null;
-  /** The version of etcd in the current template, by its label. */
+  /** The etcd version in the current template, from its label. */
   readonly templateVersion: EtcdVersion | undefined;
-  /** etcd's image in the current template. */
+  /** The etcd image in the current template. */
   readonly templateImage?: string | undefined;
-  /** Whether members of the template use TLS, by its annotation. */
+  /** The TLS mode of the current template, from its annotation. */
   readonly tls: TlsMode;
   readonly deleting: boolean;
-  /** Ordinals of members that were scaled away; their volumes are deleted once they have left. From its annotation. */
+  /**
+   * The ordinals of members removed by a scale-down, from the annotation. Their volumes are deleted after they have
+   * left.
+   */
   readonly volumesToDelete: readonly number[];
-  /** Why its controller cannot create Pods, such as a quota, from a recent Event. */
+  /** Why the StatefulSet controller cannot create Pods, such as an exceeded quota, from a recent Event. */
   readonly problem?: PodProblem;
 };
 
@@ -63,45 +67,52 @@ export type ObservedPod = {
   readonly name: string;
   readonly ordinal: number;
   readonly uid: string;
-  /** Of the wall clock, in milliseconds since 1970. */
+  /** Wall-clock time in milliseconds since 1970. */
   readonly createdAtMs: number;
   readonly deleting: boolean;
-  /** When its grace period ends, on the clock of `nowMs`; undefined unless it is being deleted. */
+  /** When the grace period ends, on the same clock as `nowMs`. Undefined unless the Pod is being deleted. */
   readonly endsByMs?: number;
-  /** Whether etcd's container is ready: it serves clients. */
+  /** Whether the etcd container is ready, which means that it serves clients. */
   readonly ready: boolean;
-  /** Whether etcd's container runs, even if etcd still waits for its configuration. */
+  /** Whether the etcd container is running, even if etcd is still waiting for its configuration. */
   readonly etcdRuns: boolean;
-  /** Revision of the template that it was created from. */
+  /** The revision of the template that the Pod was created from. */
   readonly revision: string | undefined;
-  /** The version of etcd that it was created for, by its label. */
+  /** The etcd version that the Pod was created for, from its label. */
   readonly version: EtcdVersion | undefined;
-  /** Whether it was created to use TLS, by its annotation. */
+  /** The TLS mode that the Pod was created for, from its annotation. */
   readonly tls: TlsMode;
   readonly nodeName: string | undefined;
   readonly podIP: string | undefined;
-  /** Why Kubernetes cannot run it, as Kubernetes says it, such as an image that does not exist. */
+  /** Why the Pod cannot run, as reported by Kubernetes, such as an image that does not exist. */
   readonly problem: PodProblem | undefined;
   readonly agent: AgentReport;
 };
 
 export type PodProblem = {
   readonly reason: string;
+  /** The name of the affected container, if the problem comes from a container's status. */
+  readonly container?: string;
   readonly message: string;
-  /** Known only from an Event, which may be outdated; it is looked up again for as long as the object is stuck. */
+  /**
+   * Set if the problem is known only from an Event, which can be outdated. It is rechecked while the object is stuck.
+   */
   readonly warned?: true;
 };
 
-/** What the agent in a Pod reported last. Times are on the clock of `nowMs`. */
+/** The last report of the agent in a Pod. Times use the same clock as `nowMs`. */
 export type AgentReport =
   | {
       readonly kind: 'heard';
       readonly status: AgentStatus;
-      /** When it was last received or confirmed. */
+      /** When the status was last received or confirmed. */
       readonly heardAtMs: number;
       readonly reachable: boolean;
     }
-  /** It has not answered yet; `askedSinceMs` is when the operator began to ask, undefined before that. */
+  /**
+   * The agent has not responded yet. `polledSinceMs` is when the operator started polling, and is undefined before
+   * that.
+   */
   | { readonly kind: 'never'; readonly askedSinceMs?: number };
 
 export type ObservedClaim = {
@@ -110,21 +121,21 @@ export type ObservedClaim = {
   readonly uid: string;
   readonly deleting: boolean;
   readonly createdAtMs: number;
-  /** Whether its volume is made for it, or still to be found: nothing was ever on it. */
+  /** Whether the volume is newly provisioned or not yet bound, so that it holds no earlier data. */
   readonly isNew: boolean;
-  /** Whether it was ever given a volume; one that was not holds nothing. */
+  /** Whether the PVC was ever bound to a volume. A PVC that was never bound holds no data. */
   readonly hasVolume: boolean;
-  /** Its spec, for as long as it has no volume. */
+  /** The spec of the PVC. Set only while the PVC is unbound. */
   readonly asked?: PassThrough;
-  /** Why it gets no volume, such as a StorageClass that does not exist, from a recent Event. */
+  /** Why the PVC is not bound, such as a StorageClass that does not exist, from a recent Event. */
   readonly problem?: PodProblem;
-  /** It lacks what keeps Argo CD from deleting it. */
+  /** Set if the PVC lacks the annotations that stop Argo CD from deleting it. */
   readonly isPrunable?: true;
   readonly requestedBytes: number | undefined;
   readonly capacityBytes: number | undefined;
 };
 
-/** The formation record. If it is `absent`, the cluster may still have been formed. */
+/** The formation record. A cluster might have formed even if its record is `absent`. */
 export type ObservedRecord =
   | {
       readonly kind: 'present';
@@ -132,33 +143,33 @@ export type ObservedRecord =
       readonly resourceVersion: string;
       /** See `VersionedRecord`. */
       readonly formWithout?: readonly string[];
-      /** All that stands beside the record, by key. Whoever writes the record writes it again. */
+      /** All other entries of the ConfigMap, by key. Every update of the record must preserve them. */
       readonly notes?: Readonly<Record<string, string>>;
-      /** What its seed begins with; see `VersionedRecord`. */
+      /** The restored data that the seed member starts with; see `VersionedRecord`. */
       readonly restore?: RestoreSource;
-      /** Whose data counts again; see `VersionedRecord`. */
+      /** The member whose previous data is valid again; see `VersionedRecord`. */
       readonly returned?: DataReturn;
-      /** While members wait for a recovery; see `VersionedRecord`. */
+      /** Set while members wait for a recovery; see `VersionedRecord`. */
       readonly hold?: HoldNote;
       readonly applied?: AppliedNote;
-      /** The running restore and the finished ones. */
+      /** The running restore and the finished restores. */
       readonly restores?: RestoreRecord;
     }
   | { readonly kind: 'absent' }
   | { readonly kind: 'unreadable'; readonly why: string };
 
 export type ObservedSchedule = {
-  /** Name of the EtcdBackup. */
+  /** The name of the EtcdBackup. */
   readonly name: string;
   readonly lastSuccessMs: number | undefined;
   readonly lastVerifiedMs: number | undefined;
-  /** Why the schedule does not keep its promise, as a sentence. */
+  /** A sentence that explains why the schedule's backups are overdue. */
   readonly late: string | undefined;
-  /** The sentences that point to the backups of an earlier cluster of this name. */
+  /** The message that reports the backups of an earlier cluster with the same name. */
   readonly predecessor?: string;
   readonly createdAtMs?: number;
-  /** Whether it stores the changes between its backups, too. */
+  /** Whether the schedule has continuous backup enabled. */
   readonly isContinuous?: boolean;
-  /** Its last backup that is complete, for as long as the EtcdBackup of that exists. */
+  /** The last completed backup of the schedule, while its EtcdBackup object exists. */
   readonly lastRun?: { readonly sizeBytes: number; readonly durationMs: number };
 };

@@ -1,8 +1,8 @@
-/** What a Pod's status says of why it does not run. */
+/** Determines from a Pod's status why the Pod is not running. */
 import * as v from 'valibot';
 import type { PodProblem } from './observed-cluster.ts';
 
-/** Reasons for which the kubelet keeps a container waiting that will not start by itself. */
+/** The kubelet's waiting reasons for a container that will not start without intervention. */
 const STUCK_REASONS: ReadonlySet<string> = new Set([
   'ImagePullBackOff',
   'ErrImagePull',
@@ -15,7 +15,9 @@ const STUCK_REASONS: ReadonlySet<string> = new Set([
   'CrashLoopBackOff',
 ]);
 
-/** Kubernetes leaves out empty fields, and some writers set them to null. */
+/**
+ * Makes a schema lenient: Kubernetes omits empty fields, some clients set them to null, and invalid values are dropped.
+ */
 export function maybe<S extends v.GenericSchema>(schema: S) {
   return v.fallback(v.nullish(schema), undefined);
 }
@@ -45,20 +47,23 @@ export const podStatusSchema = v.object({
 type PodStatus = v.InferOutput<typeof podStatusSchema>;
 export type PodCondition = v.InferOutput<typeof conditionSchema>;
 
-/** Why this Pod cannot run; undefined as long as nothing keeps it from it. */
+/** Returns why the Pod cannot run, or undefined if nothing prevents it from running. */
 export function problemIn(status: PodStatus): PodProblem | undefined {
   if (status.phase === 'Failed') {
     return { reason: status.reason ?? 'PodFailed', message: status.message ?? 'The Pod has failed.' };
   }
   const scheduled = status.conditions?.find(({ type }) => type === 'PodScheduled');
   if (scheduled?.status === 'False' && scheduled.reason === 'Unschedulable') {
-    return { reason: scheduled.reason, message: scheduled.message ?? 'No node can run the Pod.' };
+    return {
+      reason: scheduled.reason,
+      message: scheduled.message ?? 'The Pod cannot be scheduled on any node.',
+    };
   }
   const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
   for (const { name, state } of containers) {
     const { reason, message } = state?.waiting ?? {};
     if (reason != null && STUCK_REASONS.has(reason)) {
-      return { reason, message: `container ${name}: ${message ?? reason}` };
+      return { reason, container: name, message: `container ${name}: ${message ?? reason}` };
     }
   }
   return undefined;

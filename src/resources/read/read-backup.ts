@@ -1,4 +1,4 @@
-/** What is kept in memory of EtcdBackups and their Jobs. */
+/** The parts of an EtcdBackup that the operator caches. */
 
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { IGNORE_PREDECESSOR_ANNOTATION } from '../../api/annotations.ts';
@@ -29,16 +29,16 @@ export type KeptBackup = {
   readonly ignoredPredecessor: string | undefined;
   readonly createdAtMs: number;
   readonly isDeleted: boolean;
-  /** Name of the schedule whose run it is. */
+  /** The name of the schedule that created this backup. */
   readonly schedule: string | undefined;
-  /** Of the Job that makes it. */
+  /** The name of the Job that takes the backup. */
   readonly jobName: string;
   readonly isCarriedOut: boolean;
 };
 
 export function readBackup({ metadata, spec = {}, status }: LiveObject): KeptBackup {
   const { fields, fault } = fittingFields(ETCD_BACKUP_SCHEMA, 'spec', spec);
-  const broken =
+  const violated =
     fault === undefined
       ? brokenRule(
           BACKUP_RULES.filter(({ ofNew }) => ofNew !== true),
@@ -63,7 +63,7 @@ export function readBackup({ metadata, spec = {}, status }: LiveObject): KeptBac
     spec: fields as unknown as EtcdBackupSpec,
     invalid:
       fault === undefined
-        ? (broken?.message ?? whyNoJobPod('podTemplate', (fields as Partial<EtcdBackupSpec>).podTemplate))
+        ? (violated?.message ?? whyNoJobPod('podTemplate', (fields as Partial<EtcdBackupSpec>).podTemplate))
         : `${fault.field} ${fault.message}; correct the spec`,
     status: fittingFields(ETCD_BACKUP_SCHEMA, 'status', status).fields as EtcdBackupStatus,
   };

@@ -5,21 +5,21 @@ import { fittingFields } from '../../api/validation/object-schema.ts';
 import type { TypedCluster } from './observed-cluster.ts';
 
 /**
- * An EtcdCluster as the API server has it. Its fields always have the right types, even where no schema has checked
- * them: others are left out, and for the spec the first of them is noted in `fault`. Values that have the right type
- * and make no sense are found by the rules, before anything is built. Managed fields are dropped, since they are as
- * large as the rest and not used.
+ * Reads an EtcdCluster from the API server's representation. The returned fields always have the correct types, even if
+ * no schema validated them: invalid fields are omitted, and the first invalid spec field is recorded in `fault`. The
+ * validation rules catch values that have the correct type but are invalid, before any object is built.
+ * Managed fields are dropped, because they are unused and as large as the rest of the object.
  */
 export function readCluster({ metadata, spec = {}, status }: LiveObject): TypedCluster {
-  const { managedFields: _, ...known } = metadata as typeof metadata & { managedFields?: unknown };
-  const wanted = fittingFields(ETCD_CLUSTER_SCHEMA, 'spec', spec);
-  const told = fittingFields(ETCD_CLUSTER_SCHEMA, 'status', status);
+  const { managedFields: _, ...trimmedMetadata } = metadata as typeof metadata & { managedFields?: unknown };
+  const validSpec = fittingFields(ETCD_CLUSTER_SCHEMA, 'spec', spec);
+  const validStatus = fittingFields(ETCD_CLUSTER_SCHEMA, 'status', status);
   return {
     apiVersion: 'etcd.etcd.io/v1alpha1',
     kind: 'EtcdCluster',
-    metadata: known,
-    spec: wanted.fields as EtcdCluster['spec'],
-    ...(status === undefined ? {} : { status: told.fields as NonNullable<EtcdCluster['status']> }),
-    ...(wanted.fault === undefined ? {} : { fault: wanted.fault }),
+    metadata: trimmedMetadata,
+    spec: validSpec.fields as EtcdCluster['spec'],
+    ...(status === undefined ? {} : { status: validStatus.fields as NonNullable<EtcdCluster['status']> }),
+    ...(validSpec.fault === undefined ? {} : { fault: validSpec.fault }),
   };
 }

@@ -1,8 +1,10 @@
 import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 
-/** Kubernetes writes it as no warning: there is neither a volume for a claim nor a class to make one. */
-const ALSO_WARNS = 'FailedBinding';
+/**
+ * Kubernetes does not report this reason as a Warning. It means that a PVC has no matching volume and no StorageClass.
+ */
+const REASON_TREATED_AS_WARNING = 'FailedBinding';
 
 const eventSchema = v.object({
   type: v.optional(v.string(), ''),
@@ -19,20 +21,20 @@ const eventSchema = v.object({
   series: v.nullish(v.object({ lastObservedTime: v.nullish(v.string()) })),
 });
 
-/** What an Event says. */
-type EventWord = {
+/** The relevant fields of an Event. */
+type ObservedEvent = {
   readonly reason: string;
   readonly message: string;
   readonly isWarning: boolean;
-  /** The controller or kubelet that said it. */
+  /** The controller or kubelet that reported the Event. */
   readonly by: string;
   readonly about: { readonly kind: string; readonly name: string };
-  /** When it was last said. */
+  /** When the Event last occurred. */
   readonly atMs: number;
 };
 
-/** Undefined for what is no Event. */
-export function readEvent(item: LiveObject): EventWord | undefined {
+/** Reads an Event, or returns undefined if the object is not an Event. */
+export function readEvent(item: LiveObject): ObservedEvent | undefined {
   const parsed = v.safeParse(eventSchema, item);
   if (!parsed.success) {
     return undefined;
@@ -40,7 +42,7 @@ export function readEvent(item: LiveObject): EventWord | undefined {
   const { type, reason, message, source, reportingComponent, involvedObject: about } = parsed.output;
   const { lastTimestamp, eventTime, series } = parsed.output;
   const at = series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? item.metadata.creationTimestamp ?? '';
-  const isWarning = type === 'Warning' || reason === ALSO_WARNS;
+  const isWarning = type === 'Warning' || reason === REASON_TREATED_AS_WARNING;
   const by = source?.component || reportingComponent || '';
   return { reason, message, isWarning, by, about, atMs: Date.parse(at) };
 }

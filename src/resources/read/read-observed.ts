@@ -1,6 +1,6 @@
 /**
- * Live objects of Kubernetes, reduced to what the plans use, so that an operator of a thousand clusters needs little
- * memory. Fields with unexpected types are left out; an object that is not of its kind at all gives undefined.
+ * Reduces live Kubernetes objects to the fields that the plans use, so that the operator needs little memory even with
+ * a thousand clusters. Fields with unexpected types are omitted. An object of the wrong kind is read as undefined.
  */
 
 import * as v from 'valibot';
@@ -23,7 +23,7 @@ import { maybe, type PodCondition, podStatusSchema, problemIn } from './pod-prob
 /** A Pod without its agent's report. */
 export type PodFacts = Omit<ObservedPod, 'agent'>;
 
-/** What the names of a cluster's Pods and claims begin with, and the name of etcd's container. */
+/** The name prefixes of a cluster's Pods and PVCs, and the name of the etcd container. */
 type ClusterParts = {
   readonly cluster: string;
   /** Such as `data-demo`. */
@@ -31,7 +31,7 @@ type ClusterParts = {
   readonly etcdContainer: string;
 };
 
-/** The label with the version of etcd, on Pods and on Pod templates. */
+/** The label with the etcd version, on Pods and Pod templates. */
 const VERSION_LABEL = 'app.kubernetes.io/version';
 const REVISION_LABEL = 'controller-revision-hash';
 
@@ -61,20 +61,20 @@ const statefulSetSchema = v.object({
   status: maybe(v.object({ observedGeneration: maybe(v.number()), updateRevision: text })),
 });
 
-/** The StatefulSet. Its revision is known only once its controller has seen the current template. */
+/** Reads a StatefulSet. Its revision is known only after its controller has observed the current template. */
 export function readStatefulSet(object: unknown): ObservedStatefulSet | undefined {
   const parsed = v.safeParse(statefulSetSchema, object);
   if (!parsed.success) {
     return undefined;
   }
   const { metadata, spec, status } = parsed.output;
-  const isSeen = (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
+  const isObserved = (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
   return {
     name: metadata.name,
     uid: metadata.uid,
-    // The default of Kubernetes (apps/v1).
+    // The Kubernetes default (apps/v1).
     replicas: spec.replicas ?? 1,
-    updateRevision: (isSeen ? status?.updateRevision : undefined) ?? null,
+    updateRevision: (isObserved ? status?.updateRevision : undefined) ?? null,
     templateVersion: versionIn(spec.template?.metadata?.labels),
     templateImage:
       spec.template?.spec?.containers?.find(({ name }) => name === ETCD_CONTAINER)?.image ?? undefined,
@@ -90,7 +90,7 @@ const podSchema = v.object({
   status: maybe(podStatusSchema),
 });
 
-/** A Pod of this cluster's set. */
+/** Reads a Pod, or returns undefined if it does not belong to this cluster's StatefulSet. */
 export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefined {
   const parsed = v.safeParse(podSchema, object);
   if (!parsed.success) {
@@ -109,7 +109,7 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
     uid: metadata.uid,
     createdAtMs: Date.parse(metadata.creationTimestamp ?? ''),
     deleting: isDeleting(metadata),
-    // Kubernetes adds the grace period to the time of the request.
+    // Kubernetes sets `deletionTimestamp` to the time of the request plus the grace period.
     ...(deletionTimestamp == null ? {} : { endsByMs: Date.parse(deletionTimestamp) }),
     ready: etcd?.ready === true && !isNodeLost(status?.conditions ?? []),
     etcdRuns: etcd?.state?.running != null,
@@ -123,8 +123,8 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
 }
 
 /**
- * The containers of a lost node keep their last status. Its Pods are then marked as not ready while all their
- * containers are ready, which no kubelet reports of a Pod without readiness gates.
+ * Returns whether the Pod's node is lost. The containers on a lost node keep their last status, so the Pod is marked as
+ * not ready while all its containers are ready. A kubelet never reports this for a Pod without readiness gates.
  */
 function isNodeLost(conditions: readonly PodCondition[]): boolean {
   const statusOf = (type: string): string | undefined =>
@@ -133,7 +133,9 @@ function isNodeLost(conditions: readonly PodCondition[]): boolean {
 }
 
 const quantities = maybe(v.object({ storage: maybe(v.union([v.string(), v.number()])) }));
-/** Set where a volume is made for a claim, and not where a claim gets one that was there (Kubernetes 1.22 and later). */
+/**
+ * Set if a volume is dynamically provisioned for a PVC, but not if the PVC binds an existing volume (Kubernetes 1.22+).
+ */
 const PROVISIONED = [
   'volume.kubernetes.io/storage-provisioner',
   'volume.beta.kubernetes.io/storage-provisioner',
@@ -151,7 +153,7 @@ const claimSchema = v.object({
   status: maybe(v.object({ capacity: quantities })),
 });
 
-/** A claim of this cluster's set. */
+/** Reads a PVC, or returns undefined if it does not belong to this cluster's StatefulSet. */
 export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim | undefined {
   const parsed = v.safeParse(claimSchema, object);
   if (!parsed.success) {
@@ -187,20 +189,20 @@ const recordSchema = v.object({
   data: maybe(v.record(v.string(), v.string())),
 });
 
-/** The formation record in its ConfigMap; undefined: there is no ConfigMap. */
+/** Reads the formation record from its ConfigMap. Pass undefined if the ConfigMap does not exist. */
 export function readRecord(object: unknown): ObservedRecord {
   if (object === undefined) {
     return { kind: 'absent' };
   }
   const parsed = v.safeParse(recordSchema, object);
   if (!parsed.success) {
-    return { kind: 'unreadable', why: 'it is no ConfigMap' };
+    return { kind: 'unreadable', why: 'the object is not a ConfigMap' };
   }
-  const { record: written, ...notes } = parsed.output.data ?? {};
-  if (written === undefined) {
-    return { kind: 'unreadable', why: 'its key "record" is missing' };
+  const { record: recordText, ...notes } = parsed.output.data ?? {};
+  if (recordText === undefined) {
+    return { kind: 'unreadable', why: 'the key "record" is missing' };
   }
-  const record = parseFormationRecord(written);
+  const record = parseFormationRecord(recordText);
   const formWithout = parseFormWithout(notes[FORM_WITHOUT_KEY] ?? '');
   return 'invalid' in record
     ? { kind: 'unreadable', why: record.invalid }
@@ -218,23 +220,23 @@ export function readRecord(object: unknown): ObservedRecord {
       };
 }
 
-function restoreIn(note: string | undefined): { readonly restore?: RestoreSource } {
-  const restore = note === undefined ? undefined : parseRestoreSource(note);
+function restoreIn(entry: string | undefined): { readonly restore?: RestoreSource } {
+  const restore = entry === undefined ? undefined : parseRestoreSource(entry);
   return restore === undefined || 'invalid' in restore ? {} : { restore };
 }
 
-function restoresIn(note: string | undefined): { readonly restores?: RestoreRecord } {
-  const restores = note === undefined ? undefined : parseRestoreRecord(note);
+function restoresIn(entry: string | undefined): { readonly restores?: RestoreRecord } {
+  const restores = entry === undefined ? undefined : parseRestoreRecord(entry);
   return restores === undefined || 'invalid' in restores ? {} : { restores };
 }
 
-function returnIn(note: string | undefined): { readonly returned?: DataReturn } {
-  const returned = note === undefined ? undefined : parseDataReturn(note);
+function returnIn(entry: string | undefined): { readonly returned?: DataReturn } {
+  const returned = entry === undefined ? undefined : parseDataReturn(entry);
   return returned === undefined || 'invalid' in returned ? {} : { returned };
 }
 
-function holdIn(note: string | undefined): { readonly hold?: HoldNote } {
-  const hold = note === undefined ? undefined : parseHoldNote(note);
+function holdIn(entry: string | undefined): { readonly hold?: HoldNote } {
+  const hold = entry === undefined ? undefined : parseHoldNote(entry);
   return hold === undefined || 'invalid' in hold ? {} : { hold };
 }
 

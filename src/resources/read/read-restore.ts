@@ -29,7 +29,7 @@ export type CachedRestore = {
 
 export function readRestore({ metadata, spec = {}, status }: LiveObject): CachedRestore {
   const { fields, fault } = fittingFields(ETCD_RESTORE_SCHEMA, 'spec', spec);
-  const broken =
+  const violated =
     fault === undefined
       ? brokenRule(RESTORE_RULES, { metadata, spec } as Judged<EtcdRestoreSpec>)
       : undefined;
@@ -45,7 +45,7 @@ export function readRestore({ metadata, spec = {}, status }: LiveObject): Cached
     spec: fields as unknown as EtcdRestoreSpec,
     invalid:
       fault === undefined
-        ? (broken?.message ?? whyNoJobPod('podTemplate', (fields as Partial<EtcdRestoreSpec>).podTemplate))
+        ? (violated?.message ?? whyNoJobPod('podTemplate', (fields as Partial<EtcdRestoreSpec>).podTemplate))
         : `${fault.field} ${fault.message}; correct the spec`,
     status: fittingFields(ETCD_RESTORE_SCHEMA, 'status', status).fields as EtcdRestoreStatus,
   };
@@ -62,8 +62,8 @@ export function hasFinalizer({ finalizers }: CachedRestore): boolean {
 const DIGEST_CHARS = 12;
 
 /**
- * Identifies what a restore asks for, so that a re-created object is recognised. Digests are stored, so the list of
- * fields must not change: a new default in a later release would otherwise make an old request look new.
+ * Returns a digest of what a restore requests, so that a re-created object is recognized. Digests are stored, so the
+ * list of fields must not change: otherwise, a new default in a later release would make an old request look new.
  */
 export function specDigestOf({
   restoreType,

@@ -1,7 +1,7 @@
 /**
- * Lends a Pod the programs of etcd, in the very version that its cluster runs: a container of etcd's own image waits on a
- * pipe that nobody writes to, and the others reach its files by `/proc/PID/root`, as Kubernetes describes it for Pods that
- * share their processes. So our image holds none of them.
+ * Gives a Pod access to the etcd binaries of the exact version that its cluster runs, so the quorate image does not
+ * need to include them. A container with the etcd image blocks on a pipe that is never written. The other containers
+ * access its files through `/proc/PID/root`, as Kubernetes documents for a shared process namespace.
  */
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import { pipeMaker } from '../agent-container.ts';
@@ -12,13 +12,13 @@ import { GATE_FOLDER, GATE_PATH } from '../paths.ts';
 import type { ResourceSettings } from '../resource-settings.ts';
 import { GATE_VOLUME, gateVolume } from '../volumes.ts';
 
-/** What a Pod's spec has more for that; `task` is the container that uses them. */
+/** Returns the Pod spec fields that provide the etcd binaries. `task` is the container that uses the binaries. */
 export function withEtcdPrograms(
   image: string,
   task: Container,
   { settings, stated }: { readonly settings: ResourceSettings; readonly stated: StatedResources },
 ): Readonly<Record<'initContainers' | 'containers', readonly Container[]>> & PassThrough {
-  const lender: Container = {
+  const provider: Container = {
     name: ETCD_CONTAINER,
     image,
     imagePullPolicy: 'IfNotPresent',
@@ -33,10 +33,10 @@ export function withEtcdPrograms(
   return settings.sidecarMode === 'native'
     ? {
         ...shared,
-        initContainers: [pipeMaker(settings, stated), { ...lender, restartPolicy: 'Always' }],
+        initContainers: [pipeMaker(settings, stated), { ...provider, restartPolicy: 'Always' }],
         containers: [task],
       }
-    : { ...shared, initContainers: [pipeMaker(settings, stated)], containers: [task, lender] };
+    : { ...shared, initContainers: [pipeMaker(settings, stated)], containers: [task, provider] };
 }
 
 export const LENT_VOLUMES = [gateVolume];

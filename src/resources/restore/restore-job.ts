@@ -21,30 +21,32 @@ import {
   type RestoreOrder,
 } from './restore-order.ts';
 
-/** Everything that the objects of one EtcdRestore are built from. */
+/** All inputs for building the objects of one EtcdRestore. */
 export type ResolvedRestore = {
   readonly restore: RestoreOrder['restore'];
-  /** Undefined where no backup is restored. */
+  /** Undefined if the data does not come from a backup. */
   readonly store: BackupStore | undefined;
   readonly encryption: BackupEncryption | undefined;
   readonly pick: RestoreOrder['pick'];
   readonly target: RestoreOrder['target'];
   readonly isReplacing: boolean;
-  /** Without it, the Job gets a ServiceAccount of its own. */
+  /** If not set, a ServiceAccount is created for the Job. */
   readonly serviceAccountName?: string | undefined;
   /** The templates of the cluster, the EtcdBackup and the EtcdRestore. */
   readonly templates?: JobPod['templates'];
-  /** What the EtcdRestore says of its containers. */
+  /** The resources that the EtcdRestore sets for its containers. */
   readonly resources?: ResourceRequirements | undefined;
   readonly cluster: {
     readonly name: string;
-    /** etcd's, whose programs make the data. */
+    /** The etcd image, whose binaries build the restored data. */
     readonly image: string;
     readonly tls: TlsMode;
     readonly podTemplate: PodTemplateSpec | undefined;
-    /** What its owner says of etcd's containers. */
+    /** The resources that the user set for the etcd containers. */
     readonly resources?: ResourceRequirements | undefined;
-    /** Of its members' volumes, such as `10Gi`: whatever fits there fits twice on one of that size. */
+    /**
+     * The size of the member volumes, such as `10Gi`. A work volume of the same size holds two copies of the database.
+     */
     readonly volumeSize: string;
     readonly storageClassName: string | undefined;
   };
@@ -53,24 +55,24 @@ export type ResolvedRestore = {
 
 type Job = AppliedObject & { readonly apiVersion: 'batch/v1'; readonly kind: 'Job'; readonly spec: JobSpec };
 
-/** Name of the Job, of its ServiceAccount and of what that may do. */
+/** Returns the name of the restore Job, and of its ServiceAccount, Role and RoleBinding. */
 export function restoreJobNameOf(restore: string): string {
   return `${restore}-restore`;
 }
 
-/** On the Job: what its data is built for. If the cluster is upgraded or gets TLS meanwhile, the Job is replaced. */
+/** On the Job: the target that the data is built for. The Job is replaced if the cluster is upgraded or enables TLS. */
 export const TARGET_ANNOTATION = 'etcd.etcd.io/restore-target';
 
 export function targetDigestOf({ target, cluster }: ResolvedRestore): string {
   return `${target.version} ${target.peerUrl} ${cluster.tls.client}`;
 }
 
-/** Who the Job is to the API server, the one thing that it may do there, and the Job itself. */
+/** Builds the ServiceAccount, Role, RoleBinding and Job of a restore. */
 export function restoreObjects(resolved: ResolvedRestore): readonly AppliedObject[] {
   const { restore } = resolved;
   const metadata = metadataOf(resolved);
   const group = 'rbac.authorization.k8s.io';
-  const access: readonly (AppliedObject & Readonly<Record<string, unknown>>)[] = [
+  const rbacObjects: readonly (AppliedObject & Readonly<Record<string, unknown>>)[] = [
     ...(resolved.serviceAccountName === undefined
       ? [{ apiVersion: 'v1', kind: 'ServiceAccount', metadata, automountServiceAccountToken: false }]
       : []),
@@ -88,10 +90,10 @@ export function restoreObjects(resolved: ResolvedRestore): readonly AppliedObjec
       subjects: [{ kind: 'ServiceAccount', name: resolved.serviceAccountName ?? metadata.name }],
     },
   ];
-  return [...access, jobOf(resolved)];
+  return [...rbacObjects, jobOf(resolved)];
 }
 
-/** The Job of a restore tells how it goes, and does nothing else. */
+/** Returns the RBAC rules of a restore Job, which may only report its status. */
 export function restoreRules(restore: string) {
   return [
     {
@@ -128,7 +130,7 @@ function labelsOf(cluster: string): Readonly<Record<string, string>> {
 function jobOf(resolved: ResolvedRestore): Job {
   const { cluster, encryption, pick, restore, settings, target } = resolved;
   const isSecure = cluster.tls.client !== 'plain';
-  const order: RestoreOrder = {
+  const config: RestoreOrder = {
     restore,
     store: resolved.store === undefined ? null : (storeOf(resolved.store) as OrderedStore),
     secrets: resolved.store === undefined ? [] : secretSourcesOf(resolved.store, encryption),
@@ -147,7 +149,7 @@ function jobOf(resolved: ResolvedRestore): Job {
       labels: jobPodLabelsOf(cluster.name, restoreJobNameOf(restore.name), 'restore'),
       serviceAccount: resolved.serviceAccountName ?? restoreJobNameOf(restore.name),
       environment: [
-        jsonVariable(RESTORE_ORDER_VARIABLE, order),
+        jsonVariable(RESTORE_ORDER_VARIABLE, config),
         { name: POD_ADDRESS_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
         { name: POD_UID_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'metadata.uid' } } },
       ],

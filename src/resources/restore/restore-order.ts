@@ -1,4 +1,4 @@
-/** What the operator tells the Job of a restore: everything but secrets, which are mounted. */
+/** The config that the operator passes to a restore Job. Secrets are not included; they are mounted as files. */
 
 import * as v from 'valibot';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
@@ -7,15 +7,15 @@ import { membersSchema, secretsSchema, storeSchema } from '../backup/backup-orde
 const text = v.string();
 const count = v.pipe(v.number(), v.integer(), v.minValue(1));
 
-const orderSchema = v.object({
+const configSchema = v.object({
   restore: v.object({ name: text, namespace: text, uid: text, generation: count }),
-  /** Null where no backup is restored. */
+  /** Null if the data does not come from a backup. */
   store: v.nullable(storeSchema),
   secrets: secretsSchema,
   isEncrypted: v.boolean(),
   /**
-   * Which backup: one by its name below the path of the store, or the newest in a folder that is not past a point. Or the
-   * data of a member that is left, which its agent serves.
+   * The data to restore: a backup by its name relative to the store path, the newest state in a directory up to an
+   * optional point in time, or the data of a surviving member, which its agent serves.
    */
   pick: v.variant('kind', [
     v.object({ kind: v.literal('named'), name: text, history: v.exactOptional(text) }),
@@ -28,12 +28,12 @@ const orderSchema = v.object({
       history: v.exactOptional(text),
       /** If set, the histories of other clusters are ignored. */
       clusterUid: v.exactOptional(text),
-      /** What the archive last reported: it had stored `revision`, and nothing newer existed at `timeMs`. */
+      /** The last report of the archive: it had stored `revision`, and no newer revision existed at `timeMs`. */
       archived: v.exactOptional(v.object({ history: text, revision: count, timeMs: v.exactOptional(count) })),
     }),
     v.object({ kind: v.literal('survivor'), member: text, url: text, maxLearners: count }),
   ]),
-  /** Whose data is made: the only member, at first, of the cluster. */
+  /** The member that the data is built for. It is initially the only member of the cluster. */
   target: v.object({
     version: text,
     memberName: text,
@@ -43,16 +43,16 @@ const orderSchema = v.object({
     revisionFloor: v.optional(v.number(), 0),
   }),
   isSecure: v.boolean(),
-  /** The cluster whose data is replaced; null for a new one. */
+  /** The cluster whose data is replaced. Null for a new cluster. */
   replaces: v.nullable(v.object({ cluster: text, members: membersSchema })),
 });
 
-export type RestoreOrder = v.InferOutput<typeof orderSchema>;
+export type RestoreOrder = v.InferOutput<typeof configSchema>;
 
-/** What names a backup. */
+/** Selects a backup in a store. */
 export type BackupPick = Exclude<RestoreOrder['pick'], { readonly kind: 'survivor' }>;
 
-/** Returns the pick for the latest state of a schedule. */
+/** Returns the selection for the latest state of a schedule. */
 export function schedulePickOf(
   folder: string,
   schedule: string,
@@ -65,16 +65,19 @@ export function schedulePickOf(
   return { kind: 'newest', folder, schedule, ...archived };
 }
 
-/** The variable that it is in. */
+/** The environment variable that holds the job config. */
 export const RESTORE_ORDER_VARIABLE = 'QUORATE_RESTORE_ORDER';
-/** The one with the address of the Pod, where the seed finds the data. */
+/** The environment variable that holds the Pod's IP address, from which the seed member downloads the data. */
 export const POD_ADDRESS_VARIABLE = 'QUORATE_POD_IP';
 export const POD_UID_VARIABLE = 'QUORATE_POD_UID';
 export const RESTORE_PORT = 2384;
-/** Where the volume is mounted that the data is made on. */
+/** The mount path of the work volume on which the data is built. */
 export const WORK_PATH = '/work';
 
-/** @throws Error that names the first field which is not as it should be */
+/**
+ * Parses the config of a restore Job.
+ * @throws Error that names the first invalid field
+ */
 export function parseRestoreOrder(json: string): RestoreOrder {
-  return v.parse(orderSchema, JSON.parse(json));
+  return v.parse(configSchema, JSON.parse(json));
 }

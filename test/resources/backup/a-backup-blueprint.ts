@@ -11,7 +11,7 @@ const SPEC: EtcdBackupSpec = {
   continuous: { maxLag: '30s' },
 };
 
-/** Of a schedule called `nightly`, which stores every change in between. */
+/** Returns a resolved schedule named `nightly`, with continuous backup. */
 export function aResolvedBackup(spec: Partial<EtcdBackupSpec> = {}): ResolvedBackup {
   return {
     backup: { name: 'nightly', namespace: 'team', uid: 'uid-b', generation: 1, spec: { ...SPEC, ...spec } },

@@ -19,11 +19,11 @@ function podOf(template: unknown): Pod {
   return template as Pod;
 }
 
-function orderIn({ spec: { containers } }: Pod) {
+function jobConfigIn({ spec: { containers } }: Pod) {
   return parseBackupOrder(containers[0].env.find(({ name }) => name === ORDER_VARIABLE)?.value ?? '');
 }
 
-describe('the Deployment that stores changes', () => {
+describe('the continuous backup Deployment', () => {
   it('selects its own Pod, and not those of the schedule’s Jobs', () => {
     const { spec } = archiveDeployment(aResolvedBackup());
     const { metadata } = podOf(spec.template);
@@ -33,25 +33,26 @@ describe('the Deployment that stores changes', () => {
     assert.deepEqual([selects(metadata.labels), selects(job.metadata.labels)], [true, false]);
   });
 
-  it('runs on, and knows how much may be missing', () => {
+  it('always restarts, and is configured with the maximum lag', () => {
     const pod = podOf(archiveDeployment(aResolvedBackup()).spec.template);
     assert.equal(pod.spec.restartPolicy, 'Always');
     assert.equal(pod.spec.containers[0].command.at(-1), 'archive');
-    assert.equal(orderIn(pod).schedule?.maxLagMs, 30_000);
+    assert.equal(jobConfigIn(pod).schedule?.maxLagMs, 30_000);
     assert.equal(
-      orderIn(podOf(archiveDeployment(aResolvedBackup({ continuous: {} })).spec.template)).schedule?.maxLagMs,
+      jobConfigIn(podOf(archiveDeployment(aResolvedBackup({ continuous: {} })).spec.template)).schedule
+        ?.maxLagMs,
       10_000,
     );
   });
 
-  it('stands still with its schedule', () => {
+  it('is scaled to zero while its schedule is suspended', () => {
     assert.equal(archiveDeployment(aResolvedBackup()).spec.replicas, 1);
     assert.equal(archiveDeployment(aResolvedBackup({ suspend: true })).spec.replicas, 0);
   });
 
-  it('is no matter of the single backups that the schedule makes', () => {
+  it('is not enabled in the one-time backups that the schedule creates', () => {
     const job = podOf(backupCronJob(aResolvedBackup(), '0 2 * * *').spec.jobTemplate.spec.template);
-    assert.deepEqual(orderIn(job).schedule?.runSpec, {
+    assert.deepEqual(jobConfigIn(job).schedule?.runSpec, {
       clusterName: 'demo',
       storageType: 'Local',
       local: { claimName: 'backups' },

@@ -36,7 +36,7 @@ function resourcesIn({ initContainers, containers }: ReturnType<typeof aPod>): r
 }
 
 describe('the Pod of a Job', () => {
-  it('runs as the members’ Pods do, wherever that is said', () => {
+  it('inherits the placement and security settings of the members, from named fields and from the patch', () => {
     const spec = aPod({
       nodeSelector: { disk: 'nvme' },
       spec: {
@@ -58,12 +58,12 @@ describe('the Pod of a Job', () => {
     );
   });
 
-  it('has the resources that are stated in each of its containers', () => {
+  it('has the configured resources in every container', () => {
     const own: ResourceRequirements = { limits: { cpu: '1', memory: '2Gi' } };
     assert.deepEqual(resourcesIn(aPod({}, { own })), [own, own, own]);
   });
 
-  it('has limits of the CPU where etcd has one', () => {
+  it('has CPU limits only if etcd has a CPU limit', () => {
     const limited = resourcesIn(aPod({}, { ofEtcd: { limits: { cpu: 2 } } }));
     assert.equal(limited.length, 3);
     assert.ok(limited.every((resources) => JSON.stringify(resources).includes('"limits":{"cpu":"500m"')));

@@ -38,7 +38,7 @@ function podsOf(
 const mainOf = ({ spec }: Template) => Object(spec['containers'])[0];
 
 describe('the Pods of Jobs', () => {
-  it('match no selector for members, and inherit only the settings of a service mesh', () => {
+  it('match no member selector, and inherit only service mesh labels and annotations', () => {
     const metadata = {
       labels: { app: 'shop-etcd', 'sidecar.istio.io/inject': 'false' },
       annotations: { 'linkerd.io/inject': 'disabled', note: 'x' },
@@ -54,7 +54,7 @@ describe('the Pods of Jobs', () => {
     }
   });
 
-  it('take the node affinity of the members, then the template of the cluster, then their own', () => {
+  it('apply the node affinity of the members, then the cluster’s template, then their own template', () => {
     const affinity = { nodeAffinity: { a: 1 }, podAntiAffinity: { b: 2 } };
     const jobPodTemplate = {
       metadata: { labels: { team: 'cluster', egress: 'yes' } },
@@ -72,7 +72,7 @@ describe('the Pods of Jobs', () => {
     }
   });
 
-  it('merge the container `job` into every task, and a named task into that one', () => {
+  it('merge the container `job` into every task, and a named container into only its task', () => {
     const containers = [
       { name: 'job', env: [{ name: 'A', value: '1' }] },
       { name: 'archive', workingDir: '/tmp' },
@@ -89,7 +89,7 @@ describe('the Pods of Jobs', () => {
     );
   });
 
-  it('cannot be given a template that would break them', () => {
+  it('reject a template that would break them', () => {
     const specs = [
       ...[{ restartPolicy: 'Always' }, { serviceAccountName: 'other' }, { shareProcessNamespace: false }],
       ...[
@@ -135,7 +135,7 @@ describe('the Pods of Jobs', () => {
 });
 
 describe('the CronJobs of a schedule', () => {
-  it('have only the fields that each Kubernetes version knows', () => {
+  it('have only the fields that each Kubernetes version supports', () => {
     const specOn = (kubernetesMinor: number) => {
       const resolved = aResolvedBackup({ timeZone: 'Asia/Tokyo' });
       const { schedule, timeZone, jobTemplate } = backupCronJob(
