@@ -1,7 +1,7 @@
 /**
- * What an agent says of itself over `GET /status`: for siblings that join in turn, for the operator's
- * status, and for people. IDs are hexadecimal strings, raft indexes decimal strings (they are 64-bit),
- * instants are RFC 3339.
+ * The status that an agent serves at `GET /status`. Other agents read it to coordinate joins, and the operator and
+ * users read it for reporting. IDs are hexadecimal strings, raft indexes are decimal strings because they have 64 bits,
+ * and timestamps are in RFC 3339 format.
  */
 import * as v from 'valibot';
 import { SIDES } from './certificates.ts';
@@ -17,7 +17,7 @@ const memberSchema = v.object({
 });
 
 const etcdSchema = v.object({
-  /** Whether etcd is absent, waits at the gate, starts, or runs. */
+  /** The state of the etcd process. */
   state: v.picklist(['absent', 'at-gate', 'starting', 'running', 'unresponsive', 'gate-unusable']),
   memberId: v.nullable(v.string()),
   clusterId: v.nullable(v.string()),
@@ -30,7 +30,7 @@ const etcdSchema = v.object({
   /** The key-value revision. Absent in older agents. */
   revision: v.exactOptional(v.string()),
   dbSizeBytes: v.number(),
-  /** What of that holds data, and the size at which etcd refuses writes. Absent in older agents. */
+  /** The part of the database that holds data, and the size at which etcd rejects writes. Absent in older agents. */
   dbSizeInUseBytes: v.exactOptional(v.number()),
   quotaBytes: v.exactOptional(v.number()),
   errors: v.array(v.string()),
@@ -46,15 +46,15 @@ const dataSchema = v.object({
 const certificateSchema = v.object({
   side: v.picklist(SIDES),
   certificate: v.string(),
-  /** Of the file with the CAs as it is now. */
+  /** The digest of the current CA file. */
   authorities: v.string(),
-  /** Of that file when etcd was started, which is what it trusts; null when that is not known. */
+  /** The digest of the CA file when etcd was started, which is what etcd trusts. Null if unknown. */
   loadedAuthorities: v.nullable(v.string()),
   notAfter: v.string(),
 });
 
 const agentStatusSchema = v.object({
-  /** Changes whenever anything but `observedAt` and the raft figures does; for `?since=`. */
+  /** Changes when any field other than `observedAt` and the raft counters changes. Used with `?since=`. */
   etag: v.string(),
   observedAt: v.string(),
   name: v.string(),
@@ -70,58 +70,58 @@ const agentStatusSchema = v.object({
     since: v.string(),
   }),
   etcd: etcdSchema,
-  /** Phase of the formation record as last read; null when it never was. */
+  /** The last known phase of the formation record. Null if the record was never read. */
   formation: v.nullable(v.string()),
-  /** The StatefulSet's wanted size as last read; null when it never was. */
+  /** The last known desired size of the StatefulSet. Null if it was never read. */
   replicas: v.nullable(v.number()),
   volumeId: v.nullable(v.string()),
-  /** Whether the volume holds data that claims to be of this cluster. */
+  /** Whether the volume holds data that appears to belong to this cluster. */
   hasData: v.boolean(),
-  /** Whether the agent has looked at the volume and found no data; absent before that, and in older agents. */
+  /** Whether the agent has checked the volume and found no data. Absent before the check, and in older agents. */
   isEmpty: v.exactOptional(v.boolean()),
   /**
-   * Whose data that is, as its write-ahead log says, with generation and learner limit as the marker beside it
-   * notes them (null without one). Null where there is no data, and where it cannot be read.
+   * The IDs in the WAL, with the generation and learner limit from the marker (null without a marker). Null if there is
+   * no data or it cannot be read.
    */
   data: v.optional(v.nullable(dataSchema), null),
   generation: v.nullable(v.number()),
   /**
-   * Whether the log holds requests of etcd 2, which 3.7 cannot read: `clean` once it is noted that there are
-   * none and there will be none, `old` while there are some. Absent as long as that is not known.
+   * Whether the WAL contains v2 requests, which etcd 3.7 cannot read. `old` means that it does. `clean` means that the
+   * marker records that there are none and that none can arrive. Absent if unknown.
    */
   log: v.exactOptional(v.picklist(['clean', 'old'])),
   /**
-   * What etcd may still take of the volume, and what it needs to go on, in bytes, and its quota where the volume does
-   * not hold the one that is wanted. Absent where nobody knows.
+   * The free space available to etcd and the space that it needs to keep running, in bytes. `quotaBytes` is set if the
+   * desired quota does not fit on the volume. Absent if unknown.
    */
   room: v.exactOptional(
     v.object({ leftBytes: v.number(), neededBytes: v.number(), quotaBytes: v.exactOptional(v.number()) }),
   ),
-  /** How long syncs of the log took lately, in ms. Absent where little is written, and in older agents. */
+  /** The recent WAL sync latency, in ms. Absent if there are few writes, and in older agents. */
   diskPace: v.exactOptional(v.object({ quickerMs: v.number(), slowerMs: v.number() })),
   /**
-   * Where the log ends, or why that cannot be told: while no quorum is left, and while a recovery has the data wait. Absent at
-   * other times, and in older agents.
+   * The last WAL entry, or why it cannot be read. Reported while there is no quorum, and while a recovery fences the
+   * member. Absent at other times, and in older agents.
    */
   lastEntry: v.exactOptional(
     v.union([v.object({ term: v.string(), index: v.string() }), v.object({ unreadable: v.string() })]),
   ),
-  /** Whether this agent can give its member the data of a restore; absent in agents that cannot. */
+  /** Whether this agent supports restores. Absent in agents that do not. */
   canRestore: v.exactOptional(v.boolean()),
   /** Whether this agent can stop etcd without a deletion of the Pod. */
   canStopEtcd: v.exactOptional(v.boolean()),
   /** Whether the data was copied from a Pod of another namespace or cluster. */
   isCopy: v.exactOptional(v.boolean()),
-  /** The certificates in the Pod; empty where nothing is encrypted. Digests are SHA-256 of files, as hex. */
+  /** The certificates in the Pod. Empty without TLS. Digests are the SHA-256 of the files, in hexadecimal. */
   certificates: v.optional(v.array(certificateSchema), []),
-  /** The member list as last seen, however old; empty when it never was. */
+  /** The last known member list, which can be stale. Empty if no list was ever read. */
   members: v.array(memberSchema),
 });
 
 export type AgentStatus = v.InferOutput<typeof agentStatusSchema>;
 export type AgentStatusMember = v.InferOutput<typeof memberSchema>;
 
-/** The status in `json`, or one clause that says why it is none. */
+/** Returns the status in `json`, or a clause that says why it is invalid. */
 export function parseAgentStatus(json: unknown): AgentStatus | { readonly invalid: string } {
   const parsed = v.safeParse(agentStatusSchema, json);
   return parsed.success ? parsed.output : { invalid: v.summarize(parsed.issues) };

@@ -1,6 +1,7 @@
 /**
- * Noted beside the formation record by the operator: how far each voter had applied its log. etcd applies only what is on its
- * disk, so a log that ends before that is an old copy (F15). Old agents do not know it, and start such a copy.
+ * The applied index of each voter, which the operator stores in the formation ConfigMap. etcd applies only entries that
+ * are on its disk, so a WAL that ends before this index was rolled back (F15). Older agents ignore this entry and start
+ * such data.
  */
 import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
@@ -10,15 +11,15 @@ import { parseNote } from './parse-note.ts';
 
 export type AppliedNote = {
   readonly clusterId: EtcdId;
-  /** RFC 3339, on the operator's clock; only it compares that. */
+  /** An RFC 3339 timestamp from the operator's clock. Only the operator compares it. */
   readonly notedAt: string;
   /** Raft indexes in decimal, by member ID. */
   readonly indexes: Readonly<Record<string, string>>;
 };
 
-type Whose = { readonly clusterId: EtcdId; readonly memberId: EtcdId };
+type MemberIdentity = { readonly clusterId: EtcdId; readonly memberId: EtcdId };
 
-/** The key of the note in the ConfigMap. */
+/** The key of this entry in the ConfigMap. */
 export const APPLIED_KEY = 'applied';
 
 const appliedSchema = v.object({
@@ -27,29 +28,38 @@ const appliedSchema = v.object({
   indexes: v.record(v.string(), v.pipe(v.string(), v.regex(/^[0-9]{1,20}$/))),
 });
 
-/** The note in `text`. One that does not parse is none: it is written anew, and must not keep members from starting. */
+/**
+ * Parses the entry in `text`. An invalid entry counts as absent: the operator rewrites it, and it must not keep members
+ * from starting.
+ */
 export function appliedNoteIn(text: string | undefined): { readonly applied?: AppliedNote } {
   const applied = text === undefined ? undefined : parseNote(appliedSchema, text);
   return applied === undefined || 'invalid' in applied ? {} : { applied };
 }
 
-export function formatAppliedNote(note: AppliedNote): string {
-  return JSON.stringify(note);
+export function formatAppliedNote(record: AppliedNote): string {
+  return JSON.stringify(record);
 }
 
-/** The index that this member is known to have applied; undefined where nothing is noted of it. */
-export function appliedBy(note: AppliedNote | undefined, { clusterId, memberId }: Whose): bigint | undefined {
-  const text = note?.clusterId === clusterId ? note.indexes[memberId] : undefined;
+/** Returns the index that a member is known to have applied, or undefined if none is recorded. */
+export function appliedBy(
+  record: AppliedNote | undefined,
+  { clusterId, memberId }: MemberIdentity,
+): bigint | undefined {
+  const text = record?.clusterId === clusterId ? record.indexes[memberId] : undefined;
   return text === undefined ? undefined : BigInt(text);
 }
 
-/** That index, where the member's log ends before it. A log whose end cannot be told is not taken for an old one. */
+/**
+ * Returns the applied index if the member's WAL ends before it. A WAL whose end is unknown does not count as rolled
+ * back.
+ */
 export function rolledBackFrom(
-  note: AppliedNote | undefined,
-  whose: Whose,
+  record: AppliedNote | undefined,
+  member: MemberIdentity,
   end: LogEnd | undefined,
 ): bigint | undefined {
-  const applied = appliedBy(note, whose);
+  const applied = appliedBy(record, member);
   return applied !== undefined && end !== undefined && 'index' in end && end.index < applied
     ? applied
     : undefined;

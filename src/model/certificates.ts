@@ -1,19 +1,22 @@
-/** What an agent finds of the certificates its Pod was given. */
+/** The state of the certificates that are mounted in an agent's Pod. */
 
-/** Whose certificate it is: etcd's towards clients, etcd's towards peers, the agent's own. */
+/** The uses of a certificate: etcd's client port, etcd's peer port, and the agent. */
 export const SIDES = ['client', 'peer', 'agent'] as const;
 
 export type Side = (typeof SIDES)[number];
 
-/** Whose certificate it is that a cluster has: its members' towards clients or peers, agents', everybody's, a user's of etcd. */
+/**
+ * The leaf certificates of a cluster: for etcd's client port, etcd's peer port, the agents, the shared client, and each
+ * etcd user.
+ */
 export type LeafName = 'server' | 'peer' | 'agent' | 'client' | `user/${string}`;
 
-/** The sides that etcd reads its CAs for, once, at its start (3.5–3.7, etcd-io/etcd#11555). */
+/** The sides for which etcd reads its CAs only once, at startup (3.5–3.7, etcd-io/etcd#11555). */
 export type EtcdSide = Exclude<Side, 'agent'>;
 
-/** Whether etcd can be started with what is there. */
+/** Whether etcd can start with the mounted certificates. */
 export type CertificatesFinding =
-  /** Nothing is to be encrypted. */
+  /** TLS is not enabled. */
   | { readonly kind: 'unused' }
   | { readonly kind: 'usable' }
   | { readonly kind: 'unusable'; readonly why: string };

@@ -1,18 +1,18 @@
 /**
- * Noted beside the formation record where a restore was given up: the data from before it counts again. Members keep
- * their data in `quarantine/` for that, so the way back is a rename.
+ * The entry in the formation ConfigMap that marks a restore as rolled back, which makes the previous data valid again.
+ * Members keep that data in `quarantine/`, so the rollback is a rename.
  */
 import * as v from 'valibot';
 import { parseNote } from './parse-note.ts';
 
 export type DataReturn = {
-  /** The generation of the record that this belongs to; a note of another one is an old one. */
+  /** The generation of the formation record that this entry belongs to. An entry with another generation is stale. */
   readonly generation: number;
-  /** The last generation whose data counts again; whatever came between the two does not. */
+  /** The last generation whose data is valid again. Data of the generations in between is not valid. */
   readonly fromGeneration: number;
 };
 
-/** The key of the note in the ConfigMap. */
+/** The key of this entry in the ConfigMap. */
 export const RETURN_KEY = 'return';
 
 const generationSchema = v.pipe(v.number(), v.integer(), v.minValue(1));
@@ -20,15 +20,15 @@ const returnSchema = v.pipe(
   v.object({ generation: generationSchema, fromGeneration: generationSchema }),
   v.check(
     ({ generation, fromGeneration }) => fromGeneration < generation,
-    'fromGeneration has to be lower than generation',
+    'fromGeneration must be lower than generation',
   ),
 );
 
-/** The note in `text`, or one clause that says what is wrong with it. */
+/** Returns the entry in `text`, or a clause that says what is wrong with it. */
 export function parseDataReturn(text: string): DataReturn | { readonly invalid: string } {
   return parseNote(returnSchema, text);
 }
 
-export function formatDataReturn(note: DataReturn): string {
-  return JSON.stringify(note);
+export function formatDataReturn(record: DataReturn): string {
+  return JSON.stringify(record);
 }

@@ -5,8 +5,8 @@ import type { Reason } from './reason.ts';
 import type { RestoreSource } from './restore-source.ts';
 
 /**
- * How far this member has come. Patience is counted from the moment a stage was entered, so a stage
- * that is left and entered again starts anew.
+ * The stages of a member's life cycle. Timeouts count from the time a stage was entered, and restart if the stage is
+ * entered again.
  */
 export const STAGES = [
   'gated',
@@ -22,56 +22,56 @@ export const STAGES = [
 
 export type Stage = (typeof STAGES)[number];
 
-type Because = {
+type DecisionBase = {
   readonly reason: Reason;
-  /** One sentence for people: what was seen, and what is done about it. */
+  /** A message for users that says what the agent observed and what it does about it. */
   readonly message: string;
   readonly stage: Stage;
 };
 
 type MaybeUnannounced = {
   /**
-   * Others, who ask this agent for its status, may not have read yet that it is about to do this, and have to
-   * give way to it: it is decided once more, as what destroys something is, before it is done.
+   * Other agents must yield to this action, and may not have read it in this agent's status yet. Like a destructive
+   * action, it is decided a second time before it runs.
    */
   readonly unannounced?: true;
 };
 
-/** What to do next: exactly one action, or none and why. */
-export type Decision = Because &
+/** The agent's next step: exactly one action, or no action, with a reason. */
+export type Decision = DecisionBase &
   (
     | { readonly kind: 'wait' }
     | { readonly kind: 'stay-out' }
     | { readonly kind: 'settled' }
-    // On the volume
+    // Actions on the volume
     | { readonly kind: 'write-marker'; readonly marker: Omit<Marker, 'volumeId'> }
     /**
-     * `place` is where the data lies when it is not `data/`; see `Wal`. `generation` is the restored one that it makes
-     * way for, in case it is wanted back.
+     * Quarantines the data. `place` is its directory if that is not `data/`; see `Wal`. `generation` is the restored
+     * generation that replaces the data, and is needed for a rollback.
      */
     | { readonly kind: 'set-data-aside'; readonly place?: string; readonly generation?: number }
     | { readonly kind: 'take-in-data'; readonly memberId: EtcdId; readonly place: string }
-    /** What a restore had set aside at `place` counts again. */
+    /** Moves the data that a restore quarantined at `place` back into use. */
     | { readonly kind: 'take-back-data'; readonly memberId: EtcdId; readonly place: string }
     | { readonly kind: 'prune-quarantine'; readonly keep: number }
-    /** The seed of a restored cluster, whose volume is empty. */
+    /** Downloads the restored data to the empty volume of the seed. */
     | { readonly kind: 'take-restored-data'; readonly source: RestoreSource }
     /** Stops etcd without deleting the Pod, so that it waits at the gate again. */
     | { readonly kind: 'stop-etcd' }
-    // On the formation record, by compare-and-swap
+    // Changes of the formation record, by compare-and-swap
     | { readonly kind: 'claim-seed'; readonly record: FormationRecord; readonly resourceVersion: string }
     | { readonly kind: 'block-formation'; readonly record: FormationRecord; readonly resourceVersion: string }
     | { readonly kind: 'seal'; readonly record: FormationRecord; readonly resourceVersion: string }
-    // At the gate: the only three ways etcd may start
+    // Responses at the gate: the only three ways in which etcd starts
     | {
         readonly kind: 'resume';
         readonly memberId: EtcdId;
         readonly maxLearners: number;
-        /** Only while a quorum serves: members that boot together would wait 7 s for each other. */
+        /** Set only while there is a quorum. Members that start together would wait 7 s for each other. */
         readonly initialCorruptCheck: boolean;
-        /** In place of the configured one, for this start alone: so low that a snapshot is written right away. */
+        /** Overrides the configured value for this start, so that etcd writes a snapshot immediately. */
         readonly snapshotCount?: number;
-        /** The database is written anew first if that gives back so many bytes. */
+        /** etcd defragments at startup if that reclaims at least this many bytes. */
         readonly defragFromBytes?: number;
       }
     | { readonly kind: 'seed'; readonly token: string; readonly maxLearners: number }
@@ -80,14 +80,14 @@ export type Decision = Because &
         readonly memberId: EtcdId;
         readonly token: string;
         readonly maxLearners: number;
-        /** Peer URLs of all listed members, with the name each goes by. */
+        /** The name and peer URL of every listed member. */
         readonly initialCluster: readonly { readonly name: string; readonly peerUrl: string }[];
       } & MaybeUnannounced)
-    // On the membership, through the leader
+    // Membership changes, through the leader
     | ({
         readonly kind: 'join-as-learner';
         readonly peerUrl: string;
-        /** The client URL of the voter that is asked; see `voterToAsk`. */
+        /** The client URL of the voter that receives the request. See `chooseVoterForChange`. */
         readonly voterUrl: string;
       } & MaybeUnannounced)
     | { readonly kind: 'remove-lost-identity'; readonly memberId: EtcdId; readonly leaderUrl: string }
@@ -99,10 +99,10 @@ export type Decision = Because &
         readonly peerUrl: string;
         readonly leaderUrl: string;
       }
-    // Housekeeping beside the leader
+    // Housekeeping by the leader's agent
     | {
         readonly kind: 'compare-hashes';
-        /** Names the voters that are compared; see `membershipKeyOf`. */
+        /** Identifies the voters that are compared. See `membershipKeyOf`. */
         readonly membershipKey: string;
         readonly clientUrls: readonly string[];
       }
@@ -118,8 +118,8 @@ export type DecisionKind = Decision['kind'];
 export type DecisionOf<K extends DecisionKind> = Extract<Decision, { readonly kind: K }>;
 
 /**
- * Decisions that destroy or seize something. They are taken twice: once to want them, and once more on
- * facts gathered anew right before acting; only the same decision twice is carried out.
+ * Decisions that destroy data or take ownership of something. The agent executes them only if it reaches the same
+ * decision again on fresh facts, directly before it acts.
  */
 export const CONFIRMED_KINDS: ReadonlySet<DecisionKind> = new Set<DecisionKind>([
   'set-data-aside',
@@ -134,7 +134,7 @@ export const CONFIRMED_KINDS: ReadonlySet<DecisionKind> = new Set<DecisionKind>(
   'prune-quarantine',
 ]);
 
-/** Whether two decisions would do the same thing to the same object. */
+/** Returns whether two decisions would do the same thing to the same object. */
 export function isSameDecision(a: Decision, b: Decision): boolean {
   return a.kind === b.kind && a.reason === b.reason && targetOf(a) === targetOf(b);
 }

@@ -1,19 +1,22 @@
 /**
- * A start of etcd that writes the database anew, so that no client waits for that: those of a member that is restarted
- * go to the others at once, and those of one that is defragmented while it serves stand still with it.
+ * Defragmentation at etcd's startup, which does not block clients. The clients of a restarting member switch to other
+ * members immediately, whereas the clients of a member that is defragmented online have to wait.
  */
 
-/** On the StatefulSet: the share of a database that has to be free for that. Where there is none, no start does it. */
+/**
+ * The StatefulSet annotation that holds the share of a database that must be free to defragment it at startup. Without
+ * the annotation, no start defragments.
+ */
 export const DEFRAG_ANNOTATION = 'etcd.etcd.io/defragment-at-start';
 
 export type DefragAtStart = {
-  /** The share of a database that has to be free. */
+  /** The share of a database that must be free. */
   readonly freeRatio: number;
-  /** Members that serve, as Kubernetes last heard. */
+  /** The number of ready Pods, as last reported by Kubernetes. */
   readonly readyPods: number;
 };
 
-/** The share in that annotation; undefined where there is none, or what it says is none. */
+/** Returns the ratio in the annotation's value, or undefined if the value is absent or invalid. */
 export function freeRatioIn(text: string | undefined): number | undefined {
   const ratio = Number(text ?? Number.NaN);
   return ratio > 0 && ratio < 1 ? ratio : undefined;

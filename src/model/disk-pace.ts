@@ -1,2 +1,2 @@
-/** How long syncs of the write-ahead log took lately, on average, in ms: in the quicker and in the slower half of that time. */
+/** The recent average WAL sync latency, in ms, for the faster and the slower half of the measured period. */
 export type DiskPace = { readonly quickerMs: number; readonly slowerMs: number };

@@ -1,31 +1,31 @@
 /**
- * The configuration of etcd that users may set by etcd's own names. The list is closed, because etcd
- * silently drops a name it does not know from its configuration file (3.5 to 3.7), and because each name
- * needs its type: a file, unlike the command line, takes durations as whole nanoseconds.
+ * The etcd options that users may set by their etcd names. This is an allowlist for two reasons. etcd silently ignores
+ * unknown names in its configuration file (3.5 to 3.7). Also, each option needs a type: unlike the command line, the
+ * file takes durations as integer nanoseconds.
  */
 
-/** A value as etcd's configuration file takes it. */
+/** A value in etcd's configuration file. */
 export type ConfigValue = string | number | boolean | readonly string[];
 
-/** One line of the configuration file, or a sentence on why there is none. */
+/** An entry of the configuration file, or the reason why the option is rejected. */
 type ExtraEntry = { readonly key: string; readonly value: ConfigValue } | { readonly refused: string };
 
 type ExtraArg = {
   readonly type: 'boolean' | 'integer' | 'duration' | 'text' | 'list';
-  /** The only texts there are; etcd panics at other log levels. */
+  /** The allowed values. For example, etcd panics on an unknown log level. */
   readonly choices?: readonly string[];
-  /** Its name in 3.5 where that differs; null where 3.5 has none in its configuration file. */
+  /** The name in etcd 3.5, if it differs. Null if the configuration file of 3.5 does not have this option. */
   readonly keyOnMinor5?: string | null;
   /**
-   * The first patch of 3.5 that reads it from its configuration file, where that is not the first of all; those before
-   * pass over it without a word (`server/embed/config.go` at the tags of etcd's releases up to 3.5.33, 3.6.14 and 3.7.1).
+   * The first 3.5 patch release that reads the option from its configuration file, if not 3.5.0. Earlier releases
+   * silently ignore it (`server/embed/config.go` at the release tags up to 3.5.33, 3.6.14 and 3.7.1).
    */
   readonly patchOfMinor5?: number;
 };
 
 const TLS_VERSIONS = ['TLS1.2', 'TLS1.3'];
 
-/** Names as etcd 3.6 and 3.7 spell them; checked against the binaries by a test. */
+/** The names are those of etcd 3.6 and 3.7. A test checks them against the binaries. */
 export const EXTRA_ARGS: ReadonlyMap<string, ExtraArg> = new Map<string, ExtraArg>([
   ['auth-token', { type: 'text' }],
   ['auth-token-ttl', { type: 'integer' }],
@@ -93,53 +93,71 @@ export const EXTRA_ARGS: ReadonlyMap<string, ExtraArg> = new Map<string, ExtraAr
   ],
 ]);
 
-/** What the agent or another field decides: the first pattern that matches gives the reason. */
-const OWNED: readonly (readonly [RegExp, string])[] = [
+/** Options that the agent or another field controls. The first matching pattern gives the reason. */
+const RESERVED: readonly (readonly [RegExp, string])[] = [
   [/^(name|data-dir|wal-dir|config-file)$/, 'the agent derives it from the Pod and its volume'],
-  [/^(listen|advertise|initial-advertise)-/, 'URLs follow from the name of the Pod and the cluster'],
-  [/^(initial-cluster|discovery|enable-v2|proxy)/, 'only the agent decides who starts or joins a cluster'],
-  [/^force-new-cluster$/, 'only a restore makes a new cluster out of old data'],
-  [/^(experimental-)?max-learners$/, 'it is fixed for the life of the cluster; unequal values break it'],
-  [/^(strict-reconfig-check|pre-vote)$/, 'without it a scaling step could cost the quorum'],
-  [/^unsafe-no-fsync$/, 'acknowledged writes would be lost'],
+  [/^(listen|advertise|initial-advertise)-/, 'URLs are derived from the names of the Pod and the cluster'],
+  [
+    /^(initial-cluster|discovery|enable-v2|proxy)/,
+    'the agent controls how members create and join the cluster',
+  ],
+  [/^force-new-cluster$/, 'use a restore to create a new cluster from existing data'],
+  [
+    /^(experimental-)?max-learners$/,
+    'it is fixed for the lifetime of the cluster, and different values on members break the cluster',
+  ],
+  [/^(strict-reconfig-check|pre-vote)$/, 'without it, scaling could cause a loss of quorum'],
+  [/^unsafe-no-fsync$/, 'acknowledged writes could be lost'],
   [
     /^(feature-gates$|experimental-(initial-corrupt|compact-hash-check-enabled))/,
-    'corruption checks stay on',
+    'corruption checks must stay enabled',
   ],
-  [/^(logger|log-outputs|enable-log-rotation|log-rotation-config-json)$/, 'etcd logs to standard error'],
-  [/^(peer|client)-|^(cert-file|key-file|trusted-ca-file|auto-tls)$/, 'TLS files come from the certificates'],
+  [
+    /^(logger|log-outputs|enable-log-rotation|log-rotation-config-json)$/,
+    'etcd always logs to standard error',
+  ],
+  [
+    /^(peer|client)-|^(cert-file|key-file|trusted-ca-file|auto-tls)$/,
+    "TLS files come from the cluster's certificates",
+  ],
   [
     /^(quota-backend-bytes|auto-compaction-|snapshot-count|heartbeat-interval|election-timeout)/,
-    'it is a field',
+    'use the dedicated field instead',
   ],
-  [/^experimental-/, 'write the name without "experimental-", which each version then gets where it has it'],
+  [
+    /^experimental-/,
+    'omit the "experimental-" prefix, which is added automatically for versions that need it',
+  ],
 ];
 
-/** The line for etcd 3.`minor` that `name` and `value`, as on its command line, amount to. */
+/** Converts an option in command-line notation to an entry of the configuration file of etcd 3.`minor`. */
 export function extraEntryOf(name: string, value: string, minor: number): ExtraEntry {
   const arg = EXTRA_ARGS.get(name);
   if (arg === undefined) {
-    const owned = OWNED.find(([pattern]) => pattern.test(name));
-    return { refused: `${name} cannot be set: ${owned?.[1] ?? 'no etcd of a supported version reads it'}` };
+    const reserved = RESERVED.find(([pattern]) => pattern.test(name));
+    return { refused: `${name} cannot be set: ${reserved?.[1] ?? 'it is not a supported etcd option'}` };
   }
   const key = minor === 5 && arg.keyOnMinor5 !== undefined ? arg.keyOnMinor5 : name;
   if (key === null) {
-    return { refused: `${name} cannot be set: etcd 3.${minor} does not read it` };
+    return {
+      refused: `${name} cannot be set: etcd 3.${minor} does not support it in its configuration file`,
+    };
   }
   const typed = PARSERS[arg.type](value);
   if (typed === undefined || arg.choices?.includes(value) === false) {
-    const wanted = arg.choices === undefined ? WANTED[arg.type] : `one of ${arg.choices.join(', ')}`;
-    return { refused: `${name} cannot be "${value}": it is ${wanted}` };
+    const expected =
+      arg.choices === undefined ? TYPE_DESCRIPTIONS[arg.type] : `one of ${arg.choices.join(', ')}`;
+    return { refused: `${name} cannot be "${value}": the value must be ${expected}` };
   }
   return { key, value: typed };
 }
 
-const WANTED = {
+const TYPE_DESCRIPTIONS = {
   boolean: 'true or false',
-  integer: 'a whole number',
+  integer: 'a non-negative integer',
   duration: 'a duration such as 500ms or 1m30s',
-  text: 'a text of one line',
-  list: 'a list with commas',
+  text: 'a single line of text',
+  list: 'a comma-separated list',
 } as const satisfies Record<ExtraArg['type'], string>;
 
 const PARSERS: Record<ExtraArg['type'], (text: string) => ConfigValue | undefined> = {
@@ -150,7 +168,7 @@ const PARSERS: Record<ExtraArg['type'], (text: string) => ConfigValue | undefine
   list: (text) => (ONE_LINE.test(text) ? text.split(',') : undefined),
 };
 
-/** Other characters than these break YAML or the log. */
+/** Any other character could break the YAML file or the log. */
 const ONE_LINE = /^[\x20-\x7e]{1,1000}$/;
 
 const NANOSECONDS: Readonly<Record<string, number>> = {
@@ -162,7 +180,7 @@ const NANOSECONDS: Readonly<Record<string, number>> = {
   h: 3600e9,
 };
 
-/** Go's notation of a duration (`time.ParseDuration`), without signs. */
+/** Parses an unsigned duration in Go's notation (`time.ParseDuration`). */
 function nanosecondsOf(text: string): number | undefined {
   if (!/^(?:[0-9]{1,9}(?:\.[0-9]{1,9})?(?:ns|us|ms|s|m|h)){1,6}$/.test(text)) {
     return undefined;

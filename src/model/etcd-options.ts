@@ -2,36 +2,35 @@ import * as v from 'valibot';
 import { extraEntryOf } from './etcd-extra-args.ts';
 import type { EtcdVersion } from './etcd-version.ts';
 
-/** What users may say about etcd itself. What is left out is etcd's own default. */
+/** The etcd options that users can set. An omitted option has etcd's default value. */
 export type EtcdOptions = {
   readonly quotaBackendBytes?: number | undefined;
   readonly autoCompactionMode?: 'periodic' | 'revision' | undefined;
   /** `periodic`: a duration such as `30m`, or hours without a unit. `revision`: a number of revisions. */
   readonly autoCompactionRetention?: string | undefined;
-  /** `AfterCompaction`: no member stands still for a hash unless etcd has raised CORRUPT. */
+  /** With `AfterCompaction`, members are never blocked by hashing unless etcd has raised CORRUPT. */
   readonly corruptionChecks?: 'Always' | 'AfterCompaction' | undefined;
   readonly snapshotCount?: number | undefined;
   readonly heartbeatIntervalMs?: number | undefined;
-  /** At least five heartbeats (refused by etcd otherwise); equal on all members. */
+  /** Must be at least five heartbeat intervals, or etcd rejects it. Must be equal on all members. */
   readonly electionTimeoutMs?: number | undefined;
-  /** By etcd's own names and notation, such as `{ "max-request-bytes": "3145728" }`. */
+  /** Options in etcd's names and notation, such as `{ "max-request-bytes": "3145728" }`. */
   readonly extraArgs: Readonly<Record<string, string>>;
 };
 
-/** Nothing but etcd's defaults. */
 export const DEFAULT_ETCD_OPTIONS: EtcdOptions = { extraArgs: {} };
 
-/** etcd 3.5 to 3.7 refuse more (`embed.maxElectionMs`). */
+/** etcd 3.5 to 3.7 reject a higher value (`embed.maxElectionMs`). */
 const ELECTION_TIMEOUT_MS_MAX = 50_000;
 
-/** etcd's defaults, against which a lone value is checked. */
+/** etcd's defaults, used for validation if only one of the two values is set. */
 const HEARTBEAT_MS_DEFAULT = 100;
 const ELECTION_TIMEOUT_MS_DEFAULT = 1_000;
 
 /** `embed.Config.Validate` in etcd 3.5 to 3.7. */
 const HEARTBEATS_PER_ELECTION_MIN = 5;
 
-/** Far more than there are names; it only bounds the work. */
+/** Far more than the number of valid names. It only limits the validation work. */
 const EXTRA_ARGS_MAX = 100;
 
 const count = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(Number.MAX_SAFE_INTEGER));
@@ -47,13 +46,16 @@ const optionsSchema = v.strictObject({
   extraArgs: v.optional(
     v.pipe(
       v.record(v.string(), v.string()),
-      v.check((args) => Object.keys(args).length <= EXTRA_ARGS_MAX, `more than ${EXTRA_ARGS_MAX} names`),
+      v.check(
+        (args) => Object.keys(args).length <= EXTRA_ARGS_MAX,
+        `must not have more than ${EXTRA_ARGS_MAX} entries`,
+      ),
     ),
     {},
   ),
 });
 
-/** The options in `json` if etcd `version` can run with them, or a sentence for each thing that is wrong. */
+/** Returns the options in `json` if they are valid for etcd `version`, or a message for each problem. */
 export function parseEtcdOptions(
   json: unknown,
   version: EtcdVersion,
@@ -75,12 +77,14 @@ function compactionProblems(options: EtcdOptions): readonly string[] {
   if (autoCompactionRetention === undefined) {
     return options.autoCompactionMode === undefined
       ? []
-      : ['autoCompactionMode: it does nothing without autoCompactionRetention'];
+      : ['autoCompactionMode: has no effect unless autoCompactionRetention is set'];
   }
   const form = autoCompactionMode === 'revision' ? REVISIONS : HOURS_OR_DURATION;
   return form.test(autoCompactionRetention)
     ? []
-    : [`autoCompactionRetention: "${autoCompactionRetention}" is none for the mode ${autoCompactionMode}`];
+    : [
+        `autoCompactionRetention: "${autoCompactionRetention}" is not valid for the mode ${autoCompactionMode}`,
+      ];
 }
 
 const REVISIONS = /^[0-9]{1,15}$/;
@@ -92,7 +96,7 @@ function timingProblems(options: EtcdOptions): readonly string[] {
   return electionMs >= HEARTBEATS_PER_ELECTION_MIN * heartbeatMs
     ? []
     : [
-        `electionTimeoutMs: ${electionMs} is less than ${HEARTBEATS_PER_ELECTION_MIN} heartbeats of ${heartbeatMs}`,
+        `electionTimeoutMs: ${electionMs} must be at least ${HEARTBEATS_PER_ELECTION_MIN} times the heartbeat interval of ${heartbeatMs} ms`,
       ];
 }
 

@@ -1,17 +1,17 @@
 /**
- * The formation record: the one durable note outside all volumes of whether this cluster was ever
- * formed. It lives in the ConfigMap `NAME-formation` under the key `record` and changes only by
- * compare-and-swap on the ConfigMap's resourceVersion.
+ * The formation record is the only durable record outside the volumes of whether this cluster was ever formed. It is
+ * stored under the key `record` of the ConfigMap `NAME-formation`, and changes only by compare-and-swap on the
+ * ConfigMap's resourceVersion.
  *
  *     Unformed ──claim-seed──▶ Forming ──seal──▶ Formed
  *        │                        ▲ │
  *        │                        └─┘ the seed lost its volume: next attempt, new token
- *        └──foreign data found──▶ Blocked ──a human adopts or discards──▶ Formed or Unformed
+ *        └──foreign data found──▶ Blocked ──user adopts or discards it──▶ Formed or Unformed
  *
- * A restore begins again at Unformed, as the next generation. Where it is given up, the generation after that is the
- * cluster from before it, Formed.
+ * A restore starts the next generation at Unformed. If the restore is rolled back, the generation after that is the
+ * previous cluster, in the phase Formed.
  *
- * A record that is absent is unknown, never Unformed: whoever creates it writes `Unformed` on purpose.
+ * A missing record means unknown, never Unformed. The creator of the record must write `Unformed` explicitly.
  */
 import * as v from 'valibot';
 import type { AppliedNote } from './applied-note.ts';
@@ -22,36 +22,38 @@ import type { EtcdId } from './member.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { newerFormat, writtenOver } from './stored-format.ts';
 
-/** What every phase of the record knows. */
+/** The fields that the record has in every phase. */
 type RecordBase = {
-  /** metadata.uid of the EtcdCluster, or of the StatefulSet where there is none. */
+  /** The metadata.uid of the EtcdCluster, or of the StatefulSet if there is no EtcdCluster. */
   readonly clusterUid: string;
-  /** 1 at first; one more for each restore or declared recovery. */
+  /** Starts at 1, and increases with each restore or recovery. */
   readonly generation: number;
-  /** etcd's `max-learners`, equal on all members for the cluster's life. */
+  /** etcd's `max-learners`, which is equal on all members for the lifetime of the cluster. */
   readonly maxLearners: number;
 };
 
-/** Who may start with `initial-cluster-state: new`, and under which token. */
+/** The member that may start with `initial-cluster-state: new`, and the attempt that determines its token. */
 type Seed = {
   readonly ordinal: number;
   readonly podUid: string;
   readonly volumeId: string;
-  /** 1 for the first claim; one more when a seed's volume was lost before the seal. */
+  /** Starts at 1, and increases if the seed's volume is lost before the record is sealed. */
   readonly attempt: number;
 };
 
-/** Nothing was ever started under this record. */
+/** No etcd has been started under this record. */
 export type UnformedRecord = RecordBase & {
   readonly phase: 'Unformed';
-  /** A human has said that data found on the volumes may be set aside; whoever claims the seed ends that. */
+  /**
+   * The user or a restore allows existing data on the volumes to be quarantined. Claiming the seed clears this flag.
+   */
   readonly discarding?: true;
 };
-/** One member may start with `new`; nothing was promised to anybody yet. */
+/** One member may start with `new`. No write has been acknowledged yet. */
 export type FormingRecord = RecordBase & { readonly phase: 'Forming'; readonly seed: Seed };
-/** The cluster exists, for good. */
+/** The cluster exists permanently. */
 export type FormedRecord = RecordBase & { readonly phase: 'Formed'; readonly clusterId: EtcdId };
-/** A volume held data nobody expected; a human decides. */
+/** A volume holds unexpected data. The user must adopt or discard it. */
 export type BlockedRecord = RecordBase & {
   readonly phase: 'Blocked';
   readonly reason: 'ForeignData';
@@ -60,33 +62,36 @@ export type BlockedRecord = RecordBase & {
 
 export type FormationRecord = UnformedRecord | FormingRecord | FormedRecord | BlockedRecord;
 
-/** A record as read from the API, with the version a compare-and-swap needs. */
+/**
+ * A record as read from the API, with the resourceVersion for a compare-and-swap and the other entries of its
+ * ConfigMap.
+ */
 export type VersionedRecord = {
   readonly record: FormationRecord;
   readonly resourceVersion: string;
-  /** Names of members that need not report before the cluster is formed, because a human says so; written beside the record. */
+  /** The members that the user has excused from reporting before the cluster is formed. */
   readonly formWithout?: readonly string[];
-  /** Written beside the record, too: what the seed of this generation begins with, in place of an empty store. */
+  /** The data that the seed of this generation starts with, instead of an empty store. */
   readonly restore?: RestoreSource;
-  /** And this: the data of which earlier generation counts again, since a restore was given up. */
+  /** The earlier generation whose data is valid again after a restore was rolled back. */
   readonly dataReturn?: DataReturn;
-  /** And this, while a lost quorum is recovered from. */
+  /** Present during a recovery from quorum loss. */
   readonly hold?: HoldNote;
-  /** And how far the voters had come. */
+  /** The applied index of each voter. */
   readonly applied?: AppliedNote;
 };
 
-/** The key of those names in the ConfigMap. */
+/** The ConfigMap key of `formWithout`. */
 export const FORM_WITHOUT_KEY = 'form-without';
 
-/** The names in `text`, such as `etcd-0 etcd-2`. */
+/** Returns the member names in `text`, such as `etcd-0 etcd-2`. */
 export function parseFormWithout(text: string): readonly string[] {
   return text.split(/[\s,]+/).filter((name) => name !== '');
 }
 
 /**
- * etcd's `initial-cluster-token`. It holds UID, generation and attempt, because equal names under an
- * equal token give the equal cluster ID, so an old incarnation could mix with a new one (F18, F73).
+ * Returns etcd's `initial-cluster-token`. It contains the UID, generation and attempt, because the same member names
+ * and token produce the same cluster ID. An old cluster could otherwise mix with a new one (F18, F73).
  */
 export function tokenOf(record: FormationRecord, attempt: number): string {
   return `${record.clusterUid}-g${record.generation}-a${attempt}`;
@@ -123,7 +128,7 @@ const recordSchema = v.variant('phase', [
   }),
 ]);
 
-/** The record written in `text`, or one clause that says what is wrong with it. */
+/** Returns the record in `text`, or a clause that says what is wrong with it. */
 export function parseFormationRecord(text: string): FormationRecord | { readonly invalid: string } {
   let json: unknown;
   try {
@@ -141,7 +146,7 @@ export function parseFormationRecord(text: string): FormationRecord | { readonly
 
 const KNOWN_FIELDS = recordSchema.options.flatMap(({ entries }) => Object.keys(entries));
 
-/** The text that `parseFormationRecord` reads, in place of `before`. */
+/** Serializes the record, and preserves unknown fields of the previous text `before`. */
 export function formatFormationRecord(record: FormationRecord, before?: string): string {
   return JSON.stringify(writtenOver(record, before, KNOWN_FIELDS));
 }

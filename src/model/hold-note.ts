@@ -1,20 +1,21 @@
 /**
- * Noted beside the formation record while a cluster that lost its quorum is recovered: members that have data let etcd wait,
- * so that their logs can be compared, and nobody writes to what is read. Old agents do not know it, and go on.
+ * The entry in the formation ConfigMap that fences members during a recovery from quorum loss. Members with data keep
+ * etcd stopped, so that their WALs can be compared and do not change while they are read. Older agents ignore this
+ * entry and keep running.
  */
 import * as v from 'valibot';
 import { parseNote } from './parse-note.ts';
 
 export type HoldNote = {
-  /** Whose data is held; a note of another generation than the record's is an old one. */
+  /** The generation whose data is fenced. An entry with another generation than the record's is stale. */
   readonly generation: number;
-  /** UID of the EtcdRestore that asks for it. */
+  /** The UID of the EtcdRestore that requested the fence. */
   readonly by: string;
-  /** Names of the members that were heard when it was written: their logs are waited for. */
+  /** The members that responded when the entry was written. The recovery waits for their WALs. */
   readonly members: readonly string[];
 };
 
-/** The key of the note in the ConfigMap. */
+/** The key of this entry in the ConfigMap. */
 export const HOLD_KEY = 'hold';
 
 const holdSchema = v.object({
@@ -23,11 +24,11 @@ const holdSchema = v.object({
   members: v.array(v.string()),
 });
 
-/** The note in `text`, or one clause that says what is wrong with it. */
+/** Returns the entry in `text`, or a clause that says what is wrong with it. */
 export function parseHoldNote(text: string): HoldNote | { readonly invalid: string } {
   return parseNote(holdSchema, text);
 }
 
-export function formatHoldNote(note: HoldNote): string {
-  return JSON.stringify(note);
+export function formatHoldNote(record: HoldNote): string {
+  return JSON.stringify(record);
 }

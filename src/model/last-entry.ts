@@ -1,18 +1,18 @@
-/** Where the log of a member ends, whether that was committed or not. */
+/** The last entry in a member's WAL, whether or not it is committed. */
 export type LastEntry = { readonly term: bigint; readonly index: bigint };
 
-/** The same, or why it cannot be told, as a clause. */
+/** The last entry, or a clause that says why it cannot be read. */
 export type LogEnd = LastEntry | { readonly unreadable: string };
 
 /**
- * Whether the log that ends with `a` has all that the one with `b` has, and more: raft itself elects by this rule, so no
- * write that a quorum had acknowledged to both is missing in it.
+ * Returns whether a log that ends with `a` is more up to date than a log that ends with `b`. Raft elects leaders by
+ * this rule, so the newer log has every committed write that the other has.
  */
 export function isNewer(a: LastEntry, b: LastEntry): boolean {
   return a.term === b.term ? a.index > b.index : a.term > b.term;
 }
 
-/** The same where either may not be known: an end that can be told is ahead of one that cannot. */
+/** Compares like `isNewer`, but accepts unknown ends. A known end counts as newer than an unknown end. */
 export function mayHaveMore(a: LogEnd | undefined, b: LogEnd | undefined): boolean {
   return a !== undefined && 'index' in a && (b === undefined || !('index' in b) || isNewer(a, b));
 }

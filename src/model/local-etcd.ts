@@ -1,42 +1,45 @@
 import type { EtcdId } from './member.ts';
 
-/** What etcd says of itself over its own client or metrics port. */
+/** The status that etcd reports on its client or metrics port. */
 export type EtcdStatus = {
   readonly clusterId: EtcdId;
   readonly memberId: EtcdId;
   readonly isLearner: boolean;
-  /** Null while this member knows no leader. */
+  /** Null while this member has no leader. */
   readonly leaderId: EtcdId | null;
   readonly version: string;
   readonly raftTerm: bigint;
-  /** Last index this member knows committed. */
+  /** The last index that this member knows to be committed. */
   readonly raftIndex: bigint;
   readonly raftAppliedIndex: bigint;
   /** The key-value revision. Absent if the status was read from the metrics port. */
   readonly revision?: bigint;
   readonly dbSizeBytes: number;
   readonly dbSizeInUseBytes: number;
-  /** Alarms and errors in etcd's words, such as `NOSPACE`. */
+  /** Alarms and errors as etcd reports them, such as `NOSPACE`. */
   readonly errors: readonly string[];
 };
 
-/** The etcd process beside this agent. */
+/** The state of the etcd process in this agent's Pod. */
 export type LocalEtcd =
-  /** It neither asks for its configuration nor answers. */
+  /** etcd has not requested its configuration and does not respond. */
   | { readonly kind: 'absent' }
-  /** The pipe it would ask through cannot be kept, so nobody knows. */
+  /** The named pipe of the gate is unusable, so the state of etcd is unknown. */
   | { readonly kind: 'gate-unusable'; readonly why: string }
-  /** It served, its process lives, and it no longer answers: it is stopping, or stuck. */
+  /** etcd has served and its process exists, but it no longer responds. It is stopping or stuck. */
   | { readonly kind: 'unresponsive' }
-  /** It waits at the gate: no etcd runs on this volume until the agent answers. */
+  /** etcd waits at the gate. No etcd runs on this volume until the agent sends the configuration. */
   | {
       readonly kind: 'at-gate';
       readonly sinceMs: number;
       readonly failedStarts: number;
-      /** Where etcd has to listen and somebody else does; looked for once a start has failed. */
+      /** An address of etcd that another process listens on. Checked only after a start has failed. */
       readonly takenPort?: string;
     }
-  /** It was answered and does not serve clients yet; `alive` once its peer side is up, as without quorum. */
+  /**
+   * etcd has received its configuration, but does not serve clients yet. `alive` is set when its peer side is up, which
+   * does not need a quorum.
+   */
   | {
       readonly kind: 'starting';
       readonly sinceMs: number;
@@ -45,12 +48,15 @@ export type LocalEtcd =
     }
   | { readonly kind: 'running'; readonly sinceMs: number; readonly status: EtcdStatus };
 
-/** Whether a process of etcd is known to be there; one that was let start and says nothing may be or not. */
+/**
+ * Returns whether an etcd process is known to exist. This is false for an etcd that was started but has not responded
+ * yet.
+ */
 export function isAlive(etcd: LocalEtcd): boolean {
   return etcd.kind === 'running' || etcd.kind === 'unresponsive' || (etcd.kind === 'starting' && etcd.alive);
 }
 
-/** The same text for as long as it is the same wait, start or run of etcd. */
+/** Returns a key that stays the same during one wait, start or run of etcd. */
 export function phaseOf(etcd: LocalEtcd): string {
   return `${etcd.kind} ${'sinceMs' in etcd ? etcd.sinceMs : ''}`;
 }

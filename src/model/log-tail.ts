@@ -1,23 +1,22 @@
 /**
- * What etcd replays when it starts: the entries of its write-ahead log after the newest snapshot. etcd 3.5 keeps
- * some of its own requests there in the form of etcd 2 (`etcdserverpb.Request`), which 3.6 still converts
- * and 3.7 panics on.
+ * The WAL entries after the newest snapshot, which etcd replays at startup. etcd 3.5 stores some internal requests
+ * there in the v2 format (`etcdserverpb.Request`). 3.6 converts them, and 3.7 panics on them.
  */
 export type LogTail =
-  /** Nobody looked, since nothing depends on it. */
+  /** The WAL was not read, because no decision depends on it. */
   | { readonly kind: 'unread' }
-  /** It could not be read as etcd would: never "nothing old in it". */
+  /** The WAL could not be read the way etcd reads it. This never means that it has no v2 requests. */
   | { readonly kind: 'unknown'; readonly why: string }
   | {
       readonly kind: 'read';
-      /** How many entries there are after the snapshot. */
+      /** The number of entries after the snapshot. */
       readonly entries: bigint;
-      /** Raft index of the last one, or of the snapshot where there is none. */
+      /** The raft index of the last entry, or of the snapshot if there are no entries. */
       readonly lastIndex: bigint;
-      /** Raft index of the last request of etcd 2 among them; null where there is none. */
+      /** The raft index of the last v2 request among the entries, or null if there is none. */
       readonly lastV2Index: bigint | null;
     };
 
-/** The minor of etcd that converts requests of etcd 2 in its log, and the first that dies of them. */
+/** The etcd minor version that converts v2 requests in its WAL, and the first version that panics on them. */
 export const CONVERTS_MINOR = 6;
 export const UNREADABLE_SINCE_MINOR = 7;

@@ -1,50 +1,53 @@
 /**
- * The marker: `quorate.json` beside the data directory. It tells "the same volume, still empty" from "a
- * new, empty volume", which is the difference between resuming and a lost disk.
+ * The marker is the file `quorate.json` next to the data directory. It distinguishes a known volume that is still empty
+ * from a new, empty volume, and thus a resumed start from a lost disk.
  */
 import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
 import type { EtcdId } from './member.ts';
 import { newerFormat, writtenOver } from './stored-format.ts';
 
-/** Its name, at the root of the volume. */
+/** The marker's file name, in the root directory of the volume. */
 export const MARKER_FILE = 'quorate.json';
 
-/** What this volume is meant to become. */
+/** What the agent intends to do with this volume. */
 export type MarkerIntent =
   | { readonly kind: 'none' }
-  /** Start a new cluster, alone, under this token. */
+  /** Start a new single-member cluster with this token. */
   | { readonly kind: 'seed'; readonly token: string }
-  /** Join; `memberId` is known once the registration was seen in the member list. */
+  /** Join the cluster. `memberId` is set after the registration appears in the member list. */
   | { readonly kind: 'join'; readonly memberId: EtcdId | null };
 
 export type Marker = {
-  /** Random, made when this volume was first seen empty. */
+  /** A random ID, generated when the volume was first found empty. */
   readonly volumeId: string;
-  /** Null until the formation record was read once. */
+  /** Null until the formation record has been read. */
   readonly clusterUid: string | null;
   readonly generation: number;
-  /** The record's, kept for starts without the API: it must be equal on all members. Null before it was read. */
+  /**
+   * A copy of the record's learner limit for starts without the API. It must be equal on all members. Null until the
+   * record has been read.
+   */
   readonly maxLearners: number | null;
-  /** The cluster this volume's data belongs to; null until it is formed. */
+  /** The cluster that the data belongs to. Null until that cluster is formed. */
   readonly clusterId: EtcdId | null;
   readonly intent: MarkerIntent;
   /**
-   * True from just before etcd was first let start on this volume: from then on the member may have
-   * voted, so an empty data directory means lost data, not a fresh start.
+   * Set just before etcd first starts on this volume. From then on the member may have voted, so an empty data
+   * directory means that data was lost.
    */
   readonly released: boolean;
   /**
-   * The minor of etcd for which the log holds nothing too old, and never will again: once noted it is not read
-   * through at every start. Absent where that is not known; see `LogTail`.
+   * The etcd minor version for which the WAL is permanently free of v2 requests, so that it is not scanned at every
+   * start. Absent if unknown. See `LogTail`.
    */
   readonly logCleanFor?: number;
   /**
-   * The member that was removed from the cluster for good, noted once a quorum had said so: its data, should it
-   * still lie here, is not started on the strength of a brief look. Says nothing about data of another member.
+   * The member whose removal a quorum has confirmed. If its data is still on the volume, it is not started after only a
+   * brief query. This says nothing about the data of another member.
    */
   readonly removedMember?: EtcdId;
-  /** The quota that etcd was last started with, in bytes, where the volume does not hold the one that is wanted. */
+  /** The quota that etcd was last started with, in bytes. Set if the desired quota does not fit on the volume. */
   readonly quotaBytes?: number;
 };
 
@@ -65,11 +68,11 @@ const markerSchema = v.object({
   quotaBytes: v.exactOptional(v.number()),
 });
 
-/** `isNewer`: nothing is wrong with it, but for whom it is too new. */
-type NoMarker = { readonly invalid: string; readonly isNewer?: true };
+/** `isNewer` means that the marker is not damaged, but has a format that is too new for this release. */
+type InvalidMarker = { readonly invalid: string; readonly isNewer?: true };
 
-/** The marker written in `text`, or one clause that says what is wrong with it. */
-export function parseMarker(text: string): Marker | NoMarker {
+/** Returns the marker in `text`, or a clause that says what is wrong with it. */
+export function parseMarker(text: string): Marker | InvalidMarker {
   let json: unknown;
   try {
     json = JSON.parse(text);
@@ -86,7 +89,7 @@ export function parseMarker(text: string): Marker | NoMarker {
     : { invalid: v.flatten(parsed.issues).root?.[0] ?? v.summarize(parsed.issues) };
 }
 
-/** The text that `parseMarker` reads, in place of `before`. */
+/** Serializes the marker, and preserves unknown fields of the previous text `before`. */
 export function formatMarker(marker: Marker, before?: string): string {
   return `${JSON.stringify(writtenOver(marker, before, Object.keys(markerSchema.entries)), null, 2)}\n`;
 }

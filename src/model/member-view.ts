@@ -16,132 +16,150 @@ import type { Sibling } from './sibling.ts';
 import type { Volume } from './volume.ts';
 import type { VotersReport } from './voters-report.ts';
 
-/** Who this agent is; constant for the life of its process. */
+/** The agent's identity and settings, which are constant for the lifetime of its process. */
 export type Self = {
   readonly names: ClusterNames;
   readonly ordinal: number;
   readonly podUid: string;
   /**
-   * metadata.uid of the cluster this Pod belongs to, as its template says; undefined where nobody said. It tells
-   * the data of an earlier cluster of this name from one's own while the API cannot be asked.
+   * The metadata.uid of this Pod's cluster, if the Pod template provides it. It identifies data of an earlier cluster
+   * with the same name while the API is unavailable.
    */
   readonly clusterUid?: string;
-  /** What a human types, before the names, to have the cluster formed without members; undefined: `kubectl`. */
+  /**
+   * The command, followed by member names, that forms the cluster without those members. If undefined, messages show a
+   * `kubectl` command.
+   */
   readonly formCommand?: string;
   /** Set if the agent shares its process namespace with etcd, and stops etcd for a restore. */
   readonly canStopEtcd?: true;
-  /** The etcd that runs beside this agent. */
+  /** The version of the etcd in this Pod. */
   readonly etcdVersion: EtcdVersion;
-  /** The backend quota that is wanted of etcd, in bytes; what it gets, `quotaOn` says. */
+  /** The desired backend quota, in bytes. `quotaOn` returns the quota that etcd gets. */
   readonly quotaBytes: number;
-  /** Whether the hashes of voters are compared before etcd has raised an alarm. */
+  /** Whether the voters' hashes are compared even if etcd has not raised an alarm. */
   readonly comparesHashes: boolean;
 };
 
-/** What the StatefulSet wants, and whether this Pod is still the one it means. */
+/** The desired state from the StatefulSet, and the Pod that the API has under this Pod's name. */
 export type Intent = {
   readonly statefulSetUid: string;
   readonly replicas: number;
   readonly statefulSetDeleting: boolean;
-  /** Null when the API has no Pod under this Pod's name. */
+  /** Null if the API has no Pod with this Pod's name. */
   readonly ownPod: {
     readonly uid: string;
     readonly deleting: boolean;
     /** See `SiblingPod`. */
     readonly etcdEnd?: ContainerEnd;
   } | null;
-  /** When etcd writes its database anew as it starts; absent: never. */
+  /** The conditions for defragmentation at startup. If absent, etcd does not defragment at startup. */
   readonly defrag?: DefragAtStart;
 };
 
-/** Whether the API knows this very Pod and is not deleting it. */
+/** Returns whether the API has this exact Pod and is not deleting it. */
 export function isOwnPodStaying({ ownPod }: Intent, { podUid }: Pick<Self, 'podUid'>): boolean {
   return ownPod !== null && ownPod.uid === podUid && !ownPod.deleting;
 }
 
-/** What the agent's own name resolves to, as seen in DNS. */
+/** The result of resolving this Pod's DNS name. */
 export type OwnName = 'unasked' | 'published' | 'unpublished' | 'elsewhere';
 
-/** What the last comparison of the voters' hashes said, or that it is under way since `checkedAtMs`. */
+/**
+ * The result of the last comparison of the voters' hashes, or a comparison that has been running since `checkedAtMs`.
+ */
 export type HashCheck = {
-  /** The voters compared, as `membershipKeyOf` spells them; empty when none ever were. */
+  /** The key of the compared voters, from `membershipKeyOf`. Empty before the first comparison. */
   readonly membershipKey: string;
   readonly verdict: 'equal' | 'unequal' | 'unknown' | 'under-way';
-  /** Client URL of a voter that differs from a majority of all, as was found twice; absent where that is not clear. */
+  /**
+   * The client URL of a voter that differed from a majority of all voters in two comparisons. Absent if there is no
+   * clear outlier.
+   */
   readonly odd?: string;
   readonly checkedAtMs: number;
 };
 
-/** The little that is remembered between two views; `remember` alone makes the next one. */
+/** The state that the agent keeps from one view to the next. `updateHistory` computes it. */
 export type History = {
   readonly stage: Stage;
   /** When `stage` was entered, in milliseconds of the view's clock. */
   readonly stageSinceMs: number;
-  /** Since when each member has been seen to be of no use, by ID: it never started, or is a learner that does not answer. */
+  /**
+   * Since when each member has been idle, by ID. A member is idle if it has never started, or is a learner that does
+   * not respond.
+   */
   readonly idleSinceMs: ReadonlyMap<EtcdId, number>;
   readonly hashCheck: HashCheck;
   /** Whether etcd is starting as a new member (a seed or a new learner) and has not been seen running yet. */
   readonly isFirstStart: boolean;
   /**
-   * After a start without hashes, the voters of that time, once they are listed: they are not compared when the leadership
-   * comes here, as it does next. Null after any other start.
+   * After a start without hash checks, the voters at that time, once they are known. They are not compared when this
+   * member becomes leader, which usually happens next. Null after any other start.
    */
   readonly unhashedStart: { readonly membershipKey: string | undefined } | null;
   /**
-   * Of a start that defragments from so many free bytes on, until that is done; the Pod is not ready before. `isRepeated`
-   * once the running etcd was asked to. Null at all other times.
+   * Set from a start that defragments (at `fromBytes` of free space) until defragmentation is complete. The Pod is not
+   * ready before then. `isRepeated` is set after the running etcd was asked to defragment again. Null at all other
+   * times.
    */
   readonly startDefrag: { readonly fromBytes: number; readonly isRepeated: boolean } | null;
-  /** Since when this member has asked to be registered and done nothing else; null when it last did something else. */
+  /** Since when this member has been requesting its registration. Null if its last decision was anything else. */
   readonly registeringSinceMs: number | null;
-  /** Since when the etcd beside this agent leads; null while another one does. */
+  /** Since when the local etcd has been the leader. Null if it is not the leader. */
   readonly leadingSinceMs: number | null;
-  /** Since when etcd says that members differ; null while it does not. */
+  /** Since when etcd has reported the CORRUPT alarm. Null if there is no alarm. */
   readonly corruptSinceMs: number | null;
 };
 
-/** Everything `decide` may know: what one agent saw, and when. It has no clock and asks nobody. */
+/** The input of `decide`: what one agent observed, and when. `decide` has no clock and makes no queries. */
 export type MemberView = {
-  /** Milliseconds on a monotonic clock; only differences mean anything. */
+  /** Milliseconds on a monotonic clock. Only differences are meaningful. */
   readonly nowMs: number;
-  /** When others began to be asked, on the same clock: what can change without this agent is at most as old. */
+  /** When the remote queries started, on the same clock. No remote fact in this view is older. */
   readonly askedAtMs: number;
   readonly self: Self;
   readonly volume: Volume;
   readonly certificates: CertificatesFinding;
   readonly etcd: LocalEtcd;
-  /** What etcd replays, or would replay if it were started; read only where something depends on it. */
+  /** The entries that etcd replays at startup. Read only if a decision depends on them. */
   readonly log: LogTail;
   /**
-   * The minor of the cluster version that the etcd beside me has applied: no member runs an older one, nor may
-   * one join. Null where it was not asked or did not say.
+   * The minor of the cluster version that the local etcd has applied. No member runs, or can join with, an older
+   * version. Null if unknown.
    */
   readonly clusterMinor: number | null;
-  /** Where the log ends; read only while that matters, see `isLogEndWanted`. */
+  /** The end of the WAL. Read only if `needsLogEnd` is true. */
   readonly logEnd?: LogEnd;
-  /** How far the voters had come, as last read beside the record: it still holds while the API cannot be asked. */
+  /** The voters' applied indexes, as last read with the record. They stay valid while the API is unavailable. */
   readonly applied?: AppliedNote | undefined;
-  /** How quick the disk is; absent until that was measured, and where little is written. */
+  /** The disk latency. Absent until it has been measured, and if there are few writes. */
   readonly diskPace?: DiskPace;
-  /** Heartbeats that etcd sent late within 10 s, one for each follower; the fewer of the last two such times. */
+  /**
+   * The number of heartbeats that etcd sent late within 10 s, counted per follower. This is the lower value of the last
+   * two intervals.
+   */
   readonly lateHeartbeats?: number;
   readonly intent: Known<Intent>;
   readonly record: Known<VersionedRecord | 'absent'>;
   readonly voters: VotersReport;
   readonly ownName: OwnName;
-  /** The other ordinals below the wanted size, plus those above it that are still listed. */
+  /** The other ordinals below the desired size, plus higher ordinals that are still in the member list. */
   readonly siblings: readonly Sibling[];
-  /** What each voter says of itself; asked while space is short, and before a join on a small volume, else empty. */
+  /**
+   * The etcd status of each voter. Queried only while space is low, and before a join on a small volume. Otherwise
+   * empty.
+   */
   readonly voterStatuses: ReadonlyMap<EtcdId, EtcdStatus>;
   readonly history: History;
 };
 
-/** Whether the etcd beside this agent leads. */
+/** Returns whether the local etcd is the leader. */
 export function isBesideLeader({ etcd }: MemberView): boolean {
   return etcd.kind === 'running' && etcd.status.leaderId === etcd.status.memberId;
 }
 
-/** How long the view's stage has lasted; 0 when the last decision was in another stage. */
+/** Returns how long the agent has been in `stage`, or 0 if its last decision was in another stage. */
 export function waitedMs(view: MemberView, stage: Stage): number {
   return view.history.stage === stage ? view.nowMs - view.history.stageSinceMs : 0;
 }

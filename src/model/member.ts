@@ -1,28 +1,28 @@
 /**
- * An etcd ID (member or cluster): lower-case hexadecimal without leading zeros, as etcd logs print it
- * and as the header `X-Etcd-Cluster-ID` carries it. IDs are unsigned 64-bit, so never a `number`.
+ * A member or cluster ID in lowercase hexadecimal without leading zeros, as in etcd's logs and the header
+ * `X-Etcd-Cluster-ID`. IDs are unsigned 64-bit integers, so they do not fit in a `number`.
  */
 export type EtcdId = string & { readonly brand: 'EtcdId' };
 
 const HEXADECIMAL_ID = /^[0-9a-f]{1,16}$/i;
 const DECIMAL_ID = /^[0-9]{1,20}$/;
 
-/** The ID written in hexadecimal `text`; undefined when it is none. Zero is etcd's "no such member". */
+/** Parses a hexadecimal ID. Returns undefined for invalid text and for zero, which etcd uses for "no member". */
 export function etcdIdOfHex(text: string): EtcdId | undefined {
   return HEXADECIMAL_ID.test(text) ? idOf(BigInt(`0x${text}`)) : undefined;
 }
 
-/** The ID written in decimal `text`, as gRPC's JSON form of uint64 is. */
+/** Parses a decimal ID, which is how gRPC encodes a uint64 in JSON. */
 export function etcdIdOfDecimal(text: string): EtcdId | undefined {
   return DECIMAL_ID.test(text) ? idOf(BigInt(text)) : undefined;
 }
 
-/** The ID of an unsigned 64-bit integer, as the WAL's metadata record carries it. */
+/** Converts an unsigned 64-bit integer, as found in the WAL's metadata record, to an ID. */
 export function etcdIdOfInteger(value: bigint): EtcdId | undefined {
   return idOf(value);
 }
 
-/** The decimal form that etcd's gRPC API wants. */
+/** Returns the decimal form that etcd's gRPC API expects. */
 export function decimalOf(id: EtcdId): string {
   return BigInt(`0x${id}`).toString(10);
 }
@@ -41,22 +41,20 @@ export type Member = {
   readonly isLearner: boolean;
 };
 
-/** A member is started once it has published its name; until then only its registration exists. */
+/** Returns whether a member has started, which is when it publishes its name. Before that, it is only registered. */
 export function isStarted(member: Member): boolean {
   return member.name !== '';
 }
 
-/** The members that vote. */
 export function votersOf<M extends Member>(members: readonly M[]): readonly M[] {
   return members.filter((member) => !member.isLearner);
 }
 
-/** The members that only replicate. */
 export function learnersOf<M extends Member>(members: readonly M[]): readonly M[] {
   return members.filter((member) => member.isLearner);
 }
 
-/** How many voters must agree (raft): a majority of `votersTotal`. */
+/** Returns the number of voters that form a raft quorum: a majority of `votersTotal`. */
 export function quorumOf(votersTotal: number): number {
   return Math.floor(votersTotal / 2) + 1;
 }

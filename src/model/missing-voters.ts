@@ -1,13 +1,13 @@
 import { quorumOf } from './member.ts';
 
-/** Voters without a Pod, where those that have one are no quorum. */
+/** The voters that have no Pod, if the remaining voters are not a quorum. */
 export type MissingVoters = {
   readonly names: readonly string[];
-  /** The least size that gives each of them a Pod again; its data is still on its volume. */
+  /** The smallest cluster size that gives each of them a Pod again. Their data is still on their volumes. */
   readonly size: number;
 };
 
-/** What a cluster lacks that was scaled in further than it could carry; undefined when that is not what it lacks. */
+/** Returns the voters that a scale-down left without a Pod, or undefined if the voters with Pods are a quorum. */
 export function missingVoters(
   voters: readonly { readonly name: string; readonly ordinal: number | undefined }[],
   pods: readonly number[],
@@ -23,9 +23,9 @@ export function missingVoters(
       };
 }
 
-/** In a clause, such as `the quorum lacks demo-1, which has no Pod: size 2 brings it back`. */
+/** Returns a clause, such as `the quorum needs demo-1, which has no Pod; scaling to 2 brings it back`. */
 export function missingText({ names, size }: MissingVoters): string {
   return names.length === 1
-    ? `the quorum lacks ${names[0]}, which has no Pod: size ${size} brings it back`
-    : `the quorum lacks ${names.join(', ')}, which have no Pods: size ${size} brings them back`;
+    ? `the quorum needs ${names[0]}, which has no Pod; scaling to ${size} brings it back`
+    : `the quorum needs ${names.join(', ')}, which have no Pods; scaling to ${size} brings them back`;
 }

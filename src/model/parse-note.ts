@@ -1,6 +1,9 @@
 import * as v from 'valibot';
 
-/** What stands beside the formation record under one key, as JSON; or one clause that says what is wrong with it. */
+/**
+ * Parses the JSON value of one key of the formation ConfigMap. Returns the value, or a clause that says what is wrong
+ * with it.
+ */
 export function parseNote<T>(
   schema: v.GenericSchema<unknown, T>,
   text: string,

@@ -1,86 +1,89 @@
 /**
- * Which member is defragmented next: followers first, the leader last. It hands over as soon as another one is done: a member
- * that was away for long is sent a whole database by whoever leads, with all the free space in it.
+ * Chooses the next member to defragment: followers first, and the leader last. The leader transfers leadership as soon
+ * as another member is done, because a member that was down for long receives the leader's entire database, including
+ * its free pages.
  *
- * A member answers nobody while it is defragmented, and clients that are connected to it wait. So one with a large database is
- * restarted for it: its clients go to the others at once, and etcd writes the database anew before it serves. Pure.
+ * A member does not respond during defragmentation, and its clients have to wait. A member with a large database is
+ * therefore restarted instead: its clients switch to other members immediately, and etcd defragments before it serves.
+ * The function is pure.
  */
 import type { EtcdStatus } from './local-etcd.ts';
 import type { EtcdId, Member } from './member.ts';
 
-/** A voter, and what its etcd says of itself; undefined where it does not answer. */
+/** A voter and its etcd status. The status is undefined if the voter does not respond. */
 export type AskedVoter = {
   readonly member: Member;
   readonly status: EtcdStatus | undefined;
-  /** Defragmenting one that sends a snapshot would have it stand still until that is sent. */
+  /** Defragmentation would block a member until it has finished sending its snapshot. */
   readonly isSendingSnapshot: boolean;
 };
 
 export type DefragWish = {
-  /** The share of a database that has to be free before it is written anew. */
+  /** The share of a database that must be free before it is defragmented. */
   readonly freeRatio: number;
-  /** Whether Pods may be replaced for it. */
+  /** Whether Pods may be restarted to defragment them. */
   readonly restarts: boolean;
 };
 
-/** What was done so far; what is still free then does not get less by another time. */
+/** The steps that were already taken. Defragmenting a member again would not reclaim more space. */
 type DefragProgress = {
   readonly defragmented: ReadonlySet<EtcdId>;
   /**
-   * Those that have still too much free are defragmented while they serve: their agents may be older than this, or may not
-   * have heard in time that it was wanted.
+   * Restarted members that are still fragmented are defragmented online. Their agents may be too old for
+   * defragmentation at startup, or may not have seen the request in time.
    */
   readonly restarted: ReadonlySet<EtcdId>;
-  /** Those that have handed over. */
+  /** The members that have transferred leadership. */
   readonly led: ReadonlySet<EtcdId>;
 };
 
 export type DefragStep =
   | { readonly kind: 'defragment' | 'restart'; readonly member: Member }
   | { readonly kind: 'hand-over'; readonly leader: Member; readonly target: EtcdId }
-  /** `why`: a clause. */
+  /** `why` is a clause. */
   | { readonly kind: 'wait'; readonly why: string }
   | { readonly kind: 'done' };
 
-/** Entries that a voter may be behind before another one may stand still. */
+/** The number of entries by which a voter may lag while another voter is blocked. */
 const LAG_ENTRIES_MAX = 1_000n;
-/** What is in use is written anew: on a disk that takes 36 s for each GB, this within 1.2 s, as long as an election. */
+/** Defragmentation rewrites the data in use. At 36 s per GB, this size takes 1.2 s, about as long as an election. */
 const QUICK_BYTES_MAX = 32 * 1024 ** 2;
-/** Fewer have no quorum while one of them restarts. */
+/** A smaller cluster has no quorum while one member restarts. */
 const VOTERS_MIN = 3;
 
 export function planDefrag(
   voters: readonly AskedVoter[],
   progress: DefragProgress,
-  wish: DefragWish,
+  policy: DefragWish,
 ): DefragStep {
-  const wasteful = voters.filter((voter) => isWasteful(voter, progress, wish));
-  if (wasteful.length === 0 && voters.every(({ status }) => status !== undefined)) {
+  const fragmented = voters.filter((voter) => isFragmented(voter, progress, policy));
+  if (fragmented.length === 0 && voters.every(({ status }) => status !== undefined)) {
     return { kind: 'done' };
   }
-  const why = whyNotNow(voters);
+  const why = findReasonToWait(voters);
   if (why !== undefined) {
     return { kind: 'wait', why };
   }
-  const leader = wasteful.find(({ member, status }) => status?.leaderId === member.id);
-  const successor = voters.find((voter) => !wasteful.includes(voter));
+  const leader = fragmented.find(({ member, status }) => status?.leaderId === member.id);
+  const successor = voters.find((voter) => !fragmented.includes(voter));
   if (leader !== undefined && successor !== undefined) {
     return { kind: 'hand-over', leader: leader.member, target: successor.member.id };
   }
   const isLast = (voter: AskedVoter): boolean => voter === leader || progress.led.has(voter.member.id);
-  const next = wasteful.find((voter) => !isLast(voter)) ?? wasteful[0];
+  const next = fragmented.find((voter) => !isLast(voter)) ?? fragmented[0];
   if (next === undefined) {
     return { kind: 'done' };
   }
   if (next.isSendingSnapshot) {
-    return { kind: 'wait', why: `${next.member.name} sends a snapshot` };
+    return { kind: 'wait', why: `${next.member.name} is sending a snapshot` };
   }
   const isQuick = (next.status?.dbSizeInUseBytes ?? 0) <= QUICK_BYTES_MAX;
-  const mayRestart = wish.restarts && voters.length >= VOTERS_MIN && !progress.restarted.has(next.member.id);
+  const mayRestart =
+    policy.restarts && voters.length >= VOTERS_MIN && !progress.restarted.has(next.member.id);
   return { kind: mayRestart && !isQuick ? 'restart' : 'defragment', member: next.member };
 }
 
-function isWasteful(
+function isFragmented(
   { member, status }: AskedVoter,
   { defragmented }: DefragProgress,
   { freeRatio }: DefragWish,
@@ -88,11 +91,11 @@ function isWasteful(
   return status !== undefined && !defragmented.has(member.id) && freeShareOf(status) >= freeRatio;
 }
 
-/** One may stand still only while all others serve. */
-function whyNotNow(voters: readonly AskedVoter[]): string | undefined {
-  const silent = voters.find(({ status }) => status === undefined);
-  if (silent !== undefined) {
-    return `${silent.member.name} does not answer`;
+/** Returns why no member may be defragmented now. A member may be blocked only while all others serve. */
+function findReasonToWait(voters: readonly AskedVoter[]): string | undefined {
+  const unresponsive = voters.find(({ status }) => status === undefined);
+  if (unresponsive !== undefined) {
+    return `${unresponsive.member.name} does not respond`;
   }
   const statuses = voters.flatMap(({ status }) => status ?? []);
   if (statuses.some(({ leaderId }) => leaderId === null)) {
@@ -100,7 +103,7 @@ function whyNotNow(voters: readonly AskedVoter[]): string | undefined {
   }
   const newest = statuses.reduce((most, { raftIndex }) => (raftIndex > most ? raftIndex : most), 0n);
   const late = voters.find(({ status }) => newest - (status?.raftAppliedIndex ?? 0n) > LAG_ENTRIES_MAX);
-  return late === undefined ? undefined : `${late.member.name} is behind the others`;
+  return late === undefined ? undefined : `${late.member.name} is lagging behind the other members`;
 }
 
 function freeShareOf({ dbSizeBytes, dbSizeInUseBytes }: EtcdStatus): number {

@@ -1,2 +1,2 @@
-/** Why something is not done, or not as it should be: one word for programs, a clause or a sentence for people. */
+/** Why something is blocked or wrong: a reason for programs, and a clause or sentence for users. */
 export type Problem<Reason extends string = string> = { readonly reason: Reason; readonly message: string };

@@ -1,6 +1,6 @@
 /**
- * The closed list of reasons. One word, everywhere: log line, metric label, status, condition, event,
- * test and `docs/errors.md`, which a test holds against this list.
+ * All reasons for the agent's decisions. The same word appears in logs, metric labels, statuses, conditions, Events,
+ * tests and `docs/errors.md`. A test checks that document against this list.
  */
 export const REASONS = [
   // The volume
@@ -19,7 +19,7 @@ export const REASONS = [
   'DataTakenBack',
   'RestoreLacksRoom',
   'NewVolume',
-  // The gate and the process beside the agent
+  // The gate and the etcd process
   'GateUnusable',
   'PortTaken',
   'CertificatesUnusable',
@@ -86,7 +86,7 @@ export const REASONS = [
   'LogClean',
   'AwaitingLearner',
   'MemberUnhealthy',
-  // The janitor beside the leader
+  // Housekeeping by the leader's agent
   'OrphanedMember',
   'LearnerNeverStarted',
   'LearnerSilent',
@@ -100,5 +100,5 @@ export const REASONS = [
   'DataAgrees',
 ] as const;
 
-/** Why a decision was taken. */
+/** The reason for a decision. */
 export type Reason = (typeof REASONS)[number];

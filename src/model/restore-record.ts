@@ -54,7 +54,7 @@ const transactionSchema = v.object({
   revisionFloor: count,
   /** The cluster that is replaced, and that a rollback returns to. */
   from: v.exactOptional(v.object({ clusterId: etcdIdSchema, generation: count })),
-  /** The members that must stop so that their logs can be compared. */
+  /** The members that must stop so that their WALs can be compared. */
   fenced: v.exactOptional(v.array(v.string())),
   /** The member whose data a recovery uses. */
   survivor: v.exactOptional(v.object({ name: v.string(), ordinal: count })),

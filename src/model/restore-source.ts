@@ -1,6 +1,6 @@
 /**
- * Where the data of a restored cluster comes from, noted beside the formation record: its seed takes it in place of
- * starting empty. Whoever forms the cluster needs it, and nobody afterwards.
+ * The entry in the formation ConfigMap that says where to get the data of a restored cluster. The seed downloads that
+ * data instead of starting empty. The entry is needed only until the cluster is formed.
  */
 import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
@@ -8,30 +8,30 @@ import type { EtcdId } from './member.ts';
 import { parseNote } from './parse-note.ts';
 
 export type RestoreSource = {
-  /** The generation that the data is for; a note of another one is an old one. */
+  /** The generation that the data is for. An entry with another generation is stale. */
   readonly generation: number;
-  /** Where the finished files are served, such as `http://10.1.2.3:2384`. */
+  /** The URL that serves the prepared files, such as `http://10.1.2.3:2384`. */
   readonly url: string;
   /** SHA-256 of the list of those files, in hexadecimal. */
   readonly listSha256: string;
-  /** What those files take on the volume; absent where whoever wrote this did not know. */
+  /** The total size of the files. Absent if the writer did not know it. */
   readonly bytes?: number;
-  /** The ordinal whose volume is to take it, since others may be lost; absent: whose turn it is. */
+  /** The ordinal that must be the seed, because other members may be lost. If absent, the usual order applies. */
   readonly seed?: number;
-  /** UID of the EtcdRestore that it is of, which may serve it anew from elsewhere; absent where there is none. */
+  /** The UID of the EtcdRestore, which may serve the data again from another URL. Absent if there is no EtcdRestore. */
   readonly by?: string;
-  /** What the cluster had before, for the way back; absent where it is new. */
+  /** The cluster's previous data, for a rollback. Absent for a new cluster. */
   readonly replaces?: ReplacedData;
 };
 
 type ReplacedData = {
   readonly clusterId: EtcdId;
   readonly generation: number;
-  /** When it was replaced, in RFC 3339. */
+  /** When the data was replaced, in RFC 3339 format. */
   readonly at: string;
 };
 
-/** The key of the note in the ConfigMap. */
+/** The key of this entry in the ConfigMap. */
 export const RESTORE_KEY = 'restore';
 
 const sourceSchema = v.object({
@@ -50,7 +50,7 @@ const sourceSchema = v.object({
   ),
 });
 
-/** The note in `text`, or one clause that says what is wrong with it. */
+/** Returns the entry in `text`, or a clause that says what is wrong with it. */
 export function parseRestoreSource(text: string): RestoreSource | { readonly invalid: string } {
   return parseNote(sourceSchema, text);
 }
@@ -59,19 +59,22 @@ export function formatRestoreSource(source: RestoreSource): string {
   return JSON.stringify(source);
 }
 
-/** The files that are served, by their paths in the data directory. */
+/** A served file, with its path relative to the data directory. */
 export type RestoredFile = { readonly path: string; readonly bytes: number; readonly sha256: string };
 
 const listSchema = v.array(
   v.object({
-    // As etcdutl makes them: nothing that leads out of the directory.
+    // Only the paths that etcdutl creates are allowed, so that no path can escape the directory.
     path: v.pipe(v.string(), v.regex(/^member\/(snap|wal)\/[0-9a-zA-Z._-]+$/)),
     bytes: v.pipe(v.number(), v.integer(), v.minValue(0)),
     sha256: v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/)),
   }),
 );
 
-/** @throws Error for a list that is none */
+/**
+ * Parses the list of served files.
+ * @throws Error if the list is invalid
+ */
 export function parseRestoredFiles(text: string): readonly RestoredFile[] {
   return v.parse(v.pipe(v.string(), v.parseJson(), listSchema), text);
 }

@@ -5,48 +5,53 @@ import type { DiskPace } from './disk-pace.ts';
 import type { Known } from './known.ts';
 import type { EtcdId } from './member.ts';
 
-/** What the Kubernetes API says of another Pod of the set. */
+/** Another Pod of the StatefulSet, as the Kubernetes API reports it. */
 export type SiblingPod =
   | { readonly kind: 'absent' }
   | {
       readonly kind: 'present';
       readonly podUid: string;
-      /** Empty until the Pod has one. */
+      /** The Pod's IP address. Empty until it has one. */
       readonly address: string;
       readonly running: boolean;
       readonly deleting: boolean;
-      /** How its last etcd ended; undefined where none has, and where the kubelet has not told yet. */
+      /** How the previous etcd process terminated. Undefined if none has, or if the kubelet has not reported it yet. */
       readonly etcdEnd?: ContainerEnd;
     };
 
-/** What the agent in another Pod says of itself. */
+/** The status of the agent in another Pod. */
 export type SiblingAgent =
-  /** It does not answer; `late` where somebody is there who did not do so in time, as on a busy machine. */
+  /** The agent does not respond. `late` means that the request timed out, as on a busy machine. */
   | { readonly kind: 'silent'; readonly late?: true }
   | {
       readonly kind: 'answers';
       readonly stage: Stage;
-      /** The kind of its latest decision; a `Decision['kind']`, as far as its version and ours agree. */
+      /**
+       * The kind of the agent's latest decision. This is a `Decision['kind']` unless the agent is from another release.
+       */
       readonly decides: string;
-      /** Whether its volume holds data that claims to be of this cluster. */
+      /** Whether its volume holds data that appears to belong to this cluster. */
       readonly hasData: boolean;
-      /** Whether it has looked at its volume and found nothing on it; not known is `false`. */
+      /** Whether the agent has checked its volume and found it empty. False if unknown. */
       readonly isEmpty: boolean;
-      /** The cluster that its etcd runs in; absent while it does not run. */
+      /** The cluster that its etcd runs in. Absent if etcd is not running. */
       readonly runsCluster?: EtcdId;
-      /** The cluster whose data lies on its volume, whether its etcd runs or not; absent where there is none. */
+      /** The cluster whose data is on its volume, whether or not etcd is running. Absent if there is no data. */
       readonly hasDataOf?: EtcdId;
-      /** The etcd beside it, such as `3.6.16`. */
+      /** The version of its etcd, such as `3.6.16`. */
       readonly etcdVersion: string;
-      /** Whether its own address book leads it to my peer port; `unasked` before that matters. */
+      /**
+       * Whether that agent can resolve this member's name and connect to its peer port. `unasked` until the answer is
+       * needed.
+       */
       readonly canReachMe: boolean | 'unasked';
-      /** What is left of its volume, and what its etcd needs of it to go on; older agents do not say. */
+      /** The free space on its volume, and the space that its etcd needs to keep running. Absent in older agents. */
       readonly room?: Required<AgentStatus>['room'];
-      /** How quick its disk is; absent where little is written, and in older agents. */
+      /** Its disk latency. Absent if there are few writes, and in older agents. */
       readonly diskPace?: DiskPace;
     };
 
-/** Another ordinal of the set. */
+/** Another ordinal of the StatefulSet. */
 export type Sibling = {
   readonly ordinal: number;
   readonly pod: Known<SiblingPod>;

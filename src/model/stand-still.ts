@@ -1,6 +1,6 @@
 /**
- * How long an etcd may answer nobody while it writes its database anew, in seconds. 36 s for each GB were seen on a slow
- * disk, so 8 GB, the most that etcd's manual advises, take 288 s; this is twice that. Whoever gives up sooner makes it
- * begin again.
+ * How long etcd may be unresponsive while it defragments, in seconds. A slow disk took 36 s per GB, so 8 GB, the
+ * maximum that etcd recommends, takes 288 s. This value is about twice that. A shorter timeout would make etcd start
+ * over.
  */
 export const STAND_STILL_SECONDS_MAX = 600;

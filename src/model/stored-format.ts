@@ -1,20 +1,20 @@
 /**
- * What outlives the program that has written it: the formation record and the marker. Old and new agents run side by
- * side while a release rolls out, so each keeps the fields that only the other knows.
+ * Format versioning for the formation record and the marker. Old and new agents run side by side during a rollout, so
+ * each preserves the fields that it does not know.
  */
 
-/** Of both. What the first releases have written has no number, and is of format 1. */
+/** The format of both. Data from the first releases has no format number and counts as format 1. */
 const STORED_FORMAT = 1;
 
-/** Why nobody of this release may judge `stored`; undefined if it may. */
+/** Returns a clause if `stored` has a format that is too new for this release. */
 export function newerFormat(stored: unknown): string | undefined {
   const format = isObject(stored) ? stored['format'] : undefined;
   return typeof format === 'number' && format > STORED_FORMAT
-    ? `a newer release has written it, in format ${format}, and this one knows ${STORED_FORMAT}: run that release`
+    ? `a newer release wrote it in format ${format}, but this release supports only format ${STORED_FORMAT}; run the newer release`
     : undefined;
 }
 
-/** `next` in the place of what `before` says, with those of its fields that are not `known` here. */
+/** Returns `next`, plus the fields of the previous text `before` that are not in `known`. */
 export function writtenOver(next: object, before: string | undefined, known: readonly string[]): object {
   const foreign = Object.entries(objectIn(before)).filter(
     ([name]) => name !== 'format' && !known.includes(name),

@@ -17,13 +17,13 @@ export type Survivor = {
 /** The value of `spec.survivor` that selects the member with the newest log. */
 export const NEWEST = 'Newest';
 
-/** Returns the survivor that `wanted` selects, or undefined if it has no readable log. */
+/** Returns the survivor that `requested` selects, or undefined if it has no readable WAL. */
 export function chooseSurvivor<T extends Pick<Survivor, 'name' | 'last'>>(
-  wanted: string,
+  requested: string,
   survivors: readonly T[],
 ): T | undefined {
   return survivors
-    .filter(({ name }) => wanted === NEWEST || name === wanted)
+    .filter(({ name }) => requested === NEWEST || name === requested)
     .reduce<T | undefined>((best, each) => (mayHaveMore(each.last, best?.last) ? each : best), undefined);
 }
 
@@ -47,7 +47,7 @@ export function survivorSummary({ name, last, rolledBackFrom }: Survivor): Survi
   };
 }
 
-/** Such as `demo-2 (term 4, entry 812)`. */
+/** Returns a description such as `demo-2 (term 4, entry 812)`. */
 export function survivorSummaryText({
   name,
   raftTerm,

@@ -1,14 +1,14 @@
 import type { Marker } from './marker.ts';
 import type { EtcdId } from './member.ts';
 
-/** What the first records of the write-ahead log say about whose data this is. */
+/** The owner of the data, according to the first records of the write-ahead log (WAL). */
 export type Wal =
   | { readonly kind: 'none' }
   | ({
       readonly kind: 'present';
       readonly clusterId: EtcdId;
       readonly memberId: EtcdId;
-      /** Nothing in it was ever committed, as in the first moments of a member. */
+      /** Set if nothing in the WAL was ever committed, as is the case just after a member's first start. */
       readonly isBlank?: true;
     } & Placed)
   /** There are WAL files, but no metadata can be read from them. */
@@ -16,39 +16,39 @@ export type Wal =
 
 type Placed = {
   /**
-   * Where the data lies, relative to the volume: only for data of a plain etcd that lies elsewhere than in
-   * `data/`. `.` is the volume itself.
+   * The data directory, relative to the volume. Set only for data of an unmanaged etcd that is not in `data/`. `.` is
+   * the root of the volume.
    */
   readonly place?: string;
 };
 
-/** The marker as found: a marker that does not parse is not the same as none. */
+/** The result of reading the marker. An invalid marker is different from a missing one. */
 export type MarkerFinding =
   | { readonly kind: 'none' }
   | { readonly kind: 'present'; readonly marker: Marker }
   | { readonly kind: 'invalid'; readonly why: string };
 
-/** Data that a restore has set aside: it counts again if that restore is given up. */
+/** Data that a restore has quarantined. It becomes valid again if the restore is rolled back. */
 export type DiscardedCopy = {
-  /** Its folder, relative to the volume. */
+  /** The directory of the copy, relative to the volume. */
   readonly place: string;
   readonly clusterId: EtcdId;
   readonly memberId: EtcdId;
-  /** The generation that it had to make way for. */
+  /** The generation that replaced this data. */
   readonly generation: number;
-  /** The marker as it was beside the data; absent where there was none, or none that could be read. */
+  /** The marker that belonged to the data. Absent if there was no readable marker. */
   readonly marker?: Marker;
 };
 
-/** How large a volume is, and how full. */
+/** The size and usage of a volume. */
 export type VolumeSpace = {
-  /** What it was asked to be; where nobody said, what the file system is. */
+  /** The requested size or, if none was specified, the size of the file system. */
   readonly sizeBytes: number;
-  /** What the file system has left. */
+  /** The free space in the file system. */
   readonly freeBytes: number;
-  /** What etcd may still take: no more than is free, nor than `sizeBytes` has left. */
+  /** The space that etcd may still use: the lower of `freeBytes` and the unused part of `sizeBytes`. */
   readonly leftBytes: number;
-  /** Of etcd's database; 0 where there is none. */
+  /** The size of etcd's database, or 0 if there is none. */
   readonly databaseBytes: number;
 };
 
@@ -61,23 +61,25 @@ export type Volume =
       /** The peer URL of each member that the database lists. Absent if there is no readable database. */
       readonly peers?: ReadonlyMap<EtcdId, string>;
       /**
-       * How many spare copies of the data of the marker's cluster lie in quarantine. Foreign data is not counted: it
-       * may be the last copy of somebody else's cluster, or of an earlier one on this volume, so it is never pruned.
+       * The number of quarantined copies of the data of the marker's cluster. Foreign data is not counted and is never
+       * pruned, because it may be the last copy of another cluster or of an earlier cluster on this volume.
        */
       readonly prunable: number;
-      /** Oldest first; absent where there is none. */
+      /** Oldest first. Absent if there are none. */
       readonly discarded?: readonly DiscardedCopy[];
-      /** Undefined where the file system does not say. */
+      /** Undefined if the file system does not report it. */
       readonly space?: VolumeSpace;
     }
-  /** EACCES, EROFS, EIO and the like: never read as "empty" (F21). */
+  /** An error such as EACCES, EROFS or EIO. The volume is never treated as empty (F21). */
   | {
       readonly kind: 'unreadable';
       readonly why: string;
-      /** It can be read, and holds data in several places: nobody can tell which of them counts. */
+      /**
+       * Set if the volume is readable but holds data in several places, so that the valid data cannot be identified.
+       */
       readonly holdsData?: true;
       readonly denial?: Denial;
     };
 
-/** The files on a volume belong to another user than this process runs as, who may not use them. */
+/** The files on the volume belong to `owner`, and this process, which runs as `user`, cannot access them. */
 export type Denial = { readonly owner: number; readonly user: number };

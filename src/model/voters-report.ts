@@ -1,22 +1,25 @@
 import type { EtcdId, Member } from './member.ts';
 
-/** How a listed member's peer port behaves, dialled from here. */
+/** The result of probing a listed member's peer port from this Pod. */
 export type PeerContact =
-  /** It answers `GET /version`; `etcdVersion` is what it says, `clusterMinor` that of the cluster, if it knows it. */
+  /** The peer responds to `GET /version` with its `etcdVersion` and, if known, the cluster's minor version. */
   | { readonly kind: 'answers'; readonly etcdVersion: string; readonly clusterMinor?: number }
-  /** Connection refused: the address lives, etcd does not. Never delays a joiner. */
+  /** The connection is refused: the host is up, but etcd is not. This never delays a joining member. */
   | { readonly kind: 'refuses' }
-  /** It accepts or drops and says nothing: a joiner would hang on it for 7 s, on 3.5 for ever. */
+  /**
+   * The peer accepts or drops the connection without responding. A joining member would hang for 7 s, or indefinitely
+   * on 3.5.
+   */
   | { readonly kind: 'silent' }
-  /** Its name has no address: a joiner would hang on it for 30 s. */
+  /** The peer's name does not resolve. A joining member would hang for 30 s. */
   | { readonly kind: 'unresolved' }
-  /** Its name leads to somebody else: to me, to another member, or to another cluster (F34, F35). */
+  /** The peer's name resolves to the wrong endpoint: this member, another member, or another cluster (F34, F35). */
   | { readonly kind: 'misdirected'; readonly why: string };
 
-/** A member of the list together with how its peer port behaves. */
+/** A listed member, with the state of its peer port. */
 export type ContactedMember = Member & { readonly contact: PeerContact };
 
-/** The leader, as the member that answered for it says. */
+/** The leader, as reported by the member that responded. */
 export type LeaderReport = {
   readonly id: EtcdId;
   readonly clientUrl: string;
@@ -25,15 +28,15 @@ export type LeaderReport = {
 };
 
 /**
- * What the voters say about the membership. Only a linearizable list proves that somebody is *not* a
- * member; a local list may be stale, silence proves nothing.
+ * The membership as the voters report it. Only a linearizable list proves that a member is *not* in the cluster. A
+ * local list may be stale, and a missing response proves nothing.
  */
 export type VotersReport =
   | { readonly kind: 'unasked' }
   | { readonly kind: 'silent'; readonly why: string }
-  /** Answers bear another cluster ID than the formation record's: not our cluster (F35). */
+  /** The response has another cluster ID than the formation record, so it comes from another cluster (F35). */
   | { readonly kind: 'foreign'; readonly clusterId: EtcdId; readonly from: string }
-  /** Somebody answers, but no quorum confirms it. */
+  /** A member responds, but no quorum confirms its list. */
   | {
       readonly kind: 'local-list';
       readonly clusterId: EtcdId;
@@ -44,7 +47,7 @@ export type VotersReport =
       readonly kind: 'linearizable';
       readonly clusterId: EtcdId;
       readonly members: readonly ContactedMember[];
-      /** Null in the moment between two leaders. */
+      /** Null during a leader election. */
       readonly leader: LeaderReport | null;
       readonly observedAtMs: number;
     };

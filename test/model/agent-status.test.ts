@@ -13,19 +13,19 @@ describe('the status of an agent', () => {
     }
   });
 
-  it('says nothing of data where an older agent wrote it', () => {
-    const { data: _unsaid, ...older } = anAgentStatus();
+  it('has null data if an older agent wrote it', () => {
+    const { data: _omitted, ...older } = anAgentStatus();
     assert.deepEqual(parseAgentStatus(older), { ...older, data: null });
   });
 
-  it('is invalid in a stage nobody knows', () => {
+  it('is invalid with an unknown stage', () => {
     const status = anAgentStatus();
     const parsed = parseAgentStatus({ ...status, decision: { ...status.decision, stage: 'done' } });
     assert.ok('invalid' in parsed);
     assert.match(parsed.invalid, /done/);
   });
 
-  it('is invalid where it is anything else, and says so without throwing', () => {
+  it('is invalid for arbitrary JSON, without throwing', () => {
     fc.assert(fc.property(fc.jsonValue(), (json) => assert.ok('invalid' in parseAgentStatus(json))));
   });
 });

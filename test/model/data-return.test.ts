@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { formatDataReturn, parseDataReturn } from '../../src/model/data-return.ts';
 
-describe('the note on whose data counts again', () => {
+describe('the rollback entry', () => {
   it('is read as it was written', () => {
-    const note = { generation: 3, fromGeneration: 1 };
-    assert.deepEqual(parseDataReturn(formatDataReturn(note)), note);
+    const record = { generation: 3, fromGeneration: 1 };
+    assert.deepEqual(parseDataReturn(formatDataReturn(record)), record);
   });
 
-  it('is invalid, with why, where it cannot be meant', () => {
+  it('is rejected with a reason if it is invalid', () => {
     for (const [text, why] of [
       ['', /JSON/],
       ['{"generation":3}', /fromGeneration/],

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CONFIRMED_KINDS, type DecisionKind } from '../../src/model/decision.ts';
 
-describe('what is confirmed before it is done', () => {
-  it('is everything that destroys or seizes something', () => {
+describe('the decisions that need confirmation', () => {
+  it('are all those that destroy data or take ownership of something', () => {
     const kinds: readonly DecisionKind[] = [
       'set-data-aside',
       'take-in-data',

@@ -8,12 +8,18 @@ import fc from '../support/fast-check.ts';
 const V35 = versionOf('3.5.35');
 const V36 = versionOf('3.6.16');
 
+function onlyProblemOf(parsed: ReturnType<typeof parseEtcdOptions>): string {
+  assert.ok('invalid' in parsed);
+  assert.equal(parsed.invalid.length, 1);
+  return parsed.invalid[0] ?? '';
+}
+
 describe('parseEtcdOptions', () => {
-  it('takes nothing as all defaults', () => {
+  it('accepts an empty object as the defaults', () => {
     assert.deepEqual(parseEtcdOptions({}, V36), { extraArgs: {} });
   });
 
-  it('takes every field', () => {
+  it('accepts every field', () => {
     const options: EtcdOptions = {
       quotaBackendBytes: 8_589_934_592,
       autoCompactionMode: 'periodic',
@@ -26,7 +32,7 @@ describe('parseEtcdOptions', () => {
     assert.deepEqual(parseEtcdOptions(options, V36), options);
   });
 
-  it('names everything that is wrong at once', () => {
+  it('reports all problems at once', () => {
     const json = { quotaBackendBytes: -1, snapshotCount: 1.5, colour: 'red' };
     const parsed = parseEtcdOptions(json, V36);
     assert.deepEqual('invalid' in parsed ? parsed.invalid.map((text) => text.split(':')[0]) : parsed, [
@@ -36,53 +42,51 @@ describe('parseEtcdOptions', () => {
     ]);
   });
 
-  for (const [what, json, sentence] of [
+  for (const [what, json, expected] of [
     [
-      'an election time-out below five heartbeats',
+      'an election timeout below five heartbeats',
       { heartbeatIntervalMs: 300 },
-      'electionTimeoutMs: 1000 is less than 5 heartbeats of 300',
+      /^electionTimeoutMs: 1000 .*\b5\b.* 300\b/,
     ],
     [
       'a compaction mode that does nothing',
       { autoCompactionMode: 'revision' },
-      'autoCompactionMode: it does nothing without autoCompactionRetention',
+      /^autoCompactionMode: .*autoCompactionRetention/,
     ],
     [
       'a retention of the other mode',
       { autoCompactionMode: 'revision', autoCompactionRetention: '1h' },
-      'autoCompactionRetention: "1h" is none for the mode revision',
+      /^autoCompactionRetention: "1h" .*revision/,
     ],
     [
       'a name the agent owns',
       { extraArgs: { 'initial-cluster-state': 'new' } },
-      'extraArgs: initial-cluster-state cannot be set: only the agent decides who starts or joins a cluster',
+      /^extraArgs: initial-cluster-state cannot be set: .*agent/,
     ],
     [
       'a name that etcd would silently drop',
       { extraArgs: { 'max-request-byte': '1' } },
-      'extraArgs: max-request-byte cannot be set: no etcd of a supported version reads it',
+      /^extraArgs: max-request-byte cannot be set: .*not a supported/,
     ],
     [
       'a value of another type',
       { extraArgs: { 'max-request-bytes': '3 MiB' } },
-      'extraArgs: max-request-bytes cannot be "3 MiB": it is a whole number',
+      /^extraArgs: max-request-bytes .*"3 MiB".*integer/,
     ],
     [
       'a log level at which etcd would panic',
       { extraArgs: { 'log-level': 'verbose' } },
-      'extraArgs: log-level cannot be "verbose": it is one of debug, info, warn, error, panic, fatal',
+      /^extraArgs: log-level .*"verbose".*debug, info, warn, error, panic, fatal/,
     ],
   ] as const) {
-    it(`refuses ${what}`, () => {
-      assert.deepEqual(parseEtcdOptions(json, V36), { invalid: [sentence] });
+    it(`rejects ${what}`, () => {
+      assert.match(onlyProblemOf(parseEtcdOptions(json, V36)), expected);
     });
   }
 
-  it('refuses what only a newer etcd reads', () => {
+  it('rejects an option that only a newer etcd supports', () => {
     const json = { extraArgs: { 'log-format': 'console' } };
-    assert.deepEqual(parseEtcdOptions(json, V35), {
-      invalid: ['extraArgs: log-format cannot be set: etcd 3.5 does not read it'],
-    });
+    assert.match(onlyProblemOf(parseEtcdOptions(json, V35)), /^extraArgs: log-format .*etcd 3\.5\b/);
     assert.deepEqual(parseEtcdOptions(json, V36), json);
   });
 
@@ -112,15 +116,15 @@ describe('extraEntryOf', () => {
     ...['cert-file', 'key-file', 'trusted-ca-file', 'client-cert-auth', 'peer-cert-file', 'auto-tls'],
     ...['client-transport-security', 'quota-backend-bytes', 'experimental-corrupt-check-time'],
   ]) {
-    it(`keeps ${name} to the agent, and says why`, () => {
+    it(`reserves ${name} for the agent, and says why`, () => {
       const entry = extraEntryOf(name, 'true', 6);
       assert.ok('refused' in entry);
       assert.match(entry.refused, new RegExp(`^${name} cannot be set: .{10,}`));
-      assert.doesNotMatch(entry.refused, /no etcd of a supported version/);
+      assert.doesNotMatch(entry.refused, /not a supported/);
     });
   }
 
-  it('gives each minor the name it knows', () => {
+  it('uses the option name of each minor version', () => {
     const value = 3_600_000_000_000;
     assert.deepEqual(extraEntryOf('corrupt-check-time', '1h', 5), {
       key: 'experimental-corrupt-check-time',
@@ -146,7 +150,7 @@ describe('extraEntryOf', () => {
     }
   });
 
-  it('keeps to one line whatever it is given', () => {
+  it('only accepts single-line values', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (value) => {
         const entry = extraEntryOf('cors', value, 6);

@@ -23,7 +23,7 @@ describe('an etcd version', () => {
     );
   });
 
-  it('is none of anything else, and says so without throwing', () => {
+  it('is undefined for any other text, without throwing', () => {
     const strange = [
       '',
       '3.6',
@@ -47,7 +47,7 @@ describe('an etcd version', () => {
     );
   });
 
-  it('is supported for the minors that are tested, the default among them', () => {
+  it('is supported for the tested minor versions, which include the default', () => {
     const tested = TESTED_ETCD_VERSIONS.map((text) => parseEtcdVersion(text));
     assert.deepEqual(
       tested.map((version) => version?.minor),

@@ -14,7 +14,7 @@ describe('a formation record', () => {
     );
   });
 
-  it('is invalid, with one clause that says why, where the text is anything else', () => {
+  it('is invalid, with a reason, for arbitrary text', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), anyJson), (text) => {
         const parsed = parseFormationRecord(text);
@@ -23,7 +23,7 @@ describe('a formation record', () => {
     );
   });
 
-  it('is never read as anything else than what is written where one field of it is anything', () => {
+  it('is either invalid or read as written if one field has an arbitrary value', () => {
     fc.assert(
       fc.property(aRecord.chain(almost), (written) => {
         const parsed = parseFormationRecord(JSON.stringify(written));
@@ -33,15 +33,15 @@ describe('a formation record', () => {
     );
   });
 
-  it('is invalid in a phase nobody knows, which is named', () => {
+  it('is invalid with an unknown phase, which the error names', () => {
     const parsed = parseFormationRecord(JSON.stringify({ ...unformed(), phase: 'Done' }));
     assert.ok('invalid' in parsed);
     assert.match(parsed.invalid, /^phase: .*Done/);
   });
 
-  it('is invalid where it says of discarding anything but that it is meant', () => {
-    for (const word of [false, 'true', null]) {
-      const parsed = parseFormationRecord(JSON.stringify({ ...unformed(), discarding: word }));
+  it('is invalid if discarding has any value other than true', () => {
+    for (const value of [false, 'true', null]) {
+      const parsed = parseFormationRecord(JSON.stringify({ ...unformed(), discarding: value }));
       assert.ok('invalid' in parsed);
       assert.match(parsed.invalid, /^discarding: /);
     }
@@ -53,7 +53,7 @@ describe('a formation record', () => {
     }
   });
 
-  it('takes an ID with leading zeros for the same ID', () => {
+  it('ignores leading zeros in an ID', () => {
     const parsed = parseFormationRecord(JSON.stringify({ ...formed(), clusterId: '00000000000000C1' }));
     assert.deepEqual(parsed, formed());
   });

@@ -32,7 +32,7 @@ describe('a marker', () => {
     assert.match(formatMarker(aMarker()), /\}\n$/);
   });
 
-  it('is invalid, with one clause that says why, where the text is anything else', () => {
+  it('is invalid, with a reason, for arbitrary text', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), anyJson), (text) => {
         const parsed = parseMarker(text);
@@ -41,7 +41,7 @@ describe('a marker', () => {
     );
   });
 
-  it('is never read as anything else than what is written where one field of it is anything', () => {
+  it('is either invalid or read as written if one field has an arbitrary value', () => {
     fc.assert(
       fc.property(marker.chain(almost), (written) => {
         const parsed = parseMarker(JSON.stringify(written));
@@ -51,7 +51,7 @@ describe('a marker', () => {
     );
   });
 
-  it('is invalid where it was cut short or bytes were changed to zero', () => {
+  it('is invalid if it is truncated or zeroed', () => {
     const text = formatMarker(aMarker({ intent: { kind: 'join', memberId: memberId(1) } }));
     for (let length = 0; length < text.length - 2; length++) {
       assert.ok('invalid' in parseMarker(text.slice(0, length)));
@@ -62,17 +62,17 @@ describe('a marker', () => {
   const broken: Readonly<Record<string, unknown>> = {
     'an empty volume ID': { volumeId: '' },
     'a generation of 0': { generation: 0 },
-    'a broken generation': { generation: 1.5 },
-    'no limit of learners at all': { maxLearners: undefined },
-    'a limit of no learner': { maxLearners: 0 },
+    'a fractional generation': { generation: 1.5 },
+    'a missing learner limit': { maxLearners: undefined },
+    'a learner limit of 0': { maxLearners: 0 },
     'a cluster ID of zero': { clusterId: '0' },
     'a cluster ID that is a number': { clusterId: 12 },
     'a cluster ID of more than 64 bits': { clusterId: '10000000000000000' },
-    'an intent nobody knows': { intent: { kind: 'leave' } },
-    'a note on the log for half a minor': { logCleanFor: 6.5 },
-    'a note on the removal of nobody': { removedMember: '0' },
-    'a join without its member': { intent: { kind: 'join' } },
-    'a released that is a word': { released: 'true' },
+    'an unknown intent': { intent: { kind: 'leave' } },
+    'a fractional logCleanFor': { logCleanFor: 6.5 },
+    'a removedMember of zero': { removedMember: '0' },
+    'a join intent without memberId': { intent: { kind: 'join' } },
+    'a string value for released': { released: 'true' },
   };
   for (const [what, fields] of Object.entries(broken)) {
     it(`is invalid with ${what}`, () => {

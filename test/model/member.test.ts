@@ -31,20 +31,20 @@ describe('an etcd ID', () => {
     assert.equal(etcdIdOfDecimal('9007199254740993'), '20000000000001');
   });
 
-  it('is none of zero, which etcd uses for "no such member"', () => {
+  it('is undefined for zero, which etcd uses for "no such member"', () => {
     assert.equal(etcdIdOfHex('0'), undefined);
     assert.equal(etcdIdOfDecimal('0'), undefined);
     assert.equal(etcdIdOfInteger(0n), undefined);
   });
 
-  it('is none beyond 64 bits or below zero', () => {
+  it('is undefined beyond 64 bits or below zero', () => {
     assert.equal(etcdIdOfDecimal('18446744073709551616'), undefined);
     assert.equal(etcdIdOfInteger(2n ** 64n), undefined);
     assert.equal(etcdIdOfInteger(-1n), undefined);
     assert.equal(etcdIdOfHex('10000000000000000'), undefined);
   });
 
-  it('is none of any other text, and says so without throwing', () => {
+  it('is undefined for any other text, without throwing', () => {
     for (const text of ['', ' ', '0x1', '-1', '1_000', 'g', '1 ', '１']) {
       assert.equal(etcdIdOfHex(text), undefined, text);
       assert.equal(etcdIdOfDecimal(text), undefined, text);

@@ -30,7 +30,7 @@ describe('the names of a member', () => {
     assert.equal(peerUrlOf({ ...ON_ONE_MACHINE, peerScheme: 'https' }, 3), 'https://127.80.0.13:2380');
   });
 
-  it('lead back to the ordinal under both schemes: a cluster changes its own member by member (F82)', () => {
+  it('map back to the ordinal with both schemes, because a cluster switches one member at a time (F82)', () => {
     const secure = { ...NAMES, peerScheme: 'https' } as const;
     assert.deepEqual(
       ordinals.map((ordinal) => ordinalOfPeerUrl(NAMES, peerUrlOf(secure, ordinal))),
@@ -42,7 +42,7 @@ describe('the names of a member', () => {
     );
   });
 
-  it('lead back to the ordinal', () => {
+  it('map back to the ordinal', () => {
     for (const names of [NAMES, ON_ONE_MACHINE]) {
       assert.deepEqual(
         ordinals.map((ordinal) => ordinalOfPeerUrl(names, peerUrlOf(names, ordinal))),
@@ -55,7 +55,7 @@ describe('the names of a member', () => {
     );
   });
 
-  it('are no ordinal’s where the URL is none of this cluster’s', () => {
+  it('map to no ordinal if the URL does not belong to this cluster', () => {
     const strange = [
       '',
       'http://elsewhere:2380',
@@ -71,25 +71,25 @@ describe('the names of a member', () => {
 describe('the ordinal of a listed member', () => {
   const elsewhere = 'http://localhost:2380';
 
-  it('is that of its peer URL, whatever it is called', () => {
+  it('comes from its peer URL, whatever its name is', () => {
     for (const name of ['', 'default', 'demo-1']) {
       assert.equal(ordinalOfMember(NAMES, { name, peerUrls: [peerUrlOf(NAMES, 2)] }), 2);
     }
   });
 
-  it('is that of its name where its peer URL is none of this cluster’s', () => {
+  it('comes from its name if its peer URL does not belong to this cluster', () => {
     assert.equal(ordinalOfMember(NAMES, { name: 'demo-1', peerUrls: [elsewhere] }), 1);
     assert.equal(ordinalOfMember(NAMES, { name: 'demo-1', peerUrls: [] }), 1);
   });
 
-  it('is none where neither is this cluster’s', () => {
+  it('is undefined if neither belongs to this cluster', () => {
     assert.equal(ordinalOfMember(NAMES, { name: 'default', peerUrls: [elsewhere] }), undefined);
     assert.equal(ordinalOfMember(NAMES, { name: '', peerUrls: [elsewhere] }), undefined);
   });
 });
 
 describe('the ordinal in a Pod’s name', () => {
-  it('is none of names that only look alike', () => {
+  it('is undefined for names that only look similar', () => {
     const strange = [
       'demo',
       'demo-',
@@ -106,11 +106,11 @@ describe('the ordinal in a Pod’s name', () => {
     }
   });
 
-  it('belongs to the whole name before it, dashes and digits included', () => {
+  it('follows the full cluster name, which can contain dashes and digits', () => {
     assert.equal(ordinalOfPodName('demo-1', 'demo-1-2'), 2);
   });
 
-  it('is never made up from garbage', () => {
+  it('is never derived from arbitrary text', () => {
     fc.assert(
       fc.property(fc.string(), fc.string(), (cluster, pod) => {
         const ordinal = ordinalOfPodName(cluster, pod);

@@ -7,7 +7,7 @@ import { aMember, memberId, running } from '../support/a-member-view.ts';
 const IN_PLACE = { freeRatio: 0.3, restarts: false };
 const RESTARTING = { freeRatio: 0.3, restarts: true };
 
-/** What is done, by ordinals. */
+/** Returns the progress so far, given as ordinals. */
 function after(
   defragmented: readonly number[],
   restarted: readonly number[] = [],
@@ -20,7 +20,7 @@ function after(
   };
 }
 
-/** A voter of a cluster that member 0 leads, of whose database so many percent are free. */
+/** Returns a voter in a cluster that member 0 leads, with `freePercent` of its database free. */
 function voter(ordinal: number, freePercent: number, status: Partial<EtcdStatus> = {}): AskedVoter {
   const etcd = running({ dbSizeBytes: 100, dbSizeInUseBytes: 100 - freePercent, ...status });
   assert.ok(etcd.kind === 'running');
@@ -28,7 +28,7 @@ function voter(ordinal: number, freePercent: number, status: Partial<EtcdStatus>
 }
 
 describe('defragmenting a cluster', () => {
-  it('takes the followers first; the leader hands over to the first that is done, and is the last', () => {
+  it('starts with the followers, transfers leadership to the first that is done, and ends with the old leader', () => {
     const voters = [voter(0, 50), voter(1, 50), voter(2, 50)];
     const first = planDefrag(voters, after([]), IN_PLACE);
     assert.deepEqual(first, { kind: 'defragment', member: aMember(1) });
@@ -42,12 +42,12 @@ describe('defragmenting a cluster', () => {
     assert.deepEqual(planDefrag(led, after([0, 1, 2], [], [0]), IN_PLACE), { kind: 'done' });
   });
 
-  it('hands over at once where another one has nothing to give back', () => {
+  it('transfers leadership immediately if another member needs no defragmentation', () => {
     const step = planDefrag([voter(0, 50), voter(1, 50), voter(2, 10)], after([]), IN_PLACE);
     assert.deepEqual(step, { kind: 'hand-over', leader: aMember(0), target: memberId(2) });
   });
 
-  it('leaves alone whom it would gain little', () => {
+  it('skips members that would gain little', () => {
     assert.deepEqual(planDefrag([voter(0, 10), voter(1, 29)], after([]), IN_PLACE), { kind: 'done' });
     const only = planDefrag([voter(0, 30)], after([]), IN_PLACE);
     assert.deepEqual(only, { kind: 'defragment', member: aMember(0) });
@@ -66,7 +66,11 @@ describe('defragmenting a cluster', () => {
     const two = planDefrag([large(0), large(1)], after([]), RESTARTING);
     assert.equal(two.kind, 'defragment', 'two have no quorum while one restarts');
     const again = planDefrag(three, after([], [1]), RESTARTING);
-    assert.deepEqual(again, { kind: 'defragment', member: aMember(1) }, 'an older agent did not do it');
+    assert.deepEqual(
+      again,
+      { kind: 'defragment', member: aMember(1) },
+      'an older agent did not defragment at startup',
+    );
   });
 
   it('waits while another member does not serve, is behind, or this one sends a snapshot', () => {

@@ -22,7 +22,10 @@ const ANY_BYTES = fc.integer({ min: VOLUME_BYTES_MIN, max: 64 * GIBIBYTE });
 const empty = (sizeBytes: number) => ({ sizeBytes, databaseBytes: 0 });
 const withArgs = (extraArgs: EtcdOptions['extraArgs']): EtcdOptions => ({ extraArgs });
 
-/** The most that an etcd with these options takes, if its clients write no faster than it drops old log. */
+/**
+ * Returns the most disk space that etcd uses with these options, if clients write no faster than it purges old WAL
+ * segments.
+ */
 function mostOf(options: EtcdOptions): number {
   const quota = options.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT;
   const sinceSnapshot = (options.snapshotCount ?? 10_000) * REQUEST_BYTES;
@@ -30,8 +33,8 @@ function mostOf(options: EtcdOptions): number {
   return 2 * quota + 3 * LOG_SEGMENT_BYTES + Math.max(sinceSnapshot, kept - LOG_SEGMENT_BYTES);
 }
 
-describe('what an etcd takes of its volume', () => {
-  it('fits into every volume of the least size or more, whatever quota is wanted', () => {
+describe('the disk space that etcd uses', () => {
+  it('fits on every volume of at least the minimum size, for any desired quota', () => {
     fc.assert(
       fc.property(ANY_BYTES, fc.option(ANY_BYTES, { nil: undefined }), (sizeBytes, quotaBackendBytes) => {
         const options = optionsOn(empty(sizeBytes), { ...DEFAULT_ETCD_OPTIONS, quotaBackendBytes }, 6);
@@ -45,7 +48,7 @@ describe('what an etcd takes of its volume', () => {
     assert.equal(optionsOn(empty(10 * GIBIBYTE), DEFAULT_ETCD_OPTIONS, 6).quotaBackendBytes, undefined);
   });
 
-  it('changes nothing on a volume that holds whatever etcd may take', () => {
+  it('needs no changed options on a volume that is large enough', () => {
     assert.deepEqual(optionsOn(empty(1024 * GIBIBYTE), DEFAULT_ETCD_OPTIONS, 5), DEFAULT_ETCD_OPTIONS);
   });
 
@@ -56,37 +59,37 @@ describe('what an etcd takes of its volume', () => {
   });
 });
 
-describe('the quota on a volume that is too small for what is wanted', () => {
-  const wanted = 450 * MEBIBYTE;
+describe('the quota on a volume that is too small for the desired quota', () => {
+  const desired = 450 * MEBIBYTE;
   const fitting = quotaFitting(VOLUME_BYTES_MIN);
   const on = (databaseBytes: number, quotaBytes?: number) =>
-    quotaOn({ sizeBytes: VOLUME_BYTES_MIN, databaseBytes, quotaBytes }, wanted);
+    quotaOn({ sizeBytes: VOLUME_BYTES_MIN, databaseBytes, quotaBytes }, desired);
 
   it('is what fits', () => {
     assert.equal(on(0), fitting);
-    assert.equal(on(fitting, wanted), fitting);
+    assert.equal(on(fitting, desired), fitting);
   });
 
   it('stays what fits once the database has reached it, however often etcd starts', () => {
     assert.equal(on(fitting + REQUEST_BYTES, fitting), fitting);
   });
 
-  it('stays what was wanted where the database is larger already: nobody is refused for an upgrade', () => {
-    assert.equal(on(fitting + 1), wanted);
+  it('stays at the desired quota if the database is already larger, so that an upgrade does not block writes', () => {
+    assert.equal(on(fitting + 1), desired);
   });
 });
 
-describe('what is kept of old files', () => {
+describe('the number of retained old files', () => {
   const small = (extraArgs: EtcdOptions['extraArgs']) =>
     optionsOn(empty(VOLUME_BYTES_MIN), withArgs(extraArgs), 6).extraArgs;
 
-  it('is less on a small volume, also where all of it was to be kept', () => {
+  it('is lower on a small volume, even if it was unlimited', () => {
     for (const given of [{}, { 'max-wals': '0' }, { 'max-wals': '9' }]) {
       assert.equal(small(given)['max-wals'], '2');
     }
   });
 
-  it('stays what a user made it where that fits', () => {
+  it('stays as the user set it if that fits', () => {
     const own = { 'max-wals': '1', 'max-snapshots': '2' };
     assert.deepEqual(small(own), own);
   });

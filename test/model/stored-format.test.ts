@@ -4,23 +4,21 @@ import { formatFormationRecord, parseFormationRecord } from '../../src/model/for
 import { formatMarker, parseMarker } from '../../src/model/marker.ts';
 import { aMarker, formed, unformed } from '../support/a-member-view.ts';
 
-const NEWER = 'a newer release has written it, in format 2, and this one knows 1: run that release';
-
-describe('what is written over the words of a newer release', () => {
-  it('keeps the fields of a record that nobody here knows, and none of the phase before', () => {
+describe('overwriting data from a newer release', () => {
+  it('keeps unknown fields of a record, and drops the fields of the previous phase', () => {
     const before = JSON.stringify({ ...unformed(), discarding: true, zone: { a: [1] } });
     const text = formatFormationRecord(formed(), before);
     assert.deepEqual(JSON.parse(text), { format: 1, ...formed(), zone: { a: [1] } });
     assert.deepEqual(parseFormationRecord(text), formed());
   });
 
-  it('keeps those of a marker, and drops what is known and not so any more', () => {
+  it('keeps unknown fields of a marker, and drops known fields that are no longer set', () => {
     const before = JSON.stringify({ ...aMarker(), quotaBytes: 7, sealedBy: 'x' });
     const text = formatMarker(aMarker({ generation: 2 }), before);
     assert.deepEqual(JSON.parse(text), { format: 1, ...aMarker({ generation: 2 }), sealedBy: 'x' });
   });
 
-  it('is nothing but itself where nothing was there, or nothing that makes sense', () => {
+  it('adds nothing if the previous text is missing or invalid', () => {
     for (const before of [undefined, '', '{', '[1]', 'null']) {
       assert.deepEqual(JSON.parse(formatMarker(aMarker(), before)), { format: 1, ...aMarker() });
     }
@@ -28,9 +26,11 @@ describe('what is written over the words of a newer release', () => {
 });
 
 describe('a newer format', () => {
-  it('is refused by name, whatever else is in it, and the first one has no number', () => {
-    assert.deepEqual(parseFormationRecord(JSON.stringify({ ...formed(), format: 2 })), { invalid: NEWER });
-    assert.deepEqual(parseMarker('{"format":2}'), { invalid: NEWER, isNewer: true });
+  it('is rejected regardless of its other fields, and format 1 needs no number', () => {
+    const record = parseFormationRecord(JSON.stringify({ ...formed(), format: 2 }));
+    assert.ok('invalid' in record);
+    assert.match(record.invalid, /newer release.*format 2\b.*format 1\b/);
+    assert.deepEqual(parseMarker('{"format":2}'), { invalid: record.invalid, isNewer: true });
     assert.deepEqual(parseFormationRecord(JSON.stringify(formed())), formed());
     assert.deepEqual(parseMarker(JSON.stringify(aMarker())), aMarker());
   });

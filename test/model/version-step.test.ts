@@ -8,13 +8,13 @@ const STEPS: readonly (readonly [from: string, to: string, expected: string])[] 
   ['3.6.16', '3.6.17', 'allowed'],
   ['3.6.16', '3.6.15', 'allowed'],
   ['3.5.26', '3.6.16', 'allowed'],
-  ['3.5.25', '3.6.16', '3.5.26 or newer first'],
+  ['3.5.25', '3.6.16', 'Set spec.version to 3.5.26 '],
   ['3.6.11', '3.7.3', 'allowed'],
-  ['3.6.10', '3.7.3', '3.6.11 or newer first'],
-  ['3.5.35', '3.7.3', 'set spec.version to a 3.6 first'],
-  ['3.6.16', '3.5.35', 'restore a backup from before the upgrade'],
-  ['3.7.3', '3.6.16', 'does not go back'],
-  ['3.7.3', '3.8.0', 'none of the supported versions (3.5, 3.6, 3.7)'],
+  ['3.6.10', '3.7.3', 'Set spec.version to 3.6.11 '],
+  ['3.5.35', '3.7.3', 'Set spec.version to a 3.6 '],
+  ['3.6.16', '3.5.35', 'restore a backup'],
+  ['3.7.3', '3.6.16', 'Set spec.version to 3.7.3 '],
+  ['3.7.3', '3.8.0', '(3.5, 3.6, 3.7)'],
 ];
 
 describe('a step from one version to another', () => {

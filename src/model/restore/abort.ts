@@ -1,4 +1,4 @@
-/** The way back from every state before the commit point. */
+/** Aborts a restore in any state before the commit point. */
 import type { Problem } from '../problem.ts';
 import type { RestoreAction, Running, StateChange } from './facts.ts';
 import { enter, finish, isOverdue, minutesMaxOf } from './transitions.ts';

@@ -13,7 +13,7 @@ type Admission =
   /** The request starts or is rejected once this record is written. */
   | { readonly kind: 'decided'; readonly record: RestoreRecord };
 
-/** A forgotten request must not replace live data on the day that its obstacle disappears. */
+/** Limits the wait, so that a forgotten request cannot replace live data when its obstacle disappears much later. */
 const PENDING_HOURS_MAX = 24;
 
 export function admit(request: RestoreRequest, record: RestoreRecord, facts: RestoreFacts): Admission {
@@ -41,7 +41,7 @@ export function admit(request: RestoreRequest, record: RestoreRecord, facts: Res
       };
 }
 
-/** Returns why a request that has not started fails, or undefined if it keeps waiting for `objection` to end. */
+/** Returns why a pending request fails, or undefined if it keeps waiting for `objection` to be resolved. */
 export function failureOf(
   objection: Objection,
   request: RestoreRequest,

@@ -2,7 +2,7 @@
 import { NEWEST } from '../survivor.ts';
 import type { ClusterFacts, Progress, RestoreRequest } from './facts.ts';
 
-/** A reason not to proceed. Unless it is final, the restore waits for it to end. */
+/** A reason not to proceed. Unless it is final, the restore waits until it is resolved. */
 export type Objection = Progress & { readonly isFinal?: true };
 
 /** A recovery of a cluster that has a quorum, or can get one back, could only lose data. */

@@ -79,11 +79,11 @@ export function planSeeding(running: Running): RestoreAction {
     ? wait('Seeding', 'The seed has started etcd on the restored data.')
     : unlessAborted(
         running,
-        withServingJob(running, (job) => keepOffering(running, job)),
+        withServingJob(running, (job) => continueOffering(running, job)),
       );
 }
 
-function keepOffering(running: Running, job: ServingJob): RestoreAction {
+function continueOffering(running: Running, job: ServingJob): RestoreAction {
   const { active, stored, cluster } = running;
   const { source } = stored;
   if (source !== undefined && (source.url !== job.url || source.listSha256 !== job.listSha256)) {

@@ -21,7 +21,7 @@ export type RestoreRequest = Pick<Transaction, 'name' | 'uid' | 'specDigest' | '
   readonly requiresQuorumLoss: boolean;
   /** The cluster ID that the request is meant for. */
   readonly expectedClusterId?: string | undefined;
-  /** A fault of the request that no retry can cure. */
+  /** An error in the request that a retry cannot fix. */
   readonly defect?: Progress | undefined;
   /** A reason to wait that only the caller can see, such as a missing EtcdBackup. */
   readonly obstacle?: Progress | undefined;
@@ -87,7 +87,7 @@ export type JobFacts =
       RestoreSource,
       'url' | 'listSha256'
     >)
-  /** No retry can cure the failure. */
+  /** A retry cannot fix the failure. */
   | { readonly kind: 'failed'; readonly failure: Problem };
 
 export type RestoreFacts = {

@@ -16,18 +16,18 @@ function chooseWhenFenced(running: Running): RestoreAction {
   if (objection?.isFinal) {
     return abort(running, objection);
   }
-  const wanted = request?.survivor ?? NEWEST;
-  const held = cluster.survivors.filter(({ isHeld }) => isHeld);
+  const requested = request?.survivor ?? NEWEST;
+  const stopped = cluster.survivors.filter(({ isHeld }) => isHeld);
   const awaited = (active.fenced ?? []).filter(
-    (name) => (wanted === NEWEST || name === wanted) && !held.some((each) => each.name === name),
+    (name) => (requested === NEWEST || name === requested) && !stopped.some((each) => each.name === name),
   );
   if (awaited.length > 0) {
     return wait('MembersStop', `Waiting for ${awaited.join(', ')} to stop etcd and report the raft log.`);
   }
-  const chosen = chooseSurvivor(wanted, held);
+  const chosen = chooseSurvivor(requested, stopped);
   if (chosen === undefined) {
-    const which = wanted === NEWEST ? 'No surviving member has' : `${wanted} does not have`;
-    const message = `${which} a readable raft log. Survivors: ${held.map(survivorText).join(', ') || 'none'}. Name another survivor, or restore a backup.`;
+    const which = requested === NEWEST ? 'No surviving member has' : `${requested} does not have`;
+    const message = `${which} a readable raft log. Survivors: ${stopped.map(survivorText).join(', ') || 'none'}. Name another survivor, or restore a backup.`;
     return abort(running, { reason: 'NoSurvivor', message });
   }
   return enter(running, 'Preparing', { survivor: { name: chosen.name, ordinal: chosen.ordinal } });

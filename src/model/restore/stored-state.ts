@@ -36,11 +36,11 @@ export function readStoredState(data: ConfigMapData): StoredState | Invalid {
 
 /** Returns the data after `change`. Agents of every release read the keys `restore`, `return` and `hold`. */
 export function applyStateChange(data: ConfigMapData, change: StateChange): ConfigMapData {
-  const { [HOLD_KEY]: _derived, ...kept } = data;
+  const { [HOLD_KEY]: _derived, ...rest } = data;
   const { restores, formation, source, dataReturn } = change;
   const hold = holdOf(restores.active);
   return {
-    ...kept,
+    ...rest,
     [RESTORES_KEY]: formatRestoreRecord(restores),
     ...(formation === undefined ? {} : { record: formatFormationRecord(formation, data['record']) }),
     ...(source === undefined ? {} : { [RESTORE_KEY]: formatRestoreSource(source) }),

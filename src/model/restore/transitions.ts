@@ -75,7 +75,7 @@ export function finishedEntry(
   return { name, uid, specDigest, outcome, reason, message: message.slice(0, MESSAGE_CHARS_MAX), at };
 }
 
-/** Appends `entry`. If old entries must be dropped, the record notes that its history is incomplete. */
+/** Appends `entry`. If old entries must be dropped, the history is marked as incomplete. */
 export function withFinished(record: RestoreRecord, entry: FinishedRestore): RestoreRecord {
   const recent = [...record.history, entry].slice(-MESSAGES_KEPT);
   const older = record.history

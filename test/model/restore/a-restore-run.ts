@@ -1,4 +1,4 @@
-/** Drives the state machine by hand: a test changes the facts, and `settle` applies every write that follows. */
+/** Drives the state machine manually: a test changes the facts, and `settle` applies every resulting write. */
 import assert from 'node:assert/strict';
 import { formatFormationRecord } from '../../../src/model/formation-record.ts';
 import type {
@@ -118,7 +118,7 @@ export class RestoreRun {
     return this.settle();
   }
 
-  /** What the seed does. */
+  /** Seals the formation record, as the seed does. */
   commit(clusterId = RESTORED): void {
     const { clusterUid, generation, maxLearners } = this.facts.stored.formation;
     this.data = {

@@ -112,7 +112,7 @@ describe('a Replace', () => {
     assert.equal(run.facts.stored.restores?.active?.revisionFloor, SERVING_JOB.data.startRevision + 40);
   });
 
-  it('never deletes a Pod with ephemeral data, even if its agent is silent', () => {
+  it('never deletes a Pod with ephemeral data, even if its agent does not respond', () => {
     const run = new RestoreRun(aRequest('back'), {
       isEphemeral: true,
       members: someMembers({ canStopEtcd: true }),
