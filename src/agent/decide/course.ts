@@ -1,19 +1,22 @@
 import { CONFIRMED_KINDS, type Decision, isSameDecision } from '../../model/decision.ts';
 
-/** What becomes of a decision once it is taken. */
-type Course =
-  /** Nothing to do; look again later. */
+/** How the agent handles a decision. */
+type Handling =
+  /** There is no action. The agent observes again later. */
   | { readonly kind: 'rest' }
-  /** It destroys or seizes something, or is news to others: gather every fact anew and decide once more before acting. */
+  /**
+   * The action is destructive, takes ownership of something, or must be announced to other agents. The agent observes
+   * everything again and decides a second time before it acts.
+   */
   | { readonly kind: 'confirm' }
   | { readonly kind: 'perform' };
 
 /**
- * The course of `decision`, given the decision that waits for confirmation. A view may have been true
- * when it was taken and be stale now (F66); only the same decision twice, the second on facts gathered
- * after the first, is carried out.
+ * Returns how to handle `decision`, given the previous decision that awaits confirmation. A view can become stale after
+ * it was taken (F66). An action that needs confirmation therefore runs only if a second, fresh view leads to the same
+ * decision.
  */
-export function courseOf(decision: Decision, toConfirm: Decision | undefined): Course {
+export function courseOf(decision: Decision, toConfirm: Decision | undefined): Handling {
   switch (decision.kind) {
     case 'wait':
     case 'stay-out':

@@ -1,5 +1,5 @@
 /**
- * What one agent does next, out of what it sees. Pure: no clock, no I/O, no memory but the view's.
+ * Decides the agent's next action from its view. The function is pure: it has no clock, no I/O and no state.
  *
  *                      etcd asks at the gate
  *                               │
@@ -8,17 +8,17 @@
  *        │              │           removed data        unknown data
  *        │         ┌────┴─────┐          │                  │
  *        │     Unformed     Formed   set-data-aside       wait
- *        │         │          │      (then: empty)     (loudly, never wipe)
+ *        │         │          │      (then: empty)     (report, never wipe)
  *        │     claim-seed  join-as-learner
  *        │         │       remove-lost-identity
  *        │         │          │
  *      resume     seed    start-joined        ◀── the only three ways etcd starts
  *        └─────────┴──────────┘
  *                  │
- *          running: seal ▸ catch up ▸ promote-self ▸ settled (the leader keeps house)
+ *          running: seal ▸ catch up ▸ promote-self ▸ settled (housekeeping on the leader)
  *
- * The first row that matches wins. Unknown is never read as absent: where a fact is missing, the row
- * says `wait` and why. Rules and their sources: docs/SPEC.md.
+ * The first matching rule applies. An unknown fact is never treated as absent: if a rule lacks a fact, the decision is
+ * `wait` with a reason. docs/SPEC.md lists the rules and their sources.
  */
 
 import type { Decision } from '../../model/decision.ts';
@@ -37,7 +37,7 @@ import { decideUnreadableData, decideWithData } from './startup/at-gate-with-dat
 import { markerOf, sawItFormed } from './startup/ownership.ts';
 import { decideStarting } from './startup/starting.ts';
 
-/** The next decision for the agent whose view this is. */
+/** Returns the agent's next decision for `view`. */
 export function decide(view: MemberView): Decision {
   const { volume, etcd } = view;
   const stop = stopForRestore(view);
@@ -54,23 +54,32 @@ export function decide(view: MemberView): Decision {
     return wait(
       'gated',
       'EtcdNotAsking',
-      'etcd neither runs nor asks for its configuration; waiting for its container.',
+      'Waiting for the etcd container to start. etcd is not running and has not requested its configuration.',
     );
   }
   if (etcd.kind === 'gate-unusable') {
-    return wait('gated', 'GateUnusable', `etcd cannot ask for its configuration: ${etcd.why}.`);
+    return wait(
+      'gated',
+      'GateUnusable',
+      `etcd cannot request its configuration from the agent: ${etcd.why}.`,
+    );
   }
   if (etcd.kind === 'unresponsive') {
     return wait(
       'gated',
       'EtcdUnresponsive',
-      'etcd lives but no longer answers its agent: it is busy, stopping, or stuck.',
+      'etcd is running, but no longer responds to its agent. It may be busy, stopping or stuck.',
     );
   }
   if (etcd.kind === 'starting') {
     return decideStarting(view, etcd);
   }
-  return superseded(view) ?? portTaken(etcd) ?? certificatesUnusable(view) ?? decideAtGate(view, volume);
+  return (
+    waitIfSuperseded(view) ??
+    waitIfPortTaken(etcd) ??
+    waitIfCertificatesUnusable(view) ??
+    decideAtGate(view, volume)
+  );
 }
 
 function waitForVolume(
@@ -81,52 +90,58 @@ function waitForVolume(
     'gated',
     'VolumeUnreadable',
     holdsData === true
-      ? `What counts on the volume cannot be told (${why}); touching nothing. Leave the one that counts and move the others off the volume.`
-      : `The volume cannot be read (${why}); touching nothing. ${denial === undefined ? 'Check its mount and permissions.' : ownerText(self, denial)}`,
+      ? `The volume has etcd data in several places, and the agent cannot determine which to use (${why}). The volume is not changed. Keep the correct data directory, and move the others off the volume.`
+      : `The volume cannot be read (${why}). The volume is not changed. ${denial === undefined ? 'Check its mount and permissions.' : ownerText(self, denial)}`,
   );
 }
 
-/** Only an operator makes Pods that run as somebody else. */
+/** Returns advice for files that another user owns. The patch command applies only if an operator manages the Pods. */
 function ownerText({ names, clusterUid }: Self, { owner, user }: Denial): string {
   const asOwner = { runAsUser: owner, runAsGroup: owner, fsGroup: owner };
   const securityContext = owner === 0 ? { ...asOwner, runAsNonRoot: false } : asOwner;
   const patch = JSON.stringify({ spec: { podTemplate: { securityContext } } });
-  const whose = `Its files belong to user ${owner}, and this Pod runs as user ${user}.`;
+  const ownership = `Its files belong to user ${owner}, and this Pod runs as user ${user}.`;
   return clusterUid === undefined
-    ? `${whose} Run the Pod as their owner, or have them belong to that user.`
-    : `${whose} Run the Pods as their owner: \`kubectl --namespace ${names.namespace} patch etcdcluster ${names.cluster} --type=merge --patch '${patch}'\`.`;
+    ? `${ownership} Run the Pod as their owner, or change their owner to user ${user}.`
+    : `${ownership} Run the Pods as their owner: \`kubectl --namespace ${names.namespace} patch etcdcluster ${names.cluster} --type=merge --patch '${patch}'\`.`;
 }
 
-/** Two Pods can claim one ordinal after a forced deletion; the one the API does not know stays down (F16). */
-function superseded(view: MemberView): Decision | undefined {
+/**
+ * Returns a wait if this Pod was replaced. After a forced deletion, two Pods can have the same ordinal, and the Pod
+ * that the API no longer has must not start etcd (F16).
+ */
+function waitIfSuperseded(view: MemberView): Decision | undefined {
   const ownPod = view.intent.known ? view.intent.value.ownPod : undefined;
   return ownPod !== undefined && ownPod !== null && ownPod.uid !== view.self.podUid
     ? wait(
         'gated',
         'PodSuperseded',
-        `The API knows Pod ${ownPod.uid} under this name, and this is ${view.self.podUid}; not starting a second one.`,
+        `This Pod (UID ${view.self.podUid}) has been replaced by a Pod with the same name (UID ${ownPod.uid}). etcd is not started, so that the member does not run twice.`,
       )
     : undefined;
 }
 
-/** etcd could only fail again, and not for anything that is on the volume. */
-function portTaken(etcd: Extract<LocalEtcd, { kind: 'at-gate' }>): Decision | undefined {
+/** Returns a wait if a port of etcd is in use. Another start would fail again, whatever the volume holds. */
+function waitIfPortTaken(etcd: Extract<LocalEtcd, { kind: 'at-gate' }>): Decision | undefined {
   return etcd.takenPort === undefined
     ? undefined
     : wait(
         'gated',
         'PortTaken',
-        `etcd has to listen on ${etcd.takenPort}, and another program does. End that program, or give etcd another port.`,
+        `etcd cannot listen on ${etcd.takenPort}, because another process uses that address. Stop that process, or configure another port for etcd.`,
       );
 }
 
-/** etcd would end at once, or stand alone among members that do not take what it shows. What runs, runs on. */
-function certificatesUnusable({ certificates }: MemberView): Decision | undefined {
+/**
+ * Returns a wait if the certificates are unusable: etcd would exit, or its peers would reject it. An etcd that is
+ * already running is not affected.
+ */
+function waitIfCertificatesUnusable({ certificates }: MemberView): Decision | undefined {
   return certificates.kind === 'unusable'
     ? wait(
         'gated',
         'CertificatesUnusable',
-        `The certificates of this member cannot be used (${certificates.why}); etcd is started once they can be. Nothing is started in plain text in their place.`,
+        `The TLS certificates of this member are unusable (${certificates.why}). etcd starts when they are fixed. It never falls back to plain text.`,
       )
     : undefined;
 }
@@ -144,44 +159,44 @@ function decideAtGate(view: MemberView, volume: Extract<Volume, { kind: 'readabl
 
 function decideEmpty(view: MemberView): Decision {
   if (!view.record.known || view.record.value === 'absent') {
-    const why = view.record.known ? 'the formation record is absent' : view.record.why;
+    const why = view.record.known ? 'the formation record does not exist' : view.record.why;
     return wait(
       'gated',
       'FormationUnknown',
-      `The volume is empty and ${why}; whether this cluster was ever formed is unknown.`,
+      `Cannot determine whether this cluster was already created: the volume is empty, and ${why}. etcd is not started until the formation record can be read.`,
     );
   }
   const { record, resourceVersion } = view.record.value;
   if (record.phase === 'Blocked') {
     return wait('gated', 'FormationBlocked', record.message);
   }
-  const back = decideTakingBack(view);
-  if (back !== undefined) {
-    return back;
+  const rollback = decideTakingBack(view);
+  if (rollback !== undefined) {
+    return rollback;
   }
   if (!view.intent.known) {
     return wait(
       'gated',
       'IntentUnknown',
-      `The volume is empty and the wanted size is unknown (${view.intent.why}).`,
+      `The volume is empty, and the desired cluster size is unknown (${view.intent.why}). Waiting for the Kubernetes API before joining.`,
     );
   }
   if (!isOwnPodStaying(view.intent.value, view.self)) {
     return wait(
       'gated',
       'PodSuperseded',
-      'The volume is empty and this Pod is deleted or about to be; its successor joins.',
+      'This Pod is being deleted or replaced, and its volume is empty. The replacement Pod will join the cluster.',
     );
   }
   if (view.self.ordinal >= view.intent.value.replicas || view.intent.value.statefulSetDeleting) {
     return stayOut(
       'ScaledAway',
-      `The cluster is scaled to ${view.intent.value.replicas}; ordinal ${view.self.ordinal} has nothing to join.`,
+      `This Pod (ordinal ${view.self.ordinal}) does not join, because ${view.intent.value.statefulSetDeleting ? 'the StatefulSet is being deleted' : `the cluster is scaled to ${view.intent.value.replicas}`}.`,
     );
   }
   const marker = markerOf(view);
   if (marker === undefined) {
-    return nameToJoin(view, record) ?? nameVolume(view);
+    return initializeVolumeForJoin(view, record) ?? initializeVolume(view);
   }
   if (record.phase === 'Formed') {
     return decideJoining(view, record, marker);
@@ -190,7 +205,7 @@ function decideEmpty(view: MemberView): Decision {
     return wait(
       'gated',
       'FormationUnknown',
-      `This volume saw cluster ${marker.clusterId} formed and is empty now, while the record says ${record.phase}: what was read is old, or the record was reset by hand. Not seeding over that cluster.`,
+      `The formation record has the phase ${record.phase}, but this empty volume belonged to the formed cluster ${marker.clusterId}. The record is stale or was reset manually. No new cluster is created, because it could replace the existing one.`,
     );
   }
   return record.phase === 'Unformed'
@@ -207,8 +222,10 @@ const NEW_VOLUME: Omit<Marker, 'volumeId'> = {
   released: false,
 };
 
-/** A new volume whose member is to join gets its name and its intent by one write, which saves a look. */
-function nameToJoin(view: MemberView, record: FormationRecord): Decision | undefined {
+/**
+ * Creates the marker of a new volume together with the intent to join, in one write. This saves one observation cycle.
+ */
+function initializeVolumeForJoin(view: MemberView, record: FormationRecord): Decision | undefined {
   if (record.phase !== 'Formed' || view.volume.kind !== 'readable' || view.volume.marker.kind !== 'none') {
     return undefined;
   }
@@ -216,8 +233,8 @@ function nameToJoin(view: MemberView, record: FormationRecord): Decision | undef
   return decision.kind === 'write-marker' ? decision : undefined;
 }
 
-/** A volume without a readable marker is new to us, whatever it was before: it gets a name of its own. */
-function nameVolume(view: MemberView): Decision {
+/** Creates a marker with a new volume ID. A volume without a readable marker counts as new, whatever it held before. */
+function initializeVolume(view: MemberView): Decision {
   const finding = view.volume.kind === 'readable' ? view.volume.marker : undefined;
   const marker = NEW_VOLUME;
   return {
@@ -226,8 +243,8 @@ function nameVolume(view: MemberView): Decision {
     reason: 'NewVolume',
     message:
       finding?.kind === 'invalid'
-        ? `The marker on this empty volume does not parse (${finding.why}); treating the volume as new.`
-        : 'This volume is new and empty; giving it a name.',
+        ? `The volume is empty, and its marker cannot be parsed (${finding.why}). Initializing it as a new volume.`
+        : 'The volume is new and empty. Writing the volume marker.',
     marker,
   };
 }

@@ -1,13 +1,13 @@
 /**
- * Asking others takes 3 s at most, and deciding no time: whoever acts later than this was not running in between.
- * One second is left to a machine that is merely busy.
+ * Queries take at most 3 s, and deciding is instant. One more second allows for a busy machine. An older view means
+ * that the process was not running in between.
  */
 const ASKED_MS_MAX = 4_000;
 
 /**
- * Whether what others were asked for at `askedAtMs` is too old to act on at `nowMs`. A process that was stopped,
- * on a paused machine or starved of processor time goes on where it stood, while the cluster went on without it
- * (F66): everything that changes anything is preceded by this question, and by another look where the answer is yes.
+ * Returns whether a view that was queried at `askedAtMs` is too old to act on at `nowMs`. A process that was stopped,
+ * paused with its machine or starved of CPU continues where it was, although the cluster has moved on (F66). The agent
+ * checks this before every change, and observes again if the view is outdated.
  */
 export function isOutdated(askedAtMs: number, nowMs: number): boolean {
   return nowMs - askedAtMs > ASKED_MS_MAX;

@@ -1,77 +1,98 @@
 /**
- * How long each stage waits for others before it goes on without them, in milliseconds. Going on early
- * is never unsafe (etcd and the confirmation step guard that); it only costs the time named here.
+ * How long each stage waits for other members before it continues without them, in milliseconds. Continuing early is
+ * never unsafe, because etcd and the confirmation step guard against that. It only costs the time that each comment
+ * states.
  */
 export const PATIENCE_MS = {
-  /** A higher ordinal claims the seed only this long after ordinal 0 stayed away, times its ordinal. */
+  /** If ordinal 0 does not run, a higher ordinal claims the seed after this time multiplied by its ordinal. */
   seedPerOrdinal: 10_000,
-  /** After starts that failed for another reason than the data, the next is let this much later: a human may have mended it. */
+  /**
+   * The retry interval after starts that failed for a reason other than the data. The cause may have been fixed
+   * manually.
+   */
   failedStart: 60_000,
   /** A new member finds a leader within seconds of its first start. After this time, the agent reports `QuorumLost`. */
   firstLeader: 30_000,
-  /** An adopted member's own agent corrects its peer URL within seconds; a first start could not dial the old one. */
+  /**
+   * The agent of an adopted member corrects its peer URL within seconds. A first start could not connect to the old
+   * URL.
+   */
   peerUrl: 10_000,
-  /** A leader whose peers all answer agrees to a change 5 s after the last of them connected (`HealthInterval`). */
+  /** If all peers respond, the leader accepts a change 5 s after the last of them connected (`HealthInterval`). */
   leaderAgrees: 8_000,
-  /** Time for two questions: etcd that refuses is asked twice a second. */
+  /** The time for two requests to one voter. A rejected request is retried twice a second. */
   voterAgrees: 1_000,
-  /** A lower sibling that wants to register goes first: two adds at once may drop one, which costs 1 s. */
+  /** A lower ordinal registers first. Of two concurrent additions, one can be dropped, which costs 1 s. */
   joinTurn: 1_000,
   /**
-   * A sibling that joins does so before this member's etcd compares lists, or that may exit; which costs the 10 s
-   * of a container's back-off, so that waiting longer gains nothing.
+   * A joining sibling must register before this member's etcd compares member lists, or etcd may exit. That costs a
+   * container backoff of 10 s, so a longer wait gains nothing.
    */
   change: 10_000,
-  /** A first start may hang for 30 s on a name without an address, and a list that changes meanwhile would fail it. */
+  /**
+   * A first start can hang for 30 s on a name that does not resolve, and fails if the member list changes during that
+   * time.
+   */
   start: 30_000,
-  /** An agent that is asked in vain on a busy machine is heard within a few looks; one that stands still is not. */
+  /** An agent that timed out on a busy machine responds within a few cycles. A frozen agent does not. */
   lateAgent: 3_000,
-  /** A lower sibling's etcd starts first: two first starts at once cost each other 7 s on 3.6 and 3.7. */
+  /** A lower ordinal starts etcd first. Two concurrent first starts delay each other by 7 s on 3.6 and 3.7. */
   startTurn: 3_000,
   /**
-   * A listed peer that neither answers nor refuses costs a first start 7 s (silent) or 30 s (unresolved)
-   * on 3.6 and 3.7, so waiting longer than this gains nothing. On 3.5 a silent peer hangs it for ever.
+   * On 3.6 and 3.7, a listed peer delays a first start by 7 s if it does not respond, or by 30 s if its name does not
+   * resolve, so a longer wait gains nothing. On 3.5, a peer that does not respond blocks the start indefinitely.
    */
   peerNotAnswering: 15_000,
-  /** The first promotion shuts the door to further adds for 5 s, so a caught-up learner holds it open. */
+  /**
+   * etcd rejects new members for 5 s after the first promotion, so a learner that has caught up lets its siblings
+   * register first.
+   */
   door: 3_000,
-  /** A lower learner is promoted first: a second change too soon after the first is dropped by raft. */
+  /** A learner with a lower ordinal is promoted first. Raft drops a change that follows another too closely. */
   promotionTurn: 1_000,
-  /** A registered learner whose Pod exists may pull images and wait for volumes this long. */
+  /** The time that a registered learner's Pod may take to pull images and wait for volumes. */
   unstartedWithPod: 600_000,
-  /** A registered learner whose Pod is gone, or has nowhere to run, holds a slot for nobody. */
+  /** A registered learner whose Pod is missing or unscheduled only blocks a learner slot. */
   unstartedWithoutPod: 30_000,
-  /** A learner that ran is back from a restart within this; others that wait for its slot need not wait longer. */
+  /**
+   * A learner that has run before returns from a restart within this time. Members that need its slot do not wait
+   * longer.
+   */
   silentLearner: 30_000,
-  /** A voter that served this long has long caught up; set-aside copies are kept at least until then. */
+  /** A voter that has served for this long has caught up. Quarantined copies are kept at least until then. */
   healthyBeforePruning: 600_000,
-  /** The same while the volume is short of room: a voter has caught up, or it would not be one. */
+  /**
+   * Replaces `healthyBeforePruning` while the volume is low on space. A member is a voter only after it has caught up.
+   */
   healthyBeforePruningInNeed: 10_000,
   /**
-   * After a restore was given up, a Pod that runs its data is gone within its grace period, 30 s as a rule. One on a
-   * node that is lost stays in the API, and must not keep the others from their old data for ever.
+   * After a restore is rolled back, a Pod that runs the restored data terminates within its grace period, usually 30 s.
+   * A Pod on a lost node stays in the API, and must not keep the others from their previous data indefinitely.
    */
   restoredData: 45_000,
-  /** A leader whose heartbeats are late hands over after that, so that leadership moves six times an hour at most. */
+  /**
+   * A leader with late heartbeats transfers leadership only after it has led for this long, so at most six times an
+   * hour.
+   */
   leadership: 600_000,
-  /** Hashes that could not be compared are compared again this much later. */
+  /** The retry interval for a hash comparison that gave no result. */
   hashRetry: 30_000,
 } as const;
 
 /**
- * A learner is promoted only within this many raft entries of the leader. etcd itself accepts 90 % of
- * the leader's index, which at index ten million is a million entries behind (F30).
+ * A learner is promoted only if it is at most this many raft entries behind the leader. etcd itself accepts 90% of the
+ * leader's index, which is a million entries behind at index ten million (F30).
  */
 export const PROMOTION_LAG_MAX = 500n;
 
-/** Copies of this cluster's own data that stay in quarantine for people to look at. */
+/** The number of quarantined copies of this cluster's own data that are kept for inspection. */
 export const QUARANTINE_KEEP = 2;
 
-/** After so many starts in a row that never served nobody counts on the next one (F19). */
+/** After this many consecutive failed starts, the agent assumes that the next start would also fail (F19). */
 export const FAILED_STARTS_MAX = 5;
 
 /**
- * With less than this free on the volume a failed start is put down to that, never to the data (F62): etcd
- * allots its write-ahead log in segments of 64 MiB (`SegmentSizeBytes`, 3.5 to 3.7).
+ * With less free space than this, a failed start is attributed to the full volume and never to the data (F62). etcd
+ * allocates its WAL in segments of 64 MiB (`SegmentSizeBytes`, 3.5 to 3.7).
  */
 export const FREE_BYTES_MIN = 64 * 1024 * 1024;

@@ -6,7 +6,7 @@ import { isCorrupt, membershipKeyOf } from './data/differing-data.ts';
 import { startDefragAfter, startsWithoutHashes } from './startup/defrag-at-start.ts';
 import { isFirstStartAfter } from './startup/starting.ts';
 
-/** What an agent remembers when it has just started. */
+/** Returns the history of an agent that has just started. */
 export function emptyHistory(nowMs: number): History {
   return {
     stage: 'gated',
@@ -22,7 +22,7 @@ export function emptyHistory(nowMs: number): History {
   };
 }
 
-/** The history after `decision` was taken on `view`. */
+/** Returns the history after `decision` was made for `view`. */
 export function remember(view: MemberView, decision: Decision): History {
   const { history } = view;
   return {
@@ -35,12 +35,12 @@ export function remember(view: MemberView, decision: Decision): History {
     startDefrag: startDefragAfter(view, decision),
     registeringSinceMs:
       decision.kind === 'join-as-learner' ? (history.registeringSinceMs ?? view.nowMs) : null,
-    leadingSinceMs: saidSince(view, isBesideLeader(view), history.leadingSinceMs),
-    // The next alarm needs hashes of its own, even if etcd is never seen without one in between.
+    leadingSinceMs: trueSince(view, isBesideLeader(view), history.leadingSinceMs),
+    // The next alarm needs its own hash comparison, even if etcd is never observed without an alarm in between.
     corruptSinceMs:
       decision.kind === 'disarm-corrupt-alarm'
         ? null
-        : saidSince(view, saysCorrupt(view), history.corruptSinceMs),
+        : trueSince(view, hasCorruptAlarm(view), history.corruptSinceMs),
   };
 }
 
@@ -54,33 +54,33 @@ function unhashedStart(view: MemberView, decision: Decision): History['unhashedS
     : { membershipKey: history.unhashedStart.membershipKey ?? membershipKeyOf(voters.members) };
 }
 
-/** An etcd that is too busy to answer has not said otherwise. */
-function saidSince({ etcd, nowMs }: MemberView, isSaid: boolean, sinceMs: number | null): number | null {
+/** Returns since when a condition has been true. The value does not change while etcd is unresponsive. */
+function trueSince({ etcd, nowMs }: MemberView, isTrue: boolean, sinceMs: number | null): number | null {
   if (etcd.kind === 'unresponsive') {
     return sinceMs;
   }
-  return isSaid ? (sinceMs ?? nowMs) : null;
+  return isTrue ? (sinceMs ?? nowMs) : null;
 }
 
-function saysCorrupt({ etcd }: MemberView): boolean {
+function hasCorruptAlarm({ etcd }: MemberView): boolean {
   return etcd.kind === 'running' && isCorrupt(etcd.status);
 }
 
-/** A list that is not at hand leaves the old sightings; one that is replaces them. */
+/** Returns since when each member has been idle. Without a linearizable member list, the previous values stay. */
 function idleSince(view: MemberView): ReadonlyMap<EtcdId, number> {
   if (view.voters.kind !== 'linearizable') {
     return view.history.idleSinceMs;
   }
   const since = new Map<EtcdId, number>();
   for (const member of view.voters.members) {
-    if (!isStarted(member) || isSilentLearner(view, member)) {
+    if (!isStarted(member) || isUnresponsiveLearner(view, member)) {
       since.set(member.id, view.history.idleSinceMs.get(member.id) ?? view.nowMs);
     }
   }
   return since;
 }
 
-/** Only beside the leader are members dialled; elsewhere all look silent. */
-function isSilentLearner(view: MemberView, member: ContactedMember): boolean {
+/** Only the leader's agent probes the members. To any other agent, all members appear unresponsive. */
+function isUnresponsiveLearner(view: MemberView, member: ContactedMember): boolean {
   return isBesideLeader(view) && member.isLearner && member.contact.kind !== 'answers';
 }

@@ -5,7 +5,7 @@ import { isOutdated } from './outdated.ts';
 import { remember } from './remember.ts';
 import { wantsOf } from './wants.ts';
 
-/** Everything the loop and the preStop hook of an agent ask this folder; the simulator puts a mistake into one of them. */
+/** The functions that the agent's loop and preStop hook call. The simulator replaces one of them to inject a bug. */
 export const RULES = { decide, decideLeave, wantsOf, courseOf, remember, isOutdated } as const;
 
 export type Rules = typeof RULES;

@@ -13,27 +13,30 @@ import { isSpaceExhausted } from './space/space.ts';
 import { isOwnWithoutRecord, markerOf } from './startup/ownership.ts';
 
 /**
- * What the next view must contain. Everything asked costs somebody something, so a settled member asks
- * nobody but the etcd beside it, and never the Kubernetes API.
+ * What the agent must query for the next view. Every query causes load, so a settled member queries only its local
+ * etcd, and never the Kubernetes API.
  */
 export type Wants = {
-  /** The StatefulSet, the formation record and the own Pod. */
+  /** The StatefulSet, the formation record and this Pod. */
   readonly api: boolean;
-  /** The member list: of the etcd beside the agent, or of the peers. */
+  /** The source of the member list: the local etcd, or the peers. */
   readonly voters: 'own' | 'peers' | 'none';
-  /** How each listed member's peer port behaves. */
+  /** The state of each listed member's peer port. */
   readonly contacts: boolean;
-  /** What the agents in the other Pods say. */
+  /** The status of the agents in the other Pods. */
   readonly siblings: boolean;
-  /** Which of the other Pods exist; asks the API once per Pod. */
+  /** Which of the other Pods exist. This takes one API request per Pod. */
   readonly siblingPods: boolean;
-  /** Whether a voter can dial this member. */
+  /** Whether a voter can connect to this member. */
   readonly reach: boolean;
-  /** What each voter says of itself. */
+  /** The etcd status of each voter. */
   readonly voterStatuses: boolean;
-  /** What this Pod's own name resolves to. */
+  /** The address that this Pod's DNS name resolves to. */
   readonly ownName: boolean;
-  /** The data is this cluster's own and must start soon: ask briefly, then do without (F43, F84). */
+  /**
+   * The data belongs to this cluster and must start soon, so queries use a short timeout and their results are optional
+   * (F43, F84).
+   */
   readonly brief: boolean;
 };
 
@@ -50,8 +53,8 @@ const NOTHING: Wants = {
 };
 
 /**
- * What to ask, given the local facts of `view` (volume, etcd, log, history) and the last answers in it. While
- * `confirming`, everything a destructive decision rests on is asked anew.
+ * Returns what to query, based on the local facts in `view` (volume, etcd, WAL, history) and its last query results. If
+ * `confirming` is set, everything that a destructive decision depends on is queried again.
  */
 export function wantsOf(view: MemberView, confirming: boolean): Wants {
   switch (view.etcd.kind) {
@@ -61,14 +64,14 @@ export function wantsOf(view: MemberView, confirming: boolean): Wants {
     case 'starting':
       return NOTHING;
     case 'at-gate':
-      return wantsAtGate(view, confirming);
+      return planAtGate(view, confirming);
     case 'running':
-      return view.etcd.status.isLearner ? wantsOfLearner() : wantsOfVoter(view, confirming);
+      return view.etcd.status.isLearner ? planForLearner() : planForVoter(view, confirming);
   }
 }
 
-function wantsAtGate(view: MemberView, confirming: boolean): Wants {
-  const brief = !confirming && mayStartUnasked(view);
+function planAtGate(view: MemberView, confirming: boolean): Wants {
+  const brief = !confirming && mayStartImmediately(view);
   return {
     api: true,
     voters: 'peers',
@@ -82,36 +85,41 @@ function wantsAtGate(view: MemberView, confirming: boolean): Wants {
   };
 }
 
-function wantsOfLearner(): Wants {
+function planForLearner(): Wants {
   return { ...NOTHING, api: true, voters: 'peers', siblings: true, siblingPods: true, reach: true };
 }
 
-function wantsOfVoter(view: MemberView, confirming: boolean): Wants {
+function planForVoter(view: MemberView, confirming: boolean): Wants {
   const marker = markerOf(view);
-  const isNoted =
-    marker?.released === true && marker.clusterId !== null && marker.clusterUid === uidToNote(view, marker);
+  const isMarkerCurrent =
+    marker?.released === true &&
+    marker.clusterId !== null &&
+    marker.clusterUid === expectedMarkerUid(view, marker);
   const leads = isBesideLeader(view);
-  const isShort = leads && view.etcd.kind === 'running' && isSpaceExhausted(view.etcd.status);
-  const api = !isNoted || confirming || (leads && isUnsettled(view));
+  const hasSpaceAlarm = leads && view.etcd.kind === 'running' && isSpaceExhausted(view.etcd.status);
+  const api = !isMarkerCurrent || confirming || (leads && isUnsettled(view));
   return {
     ...NOTHING,
     api,
     voters: 'own',
     contacts: leads,
-    siblings: isShort || lacksRoom(view) || wantsQuickerDisk(view) || wantsHealthierLeader(view),
+    siblings: hasSpaceAlarm || lacksRoom(view) || wantsQuickerDisk(view) || wantsHealthierLeader(view),
     siblingPods: leads && api,
-    voterStatuses: isShort,
+    voterStatuses: hasSpaceAlarm,
     ownName: isListedElsewhere(view),
   };
 }
 
-/** The marker is to name the recorded cluster; before the record was read, the one this Pod was made for. */
-function uidToNote({ record, self }: MemberView, marker: Marker): string {
+/** Returns the cluster UID that the marker should have: the record's UID or, before the record is read, the Pod's. */
+function expectedMarkerUid({ record, self }: MemberView, marker: Marker): string {
   const recorded = record.known && record.value !== 'absent' ? record.value.record.clusterUid : undefined;
   return recorded ?? self.clusterUid ?? marker.clusterUid ?? '';
 }
 
-/** A leader asks the API only while something in the member list is not as it should be. */
+/**
+ * Returns whether the member list has an unresponsive member, an unstarted member or a learner. Only then does the
+ * leader's agent query the API.
+ */
 function isUnsettled(view: MemberView): boolean {
   if (view.voters.kind !== 'linearizable') {
     return false;
@@ -129,10 +137,10 @@ function isSelf(view: MemberView, memberId: string): boolean {
 }
 
 /**
- * Own data waits for nobody, unless something says that it may be the wrong thing to start: a start that failed,
- * as that of a removed member does, or what the volume itself says.
+ * Returns whether own data may start without waiting for queries. It may not if the volume casts doubt on the data, or
+ * if a start has failed, as the start of a removed member does.
  */
-function mayStartUnasked(view: MemberView): boolean {
+function mayStartImmediately(view: MemberView): boolean {
   const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
   const marker = markerOf(view);
   return (

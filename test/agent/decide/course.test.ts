@@ -5,48 +5,48 @@ import type { Decision, DecisionKind } from '../../../src/model/decision.ts';
 import { aMarker, memberId, RESTORE, unformed } from '../../support/a-member-view.ts';
 import { keysOf } from '../../support/keys-of.ts';
 
-const BECAUSE = { stage: 'gated', reason: 'OwnData', message: 'Because.' } as const;
-const CHANGE = { ...BECAUSE, memberId: memberId(1), leaderUrl: 'http://leader:2379' } as const;
-const SWAP = { ...BECAUSE, record: unformed(), resourceVersion: '7' } as const;
+const BASE = { stage: 'gated', reason: 'OwnData', message: 'Because.' } as const;
+const CHANGE = { ...BASE, memberId: memberId(1), leaderUrl: 'http://leader:2379' } as const;
+const SWAP = { ...BASE, record: unformed(), resourceVersion: '7' } as const;
 
-/** What becomes of each kind when it is decided for the first time, and when it was just decided. */
-const COURSES: Readonly<Record<DecisionKind, { decision: Decision; first: string; again: string }>> = {
-  wait: { decision: { ...BECAUSE, kind: 'wait' }, first: 'rest', again: 'rest' },
-  'stay-out': { decision: { ...BECAUSE, kind: 'stay-out' }, first: 'rest', again: 'rest' },
-  settled: { decision: { ...BECAUSE, kind: 'settled' }, first: 'rest', again: 'rest' },
+/** How each kind of decision is handled the first time, and when it repeats the previous decision. */
+const HANDLINGS: Readonly<Record<DecisionKind, { decision: Decision; first: string; again: string }>> = {
+  wait: { decision: { ...BASE, kind: 'wait' }, first: 'rest', again: 'rest' },
+  'stay-out': { decision: { ...BASE, kind: 'stay-out' }, first: 'rest', again: 'rest' },
+  settled: { decision: { ...BASE, kind: 'settled' }, first: 'rest', again: 'rest' },
   'write-marker': {
-    decision: { ...BECAUSE, kind: 'write-marker', marker: aMarker() },
+    decision: { ...BASE, kind: 'write-marker', marker: aMarker() },
     first: 'perform',
     again: 'perform',
   },
-  'stop-etcd': { decision: { ...BECAUSE, kind: 'stop-etcd' }, first: 'perform', again: 'perform' },
+  'stop-etcd': { decision: { ...BASE, kind: 'stop-etcd' }, first: 'perform', again: 'perform' },
   'set-data-aside': {
-    decision: { ...BECAUSE, kind: 'set-data-aside' },
+    decision: { ...BASE, kind: 'set-data-aside' },
     first: 'confirm',
     again: 'perform',
   },
   'take-in-data': {
-    decision: { ...BECAUSE, kind: 'take-in-data', memberId: memberId(1), place: 'default.etcd' },
+    decision: { ...BASE, kind: 'take-in-data', memberId: memberId(1), place: 'default.etcd' },
     first: 'confirm',
     again: 'perform',
   },
   'take-back-data': {
-    decision: { ...BECAUSE, kind: 'take-back-data', memberId: memberId(1), place: 'quarantine/1' },
+    decision: { ...BASE, kind: 'take-back-data', memberId: memberId(1), place: 'quarantine/1' },
     first: 'confirm',
     again: 'perform',
   },
   'take-restored-data': {
-    decision: { ...BECAUSE, kind: 'take-restored-data', source: RESTORE },
+    decision: { ...BASE, kind: 'take-restored-data', source: RESTORE },
     first: 'perform',
     again: 'perform',
   },
   'prune-quarantine': {
-    decision: { ...BECAUSE, kind: 'prune-quarantine', keep: 2 },
+    decision: { ...BASE, kind: 'prune-quarantine', keep: 2 },
     first: 'confirm',
     again: 'perform',
   },
   'hand-over': {
-    decision: { ...BECAUSE, kind: 'hand-over', target: memberId(2), leaderUrl: 'http://leader:2379' },
+    decision: { ...BASE, kind: 'hand-over', target: memberId(2), leaderUrl: 'http://leader:2379' },
     first: 'perform',
     again: 'perform',
   },
@@ -55,7 +55,7 @@ const COURSES: Readonly<Record<DecisionKind, { decision: Decision; first: string
   seal: { decision: { ...SWAP, kind: 'seal' }, first: 'perform', again: 'perform' },
   resume: {
     decision: {
-      ...BECAUSE,
+      ...BASE,
       kind: 'resume',
       memberId: memberId(1),
       maxLearners: 8,
@@ -65,13 +65,13 @@ const COURSES: Readonly<Record<DecisionKind, { decision: Decision; first: string
     again: 'perform',
   },
   seed: {
-    decision: { ...BECAUSE, kind: 'seed', token: 't', maxLearners: 8 },
+    decision: { ...BASE, kind: 'seed', token: 't', maxLearners: 8 },
     first: 'perform',
     again: 'perform',
   },
   'start-joined': {
     decision: {
-      ...BECAUSE,
+      ...BASE,
       kind: 'start-joined',
       memberId: memberId(1),
       token: 't',
@@ -82,7 +82,7 @@ const COURSES: Readonly<Record<DecisionKind, { decision: Decision; first: string
     again: 'perform',
   },
   'join-as-learner': {
-    decision: { ...BECAUSE, kind: 'join-as-learner', peerUrl: 'http://me:2380', voterUrl: 'http://l:2379' },
+    decision: { ...BASE, kind: 'join-as-learner', peerUrl: 'http://me:2380', voterUrl: 'http://l:2379' },
     first: 'perform',
     again: 'perform',
   },
@@ -99,36 +99,36 @@ const COURSES: Readonly<Record<DecisionKind, { decision: Decision; first: string
     again: 'perform',
   },
   'compare-hashes': {
-    decision: { ...BECAUSE, kind: 'compare-hashes', membershipKey: 'a0', clientUrls: [] },
+    decision: { ...BASE, kind: 'compare-hashes', membershipKey: 'a0', clientUrls: [] },
     first: 'perform',
     again: 'perform',
   },
   defragment: {
-    decision: { ...BECAUSE, kind: 'defragment', clientUrl: 'http://x:2379' },
+    decision: { ...BASE, kind: 'defragment', clientUrl: 'http://x:2379' },
     first: 'perform',
     again: 'perform',
   },
   'raise-space-alarm': {
-    decision: { ...BECAUSE, kind: 'raise-space-alarm', memberId: memberId(1) },
+    decision: { ...BASE, kind: 'raise-space-alarm', memberId: memberId(1) },
     first: 'perform',
     again: 'perform',
   },
   'disarm-space-alarm': {
-    decision: { ...BECAUSE, kind: 'disarm-space-alarm' },
+    decision: { ...BASE, kind: 'disarm-space-alarm' },
     first: 'perform',
     again: 'perform',
   },
   'disarm-corrupt-alarm': {
-    decision: { ...BECAUSE, kind: 'disarm-corrupt-alarm' },
+    decision: { ...BASE, kind: 'disarm-corrupt-alarm' },
     first: 'perform',
     again: 'perform',
   },
 };
 
-describe('the course of a decision', () => {
-  for (const kind of keysOf(COURSES)) {
-    const { decision, first, again } = COURSES[kind];
-    it(`of kind ${kind} is ${first} at first, ${again} when it was just taken`, () => {
+describe('the handling of a decision', () => {
+  for (const kind of keysOf(HANDLINGS)) {
+    const { decision, first, again } = HANDLINGS[kind];
+    it(`of kind ${kind} is ${first} the first time, and ${again} the second time`, () => {
       assert.equal(courseOf(decision, undefined).kind, first);
       assert.equal(courseOf(decision, decision).kind, again);
     });
@@ -136,26 +136,26 @@ describe('the course of a decision', () => {
 
   const removal: Decision = { ...CHANGE, kind: 'remove-orphan' };
 
-  it('is to confirm again when the second view says another member', () => {
+  it('is to confirm again if the second decision names another member', () => {
     assert.equal(courseOf(removal, { ...removal, memberId: memberId(2) }).kind, 'confirm');
   });
 
-  it('is to confirm again when the second view says another reason', () => {
+  it('is to confirm again if the second decision has another reason', () => {
     assert.equal(courseOf(removal, { ...removal, reason: 'LearnerNeverStarted' }).kind, 'confirm');
   });
 
-  it('is to confirm again when the second view says another kind', () => {
+  it('is to confirm again if the second decision has another kind', () => {
     assert.equal(courseOf(removal, { ...removal, kind: 'remove-lost-identity' }).kind, 'confirm');
   });
 
-  it('is to confirm again when the second view finds the data in another place', () => {
-    const aside: Decision = { ...BECAUSE, kind: 'set-data-aside', place: 'default.etcd' };
-    assert.equal(courseOf(aside, { ...BECAUSE, kind: 'set-data-aside' }).kind, 'confirm');
+  it('is to confirm again if the second decision names another data directory', () => {
+    const aside: Decision = { ...BASE, kind: 'set-data-aside', place: 'default.etcd' };
+    assert.equal(courseOf(aside, { ...BASE, kind: 'set-data-aside' }).kind, 'confirm');
     assert.equal(courseOf(aside, aside).kind, 'perform');
   });
 
-  for (const decision of [COURSES['start-joined'].decision, COURSES['join-as-learner'].decision]) {
-    it(`of kind ${decision.kind} is to confirm at first where others do not know of it yet`, () => {
+  for (const decision of [HANDLINGS['start-joined'].decision, HANDLINGS['join-as-learner'].decision]) {
+    it(`of kind ${decision.kind} is to confirm first if it has not been announced to other agents`, () => {
       const unannounced = { ...decision, unannounced: true } as const;
       assert.equal(courseOf(unannounced, undefined).kind, 'confirm');
       assert.equal(courseOf(unannounced, unannounced).kind, 'perform');
@@ -163,7 +163,7 @@ describe('the course of a decision', () => {
     });
   }
 
-  it('does not depend on the words of the message', () => {
+  it('does not depend on the message', () => {
     assert.equal(courseOf(removal, { ...removal, message: 'In other words.' }).kind, 'perform');
   });
 });

@@ -5,31 +5,31 @@ import type { Decision, DecisionKind } from '../../../src/model/decision.ts';
 import type { MemberView } from '../../../src/model/member-view.ts';
 import type { Reason } from '../../../src/model/reason.ts';
 
-/** What is decided and why. */
+/** The kind and the reason of a decision. */
 export type ExpectedDecision = `${DecisionKind} ${Reason}`;
 
-/** One view and what must follow from it; data, so that one test can collect the reasons of all. */
+/** A view and its expected decision. Cases are data, so that one test can collect the reasons of all of them. */
 export type DecisionCase = {
-  /** In the present tense, such as `waits while its own name does not resolve`. */
+  /** The test title, in the present tense, such as `waits while its own name does not resolve`. */
   readonly behaviour: string;
   readonly view: MemberView;
   readonly expected: ExpectedDecision;
 };
 
-/** Makes a test of each case. */
+/** Registers a test for each case. */
 export function describeCases(subject: string, cases: readonly DecisionCase[]): void {
   describe(subject, () => {
     for (const { behaviour, view, expected } of cases) {
       it(`${behaviour}: ${expected}`, () => {
         const decision = decide(view);
         assert.equal(wordsOf(decision), expected);
-        assert.match(decision.message, /\.$/, 'a decision says in a sentence what was seen');
+        assert.match(decision.message, /\.$/, 'the message is a full sentence');
       });
     }
   });
 }
 
-/** A decision as the cases spell it. */
+/** Returns a decision in the form of `ExpectedDecision`. */
 export function wordsOf(decision: Decision): ExpectedDecision {
   return `${decision.kind} ${decision.reason}`;
 }

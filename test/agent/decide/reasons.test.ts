@@ -12,29 +12,36 @@ import { PEER_URL_CASES } from './membership/peer-url-cases.ts';
 import { PROMOTION_CASES } from './membership/promotion-cases.ts';
 import { RESTORE_CASES } from './restore/restore-cases.ts';
 import { RETURN_CASES } from './restore/return-cases.ts';
+import { ROLLBACK_PEERS_CASES } from './restore/rollback-peers-cases.ts';
 import { CORRUPT_ALARM_CASES } from './running/corrupt-alarm-cases.ts';
+import { HASH_COMPARISON_CASES } from './running/hash-comparison-cases.ts';
 import { HOUSEKEEPING_CASES } from './running/housekeeping-cases.ts';
 import { LATE_HEARTBEATS_CASES } from './running/late-heartbeats-cases.ts';
 import { RUNNING_CASES } from './running/running-cases.ts';
 import { SLOW_DISK_CASES } from './running/slow-disk-cases.ts';
 import { ROOM_CASES } from './space/room-cases.ts';
 import { SPACE_CASES } from './space/space-cases.ts';
+import { FAILED_STARTS_CASES } from './startup/failed-starts-cases.ts';
 import { FIRST_START_CASES } from './startup/first-start-cases.ts';
 import { FORMING_CASES } from './startup/forming-cases.ts';
 import { GATE_CASES } from './startup/gate-cases.ts';
 import { gateCases } from './startup/gate-table.ts';
+import { LEARNER_LIMIT_CASES } from './startup/learner-limit-cases.ts';
 import { REGISTRATION_CASES } from './startup/registration-cases.ts';
 
 const CASES: readonly DecisionCase[] = [
   ...gateCases(),
   ...GATE_CASES,
+  ...FAILED_STARTS_CASES,
   ...ROLLED_BACK_CASES,
   ...FORMING_CASES,
   ...REGISTRATION_CASES,
+  ...LEARNER_LIMIT_CASES,
   ...FIRST_START_CASES,
   ...PROMOTION_CASES,
   ...RUNNING_CASES,
   ...HOUSEKEEPING_CASES,
+  ...HASH_COMPARISON_CASES,
   ...CORRUPT_ALARM_CASES,
   ...LATE_HEARTBEATS_CASES,
   ...SLOW_DISK_CASES,
@@ -43,15 +50,18 @@ const CASES: readonly DecisionCase[] = [
   ...PEER_URL_CASES,
   ...OLD_LOG_CASES,
   ...RETURN_CASES,
+  ...ROLLBACK_PEERS_CASES,
   ...RESTORE_CASES,
 ];
 
-/** Nobody decides these: the loop tells them of what was decided and keeps failing (test/agent/cycle.test.ts). */
-const OF_FAILURES: readonly Reason[] = ['VolumeUnwritable', 'FormationUnwritable'];
+/**
+ * `decide` never returns these reasons. The loop reports them if an action keeps failing (test/agent/cycle.test.ts).
+ */
+const FAILURE_REASONS: readonly Reason[] = ['VolumeUnwritable', 'FormationUnwritable'];
 
-describe('the closed lists', () => {
-  it('every reason of the closed list is reached', () => {
-    const reached = new Set([...CASES.map(({ view }) => decide(view).reason), ...OF_FAILURES]);
+describe('the lists of reasons', () => {
+  it('every decision reason is reached by a test case', () => {
+    const reached = new Set([...CASES.map(({ view }) => decide(view).reason), ...FAILURE_REASONS]);
     assert.deepEqual(
       REASONS.filter((reason) => !reached.has(reason)),
       [],
@@ -67,7 +77,7 @@ describe('the closed lists', () => {
     );
   });
 
-  it('no reason stands in a list twice', () => {
+  it('no reason appears twice in a list', () => {
     assert.equal(new Set(REASONS).size, REASONS.length);
     assert.equal(new Set(LEAVE_REASONS).size, LEAVE_REASONS.length);
   });

@@ -16,20 +16,20 @@ import {
 
 const JOINING: Decision = { kind: 'wait', stage: 'joining', reason: 'JoinTurn', message: 'Wait.' };
 
-describe('what is remembered', () => {
-  it('is nothing at first, in the first stage, since now', () => {
+describe('the history', () => {
+  it('starts empty, in the first stage, at the current time', () => {
     const history = emptyHistory(NOW_MS);
     assert.deepEqual([history.stage, history.stageSinceMs], ['gated', NOW_MS]);
     assert.equal(history.hashCheck.verdict, 'unknown');
   });
 
-  it('is since when a stage lasts', () => {
+  it('records when the stage was entered', () => {
     const view = aMemberView({ history: aHistory('joining', 700) });
     assert.equal(waitedMs(view, 'joining'), 700);
     assert.equal(remember(view, JOINING).stageSinceMs, NOW_MS - 700);
   });
 
-  it('of leadership and alarm outlasts an etcd that does not answer, but not one that is gone', () => {
+  it('keeps the leadership and alarm times while etcd is unresponsive, but not if it is absent', () => {
     const history = aHistory('serving', 0, { leadingSinceMs: 1, corruptSinceMs: 2 });
     const after = (kind: 'unresponsive' | 'absent') => {
       const { leadingSinceMs, corruptSinceMs } = remember(aMemberView({ history, etcd: { kind } }), JOINING);
@@ -39,20 +39,20 @@ describe('what is remembered', () => {
     assert.deepEqual(after('absent'), [null, null]);
   });
 
-  it('of an alarm ends as it is lifted', () => {
+  it('clears the alarm time when the alarm is disarmed', () => {
     const history = aHistory('serving', 0, { corruptSinceMs: 2 });
     const view = aMemberView({ history, etcd: running({ errors: ['alarm:CORRUPT'] }) });
     assert.equal(remember(view, JOINING).corruptSinceMs, 2);
     assert.equal(remember(view, { ...JOINING, kind: 'disarm-corrupt-alarm' }).corruptSinceMs, null);
   });
 
-  it('begins anew when the stage changes', () => {
+  it('restarts the stage time when the stage changes', () => {
     const view = aMemberView({ history: aHistory('gated', 700) });
     assert.equal(waitedMs(view, 'joining'), 0);
     assert.equal(remember(view, JOINING).stageSinceMs, NOW_MS);
   });
 
-  it('is since when it asks to be registered, until it does anything else', () => {
+  it('records since when registration has been requested, until another decision is made', () => {
     const join: Decision = { ...JOINING, kind: 'join-as-learner', peerUrl: '', voterUrl: '' };
     const first = remember(aMemberView(), join);
     assert.equal(first.registeringSinceMs, NOW_MS);
@@ -61,7 +61,7 @@ describe('what is remembered', () => {
     assert.equal(remember(later, JOINING).registeringSinceMs, null);
   });
 
-  it('is since when the etcd beside it leads', () => {
+  it('records since when the local etcd has been the leader', () => {
     const leading = aMemberView({ etcd: running({ leaderId: memberId(1) }) });
     const first = remember(leading, JOINING);
     assert.equal(first.leadingSinceMs, NOW_MS);
@@ -70,7 +70,7 @@ describe('what is remembered', () => {
     assert.equal(remember(aMemberView({ etcd: running(), ...later }), JOINING).leadingSinceMs, null);
   });
 
-  it('is since when each unstarted member was seen so', () => {
+  it('records when each unstarted member was first seen', () => {
     const idleSinceMs = new Map([[memberId(1), 17]]);
     const voters = aQuorum([aMember(0), anUnstartedLearner(1), anUnstartedLearner(2)]);
     const history = remember(
@@ -86,7 +86,7 @@ describe('what is remembered', () => {
     );
   });
 
-  it('is since when a learner has not answered the leader, which alone dials members', () => {
+  it('records since when a learner has not responded, but only on the leader', () => {
     const down = { contact: { kind: 'refuses' } } as const;
     const voters = aQuorum([aMember(1), aMember(0, down), aMember(2, { isLearner: true, ...down })]);
     const leading = aMemberView({ voters, etcd: running({ leaderId: memberId(1) }) });
@@ -95,7 +95,7 @@ describe('what is remembered', () => {
     assert.equal(remember(following, JOINING).idleSinceMs.size, 0);
   });
 
-  it('forgets a member that started or is listed no more', () => {
+  it('forgets a member that has started or is no longer listed', () => {
     const idleSinceMs = new Map([
       [memberId(1), 17],
       [memberId(9), 17],
@@ -108,16 +108,16 @@ describe('what is remembered', () => {
     assert.equal(history.idleSinceMs.size, 0);
   });
 
-  it('stays as it is while no list is at hand', () => {
+  it('keeps the idle times while there is no member list', () => {
     const idleSinceMs = new Map([[memberId(1), 17]]);
     const view = aMemberView({
-      voters: { kind: 'silent', why: 'nobody' },
+      voters: { kind: 'silent', why: 'no response' },
       history: aHistory('gated', 0, { idleSinceMs }),
     });
     assert.equal(remember(view, JOINING).idleSinceMs, idleSinceMs);
   });
 
-  it('keeps what the last comparison of hashes said', () => {
+  it('keeps the result of the last hash comparison', () => {
     const hashCheck = { membershipKey: 'a0', verdict: 'equal', checkedAtMs: 5 } as const;
     const view = aMemberView({ history: aHistory('gated', 0, { hashCheck }) });
     assert.equal(remember(view, JOINING).hashCheck, hashCheck);

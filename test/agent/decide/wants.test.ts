@@ -38,14 +38,14 @@ function aLeader(members: readonly ContactedMember[], fields: Partial<MemberView
   return aVoter({ etcd: running({ leaderId: memberId(1) }), voters: aQuorum(members), ...fields });
 }
 
-describe('what the next view asks for', () => {
-  it('is nothing while etcd is absent, starts, or answers no more', () => {
+describe('the observation plan', () => {
+  it('is empty while etcd is absent, starting or unresponsive', () => {
     for (const etcd of [{ kind: 'absent' } as const, { kind: 'unresponsive' } as const, STARTING]) {
       assert.deepEqual(wantsOf(aMemberView({ etcd }), false), NOTHING);
     }
   });
 
-  it('is everything but reach at the gate with an empty volume', () => {
+  it('has everything except reachability at the gate with an empty volume', () => {
     const wants = wantsOf(aMemberView({ volume: emptyVolume() }), false);
     assert.deepEqual(wants, {
       api: true,
@@ -60,27 +60,27 @@ describe('what the next view asks for', () => {
     });
   });
 
-  it('is brief at the gate with own data, which waits for nobody', () => {
+  it('is brief at the gate with own data, which starts without waiting', () => {
     const wants = wantsOf(aMemberView({ volume: dataVolume() }), false);
     assert.deepEqual(wants, { ...NOTHING, api: true, voters: 'peers', brief: true });
   });
 
-  it('is not brief once something destructive is to be confirmed', () => {
+  it('is not brief while a destructive decision is being confirmed', () => {
     const wants = wantsOf(aMemberView({ volume: dataVolume() }), true);
     assert.equal(wants.brief, false);
     assert.equal(wants.contacts, true);
   });
 
-  it('is not brief after a start that failed: it may be that of a removed member (F17)', () => {
+  it('is not brief after a failed start, because the member may have been removed (F17)', () => {
     const etcd = { kind: 'at-gate', sinceMs: 0, failedStarts: 1 } as const;
     assert.equal(wantsOf(aMemberView({ volume: dataVolume(), etcd }), false).brief, false);
   });
 
-  it('is not brief with data whose member was removed, as the volume notes (F17)', () => {
+  it('is not brief if the marker records that the member was removed (F17)', () => {
     const brief = (removedMember: typeof FOREIGN_CLUSTER): boolean =>
       wantsOf(aMemberView({ volume: dataVolume({ removedMember }) }), false).brief;
     assert.equal(brief(memberId(1)), false);
-    assert.equal(brief(memberId(7)), true, 'a note on another member says nothing');
+    assert.equal(brief(memberId(7)), true, 'the removal of another member does not matter');
   });
 
   it('is not brief with data of another cluster, without a marker, or on an unreadable volume', () => {
@@ -94,7 +94,7 @@ describe('what the next view asks for', () => {
     }
   });
 
-  it('is the peers, the siblings and their reach for a learner', () => {
+  it('has the peers, the siblings and reachability for a learner', () => {
     const view = aVoter({ etcd: running({ isLearner: true }) });
     assert.deepEqual(wantsOf(view, false), {
       ...NOTHING,
@@ -106,21 +106,21 @@ describe('what the next view asks for', () => {
     });
   });
 
-  it('is only the own member list for a settled voter', () => {
+  it('has only the local member list for a settled voter', () => {
     assert.deepEqual(wantsOf(aVoter(), false), { ...NOTHING, voters: 'own' });
   });
 
-  it('is the members’ ports, and never the API, for a settled leader', () => {
+  it('has the members’ peer ports, but not the API, for a settled leader', () => {
     assert.deepEqual(wantsOf(aLeader(ALL), false), { ...NOTHING, voters: 'own', contacts: true });
   });
 
-  it('is the API for a voter whose volume does not know yet that the cluster is formed', () => {
+  it('has the API for a voter whose marker does not record the formed cluster yet', () => {
     for (const marker of [{ released: false }, { clusterId: null }, { clusterUid: null }]) {
       assert.equal(wantsOf(aVoter({ volume: dataVolume(marker) }), false).api, true);
     }
   });
 
-  it('is the API and the Pods for a leader whose members are not as they should be', () => {
+  it('has the API and the Pods for a leader with an unresponsive, unstarted or learner member', () => {
     const lists = [
       [aMember(0, { contact: { kind: 'refuses' } }), aMember(1), aMember(2)],
       [
@@ -136,16 +136,16 @@ describe('what the next view asks for', () => {
     }
   });
 
-  it('is not the API for a leader that cannot be dialled from its own side', () => {
+  it('does not have the API for a leader that cannot connect to its own peer port', () => {
     const members = [aMember(0), aMember(1, { contact: { kind: 'silent' } }), aMember(2)];
     assert.equal(wantsOf(aLeader(members), false).api, false);
   });
 
-  it('is not the API for a leader that has no list yet', () => {
+  it('does not have the API for a leader without a member list', () => {
     assert.equal(wantsOf(aLeader([], { voters: { kind: 'unasked' } }), false).api, false);
   });
 
-  it('is the API, anew, for whatever a voter has to confirm', () => {
+  it('has the API whenever a voter confirms a decision', () => {
     assert.equal(wantsOf(aVoter(), true).api, true);
     assert.equal(wantsOf(aLeader(ALL), true).siblingPods, true);
   });

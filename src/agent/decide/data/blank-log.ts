@@ -1,7 +1,8 @@
 /**
- * A log in which nothing was ever committed. etcd makes its log before it writes the first entry, which names the
- * members; killed in between, some 25 ms after the start of a seed, it comes up without any and never elects itself
- * (etcd-io/etcd#12578, measured on 3.5 to 3.7). A learner's log begins like that, too, and is filled by the leader.
+ * Handles a blank WAL, in which nothing was ever committed. etcd creates its WAL before it writes the first entry,
+ * which lists the members. A seed that is killed between these steps, about 25 ms after its start, restarts without
+ * members and never elects itself (etcd-io/etcd#12578, measured on 3.5 to 3.7). A learner's WAL also starts blank, and
+ * the leader fills it.
  */
 import type { Decision } from '../../../model/decision.ts';
 import type { MemberView } from '../../../model/member-view.ts';
@@ -9,7 +10,7 @@ import type { Wal } from '../../../model/volume.ts';
 import { wait } from '../because.ts';
 import { isSeedOf, markerOf, recordOf, sawItFormed } from '../startup/ownership.ts';
 
-/** What becomes of own data whose log is blank; undefined where it may be started. */
+/** Returns the decision for own data with a blank WAL, or undefined if etcd may start. */
 export function decideBlankLog(
   view: MemberView,
   wal: Extract<Wal, { kind: 'present' }>,
@@ -22,12 +23,15 @@ export function decideBlankLog(
         kind: 'set-data-aside',
         stage: 'forming',
         reason: 'SeedInterrupted',
-        message: `etcd was killed before it wrote the first entry of cluster ${wal.clusterId}, which nobody ever used; setting that log aside, then seeding anew.`,
+        message: `etcd was killed before it wrote the first entry of cluster ${wal.clusterId}. No client has used that cluster. Quarantining the blank WAL and creating the cluster again.`,
       }
     : decideLostLog(view, wal);
 }
 
-/** Only while the cluster is forming is such a log as good as none: nothing was promised to anybody yet. */
+/**
+ * Returns whether this member is the seed of a cluster that is still forming. Only then can a blank WAL be discarded
+ * without a quorum, because no write has been acknowledged.
+ */
 function isSeedInterrupted(view: MemberView): boolean {
   const record = recordOf(view);
   const marker = markerOf(view);
@@ -39,7 +43,10 @@ function isSeedInterrupted(view: MemberView): boolean {
   );
 }
 
-/** A voter once had a log, or it would be none: without it, it has forgotten how it voted (F11). */
+/**
+ * Returns the decision for a blank WAL that may have lost its entries. A voter with a blank WAL has forgotten how it
+ * voted (F11).
+ */
 function decideLostLog(
   { voters }: MemberView,
   { memberId }: Extract<Wal, { kind: 'present' }>,
@@ -48,7 +55,7 @@ function decideLostLog(
     return wait(
       'gated',
       'DataUnreadable',
-      `The log of member ${memberId} is blank, and no quorum says whether it ever held anything; not starting it, touching nothing. Bring the other members back, or restore the volume or a snapshot.`,
+      `The WAL of member ${memberId} is blank, and no quorum is available to confirm whether it lost data. etcd is not started, and the data is not changed. Bring the other members back, or restore the volume or a snapshot.`,
     );
   }
   const listed = voters.members.find((member) => member.id === memberId);
@@ -58,6 +65,6 @@ function decideLostLog(
         kind: 'set-data-aside',
         stage: 'gated',
         reason: 'DataUnreadable',
-        message: `The log of member ${memberId} is blank although it is a voter; a quorum holds every committed entry, so it is set aside and the member joins anew.`,
+        message: `Member ${memberId} is a voter, but its WAL is blank. A quorum has all committed entries, so the data is quarantined and the member rejoins as a new member.`,
       };
 }

@@ -1,6 +1,7 @@
 /**
- * Voters that hold different data. Their hashes are compared at a common revision after every change of the voters, and once
- * etcd itself says so. What a majority of all voters holds is right; whoever differs joins anew, with its data set aside.
+ * Detects and repairs voters with inconsistent data. The agent compares the voters' hashes at a common revision after
+ * each change of the voters, and when etcd raises CORRUPT. The data of a majority of all voters counts as correct. A
+ * voter that differs quarantines its data and rejoins as a new member.
  */
 import type { Decision } from '../../../model/decision.ts';
 import type { EtcdStatus } from '../../../model/local-etcd.ts';
@@ -12,49 +13,59 @@ import type { Quorum } from '../membership/quorum.ts';
 import { removeMember } from '../membership/remove-member.ts';
 import { PATIENCE_MS } from '../patience.ts';
 
-/** How etcd spells the alarm in a member's `errors` (3.5–3.7). */
+/** The name of the alarm in a member's `errors` (etcd 3.5–3.7). */
 const ALARM_CORRUPT = 'CORRUPT';
 
-/** Whether etcd has found that members differ: from then on it neither reads nor writes keys for anybody. */
+/**
+ * Returns whether etcd has raised the CORRUPT alarm. While the alarm is active, etcd rejects all reads and writes of
+ * keys.
+ */
 export function isCorrupt({ errors }: Pick<EtcdStatus, 'errors'>): boolean {
   return errors.some((error) => error.includes(ALARM_CORRUPT));
 }
 
-/** The alarm is lifted once all voters are known to agree, by hashes that were compared since it was raised. */
+/**
+ * Returns the next step to resolve a CORRUPT alarm. The alarm is disarmed only if a comparison that started after the
+ * alarm shows that all voters agree.
+ */
 export function mendCorruption(view: MemberView, quorum: Quorum, status: EtcdStatus): Decision | undefined {
   if (!isCorrupt(status)) {
     return undefined;
   }
   const { hashCheck, corruptSinceMs } = view.history;
-  const isSince = hashCheck.checkedAtMs >= (corruptSinceMs ?? view.nowMs);
-  switch (isSince ? verdictOn(view, quorum) : 'unasked') {
+  const isAfterAlarm = hashCheck.checkedAtMs >= (corruptSinceMs ?? view.nowMs);
+  switch (isAfterAlarm ? verdictOn(view, quorum) : 'unasked') {
     case 'equal':
       return {
         kind: 'disarm-corrupt-alarm',
         stage: 'serving',
         reason: 'DataAgrees',
-        message: 'All voters hold the same data at one revision; lifting the CORRUPT alarm.',
+        message: 'All voters have the same data at a common revision. Disarming the CORRUPT alarm.',
       };
     case 'unequal':
       return (
-        replaceOddOne(view, quorum) ??
-        corrupt(
-          'no majority of the voters agrees. Nothing is disarmed. Take a snapshot of each member, then find those that differ and replace their volumes',
+        replaceInconsistentVoter(view, quorum) ??
+        waitWithCorruptAlarm(
+          'No majority of the voters has the same data, so the alarm stays active. Take a snapshot of each member, find the members that differ, and replace their volumes.',
         )
       );
     case 'under-way':
     case 'unknown':
-      return corrupt('the hashes of the voters are being compared');
+      return waitWithCorruptAlarm("Waiting for the comparison of the voters' hashes to finish.");
     case 'unasked':
-      return compare(quorum, 'DataCorrupt', 'etcd raised CORRUPT; comparing the hashes of the voters.');
+      return compare(quorum, 'DataCorrupt', "etcd raised the CORRUPT alarm. Comparing the voters' hashes.");
   }
 }
 
-function corrupt(why: string): Decision {
-  return wait('serving', 'DataCorrupt', `etcd raised CORRUPT, so that nobody can read or write: ${why}.`);
+function waitWithCorruptAlarm(detail: string): Decision {
+  return wait(
+    'serving',
+    'DataCorrupt',
+    `etcd raised the CORRUPT alarm and rejects all reads and writes. ${detail}`,
+  );
 }
 
-/** After every change of the voters their hashes are compared once at a common revision (F20). */
+/** Compares the voters' hashes at a common revision, once after each change of the voters (F20). */
 export function compareHashes(view: MemberView, quorum: Quorum): Decision | undefined {
   switch (verdictOn(view, quorum)) {
     case 'equal':
@@ -63,37 +74,40 @@ export function compareHashes(view: MemberView, quorum: Quorum): Decision | unde
       return undefined;
     case 'unequal':
       return (
-        replaceOddOne(view, quorum) ??
+        replaceInconsistentVoter(view, quorum) ??
         wait(
           'serving',
           'HashMismatch',
-          'The voters hold different data at one revision, and no majority of them agrees; nothing is repaired by itself. Take a snapshot of each, then find the odd ones and replace their volumes.',
+          'The voters have different data at the same revision, and no majority agrees. This cannot be repaired automatically. Take a snapshot of each member, find the members that differ, and replace their volumes.',
         )
       );
     case 'unasked':
-      return view.self.comparesHashes && !isAsAtUnhashedStart(view, quorum)
+      return view.self.comparesHashes && !hasSameVotersAsUnhashedStart(view, quorum)
         ? compare(
             quorum,
             'HashesUnverified',
-            'The voters changed; comparing their hashes at a common revision.',
+            'The set of voters has changed. Comparing their hashes at a common revision.',
           )
         : undefined;
   }
 }
 
-function isAsAtUnhashedStart({ history: { unhashedStart } }: MemberView, { members }: Quorum): boolean {
+function hasSameVotersAsUnhashedStart(
+  { history: { unhashedStart } }: MemberView,
+  { members }: Quorum,
+): boolean {
   const now = membershipKeyOf(members);
   return unhashedStart !== null && (unhashedStart.membershipKey ?? now) === now;
 }
 
-/** What the last comparison says of these very voters; `unasked` where there was none, or it is time for another. */
+/** Returns the result of the last comparison of the current voters, or `unasked` if a new comparison is due. */
 function verdictOn(
   { history: { hashCheck }, nowMs }: MemberView,
   { members }: Quorum,
 ): HashCheck['verdict'] | 'unasked' {
   const { membershipKey, verdict, checkedAtMs } = hashCheck;
-  const isOver = verdict === 'unknown' && nowMs - checkedAtMs >= PATIENCE_MS.hashRetry;
-  return membershipKey !== membershipKeyOf(members) || isOver ? 'unasked' : verdict;
+  const isRetryDue = verdict === 'unknown' && nowMs - checkedAtMs >= PATIENCE_MS.hashRetry;
+  return membershipKey !== membershipKeyOf(members) || isRetryDue ? 'unasked' : verdict;
 }
 
 function compare({ members }: Quorum, reason: 'HashesUnverified' | 'DataCorrupt', message: string): Decision {
@@ -104,7 +118,7 @@ function compare({ members }: Quorum, reason: 'HashesUnverified' | 'DataCorrupt'
   return { kind: 'compare-hashes', stage: 'serving', reason, message, membershipKey, clientUrls };
 }
 
-function replaceOddOne(view: MemberView, quorum: Quorum): Decision | undefined {
+function replaceInconsistentVoter(view: MemberView, quorum: Quorum): Decision | undefined {
   const { odd } = view.history.hashCheck;
   const voters = votersOf(quorum.members);
   const member = voters.find(({ clientUrls }) => odd !== undefined && clientUrls[0] === odd);
@@ -112,13 +126,23 @@ function replaceOddOne(view: MemberView, quorum: Quorum): Decision | undefined {
   if (member === undefined || successor === undefined) {
     return undefined;
   }
-  const found = `The data of member ${member.id} (${member.name}) differs from that of a majority of the voters`;
+  const found = `The data of member ${member.id} (${member.name}) differs from the data of a majority of the voters`;
   return member.id === quorum.leader.id
-    ? handOver(quorum, successor.id, 'HashMismatch', `${found}; handing its leadership to ${successor.id}.`)
-    : removeMember(member.id, quorum, 'HashMismatch', `${found}; removing it, so that it joins anew.`);
+    ? handOver(
+        quorum,
+        successor.id,
+        'HashMismatch',
+        `${found}. Transferring leadership to member ${successor.id} before the removal.`,
+      )
+    : removeMember(
+        member.id,
+        quorum,
+        'HashMismatch',
+        `${found}. Removing the member so that it rejoins as a new member.`,
+      );
 }
 
-/** Names one set of voters, so that their hashes are compared once. */
+/** Returns a key that identifies a set of voters, so that each set is compared only once. */
 export function membershipKeyOf(members: readonly Member[]): string {
   return votersOf(members)
     .map((voter) => voter.id)

@@ -5,26 +5,29 @@ import type { Marker } from '../../../model/marker.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import { markerOf } from '../startup/ownership.ts';
 
-/** Notes once that the log will never have to be read through again under this minor. */
+/**
+ * Returns the decision to record in the marker that the WAL needs no further scan under this minor version, if that is
+ * proven.
+ */
 export function noteCleanLog(view: MemberView, status: EtcdStatus): Decision | undefined {
   const marker = markerOf(view);
   const { minor } = view.self.etcdVersion;
   if (marker?.released !== true || isNoted(view, marker) || !isProvenClean(view)) {
     return undefined;
   }
-  const { volumeId: _kept, ...fields } = marker;
+  const { volumeId: _volumeId, ...fields } = marker;
   return {
     kind: 'write-marker',
     stage: 'serving',
     reason: 'LogClean',
-    message: `The log of member ${status.memberId} holds nothing that etcd 3.7 could not read; noting it on the volume.`,
+    message: `The WAL of member ${status.memberId} is compatible with etcd 3.7. Recording this in the volume marker.`,
     marker: { ...fields, logCleanFor: minor },
   };
 }
 
 /**
- * 3.7 serves, so it has read its log. Under 3.6 nothing old can come any more once this member itself has
- * applied a cluster version of 3.6, and the log was read after that.
+ * Returns whether the WAL is proven to be clean. A running 3.7 has already read its WAL. Under 3.6, no v2 request can
+ * arrive after this member has applied cluster version 3.6, so a scan after that point is proof.
  */
 function isProvenClean({ self, log, clusterMinor }: MemberView): boolean {
   const { minor } = self.etcdVersion;
@@ -37,14 +40,14 @@ function isProvenClean({ self, log, clusterMinor }: MemberView): boolean {
   );
 }
 
-/** Whether the volume notes that under this minor its log need not be read through any more. */
+/** Returns whether the marker records that the WAL needs no further scan under this minor version. */
 export function isNoted(view: MemberView, marker: Marker | undefined): boolean {
   return (marker?.logCleanFor ?? 0) >= view.self.etcdVersion.minor;
 }
 
 /**
- * Whether a running voter has yet to note that its log is clean, for which it is read once more: entries that
- * were sent by members of 3.5 may have come since the start. On 3.7 it would not run otherwise.
+ * Returns whether a running 3.6 voter still has to record that its WAL is clean. That needs another scan, because 3.5
+ * members may have sent entries since the start. Under 3.7, etcd would not run on such a WAL.
  */
 export function isLogToBeNoted(view: MemberView): boolean {
   const marker = markerOf(view);

@@ -1,8 +1,8 @@
 /**
- * A log that an older etcd wrote in part. etcd 3.5 writes some of its own requests in the form of etcd 2: each
- * start publishes the member so, each change of the cluster version is one. 3.6 still converts them, 3.7 dies
- * of the first that it replays or is sent. A snapshot puts an end to them, and 3.6 writes one only every
- * 10,000 entries: a small cluster would keep them for ever.
+ * Handles a WAL that contains v2 requests. etcd 3.5 writes some internal requests in the v2 format: one to publish the
+ * member at each start, and one for each change of the cluster version. 3.6 converts them, but 3.7 panics on the first
+ * one that it replays or receives. A snapshot makes them obsolete, but 3.6 writes a snapshot only every 10,000 entries,
+ * so a quiet cluster could keep them indefinitely.
  */
 import type { Decision, DecisionOf } from '../../../model/decision.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../../model/etcd-version.ts';
@@ -17,13 +17,16 @@ import { markerOf } from '../startup/ownership.ts';
 import { isNoted } from './log-note.ts';
 
 /**
- * A leader of 3.6 keeps its log in memory since its own start, and a newcomer gets all of it, unless the leader
- * has made a snapshot in memory since. It does after 100 entries (`memorySnapshotCount`, 3.6.0 to 3.7.3);
- * measured: a newcomer of 3.7 died of a leader with 8 entries and lived with one of 118.
+ * A 3.6 leader keeps its raft log in memory since its start, and sends all of it to a new member unless it has made an
+ * in-memory snapshot. It makes one after 100 entries (`memorySnapshotCount`, 3.6.0 to 3.7.3). Measured: a new 3.7
+ * member crashed when the leader had 8 entries, and started when the leader had 118.
  */
 const LEADER_INDEX_MIN = 200n;
 
-/** Whether the log must be read through before etcd starts: once noted, never again under this minor. */
+/**
+ * Returns whether the WAL must be scanned before etcd starts. After it is marked clean, it is not scanned again under
+ * this minor version.
+ */
 export function isLogInQuestion(view: MemberView): boolean {
   const { volume, self } = view;
   return (
@@ -36,51 +39,53 @@ export function isLogInQuestion(view: MemberView): boolean {
   );
 }
 
-/** Whether this etcd cannot read what is in its log. */
+/** Returns whether the WAL contains requests that this etcd version cannot read. */
 export function isTooOld(view: MemberView): boolean {
   return view.self.etcdVersion.minor >= UNREADABLE_SINCE_MINOR && lastV2IndexOf(view.log) !== null;
 }
 
-/** Own data whose log this etcd would die of is never started; undefined where it may be. */
+/** Returns the decision for own data whose WAL would crash this etcd version, or undefined if etcd may start. */
 export function decideOldLog(view: MemberView, wal: Extract<Wal, { kind: 'present' }>): Decision | undefined {
   if (!isTooOld(view)) {
     return undefined;
   }
   const marker = markerOf(view);
   if (marker?.logCleanFor !== undefined) {
-    return forgetNote(marker);
+    return clearCleanMark(marker);
   }
-  const found = `The log of member ${wal.memberId} holds requests up to index ${lastV2IndexOf(view.log)} that etcd 3.5 wrote and 3.${view.self.etcdVersion.minor} dies of`;
-  return canJoinAnew(view, wal)
+  const found = `etcd 3.${view.self.etcdVersion.minor} cannot read the WAL of member ${wal.memberId}: it contains v2 requests written by etcd 3.5, up to index ${lastV2IndexOf(view.log)}`;
+  return canRejoin(view, wal)
     ? {
         kind: 'set-data-aside',
         stage: 'gated',
         reason: 'DataTooOld',
-        message: `${found}, while a quorum serves without it; the data is set aside and the member joins anew.`,
+        message: `${found}. The other members have a quorum, so the data is quarantined and the member rejoins as a new member.`,
       }
     : wait(
         'gated',
         'DataTooOld',
-        `${found}; not starting it, touching nothing. Set the version back to 3.6, which cleans the log as it starts, and then to this one again.`,
+        `${found}. etcd is not started, and the data is not changed. Set the version back to 3.6, which cleans the WAL when it starts, and then upgrade again.`,
       );
 }
 
-/** What was noted once was wrong, so that 3.6 must look for itself. */
-function forgetNote({ volumeId: _kept, logCleanFor: _wrong, ...marker }: Marker): Decision {
+/** Removes an incorrect `logCleanFor` from the marker, so that the WAL is scanned again under 3.6. */
+function clearCleanMark({ volumeId: _volumeId, logCleanFor: _wrong, ...marker }: Marker): Decision {
   return {
     kind: 'write-marker',
     stage: 'gated',
     reason: 'DataTooOld',
-    message: 'The log was noted as clean, and is not; taking that note back.',
+    message:
+      'The volume marker records the WAL as compatible with etcd 3.7, but the WAL contains v2 requests. Correcting the marker.',
     marker,
   };
 }
 
 /**
- * A newcomer gets its data from the leader: not from one of 3.5, which 3.7 may not join, and not entry by entry
- * from one of 3.6 whose memory goes back to before its upgrade. Who does not answer may be either.
+ * Returns whether this member can safely rejoin as a new member, which gets its data from the leader. 3.7 cannot join
+ * 3.5 members, and must not replay the entries of a 3.6 leader whose in-memory log dates from before its upgrade. A
+ * member that does not respond could be either.
  */
-function canJoinAnew(view: MemberView, wal: Extract<Wal, { kind: 'present' }>): boolean {
+function canRejoin(view: MemberView, wal: Extract<Wal, { kind: 'present' }>): boolean {
   const finding = findQuorum(view.voters);
   if (!finding.found) {
     return false;
@@ -102,9 +107,10 @@ function versionOf(member: Contacted | undefined): EtcdVersion | undefined {
 }
 
 /**
- * How a log with old requests is started by an etcd that converts them: etcd writes a snapshot once it has
- * applied more entries than this since the last one (`shouldSnapshotToDisk`), so right when it has replayed
- * them. Higher would be later, and lower would make more snapshots than needed until the next start.
+ * Returns the `snapshotCount` that makes etcd 3.6 write a snapshot directly after it has replayed a WAL with v2
+ * requests. etcd writes one when it has applied more than this number of entries since the last
+ * (`shouldSnapshotToDisk`). A higher value would delay the snapshot, and a lower value would cause needless snapshots
+ * until the next start.
  */
 export function cleaningOf(view: MemberView): Pick<DecisionOf<'resume'>, 'snapshotCount'> {
   const { log, self } = view;

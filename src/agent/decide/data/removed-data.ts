@@ -1,7 +1,7 @@
 /**
- * Data of a member that the voters have removed: it is never started (F17). A removal is for good, since etcd
- * never gives an ID twice, so one linearizable list that lacks the member is proof for ever, and is noted on the
- * volume where the data stays: the next start may come when nobody can be asked in time.
+ * Handles the data of a member that was removed from the cluster. Such data is never started (F17). etcd never reuses a
+ * member ID, so one linearizable member list without the member is permanent proof. If the data stays on the volume,
+ * the marker records the removal, because no quorum may be reachable in time at the next start.
  */
 import type { Decision } from '../../../model/decision.ts';
 import type { Marker } from '../../../model/marker.ts';
@@ -12,85 +12,91 @@ import { stayOut, wait } from '../because.ts';
 import { findQuorum } from '../membership/quorum.ts';
 import { markerOf } from '../startup/ownership.ts';
 
-/** What becomes of own data whose member was removed; undefined where nothing says that it was. */
+/** Returns the decision for own data whose member was removed, or undefined if there is no evidence of a removal. */
 export function decideRemovedData(
   view: MemberView,
   wal: Extract<Wal, { kind: 'present' }>,
 ): Decision | undefined {
   const marker = markerOf(view);
-  const isNoted = isNotedAsRemoved(marker, wal.memberId);
+  const isMarked = isNotedAsRemoved(marker, wal.memberId);
   if (view.voters.kind !== 'linearizable') {
-    return isNoted && !isCountedOn(view, wal.memberId) ? waitForVoters(view, wal.memberId) : undefined;
+    return isMarked && !isCountedOn(view, wal.memberId) ? waitForVoters(view, wal.memberId) : undefined;
   }
   if (!view.voters.members.some((member) => member.id === wal.memberId)) {
-    return putAway(view, wal, isNoted ? undefined : marker);
+    return handleRemovedData(view, wal, isMarked ? undefined : marker);
   }
-  return isNoted && marker !== undefined ? takeBackNote(marker, wal.memberId) : undefined;
+  return isMarked && marker !== undefined ? clearRemovalMark(marker, wal.memberId) : undefined;
 }
 
-/** Whether the volume notes that this member was removed. */
+/** Returns whether the marker records that this member was removed. */
 export function isNotedAsRemoved(marker: Marker | undefined, memberId: EtcdId): boolean {
   return marker?.removedMember === memberId;
 }
 
-/** The decision to note on the volume that `memberId` was removed, which a quorum has said. */
-export function noteRemoval({ volumeId: _kept, ...fields }: Marker, memberId: EtcdId): Decision {
+/**
+ * Returns the decision to record in the marker that `memberId` was removed. A quorum must have confirmed the removal.
+ */
+export function noteRemoval({ volumeId: _volumeId, ...fields }: Marker, memberId: EtcdId): Decision {
   return {
     kind: 'write-marker',
     stage: 'gated',
     reason: 'RemovedData',
-    message: `The voters do not list member ${memberId} any more; noting on the volume that it was removed.`,
+    message: `Member ${memberId} has been removed from the cluster. Recording the removal in the volume marker.`,
     marker: { ...fields, removedMember: memberId },
   };
 }
 
-/** Where the data stays, the removal is noted first: `toNote` is the marker that does not say so yet. */
-function putAway(
+/**
+ * Quarantines the data, or records the removal if the data stays. `unmarked` is the marker if it does not record the
+ * removal yet.
+ */
+function handleRemovedData(
   view: MemberView,
   { memberId, place }: Extract<Wal, { kind: 'present' }>,
-  toNote: Marker | undefined,
+  unmarked: Marker | undefined,
 ): Decision {
-  const staying = whyItStays(view, memberId);
+  const staying = leaveDataInPlace(view, memberId);
   if (staying !== undefined) {
-    return toNote === undefined ? staying : noteRemoval(toNote, memberId);
+    return unmarked === undefined ? staying : noteRemoval(unmarked, memberId);
   }
   return {
     kind: 'set-data-aside',
     stage: 'gated',
     reason: 'RemovedData',
-    message: `Member ${memberId} is no longer listed by the voters; its data is set aside and the member joins anew.`,
+    message: `Member ${memberId} has been removed from the cluster. Quarantining its data and rejoining as a new member.`,
     ...(place === undefined ? {} : { place }),
   };
 }
 
-/** Removed data that nobody needs room for, or not yet, stays where it is. */
-function whyItStays({ intent, self }: MemberView, memberId: EtcdId): Decision | undefined {
+/** Returns a decision that leaves the data in place if the member is not, or not yet, meant to rejoin. */
+function leaveDataInPlace({ intent, self }: MemberView, memberId: EtcdId): Decision | undefined {
   if (!intent.known) {
     return wait(
       'gated',
       'IntentUnknown',
-      `Member ${memberId} was removed; whether it should join again is unknown while ${intent.why}.`,
+      `Member ${memberId} has been removed from the cluster, and the desired cluster size is unknown: ${intent.why}. Waiting for the Kubernetes API before deciding whether to rejoin.`,
     );
   }
   return self.ordinal >= intent.value.replicas
     ? stayOut(
         'ScaledAway',
-        `Member ${memberId} was removed and the cluster is scaled to ${intent.value.replicas}.`,
+        `Member ${memberId} has been removed, and the cluster is scaled to ${intent.value.replicas}. This Pod does not rejoin.`,
       )
     : undefined;
 }
 
 /**
- * A voter that stayed, and was killed before it had on disk that the removal is committed, needs this member's vote
- * to find that out: where there were two, it has no quorum without it, for ever. It still lists the member then.
+ * Returns whether a voter without a quorum still lists this member. A voter that was killed before it persisted the
+ * commit of the removal needs this member's vote to learn of it. In a cluster of two, it would otherwise never regain a
+ * quorum.
  */
 export function isCountedOn({ voters }: MemberView, memberId: EtcdId): boolean {
   return voters.kind === 'local-list' && voters.members.some((member) => member.id === memberId);
 }
 
-/** As good as an empty volume while no quorum answers, but that the data may not be touched either. */
+/** Waits for a quorum as an empty volume would, and leaves the data in place. */
 function waitForVoters(view: MemberView, memberId: EtcdId): Decision | undefined {
-  const staying = whyItStays(view, memberId);
+  const staying = leaveDataInPlace(view, memberId);
   const finding = findQuorum(view.voters);
   if (staying !== undefined || finding.found) {
     return staying;
@@ -98,20 +104,23 @@ function waitForVoters(view: MemberView, memberId: EtcdId): Decision | undefined
   return wait(
     'gated',
     finding.wait.reason,
-    `Member ${memberId} was removed, as noted on the volume, so its data is not started; whether it may join anew only the voters can say. ${finding.wait.message}`,
+    `The volume marker records that member ${memberId} was removed, so etcd is not started on this data. Rejoining as a new member requires a quorum. ${finding.wait.message}`,
   );
 }
 
-/** The voters know better than the volume, as after all of them were put back to an earlier state. */
-function takeBackNote(
-  { volumeId: _kept, removedMember: _wrong, ...fields }: Marker,
+/**
+ * Removes the recorded removal from the marker. The member list takes precedence, for example after all voters were
+ * reset to an earlier state.
+ */
+function clearRemovalMark(
+  { volumeId: _volumeId, removedMember: _wrong, ...fields }: Marker,
   memberId: EtcdId,
 ): Decision {
   return {
     kind: 'write-marker',
     stage: 'gated',
     reason: 'OwnData',
-    message: `The volume notes that member ${memberId} was removed, and the voters list it; taking that note back.`,
+    message: `The volume marker records that member ${memberId} was removed, but the cluster still lists the member. Correcting the marker.`,
     marker: fields,
   };
 }

@@ -1,13 +1,14 @@
 /**
- * Own data that is an old copy, as from a snapshot of the disk (F15). Its member has forgotten entries that it acknowledged, so
- * with one that lags it could elect a leader that lacks them. It counts as lost, and is never started.
+ * Handles own data that was rolled back, for example to a disk snapshot (F15). The member has forgotten entries that it
+ * acknowledged, so together with a lagging member it could elect a leader that lacks them. The data counts as lost and
+ * is never started.
  */
 import { appliedBy, rolledBackFrom } from '../../../model/applied-note.ts';
 import type { Decision } from '../../../model/decision.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import { wait } from '../because.ts';
 
-/** What becomes of such a copy; undefined where nothing says that the data is one. */
+/** Returns the decision for rolled-back data, or undefined if there is no evidence of a rollback. */
 export function decideRolledBack(view: MemberView): Decision | undefined {
   const { volume, applied, logEnd } = view;
   if (
@@ -22,22 +23,22 @@ export function decideRolledBack(view: MemberView): Decision | undefined {
   if (from === undefined) {
     return undefined;
   }
-  const seen = `The volume was rolled back: its log ends at entry ${logEnd.index}, and member ${volume.wal.memberId} had applied entry ${from}.`;
+  const seen = `The volume was rolled back: its WAL ends at entry ${logEnd.index}, but member ${volume.wal.memberId} had applied entry ${from}.`;
   return view.voters.kind === 'linearizable'
     ? {
         kind: 'set-data-aside',
         stage: 'gated',
         reason: 'DataRolledBack',
-        message: `${seen} A quorum serves without it, so the data is set aside and the member joins anew.`,
+        message: `${seen} The other members have a quorum, so the data is quarantined and the member rejoins as a new member.`,
       }
     : wait(
         'gated',
         'QuorumLost',
-        `${seen} It must not vote, and no quorum serves without it; changing nothing.`,
+        `${seen} The member must not vote, and the other members have no quorum. etcd is not started, and the data is not changed.`,
       );
 }
 
-/** Whether the end of the log can show that. */
+/** Returns whether an applied index is recorded for this member, so that the end of the WAL could reveal a rollback. */
 export function mayBeRolledBack({ volume, applied }: MemberView): boolean {
   return (
     volume.kind === 'readable' &&

@@ -1,9 +1,11 @@
 /**
- * What the preStop hook of the etcd container does. Kubernetes gives no reason for a stop, so only one
- * combination of facts means "leave for good", and everything else means "stay a member":
+ * Decides what the preStop hook of the etcd container does. Kubernetes gives no reason for a stop, so the member leaves
+ * the cluster only if all of these conditions hold. In all other cases, it stays a member.
  *
- *     the Pod is being deleted  and  its ordinal ≥ the wanted size, freshly read
- *     and  the wanted size > 0  and  the StatefulSet is not being deleted
+ * - The Pod is being deleted.
+ * - Its ordinal is at least the desired size, which is read again for this decision.
+ * - The desired size is greater than 0.
+ * - The StatefulSet is not being deleted.
  */
 import type { LocalEtcd } from '../../../model/local-etcd.ts';
 import type { EtcdId } from '../../../model/member.ts';
@@ -14,89 +16,99 @@ import { findQuorum } from '../membership/quorum.ts';
 import { decideDeparture, successor } from './departure.ts';
 import { type LeaveBecause, type LeaveVerdict, type LeaveView, lookAgain } from './leave-verdict.ts';
 
-/** How long an etcd of which nothing is seen is waited for, in ms: in a Pod that ends it is not started again. */
+/**
+ * How long the hook waits for an etcd that shows no sign of running, in ms. A terminating Pod does not restart its
+ * containers.
+ */
 export const LEAVE_UNSEEN_MAX_MS = 3_000;
 
-/** What is left to etcd to stop in order, in ms. One that is killed loses nothing: all it confirmed is on disk. */
+/**
+ * The time reserved for a graceful stop of etcd, in ms. A killed etcd loses nothing, because all acknowledged writes
+ * are on disk.
+ */
 const ETCD_STOPS_MS = 2_000;
 
 /**
- * How long a preStop hook may take: a Pod that is scaled away ends with the grace period, whether the others can do
- * without its member or not, so all of it is used but what etcd needs, or half of a very short one.
+ * Returns how long the preStop hook may take. The Pod terminates at the end of the grace period even if the cluster
+ * still needs its member. The hook therefore uses the entire period except the time that etcd needs to stop, or half of
+ * a very short period.
  */
 export function leaveBudgetMs(graceMs: number): number {
   return Math.max(graceMs / 2, graceMs - ETCD_STOPS_MS);
 }
 
-/** The next step of the preStop hook. */
+/** Returns the next step of the preStop hook. */
 export function decideLeave(view: LeaveView): LeaveVerdict {
-  // First, because past the deadline nobody is asked any more, and a running etcd looks like none.
+  // This check comes first: after the deadline nothing is queried, so a running etcd would look absent.
   if (view.nowMs >= view.deadlineMs) {
     return {
       kind: 'stay',
       reason: 'DeadlineReached',
-      message: `The time is up and etcd has to stop; this member stays listed. The janitor beside the leader removes it, unless the others are no quorum without it: then only size ${view.self.ordinal + 1} or more brings it back.`,
+      message: `The grace period is ending, so etcd must stop before this member could leave the cluster. The leader's agent will remove the member. If the other members have no quorum without it, scale the cluster to ${view.self.ordinal + 1} or more to bring it back.`,
     };
   }
-  const wanted = view.intent.known ? whyStillWanted(view.self, view.intent.value) : undefined;
+  const stayReason = view.intent.known ? findReasonToStay(view.self, view.intent.value) : undefined;
   if (view.etcd.kind !== 'running') {
-    return decideWithoutEtcd(view, view.etcd, wanted !== undefined);
+    return decideWithoutEtcd(view, view.etcd, stayReason !== undefined);
   }
   if (!view.intent.known) {
     return lookAgain(
       'IntentUnknown',
-      `The API does not say whether this member is still wanted (${view.intent.why}); asking on.`,
+      `Cannot determine whether this is a restart or a scale-down (${view.intent.why}). Retrying the Kubernetes API.`,
     );
   }
   const { replicas } = view.intent.value;
-  if (wanted !== undefined) {
-    return wanted.hands
-      ? handOver(view, view.etcd.status.memberId, wanted, replicas)
-      : { kind: 'stay', reason: wanted.reason, message: wanted.message };
+  if (stayReason !== undefined) {
+    return stayReason.transfersLeadership
+      ? decideRestart(view, view.etcd.status.memberId, stayReason, replicas)
+      : { kind: 'stay', reason: stayReason.reason, message: stayReason.message };
   }
   return decideDeparture(view, replicas, view.etcd.status.memberId);
 }
 
 /**
- * etcd does not answer. Where nobody is to leave there is nothing to wait for; but a Pod that is scaled away ends
- * whatever is said here, so as long as its etcd may yet answer it is waited for.
+ * Returns the verdict when etcd does not respond. A member that stays has nothing to wait for. A Pod that a scale-down
+ * removes terminates in any case, so the hook waits as long as etcd may still respond.
  */
 function decideWithoutEtcd(
   view: LeaveView,
   etcd: Exclude<LocalEtcd, { kind: 'running' }>,
-  isWanted: boolean,
+  isStaying: boolean,
 ): LeaveVerdict {
   const own = ownDataOn(view.volume);
-  if (own !== undefined && view.leavingSinceMs !== null && view.intent.known && !isWanted) {
-    // A removed member ends by itself, so that whether it was removed only the others can say.
+  if (own !== undefined && view.leavingSinceMs !== null && view.intent.known && !isStaying) {
+    // etcd exits when its member is removed, so only the other members can confirm the removal.
     return decideDeparture(view, view.intent.value.replicas, own.memberId);
   }
-  const lives = etcd.kind === 'unresponsive' || (etcd.kind === 'starting' && etcd.alive);
-  const because: LeaveBecause = lives
-    ? { reason: 'EtcdUnresponsive', message: 'etcd lives and does not answer.' }
-    : { reason: 'EtcdNotRunning', message: 'etcd does not run; there is nothing to leave with.' };
-  return !isWanted && (lives || mayYetRun(view, etcd))
-    ? lookAgain(because.reason, because.message)
-    : { kind: 'stay', ...because };
+  const isRunning = etcd.kind === 'unresponsive' || (etcd.kind === 'starting' && etcd.alive);
+  const cause: LeaveBecause = isRunning
+    ? { reason: 'EtcdUnresponsive', message: 'etcd is running, but does not respond.' }
+    : { reason: 'EtcdNotRunning', message: 'etcd is not running, so this member cannot leave the cluster.' };
+  return !isStaying && (isRunning || mayYetRun(view, etcd))
+    ? lookAgain(cause.reason, cause.message)
+    : { kind: 'stay', ...cause };
 }
 
-/** A member's own data is started in a Pod that ends, too, for else its vote would be missing. */
+/**
+ * Returns whether etcd may still start. The agent starts a member's own data even in a terminating Pod, because the
+ * cluster may need its vote.
+ */
 function mayYetRun({ volume, nowMs, calledAtMs }: LeaveView, { kind }: LocalEtcd): boolean {
-  const isUnseenForShort = nowMs - calledAtMs < LEAVE_UNSEEN_MAX_MS;
+  const isWithinWait = nowMs - calledAtMs < LEAVE_UNSEEN_MAX_MS;
   const hasMember = ownDataOn(volume) !== undefined;
   switch (kind) {
     case 'at-gate':
       return hasMember;
     case 'starting':
-      return hasMember || isUnseenForShort;
+      return hasMember || isWithinWait;
     case 'absent':
-      return isUnseenForShort;
+      return isWithinWait;
     default:
       return false;
   }
 }
 
-/** The data of a member that may still be listed. */
+/** Returns the WAL on the volume if its member may still be in the member list. */
 function ownDataOn(volume: Volume): Extract<Wal, { kind: 'present' }> | undefined {
   if (volume.kind !== 'readable' || volume.wal.kind !== 'present') {
     return undefined;
@@ -105,47 +117,47 @@ function ownDataOn(volume: Volume): Extract<Wal, { kind: 'present' }> | undefine
   return isNotedAsRemoved(marker, volume.wal.memberId) ? undefined : volume.wal;
 }
 
-type Wanted = LeaveBecause & { readonly hands: boolean };
+type StayReason = LeaveBecause & { readonly transfersLeadership: boolean };
 
-/** Why this is not a scale-in; undefined when it is one. */
-function whyStillWanted(self: Self, intent: Intent): Wanted | undefined {
+/** Returns why the member stays in the cluster, or undefined if this is a scale-down. */
+function findReasonToStay(self: Self, intent: Intent): StayReason | undefined {
   if (intent.statefulSetDeleting) {
     return {
-      hands: false,
+      transfersLeadership: false,
       reason: 'SetDeleted',
-      message: 'The whole set is being deleted; its members keep their places.',
+      message: 'The StatefulSet is being deleted. All members stay in the member list.',
     };
   }
   if (intent.replicas === 0) {
     return {
-      hands: false,
+      transfersLeadership: false,
       reason: 'Hibernation',
-      message: 'Size 0 is hibernation; its members keep their places.',
+      message: 'The cluster is hibernating (size 0). All members stay in the member list.',
     };
   }
   if (self.ordinal < intent.replicas) {
     return {
-      hands: true,
+      transfersLeadership: true,
       reason: 'StillWanted',
-      message: `Ordinal ${self.ordinal} is below the wanted ${intent.replicas}; this is a restart.`,
+      message: `This is a restart: ordinal ${self.ordinal} is within the desired size of ${intent.replicas}. The member stays in the cluster.`,
     };
   }
   if (intent.ownPod === null || intent.ownPod.uid !== self.podUid || !intent.ownPod.deleting) {
     return {
-      hands: true,
+      transfersLeadership: true,
       reason: 'PodNotDeleted',
-      message: 'The API does not say that this Pod is being deleted; staying.',
+      message: 'The Kubernetes API does not show this Pod as being deleted. The member stays in the cluster.',
     };
   }
   return undefined;
 }
 
 /**
- * A restart: the leader hands over first, because a stop may be sudden; everybody stays a member. Once is
- * enough: two Pods that stop at the same time would hand leadership to and fro until their time is up.
+ * Returns the verdict for a restart. A leader transfers leadership first, because the stop may be abrupt. It does so
+ * only once: two Pods that stop together would otherwise pass leadership back and forth until their deadlines.
  */
-function handOver(view: LeaveView, self: EtcdId, because: Wanted, replicas: number): LeaveVerdict {
-  const stay: LeaveVerdict = { kind: 'stay', reason: because.reason, message: because.message };
+function decideRestart(view: LeaveView, self: EtcdId, cause: StayReason, replicas: number): LeaveVerdict {
+  const stay: LeaveVerdict = { kind: 'stay', reason: cause.reason, message: cause.message };
   const finding = findQuorum(view.voters);
   if (view.handedOver || !finding.found || finding.quorum.leader.id !== self) {
     return stay;
@@ -155,8 +167,8 @@ function handOver(view: LeaveView, self: EtcdId, because: Wanted, replicas: numb
     ? stay
     : {
         kind: 'move-leader',
-        reason: because.reason,
-        message: `${because.message} Handing leadership to ${target.id} first.`,
+        reason: cause.reason,
+        message: `${cause.message} Transferring leadership to member ${target.id} before etcd stops.`,
         target: target.id,
         leaderUrl: finding.quorum.leader.clientUrl,
       };

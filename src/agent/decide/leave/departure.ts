@@ -1,4 +1,4 @@
-/** The Pod is scaled away: leave in order, and never at the cost of the quorum. */
+/** Removes a member from the cluster during a scale-down, in order and without risking the quorum. */
 import { type EtcdId, quorumOf, votersOf } from '../../../model/member.ts';
 import type { Self } from '../../../model/member-view.ts';
 import { ordinalOfMember } from '../../../model/naming.ts';
@@ -8,16 +8,19 @@ import { voterToAsk } from '../membership/voter-to-ask.ts';
 import { type LeaveVerdict, type LeaveView, lookAgain } from './leave-verdict.ts';
 
 /**
- * How long a higher ordinal that also leaves goes first, in ms: two removals at once may drop one, and etcd
- * itself refuses removals until its connections are 5 s old.
+ * How long a member waits for each higher ordinal that is also leaving, in ms. Of two concurrent removals, one can be
+ * dropped, and etcd rejects removals until its connections are 5 s old.
  */
 export const LEAVE_TURN_MAX_MS = 7_000;
 
-/** The next step of a member that is to leave for good. */
+/** Returns the next step of a member that leaves the cluster permanently. */
 export function decideDeparture(view: LeaveView, replicas: number, self: EtcdId): LeaveVerdict {
   const finding = findQuorum(view.voters);
   if (!finding.found) {
-    return lookAgain('QuorumLost', `No quorum confirms the membership (${finding.wait.message}).`);
+    return lookAgain(
+      'QuorumLost',
+      `This member cannot leave the cluster yet, because no quorum confirms the member list. ${finding.wait.message}`,
+    );
   }
   const { quorum } = finding;
   const listed = quorum.members.find((member) => member.id === self);
@@ -25,27 +28,28 @@ export function decideDeparture(view: LeaveView, replicas: number, self: EtcdId)
     return {
       kind: 'already-gone',
       reason: 'AlreadyGone',
-      message: `Member ${self} is no longer listed.`,
+      message: `Member ${self} has been removed from the cluster.`,
       memberId: self,
       leaderUrl: quorum.leader.clientUrl,
     };
   }
   const risk = listed.isLearner ? undefined : riskOfLeaving(view, quorum, self, replicas);
   if (risk !== undefined) {
-    // What is dead and scaled away is removed beside the leader, which has to be one that stays (F41).
-    const passing = passLeadership(view, quorum, self, replicas);
+    // The leader's agent removes dead members after a scale-down, so the leader must be a member that stays (F41).
+    const passing = transferLeadership(view, quorum, self, replicas);
     return passing?.kind === 'move-leader' ? passing : risk;
   }
   return (
-    leaveTurn(view, quorum, replicas) ??
-    passLeadership(view, quorum, self, replicas) ??
+    waitForLeaveTurn(view, quorum, replicas) ??
+    transferLeadership(view, quorum, self, replicas) ??
     leave(view, quorum, self, replicas)
   );
 }
 
 /**
- * A removal that would cost quorum is refused and named; etcd's own check counts only connections. Nor does anybody
- * leave before one that stays for good votes: until then all that votes ends with the Pods that leave.
+ * Returns a verdict to wait if the removal would cost the quorum. etcd's own check only counts connections. A member
+ * also waits until one of the remaining members is a voter, because otherwise all voters would terminate with their
+ * Pods.
  */
 function riskOfLeaving(
   view: LeaveView,
@@ -55,10 +59,13 @@ function riskOfLeaving(
 ): LeaveVerdict | undefined {
   const others = votersOf(quorum.members).filter((member) => member.id !== self);
   if (!others.some((member) => staysFor(view, member, replicas))) {
-    const whoStays = replicas === 1 ? 'The member that stays' : `None of the ${replicas} members that stay`;
+    const missingVoter =
+      replicas === 1
+        ? 'the remaining member is not a voter'
+        : `none of the ${replicas} remaining members is a voter`;
     return lookAgain(
       'LastVoter',
-      `${whoStays} ${replicas === 1 ? 'is no voter' : 'is a voter'} yet; without this one there would soon be none. Staying until one is.`,
+      `This member cannot leave yet, because ${missingVoter}. Leaving now would soon leave the cluster without voters. Waiting for a promotion.`,
     );
   }
   const healthy = others.filter((member) => member.contact.kind === 'answers');
@@ -66,13 +73,16 @@ function riskOfLeaving(
   return healthy.length < needed
     ? lookAgain(
         'QuorumAtRisk',
-        `Only ${healthy.length} of the ${others.length} voters that stay answer and ${needed} must; staying until they do.`,
+        `This member cannot leave without risking the quorum: ${healthy.length} of the ${others.length} other voters respond, and a quorum needs ${needed}. Waiting for more voters to respond.`,
       )
     : undefined;
 }
 
-/** Highest ordinal first, one at a time: raft drops a change that follows another too closely. */
-function leaveTurn(view: LeaveView, quorum: Quorum, replicas: number): LeaveVerdict | undefined {
+/**
+ * Lets members leave one at a time, highest ordinal first. Raft drops a membership change that follows another too
+ * closely.
+ */
+function waitForLeaveTurn(view: LeaveView, quorum: Quorum, replicas: number): LeaveVerdict | undefined {
   const ahead = quorum.members.filter((member) => {
     const ordinal = ordinalOf(view.self, member);
     return (
@@ -86,13 +96,13 @@ function leaveTurn(view: LeaveView, quorum: Quorum, replicas: number): LeaveVerd
     ? {
         kind: 'look-again',
         reason: 'LeaveTurn',
-        message: `Member ${ahead.map((member) => member.id).join(', ')} leaves first.`,
+        message: `Waiting for members with a higher ordinal to leave first: ${ahead.map((member) => member.id).join(', ')}.`,
       }
     : undefined;
 }
 
-/** Moving the leader first turns a write gap of 1–3.6 s into 0.02–0.1 s (measured). */
-function passLeadership(
+/** Transfers leadership before the removal, which shortens the write outage from 1–3.6 s to 0.02–0.1 s (measured). */
+function transferLeadership(
   view: LeaveView,
   quorum: Quorum,
   self: EtcdId,
@@ -102,16 +112,16 @@ function passLeadership(
     return undefined;
   }
   const target = successor(view, quorum, self, (ordinal) => ordinal < replicas);
-  // Nobody can be removed by a leader whose client port is shut yet, which it may be for 7 s after it joined.
+  // A leader cannot remove a member until its client port is open, which can take 7 s after it has joined.
   return target === undefined || !view.raftIndexes.has(target.id)
     ? lookAgain(
         'LeadingStill',
-        'This member leads and no voter that stays serves clients yet; staying until one does.',
+        'This member is the leader, and none of the remaining voters serves clients yet. Waiting for a voter that can take over leadership.',
       )
     : {
         kind: 'move-leader',
         reason: 'LeadingStill',
-        message: `Leading and scaled away; handing leadership to ${target.id} first.`,
+        message: `This member is the leader, and a scale-down removes it. Transferring leadership to member ${target.id} first.`,
         target: target.id,
         leaderUrl: quorum.leader.clientUrl,
       };
@@ -123,17 +133,19 @@ function leave(view: LeaveView, quorum: Quorum, self: EtcdId, replicas: number):
     view.nowMs - (view.leavingSinceMs ?? view.nowMs),
     (member) => member.id !== self && staysFor(view, member, replicas),
   );
-  const how = isPastLeader ? `, by way of ${id}: leader ${quorum.leader.id} has not done so in time` : '';
+  const how = isPastLeader
+    ? ` The request goes to voter ${id}, because leader ${quorum.leader.id} did not accept it in time.`
+    : '';
   return {
     kind: 'leave',
     reason: 'ScaledAway',
-    message: `The cluster is scaled to ${replicas}; removing member ${self}${how}.`,
+    message: `The cluster is scaled to ${replicas}. Removing member ${self}.${how}`,
     memberId: self,
     voterUrl: clientUrl,
   };
 }
 
-/** The most caught-up voter that answers and stays; the lowest ordinal among equals. */
+/** Returns the next leader: the most up-to-date voter that responds and stays. The lowest ordinal wins a tie. */
 export function successor(
   view: LeaveView,
   quorum: Quorum,
@@ -158,7 +170,10 @@ export function successor(
   })[0];
 }
 
-/** Whether a member belongs to the cluster of `replicas`; one of another name is nobody's to scale away. */
+/**
+ * Returns whether a member stays in a cluster of size `replicas`. A scale-down never removes a member that has no
+ * ordinal.
+ */
 function staysFor({ self }: LeaveView, member: ContactedMember, replicas: number): boolean {
   const ordinal = ordinalOf(self, member);
   return ordinal === undefined || ordinal < replicas;

@@ -1,4 +1,4 @@
-/** What a preStop hook may know, and what it may conclude. */
+/** The input and the output of the preStop hook's decisions. */
 import type { Known } from '../../../model/known.ts';
 import type { LocalEtcd } from '../../../model/local-etcd.ts';
 import type { EtcdId } from '../../../model/member.ts';
@@ -6,35 +6,35 @@ import type { Intent, Self } from '../../../model/member-view.ts';
 import type { Volume } from '../../../model/volume.ts';
 import type { VotersReport } from '../../../model/voters-report.ts';
 
-/** What a preStop hook has asked of etcd so far. */
+/** The requests that the preStop hook has sent to etcd so far. */
 export type LeaveAsked = {
-  /** Whether it has asked to move the leader already. */
+  /** Whether the hook has already requested a leadership transfer. */
   readonly handedOver: boolean;
-  /** When it first asked for its member to be removed; null before that. */
+  /** When the hook first requested the removal of its member. Null before that. */
   readonly leavingSinceMs: number | null;
 };
 
-/** Everything a leave decision may know; the list is read anew for each one. */
+/** The input of a leave decision. The member list is read again for each decision. */
 export type LeaveView = LeaveAsked & {
   readonly nowMs: number;
   /** When the hook was called. */
   readonly calledAtMs: number;
-  /** The hook must have answered by then; see `leaveBudgetMs`. */
+  /** The time by which the hook must return. See `leaveBudgetMs`. */
   readonly deadlineMs: number;
   readonly self: Self;
   /**
-   * Read anew for each decision. While the API is silent, what it last said to this very hook counts: a Pod that is
-   * being deleted is so for good, and should the size have been set back meanwhile, its successor joins anew.
+   * Read again for each decision. If the API does not respond, its last answer to this hook call applies. A Pod
+   * deletion cannot be undone, and if the cluster was scaled up again, the replacement Pod joins as a new member.
    */
   readonly intent: Known<Intent>;
   readonly etcd: LocalEtcd;
   readonly volume: Volume;
   readonly voters: VotersReport;
-  /** How far each voter has come, as far as it answered; for choosing the next leader. */
+  /** The raft index of each voter that responded. Used to choose the next leader. */
   readonly raftIndexes: ReadonlyMap<EtcdId, bigint>;
 };
 
-/** The closed list of what a preStop hook may conclude. */
+/** All reasons that the preStop hook can report. */
 export const LEAVE_REASONS = [
   'EtcdNotRunning',
   'EtcdUnresponsive',
@@ -55,25 +55,25 @@ export const LEAVE_REASONS = [
 
 export type LeaveReason = (typeof LEAVE_REASONS)[number];
 
-/** Why a verdict is as it is. */
+/** The reason and the message of a verdict. */
 export type LeaveBecause = { readonly reason: LeaveReason; readonly message: string };
 
 export type LeaveVerdict = LeaveBecause &
   (
     | { readonly kind: 'stay' }
-    /** `leaderUrl`: the client URL of the leader, which is to have the removal on disk. */
+    /** `leaderUrl` is the client URL of the leader, which must have the removal on disk. */
     | { readonly kind: 'already-gone'; readonly memberId: EtcdId; readonly leaderUrl: string }
-    /** Look again shortly; the hook is still within its time. */
+    /** The hook still has time, and checks again shortly. */
     | { readonly kind: 'look-again' }
-    /** Hand over leadership, then look again. */
+    /** The hook transfers leadership, and then checks again. */
     | { readonly kind: 'move-leader'; readonly target: EtcdId; readonly leaderUrl: string }
-    /** `voterUrl`: the client URL of the voter that is asked; see `voterToAsk`. */
+    /** `voterUrl` is the client URL of the voter that receives the request. See `chooseVoterForChange`. */
     | { readonly kind: 'leave'; readonly memberId: EtcdId; readonly voterUrl: string }
   );
 
 /**
- * A Pod that is scaled away ends whatever its hook concludes, and what it leaves behind may cost the quorum;
- * so nothing that may pass ends the hook before its time is up.
+ * Returns a verdict to check again. The Pod terminates whatever the hook decides, and a member that stays listed can
+ * cost the quorum. A temporary problem therefore never ends the hook before its deadline.
  */
 export function lookAgain(reason: LeaveReason, message: string): LeaveVerdict {
   return { kind: 'look-again', reason, message };

@@ -3,7 +3,7 @@ import type { EtcdId } from '../../../model/member.ts';
 import type { Reason } from '../../../model/reason.ts';
 import type { Quorum } from './quorum.ts';
 
-/** The decision of the agent beside the leader to have `target` lead. */
+/** Returns the decision of the leader's agent to transfer leadership to `target`. */
 export function handOver({ leader }: Quorum, target: EtcdId, reason: Reason, message: string): Decision {
   return { kind: 'hand-over', stage: 'serving', reason, message, target, leaderUrl: leader.clientUrl };
 }

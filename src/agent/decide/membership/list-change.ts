@@ -1,24 +1,26 @@
 /**
- * Who changes the member list and who starts on it for the first time keep out of each other's way. etcd compares
- * the list it is given to that of its peers and exits when they differ (F25); what that costs is a container's
- * back-off of 10 s, and the identity with it.
+ * Keeps membership changes and first starts from overlapping. At its first start, etcd compares its configured member
+ * list with the list of its peers, and exits if they differ (F25). That costs a container backoff of 10 s, and the
+ * member's identity.
  *
- * No look is so fresh that nothing can happen after it. So both say what they are about to do, in the status that
- * others read, before they look for the last time: of two that are about to act at the same time, at least one
- * sees the other. Changes go first: a first start waits for siblings that join, and who joins gives way only to
- * starts that are announced.
+ * Any observation can be stale by the time an agent acts. Both agents therefore announce their action in their status
+ * before their last observation, so at least one of them sees the other. Changes have priority: a first start waits for
+ * all joining siblings, but a joining member waits only for announced starts.
  */
 import type { Decision } from '../../../model/decision.ts';
 import { isStarted } from '../../../model/member.ts';
 import { type MemberView, waitedMs } from '../../../model/member-view.ts';
-import { isListedAs } from '../../../model/naming.ts';
+import { isListedAs, memberNameOf } from '../../../model/naming.ts';
 import type { Sibling } from '../../../model/sibling.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
 import { wait } from '../because.ts';
 import { PATIENCE_MS } from '../patience.ts';
 import type { Quorum } from './quorum.ts';
 
-/** For a first start: a sibling is about to change the list, or has changed it since it was read. */
+/**
+ * Returns a wait for a first start if a sibling is about to change the member list, or has changed it since the list
+ * was read.
+ */
 export function changeUnderWay(view: MemberView, quorum: Quorum): Decision | undefined {
   const isListed = listedIn(view, quorum);
   const waited = waitedMs(view, 'registered');
@@ -31,19 +33,21 @@ export function changeUnderWay(view: MemberView, quorum: Quorum): Decision | und
     ? wait(
         'registered',
         'StartTurn',
-        `Ordinal ${ahead.map((sibling) => sibling.ordinal).join(', ')} is registering; a list that changes would fail this start.`,
+        `Waiting for ${ahead.map((sibling) => memberNameOf(view.self.names, sibling.ordinal)).join(', ')} to register before starting etcd. The member list must not change during a first start.`,
       )
     : undefined;
 }
 
-/** Whether somebody who is wanted may still register, so that a first start has to be announced. */
+/** Returns whether another desired member may still register, in which case a first start must be announced. */
 export function maySomebodyRegister(view: MemberView, quorum: Quorum): boolean {
   const isListed = listedIn(view, quorum);
-  const wanted = view.intent.known ? view.intent.value.replicas : Number.POSITIVE_INFINITY;
-  return view.siblings.some(({ ordinal }) => ordinal < wanted && !isListed(ordinal)) || !view.intent.known;
+  const desiredSize = view.intent.known ? view.intent.value.replicas : Number.POSITIVE_INFINITY;
+  return (
+    view.siblings.some(({ ordinal }) => ordinal < desiredSize && !isListed(ordinal)) || !view.intent.known
+  );
 }
 
-/** For a change of the list: a sibling's etcd is about to start for the first time, or is just starting. */
+/** Returns a wait for a membership change if a sibling's etcd is starting, or is about to start, for the first time. */
 export function startUnderWay(view: MemberView, quorum: Quorum): Decision | undefined {
   const waited = waitedMs(view, 'joining');
   const starting = quorum.members.filter((member) => {
@@ -60,7 +64,7 @@ export function startUnderWay(view: MemberView, quorum: Quorum): Decision | unde
     ? wait(
         'joining',
         'JoinTurn',
-        `Learner ${starting.map((member) => member.id).join(', ')} is starting; a list that changes would fail its start.`,
+        `Waiting for new learners to start before changing the member list: ${starting.map((member) => member.id).join(', ')}. The list must not change during a first start.`,
       )
     : undefined;
 }
@@ -74,8 +78,8 @@ function siblingOf(view: MemberView, member: ContactedMember): Sibling | undefin
 }
 
 /**
- * Who joins and is listed has lost its identity, or has just registered. Who says that it is registered and is not
- * by the list at hand was so after that was read.
+ * Returns whether a sibling is changing the member list. A joining sibling that is already listed has lost its identity
+ * or has just registered. A sibling that reports `registered` but is not listed registered after the list was read.
  */
 function changesList({ agent }: Sibling, isListed: boolean): boolean {
   if (agent.kind !== 'answers') {

@@ -7,49 +7,52 @@ import { wait } from '../because.ts';
 import { findQuorum } from './quorum.ts';
 
 /**
- * This voter is listed under a peer URL that is not its own: it was adopted from a plain etcd. Its agent alone
- * knows better, and only while its own name leads to it. Never for a learner: etcd before 3.5.31 and 3.6.12
- * lists it as a voter from then on, without a vote and never to be promoted (etcd-io/etcd#21736). Undefined when there is nothing to correct.
+ * Returns the decision to correct this voter's peer URL in the member list, or undefined if there is nothing to
+ * correct. The URL differs after the member was adopted from a plain etcd. Only the member's own agent corrects it, and
+ * only while the Pod's DNS name resolves to the Pod.
+ *
+ * A learner's URL is never changed: etcd before 3.5.31 and 3.6.12 would then list the learner as a voter that has no
+ * vote and can never be promoted (etcd-io/etcd#21736).
  */
 export function decidePeerUrl(view: MemberView, status: EtcdStatus): Decision | undefined {
   const finding = findQuorum(view.voters);
   const listed = listedSelf(view, status);
-  if (!finding.found || listed === undefined || view.ownName === 'unasked' || isRight(view, listed)) {
+  if (!finding.found || listed === undefined || view.ownName === 'unasked' || hasOwnPeerUrl(view, listed)) {
     return undefined;
   }
   const peerUrl = peerUrlOf(view.self.names, view.self.ordinal);
-  const twin = finding.quorum.members.find(
+  const conflicting = finding.quorum.members.find(
     (member) => member !== listed && member.peerUrls.includes(peerUrl),
   );
-  if (twin !== undefined) {
+  if (conflicting !== undefined) {
     return wait(
       'serving',
       'PeerMisdirected',
-      `Serving as ${listed.id}, listed under ${urlsOf(listed)}; its own URL ${peerUrl} is listed for member ${twin.id}.`,
+      `Cannot correct the peer URL of member ${listed.id} from ${urlsOf(listed)} to ${peerUrl}, because member ${conflicting.id} is listed with that URL.`,
     );
   }
   if (view.ownName !== 'published') {
     return wait(
       'serving',
       'OwnNameUnpublished',
-      `Listed under ${urlsOf(listed)} and not under ${peerUrl}; correcting that once the name of this Pod leads to it.`,
+      `This member is listed with the peer URL ${urlsOf(listed)} instead of ${peerUrl}. Waiting for the Pod's DNS name to resolve to this Pod before updating the URL.`,
     );
   }
   return {
     kind: 'correct-peer-url',
     stage: 'serving',
     reason: 'PeerUrlDiffers',
-    message: `Listed under ${urlsOf(listed)}; others reach this member under ${peerUrl}, so the list is corrected.`,
+    message: `Updating the peer URL of this member from ${urlsOf(listed)} to ${peerUrl}.`,
     memberId: listed.id,
     peerUrl,
     leaderUrl: finding.quorum.leader.clientUrl,
   };
 }
 
-/** Whether a list that is at hand shows this voter under another peer URL than its own. */
+/** Returns whether the last member list shows this voter with a peer URL other than its own. */
 export function isListedElsewhere(view: MemberView): boolean {
   const listed = view.etcd.kind === 'running' ? listedSelf(view, view.etcd.status) : undefined;
-  return listed !== undefined && !isRight(view, listed);
+  return listed !== undefined && !hasOwnPeerUrl(view, listed);
 }
 
 function listedSelf(view: MemberView, status: EtcdStatus): ContactedMember | undefined {
@@ -59,7 +62,7 @@ function listedSelf(view: MemberView, status: EtcdStatus): ContactedMember | und
     : undefined;
 }
 
-function isRight({ self }: MemberView, { peerUrls }: ContactedMember): boolean {
+function hasOwnPeerUrl({ self }: MemberView, { peerUrls }: ContactedMember): boolean {
   return peerUrls.length === 1 && peerUrls[0] === peerUrlOf(self.names, self.ordinal);
 }
 

@@ -10,55 +10,58 @@ import { markerOf, recordOf } from '../startup/ownership.ts';
 import { findQuorum, type Quorum } from './quorum.ts';
 
 /**
- * Promote this member, which alone can see that its own etcd is alive: etcd itself promotes a dead
- * learner without complaint (F29).
+ * Decides whether to promote this learner. Each agent promotes its own member, because only that agent can see that its
+ * etcd is running. etcd itself would promote a dead learner (F29).
  */
 export function decidePromotion(view: MemberView, status: EtcdStatus): Decision {
-  const going = whyGoing(view);
-  if (going !== undefined) {
-    return going;
+  const terminating = skipIfTerminating(view);
+  if (terminating !== undefined) {
+    return terminating;
   }
   const finding = findQuorum(view.voters);
   if (!finding.found) {
     return { ...finding.wait, stage: 'catching-up' };
   }
   const { quorum } = finding;
-  const misfit = misfitOf(view, quorum, status);
-  if (misfit !== undefined) {
-    return misfit;
+  const mismatch = checkListedMember(view, quorum, status);
+  if (mismatch !== undefined) {
+    return mismatch;
   }
   const lag = quorum.leader.raftIndex - status.raftAppliedIndex;
   if (lag > PROMOTION_LAG_MAX) {
     return wait(
       'catching-up',
       'CatchingUp',
-      `${lag} raft entries behind the leader; becoming a voter within ${PROMOTION_LAG_MAX}.`,
+      `This learner is catching up, and is ${lag} raft entries behind the leader. It is promoted to voter when it is at most ${PROMOTION_LAG_MAX} entries behind.`,
     );
   }
   return (
-    reachableByVoter(view, quorum) ??
-    holdDoor(view, quorum) ??
-    promotionTurn(view, quorum, status) ?? {
+    waitUntilReachable(view, quorum) ??
+    waitForSiblingsToRegister(view, quorum) ??
+    waitForPromotionTurn(view, quorum, status) ?? {
       kind: 'promote-self',
       stage: 'promoting',
       reason: 'CaughtUp',
-      message: `Caught up to ${lag < 0n ? 0n : lag} entries behind the leader; becoming a voter.`,
+      message: `This learner has caught up (${lag < 0n ? 0n : lag} entries behind the leader). Promoting it to voter.`,
       memberId: status.memberId,
       leaderUrl: quorum.leader.clientUrl,
     }
   );
 }
 
-/** A voter whose Pod ends right away costs the others the quorum that they had without it. */
-function whyGoing({ intent, self }: MemberView): Decision | undefined {
+/**
+ * Prevents the promotion of a learner whose Pod is about to terminate. The new voter would cost the others their
+ * quorum.
+ */
+function skipIfTerminating({ intent, self }: MemberView): Decision | undefined {
   if (!intent.known) {
-    // A Pod is not deleted while the API is away, and those that leave may wait for this very vote.
+    // Pods are not deleted while the API is unavailable, and leaving members may be waiting for this vote.
     return undefined;
   }
   if (self.ordinal >= intent.value.replicas) {
     return stayOut(
       'ScaledAway',
-      `Still a learner, and the cluster is scaled to ${intent.value.replicas}; not becoming a voter.`,
+      `This learner is not promoted, because the cluster is scaled to ${intent.value.replicas}.`,
     );
   }
   return isOwnPodStaying(intent.value, self)
@@ -66,15 +69,15 @@ function whyGoing({ intent, self }: MemberView): Decision | undefined {
     : wait(
         'catching-up',
         'PodSuperseded',
-        'Still a learner, and its Pod is being deleted; its successor becomes a voter.',
+        'This learner is not promoted, because its Pod is being deleted or replaced. It is promoted in the replacement Pod.',
       );
 }
 
 /**
- * What the voters say of this member may differ from what its own etcd knows: it was promoted or removed a
- * moment ago, or it started under the ID of a member whose name led here (F34).
+ * Handles a member list that disagrees with the local etcd. The member was just promoted or removed, or it started with
+ * the ID of another member whose DNS name resolved to this Pod (F34).
  */
-function misfitOf(view: MemberView, quorum: Quorum, status: EtcdStatus): Decision | undefined {
+function checkListedMember(view: MemberView, quorum: Quorum, status: EtcdStatus): Decision | undefined {
   const listed = quorum.members.find((member) => member.id === status.memberId);
   if (listed === undefined) {
     const marker = markerOf(view);
@@ -84,23 +87,30 @@ function misfitOf(view: MemberView, quorum: Quorum, status: EtcdStatus): Decisio
     return wait(
       'catching-up',
       'RemovedData',
-      `The voters do not list ${status.memberId} any more; its etcd stops by itself.`,
+      `Member ${status.memberId} has been removed from the cluster. Waiting for its etcd to exit.`,
     );
   }
   if (!isListedAs(view.self.names, view.self.ordinal, listed)) {
     return wait(
       'catching-up',
       'PeerMisdirected',
-      `etcd runs as ${status.memberId}, which is registered under ${listed.peerUrls.join(', ')}; not becoming a voter in its place.`,
+      `etcd runs as member ${status.memberId}, which is registered with another Pod's peer URL (${listed.peerUrls.join(', ')}). This learner is not promoted.`,
     );
   }
   return listed.isLearner
     ? undefined
-    : wait('promoting', 'CaughtUp', 'Promoted; its own etcd has not applied that yet.');
+    : wait(
+        'promoting',
+        'CaughtUp',
+        'This member has been promoted to voter. Waiting for its etcd to apply the change.',
+      );
 }
 
-/** Streams are dialled by the joiner, so being fed does not prove that a voter can dial it (F31, F59). */
-function reachableByVoter(view: MemberView, quorum: Quorum): Decision | undefined {
+/**
+ * Waits until a voter can connect to this member. The learner opens the raft streams, so replication does not prove
+ * that (F31, F59).
+ */
+function waitUntilReachable(view: MemberView, quorum: Quorum): Decision | undefined {
   const voters = new Set(votersOf(quorum.members).map((voter) => ordinalOfMember(view.self.names, voter)));
   const reached = view.siblings.some(
     (sibling) =>
@@ -111,12 +121,15 @@ function reachableByVoter(view: MemberView, quorum: Quorum): Decision | undefine
     : wait(
         'promoting',
         'VoterCannotReachMe',
-        'Caught up, but no voter could dial this member yet; not becoming a voter.',
+        'This learner has caught up, but no voter has been able to connect to its peer port yet. The promotion waits until a voter can connect.',
       );
 }
 
-/** The first promotion shuts the door for 5 s, so siblings that are there register first. */
-function holdDoor(view: MemberView, quorum: Quorum): Decision | undefined {
+/**
+ * Delays the promotion so that existing siblings can register first. etcd rejects new members for 5 s after the first
+ * promotion.
+ */
+function waitForSiblingsToRegister(view: MemberView, quorum: Quorum): Decision | undefined {
   const record = recordOf(view);
   if (!view.intent.known || record === undefined || learnersOf(quorum.members).length >= record.maxLearners) {
     return undefined;
@@ -135,12 +148,12 @@ function holdDoor(view: MemberView, quorum: Quorum): Decision | undefined {
     ? wait(
         'promoting',
         'HoldingDoor',
-        `Caught up; holding the door for ${missing.map((sibling) => memberNameOf(view.self.names, sibling.ordinal)).join(', ')}.`,
+        `This learner has caught up. Delaying its promotion briefly so that ${missing.map((sibling) => memberNameOf(view.self.names, sibling.ordinal)).join(', ')} can register first.`,
       )
     : undefined;
 }
 
-function promotionTurn(view: MemberView, quorum: Quorum, status: EtcdStatus): Decision | undefined {
+function waitForPromotionTurn(view: MemberView, quorum: Quorum, status: EtcdStatus): Decision | undefined {
   const ahead = learnersOf(quorum.members).filter((learner) => {
     const ordinal = ordinalOfPeerUrl(view.self.names, learner.peerUrls[0] ?? '');
     return (
@@ -154,7 +167,7 @@ function promotionTurn(view: MemberView, quorum: Quorum, status: EtcdStatus): De
     ? wait(
         'promoting',
         'PromotionTurn',
-        `Learner ${ahead.map((learner) => learner.id).join(', ')} is promoted first.`,
+        `Waiting for learners with a lower ordinal to be promoted first: ${ahead.map((learner) => learner.id).join(', ')}.`,
       )
     : undefined;
 }

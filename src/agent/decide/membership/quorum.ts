@@ -2,7 +2,7 @@ import type { Decision } from '../../../model/decision.ts';
 import type { LeaderReport, VotersReport } from '../../../model/voters-report.ts';
 import { wait } from '../because.ts';
 
-/** A linearizable member list, with a leader to send changes to. */
+/** A linearizable member list, with a leader that accepts membership changes. */
 export type Quorum = Extract<VotersReport, { kind: 'linearizable' }> & { readonly leader: LeaderReport };
 
 /** A quorum, or the decision to wait for one. */
@@ -10,34 +10,37 @@ type QuorumFinding =
   | { readonly found: true; readonly quorum: Quorum }
   | { readonly found: false; readonly wait: Extract<Decision, { kind: 'wait' }> };
 
-/** The report of a quorum with a leader, or why there is none; without one nothing is ever changed. */
+/**
+ * Returns the quorum and its leader, or a wait that explains why there is none. The membership never changes without a
+ * quorum.
+ */
 export function findQuorum(report: VotersReport): QuorumFinding {
   switch (report.kind) {
     case 'unasked':
-      return missing('PeersUnreachable', 'The voters have not been asked yet.');
+      return noQuorum('PeersUnreachable', 'Waiting for the first query of the voters.');
     case 'silent':
-      return missing(
+      return noQuorum(
         'PeersUnreachable',
-        `No voter answers (${report.why}); waiting, never starting a new cluster.`,
+        `No voter responds (${report.why}). Waiting for the existing members; the agent never creates a new cluster in their place.`,
       );
     case 'foreign':
-      return missing(
+      return noQuorum(
         'ForeignCluster',
-        `${report.from} answers for cluster ${report.clusterId}, which is not the recorded one; not believing it.`,
+        `${report.from} belongs to cluster ${report.clusterId}, which is not the cluster in the formation record. Its response is ignored.`,
       );
     case 'local-list':
-      return missing(
+      return noQuorum(
         'QuorumLost',
-        `Voters answer, but no quorum does (${report.why}); waiting, changing nothing.`,
+        `Some voters respond, but they have no quorum (${report.why}). The agent makes no changes until the quorum is restored.`,
       );
     case 'linearizable':
       return report.leader === null
-        ? missing('NoLeader', 'The voters are between two leaders.')
+        ? noQuorum('NoLeader', 'The cluster has no leader at the moment. Waiting for the election to finish.')
         : { found: true, quorum: { ...report, leader: report.leader } };
   }
 }
 
-function missing(
+function noQuorum(
   reason: 'PeersUnreachable' | 'ForeignCluster' | 'QuorumLost' | 'NoLeader',
   message: string,
 ): QuorumFinding {

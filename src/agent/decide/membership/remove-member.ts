@@ -2,7 +2,7 @@ import type { DecisionOf } from '../../../model/decision.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import type { Quorum } from './quorum.ts';
 
-/** The decision of the agent beside the leader to take a member out of the list. */
+/** Returns the decision of the leader's agent to remove a member from the cluster. */
 export function removeMember(
   memberId: EtcdId,
   { leader }: Quorum,

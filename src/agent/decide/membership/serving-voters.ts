@@ -6,15 +6,20 @@ import type { Quorum } from './quorum.ts';
 
 type ServingVoter = { readonly voter: Member; readonly diskPace: DiskPace | undefined };
 
-/** As long as etcd's heartbeat interval, in ms; it advises disks that take 10 at most. */
+/**
+ * The sync latency at which a disk counts as slow, in ms. It equals etcd's heartbeat interval; etcd recommends at most
+ * 10 ms.
+ */
 export const SLOW_MS = 100;
 
-/** Whether a disk is slow, as far as that is known. */
+/** Returns whether a disk is known to be slow. */
 export function isSlow(pace: DiskPace | undefined): boolean {
   return pace !== undefined && pace.quickerMs >= SLOW_MS;
 }
 
-/** The other voters that could lead: they answer, and so do their agents. Those with the quickest disks come first. */
+/**
+ * Returns the other voters that could become leader, fastest disk first. Both their etcd and their agent must respond.
+ */
 export function servingVoters({ self, siblings }: MemberView, { members }: Quorum): readonly ServingVoter[] {
   return votersOf(members)
     .flatMap((voter) => {

@@ -1,31 +1,33 @@
 /**
- * Which voter is asked to change the member list. etcd lets the one that is asked agree by the age of its own
- * connections (`mayAddMember`, `mayRemoveMember`, 3.5–3.7), and a leader may hold a peer for inactive whose streams
- * are all up: a message that it posted before that peer restarted fails late, and nothing but a new stream makes the
- * peer active again (etcd-io/etcd#14523). Every voter can propose the change, and is as strict about its own
- * connections.
+ * Chooses the voter that receives a membership change. That voter accepts or rejects the change based on the age of its
+ * own connections (`mayAddMember`, `mayRemoveMember`, etcd 3.5–3.7).
+ *
+ * A leader can wrongly consider a connected peer inactive: a message that was sent before the peer restarted fails
+ * late, and only a new stream makes the peer active again (etcd-io/etcd#14523). Any voter can propose the change
+ * instead, and applies the same check to its own connections.
  */
 import { type EtcdId, votersOf } from '../../../model/member.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
 import { PATIENCE_MS } from '../patience.ts';
 import type { Quorum } from './quorum.ts';
 
-type VoterToAsk = {
+type ChosenVoter = {
   readonly id: EtcdId;
   readonly clientUrl: string;
-  /** Whether the leader had its time to agree, and there are others who are asked, too. */
+  /** Whether the leader did not accept the change in time, so that other voters are tried as well. */
   readonly isPastLeader: boolean;
 };
 
 /**
- * The leader, and once it has been asked in vain for long every voter that answers and of which `mayAsk` holds, in turn.
- * Who leaves must not ask itself: of two that stay and do not reach each other, it may reach both.
+ * Returns the leader at first. After a timeout, it rotates through the leader and all responding voters that `mayAsk`
+ * allows. A leaving member must not ask itself, because it may be connected to two remaining voters that cannot reach
+ * each other.
  */
 export function voterToAsk(
   { members, leader }: Quorum,
   askedMs: number,
   mayAsk: (voter: ContactedMember) => boolean,
-): VoterToAsk {
+): ChosenVoter {
   const pastMs = askedMs - PATIENCE_MS.leaderAgrees;
   const others = votersOf(members).flatMap((voter) => {
     const [clientUrl] = voter.clientUrls;

@@ -2,21 +2,21 @@ import type { MemberView, Self } from '../../../model/member-view.ts';
 import { ORDINAL_MAX, ordinalOfMember } from '../../../model/naming.ts';
 import type { VotersReport } from '../../../model/voters-report.ts';
 
-/** Where the wanted size is unknown: as many as most clusters have. */
-const SIZE_GUESSED = 3;
+/** The size that is assumed if the desired size is unknown. Most clusters have this size. */
+const ASSUMED_SIZE = 3;
 
 /**
- * The ordinals that a member asks which has no voter beside it: everybody who is wanted, or was `last` listed. Where
- * none of those could confirm a list, the voters may all be on their way out, waiting for this member to take over:
- * then it may be anybody.
+ * Returns the ordinals that an agent queries if its own etcd is not a voter: all desired ordinals, and those in the
+ * `last` member list. If the last query found no quorum, it returns all possible ordinals, because the voters may all
+ * be leaving and waiting for this member to take over.
  */
 export function ordinalsToAsk(
   { self, intent }: Pick<MemberView, 'self' | 'intent'>,
   last: VotersReport | undefined,
 ): readonly number[] {
-  const wasInVain = last !== undefined && last.kind !== 'unasked' && last.kind !== 'linearizable';
-  const wanted = intent.known ? intent.value.replicas : SIZE_GUESSED;
-  const size = wasInVain ? ORDINAL_MAX + 1 : wanted;
+  const foundNoQuorum = last !== undefined && last.kind !== 'unasked' && last.kind !== 'linearizable';
+  const desiredSize = intent.known ? intent.value.replicas : ASSUMED_SIZE;
+  const size = foundNoQuorum ? ORDINAL_MAX + 1 : desiredSize;
   const ordinals = new Set(Array.from({ length: size }, (_, ordinal) => ordinal));
   for (const ordinal of listedOrdinals(last, self)) {
     ordinals.add(ordinal);
@@ -25,7 +25,7 @@ export function ordinalsToAsk(
   return [...ordinals];
 }
 
-/** The ordinals that a member list names. */
+/** Returns the ordinals in a member list. */
 export function listedOrdinals(voters: VotersReport | undefined, self: Self): readonly number[] {
   const members = voters !== undefined && 'members' in voters ? voters.members : [];
   return members.flatMap((member) => ordinalOfMember(self.names, member) ?? []);

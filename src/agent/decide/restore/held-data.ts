@@ -1,4 +1,7 @@
-/** What a member does whose cluster has lost its quorum: it tells where its log ends, and waits if it is asked to. */
+/**
+ * A member's part in a recovery from quorum loss: it reports the end of its WAL, and keeps etcd stopped while it is
+ * fenced.
+ */
 
 import type { Decision } from '../../../model/decision.ts';
 import type { MemberView } from '../../../model/member-view.ts';
@@ -7,20 +10,20 @@ import { originOfCopy } from '../data/copied-data.ts';
 import { mayBeRolledBack } from '../data/rolled-back.ts';
 import { versionedRecordOf } from '../startup/ownership.ts';
 
-/** Own data waits for as long as a recovery compares the logs, or reads it; undefined where none does. */
+/** Returns a wait while a recovery compares the WALs or reads the data, or undefined if the member is not fenced. */
 export function waitForRecovery(view: MemberView): Decision | undefined {
   return isHeld(view)
     ? wait(
         'gated',
         'HeldForRecovery',
-        'The cluster is being recovered from a member that is left; etcd waits, and the data stays as it is.',
+        'The cluster is being recovered from a surviving member. etcd stays stopped during the recovery, and the data is not changed.',
       )
     : undefined;
 }
 
 /**
- * Whether it matters where the log ends: while no quorum is left, that says which member has the newest data, and before a
- * start, whether the data is an old copy.
+ * Returns whether the end of the WAL must be read. Without a quorum, it shows which member has the newest data. Before
+ * a start, it shows whether the volume was rolled back.
  */
 export function isLogEndWanted(view: MemberView): boolean {
   const { etcd } = view;

@@ -7,7 +7,8 @@ import { isHeld } from './held-data.ts';
 
 /**
  * Stops an etcd that runs on fenced or replaced data. The operator deletes the Pod instead, unless that would delete
- * the data. Only a record that was read in this cycle counts: a cached one may hold a fence that was lifted.
+ * the data. Only a record that was read in this cycle counts, because a cached record may contain a fence that was
+ * since removed.
  */
 export function stopForRestore(view: MemberView): Decision | undefined {
   const { self, etcd, intent } = view;
@@ -26,7 +27,7 @@ export function stopForRestore(view: MemberView): Decision | undefined {
         kind: 'stop-etcd',
         stage: 'gated',
         reason: 'StoppingForRestore',
-        message: `${cause} of this member. Stopping etcd; the Pod and its data stay.`,
+        message: `${cause} of this member. Stopping etcd; the Pod and its data are kept.`,
       };
 }
 

@@ -1,21 +1,28 @@
-/** A restore takes its data beside the old data, which stays on the volume in case it is wanted back. */
+/**
+ * Checks the disk space for a restore. The previous data stays on the volume for a rollback, so the restored data must
+ * fit in addition.
+ */
 import type { Decision } from '../../../model/decision.ts';
 import type { MemberView, Self } from '../../../model/member-view.ts';
+import { memberNameOf } from '../../../model/naming.ts';
 import type { VolumeSpace } from '../../../model/volume.ts';
 import { wait } from '../because.ts';
 import { neededToGoOn } from '../space/room.ts';
 import { versionedRecordOf } from '../startup/ownership.ts';
 
-/** The wait for room, before this member claims to be the seed; undefined where there is room, or nobody knows. */
+/**
+ * Returns a wait that keeps this member from claiming the seed, or undefined if the data fits or the free space is
+ * unknown.
+ */
 export function waitForRoomToRestore(view: MemberView): Decision | undefined {
   const { restore, record } = versionedRecordOf(view) ?? {};
   const space = view.volume.kind === 'readable' ? view.volume.space : undefined;
-  const isMeant = restore !== undefined && restore.generation === record?.generation;
-  const why = isMeant ? whyNoRoom(space, restore.bytes ?? 0, view.self) : undefined;
+  const isRestoring = restore !== undefined && restore.generation === record?.generation;
+  const why = isRestoring ? whyNoRoom(space, restore.bytes ?? 0, view.self) : undefined;
   return why === undefined ? undefined : wait('forming', 'RestoreLacksRoom', why);
 }
 
-/** What to tell people where `bytes` of restored data do not fit on the volume, beside what etcd needs to go on. */
+/** Returns a message if `bytes` of restored data and etcd's working space do not fit on the volume. */
 export function whyNoRoom(
   space: VolumeSpace | undefined,
   bytes: number,
@@ -28,7 +35,7 @@ export function whyNoRoom(
   }
   const size = `${Math.ceil((space.sizeBytes + missing) / GIBIBYTE)}Gi`;
   const patch = JSON.stringify({ spec: { storage: { size } } });
-  return `The data of the backup takes ${Math.ceil(needed / 1e6)} MB of the volume of ordinal ${ordinal}, and less is left beside the old data, which is kept; nothing is taken. Enlarge the volumes: \`kubectl --namespace ${names.namespace} patch etcdcluster ${names.cluster} --type=merge --patch '${patch}'\`.`;
+  return `The restore needs ${Math.ceil(needed / 1e6)} MB on the volume of ${memberNameOf(names, ordinal)}, but the volume does not have that much free space. The previous data is kept for a rollback, so the restore waits. Increase the volume size: \`kubectl --namespace ${names.namespace} patch etcdcluster ${names.cluster} --type=merge --patch '${patch}'\`.`;
 }
 
 const GIBIBYTE = 1024 ** 3;

@@ -1,13 +1,14 @@
 /**
- * The way back from a restore. The data from before it lies in `quarantine/` of each volume, or still in `data/` of a
- * member that was not restarted meanwhile; where the restore is given up, it counts again. A member that was removed
- * before does not come back by that, and nothing of the restored data is deleted.
+ * The agent's part in the rollback of a restore. The previous data is in `quarantine/` on each volume, or still in
+ * `data/` if the member was not restarted, and becomes valid again. A rollback does not bring back a member that was
+ * removed earlier, and does not delete the restored data.
  */
 import type { Decision } from '../../../model/decision.ts';
 import type { FormedRecord } from '../../../model/formation-record.ts';
 import type { Marker } from '../../../model/marker.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import { type MemberView, waitedMs } from '../../../model/member-view.ts';
+import { memberNameOf } from '../../../model/naming.ts';
 import type { Sibling } from '../../../model/sibling.ts';
 import type { DiscardedCopy } from '../../../model/volume.ts';
 import { wait } from '../because.ts';
@@ -15,7 +16,10 @@ import { isCountedOn, isNotedAsRemoved } from '../data/removed-data.ts';
 import { PATIENCE_MS } from '../patience.ts';
 import { markerOf, recordOf, returnOf } from '../startup/ownership.ts';
 
-/** The volume is empty, and may hold a copy that counts again: undefined where it does not, so that the member joins. */
+/**
+ * Returns the next rollback step for an empty volume, or undefined if it has no valid quarantined copy and the member
+ * must join.
+ */
 export function decideTakingBack(view: MemberView): Decision | undefined {
   const record = recordOf(view);
   const marker = markerOf(view);
@@ -25,7 +29,7 @@ export function decideTakingBack(view: MemberView): Decision | undefined {
   }
   const { memberId, clusterId, place } = copy;
   if (view.voters.kind === 'linearizable' && !view.voters.members.some(({ id }) => id === memberId)) {
-    return retire(copy);
+    return invalidateCopy(copy);
   }
   if (isNotedAsRemoved(copy.marker, memberId) && !isCountedOn(view, memberId)) {
     return undefined;
@@ -34,20 +38,20 @@ export function decideTakingBack(view: MemberView): Decision | undefined {
   if (serving !== undefined) {
     return serving;
   }
-  // The marker first: the data is never there without the word that it counts.
+  // The marker is written first, so that the data is never in place without a marker that makes it valid.
   return marker?.generation === record.generation
     ? {
         kind: 'take-back-data',
         stage: 'gated',
         reason: 'DataTakenBack',
-        message: `The restore was given up, and member ${memberId} of cluster ${clusterId} counts again; moving its data back from ${place}.`,
+        message: `The restore was rolled back. Member ${memberId} of cluster ${clusterId} resumes with its previous data; moving the data back from ${place}.`,
         memberId,
         place,
       }
-    : bringOver({ ...copy.marker, ...NOT_STARTED }, record, memberId);
+    : writeRollbackMarker({ ...copy.marker, ...NOT_STARTED }, record, memberId);
 }
 
-/** Data that lies in `data/` since before the restore belongs to the generation that the cluster goes on as. */
+/** Returns the decision to update the marker to the current generation if the previous data never left `data/`. */
 export function bringMarkerOver(view: MemberView, memberId: EtcdId): Decision | undefined {
   const record = recordOf(view);
   const marker = markerOf(view);
@@ -56,26 +60,26 @@ export function bringMarkerOver(view: MemberView, memberId: EtcdId): Decision | 
     marker === undefined ||
     marker.generation === record.generation
     ? undefined
-    : bringOver(marker, record, memberId);
+    : writeRollbackMarker(marker, record, memberId);
 }
 
-/** Whether the volume was last used by the restore that was given up, so that what lies in `data/` is of it. */
+/** Returns whether the rolled-back restore was the last to use the volume, so that `data/` holds restored data. */
 export function isOfGivenUpRestore(view: MemberView): boolean {
-  const note = returnOf(view);
+  const rollback = returnOf(view);
   const generation = markerOf(view)?.generation;
   return (
-    note !== undefined &&
+    rollback !== undefined &&
     generation !== undefined &&
-    generation > note.fromGeneration &&
-    generation < note.generation
+    generation > rollback.fromGeneration &&
+    generation < rollback.generation
   );
 }
 
-/** Beside data that is about to come back. */
+/** The marker fields for data that is about to be moved back. */
 const NOT_STARTED = { intent: { kind: 'none' }, released: false } as const;
 
-function bringOver(
-  { volumeId: _kept, ...fields }: Partial<Marker> & Pick<Marker, 'intent' | 'released'>,
+function writeRollbackMarker(
+  { volumeId: _volumeId, ...fields }: Partial<Marker> & Pick<Marker, 'intent' | 'released'>,
   { clusterUid, generation, maxLearners, clusterId }: FormedRecord,
   memberId: EtcdId,
 ): Decision {
@@ -83,14 +87,14 @@ function bringOver(
     kind: 'write-marker',
     stage: 'gated',
     reason: 'DataTakenBack',
-    message: `The restore was given up, and member ${memberId} of cluster ${clusterId} counts again as generation ${generation}; noting it on the volume.`,
+    message: `The restore was rolled back. Member ${memberId} resumes with its previous data (cluster ${clusterId}, generation ${generation}); updating the volume marker.`,
     marker: { ...fields, clusterUid, generation, maxLearners, clusterId },
   };
 }
 
 /**
- * What a restore had set aside of this cluster. It may have been an earlier restore, if the next one came before this
- * member was back from that.
+ * Returns the copy of this cluster's data that a restore quarantined. It can be from an earlier restore, if the next
+ * restore started before this member had rolled back.
  */
 function copyOf(view: MemberView, { clusterId, generation }: FormedRecord): DiscardedCopy | undefined {
   const copies = view.volume.kind === 'readable' ? (view.volume.discarded ?? []) : [];
@@ -99,52 +103,64 @@ function copyOf(view: MemberView, { clusterId, generation }: FormedRecord): Disc
     : copies.findLast((copy) => copy.clusterId === clusterId && copy.generation < generation);
 }
 
-/** Before the member joins anew: no later return may take its old data for that of the new member. */
-function retire({ memberId, place }: DiscardedCopy): Decision {
+/**
+ * Invalidates the copy before the member rejoins, so that a later rollback cannot mistake it for the data of the new
+ * member.
+ */
+function invalidateCopy({ memberId, place }: DiscardedCopy): Decision {
   return {
     kind: 'set-data-aside',
     stage: 'gated',
     reason: 'RemovedData',
-    message: `Member ${memberId} is no longer listed by the voters, so its data from before the restore does not come back; the member joins anew.`,
+    message: `Member ${memberId} has been removed from the cluster, so its data from before the restore is not used. Rejoining as a new member.`,
     place: `${place}/data`,
   };
 }
 
-/** Whether this volume has begun anew since the return: what it had before is the data of a member that was replaced. */
+/**
+ * Returns whether the volume has been used for a new member since the rollback. Its previous data then belongs to a
+ * replaced member.
+ */
 function isAnotherMember(marker: Marker | undefined, { generation }: FormedRecord): boolean {
   return marker?.generation === generation && (marker.released || marker.intent.kind !== 'none');
 }
 
-/** Both clusters would take writes for a while, and those of one are lost. */
+/**
+ * Waits until no member serves the restored data. Otherwise both clusters would accept writes, and the writes to one
+ * would be lost.
+ */
 function waitForRestored(view: MemberView, { clusterId }: FormedRecord): Decision | undefined {
-  const who = whoMayServe(view, clusterId);
-  return who === undefined || view.voters.kind === 'linearizable'
+  const conflict = describeConflictingMember(view, clusterId);
+  return conflict === undefined || view.voters.kind === 'linearizable'
     ? undefined
     : wait(
         'gated',
         'RestoredDataServes',
-        `The restore was given up, and ${who}; the data from before comes back once that has stopped, or both would take writes.`,
+        `The restore was rolled back, but ${conflict}. Waiting before resuming with the previous data, so that two clusters never accept writes at the same time.`,
       );
 }
 
-function whoMayServe(view: MemberView, clusterId: EtcdId): string | undefined {
+function describeConflictingMember(view: MemberView, clusterId: EtcdId): string | undefined {
   const { siblings, voters } = view;
   const serving = siblings.find(
     ({ agent }) => agent.kind === 'answers' && (agent.runsCluster ?? clusterId) !== clusterId,
   );
   if (serving !== undefined) {
-    return `ordinal ${serving.ordinal} still runs other data`;
+    return `${memberNameOf(view.self.names, serving.ordinal)} still runs on the data of another cluster`;
   }
   if (voters.kind === 'foreign') {
-    return `${voters.from} still serves other data`;
+    return `${voters.from} still serves the data of another cluster`;
   }
-  // Whoever stands still, agent or etcd, may go on where it was.
+  // A frozen agent or etcd can continue at any time.
   const isEarly = waitedMs(view, 'gated') < PATIENCE_MS.restoredData;
-  const still = isEarly ? siblings.find((sibling) => mayGoOn(sibling, clusterId)) : undefined;
-  return still && `ordinal ${still.ordinal} does not say that it has put other data away`;
+  const unconfirmed = isEarly ? siblings.find((sibling) => mayServeOtherData(sibling, clusterId)) : undefined;
+  return (
+    unconfirmed &&
+    `${memberNameOf(view.self.names, unconfirmed.ordinal)} has not confirmed that it quarantined the restored data`
+  );
 }
 
-function mayGoOn({ agent, pod }: Sibling, clusterId: EtcdId): boolean {
+function mayServeOtherData({ agent, pod }: Sibling, clusterId: EtcdId): boolean {
   return agent.kind === 'answers'
     ? (agent.hasDataOf ?? clusterId) !== clusterId
     : !(pod.known && (pod.value.kind === 'absent' || !pod.value.running));

@@ -3,6 +3,7 @@ import type { EtcdStatus } from '../../../model/local-etcd.ts';
 import { isStarted, learnersOf } from '../../../model/member.ts';
 import { type Intent, isBesideLeader, type MemberView } from '../../../model/member-view.ts';
 import { ordinalListed } from '../../../model/naming.ts';
+import type { PeerContact } from '../../../model/voters-report.ts';
 import { wait } from '../because.ts';
 import { compareHashes, mendCorruption } from '../data/differing-data.ts';
 import { findQuorum, type Quorum } from '../membership/quorum.ts';
@@ -14,8 +15,8 @@ import { leadFromHealthierNode } from './late-heartbeats.ts';
 import { leadFromQuickerDisk } from './slow-disk.ts';
 
 /**
- * The janitor: done by the agent beside the leader alone, one action at a time. Undefined when there is
- * nothing to do.
+ * Returns the next maintenance action, or undefined if there is none. Only the leader's agent does this, one action at
+ * a time.
  */
 export function decideHousekeeping(view: MemberView, status: EtcdStatus): Decision | undefined {
   const finding = findQuorum(view.voters);
@@ -30,13 +31,15 @@ export function decideHousekeeping(view: MemberView, status: EtcdStatus): Decisi
     liftSpaceAlarm(view, quorum, status) ??
     leadFromQuickerDisk(view, quorum) ??
     leadFromHealthierNode(view, quorum) ??
-    unhealthyMember(quorum, status) ??
+    reportUnhealthyMember(quorum, status) ??
     decideSpace(view, quorum, status) ??
     compareHashes(view, quorum)
   );
 }
 
-/** A member beyond the wanted size whose Pod is proven gone; its preStop hook never ran to the end (F39). */
+/**
+ * Removes a member beyond the desired size whose Pod is confirmed to be deleted. Its preStop hook did not finish (F39).
+ */
 function removeOrphan(view: MemberView, quorum: Quorum, status: EtcdStatus): Decision | undefined {
   const intent = view.intent.known ? view.intent.value : undefined;
   if (intent === undefined || !mayShrink(intent)) {
@@ -52,7 +55,7 @@ function removeOrphan(view: MemberView, quorum: Quorum, status: EtcdStatus): Dec
         member.id,
         quorum,
         'OrphanedMember',
-        `Member ${member.id} is beyond the wanted ${intent.replicas} and its Pod is gone; removing it.`,
+        `Member ${member.id} is left over from a scale-down to ${intent.replicas}, and its Pod no longer exists. Removing the member.`,
       );
     }
   }
@@ -60,8 +63,8 @@ function removeOrphan(view: MemberView, quorum: Quorum, status: EtcdStatus): Dec
 }
 
 /**
- * A learner that is of no use holds a slot, of which 3.5 has one; removing it never costs quorum (F32). Whoever comes
- * back to find that it was removed joins anew.
+ * Removes an idle learner, because it occupies a learner slot and etcd 3.5 has only one. The removal never costs the
+ * quorum (F32). If the learner returns, it rejoins as a new member.
  */
 function removeIdleLearner(view: MemberView, quorum: Quorum): Decision | undefined {
   for (const member of learnersOf(quorum.members)) {
@@ -72,47 +75,65 @@ function removeIdleLearner(view: MemberView, quorum: Quorum): Decision | undefin
     }
     const seconds = Math.round(idleMs / 1000);
     if (!isStarted(member)) {
-      if (idleMs >= patienceWithUnstarted(view, ordinal)) {
-        const seen = `Learner ${member.id} was registered ${seconds} s ago and never started; freeing its slot.`;
-        return removeMember(member.id, quorum, 'LearnerNeverStarted', seen);
+      if (idleMs >= unstartedTimeoutMs(view, ordinal)) {
+        const message = `Learner ${member.id} was registered ${seconds} s ago and has never started. Removing it to free its learner slot.`;
+        return removeMember(member.id, quorum, 'LearnerNeverStarted', message);
       }
-    } else if (idleMs >= PATIENCE_MS.silentLearner && isSlotWanted(view, quorum)) {
-      const seen = `Learner ${member.id} has not answered for ${seconds} s and holds the slot that others wait for; freeing it.`;
-      return removeMember(member.id, quorum, 'LearnerSilent', seen);
+    } else if (idleMs >= PATIENCE_MS.silentLearner && isSlotNeeded(view, quorum)) {
+      const message = `Learner ${member.id} has not responded for ${seconds} s, and other members are waiting for its learner slot. Removing it.`;
+      return removeMember(member.id, quorum, 'LearnerSilent', message);
     }
   }
   return undefined;
 }
 
-/** Its agent had an address when it registered, so a Pod without one was made since, and has nowhere to run. */
-function patienceWithUnstarted(view: MemberView, ordinal: number): number {
+/**
+ * Returns how long to wait for an unstarted learner. Its agent had an IP address when it registered, so a Pod without
+ * an address was created later and is not scheduled.
+ */
+function unstartedTimeoutMs(view: MemberView, ordinal: number): number {
   const pod = view.siblings.find((candidate) => candidate.ordinal === ordinal)?.pod;
-  const hasPlace =
+  const mayBeScheduled =
     pod?.known !== true || (pod.value.kind === 'present' && (pod.value.running || pod.value.address !== ''));
-  return hasPlace ? PATIENCE_MS.unstartedWithPod : PATIENCE_MS.unstartedWithoutPod;
+  return mayBeScheduled ? PATIENCE_MS.unstartedWithPod : PATIENCE_MS.unstartedWithoutPod;
 }
 
-/** Whether a wanted member cannot register for want of a slot. */
-function isSlotWanted(view: MemberView, { members }: Quorum): boolean {
+/** Returns whether a desired member cannot register because all learner slots are taken. */
+function isSlotNeeded(view: MemberView, { members }: Quorum): boolean {
   const record = recordOf(view);
-  const wanted = view.intent.known ? view.intent.value.replicas : 0;
+  const desiredSize = view.intent.known ? view.intent.value.replicas : 0;
   const isListed = (ordinal: number): boolean =>
     members.some((member) => ordinalListed(view.self.names, member) === ordinal);
   return (
     record?.phase === 'Formed' &&
     learnersOf(members).length >= record.maxLearners &&
-    Array.from({ length: wanted }, (_, ordinal) => ordinal).some((ordinal) => !isListed(ordinal))
+    Array.from({ length: desiredSize }, (_, ordinal) => ordinal).some((ordinal) => !isListed(ordinal))
   );
 }
 
-function unhealthyMember(quorum: Quorum, status: EtcdStatus): Decision | undefined {
+function describeContact(contact: PeerContact): string {
+  switch (contact.kind) {
+    case 'answers':
+      return 'its peer port responds';
+    case 'refuses':
+      return 'its peer port refuses connections';
+    case 'silent':
+      return 'requests to its peer port time out';
+    case 'unresolved':
+      return 'its DNS name does not resolve';
+    case 'misdirected':
+      return 'its peer URL points to the wrong endpoint';
+  }
+}
+
+function reportUnhealthyMember(quorum: Quorum, status: EtcdStatus): Decision | undefined {
   const others = quorum.members.filter((member) => member.id !== status.memberId);
-  const sick = others.find((member) => isStarted(member) && member.contact.kind !== 'answers');
-  if (sick !== undefined) {
+  const unhealthy = others.find((member) => isStarted(member) && member.contact.kind !== 'answers');
+  if (unhealthy !== undefined) {
     return wait(
       'serving',
       'MemberUnhealthy',
-      `Leading, but member ${sick.id} (${sick.name}) does not answer: ${sick.contact.kind}.`,
+      `Member ${unhealthy.id} (${unhealthy.name}) does not respond: ${describeContact(unhealthy.contact)}. This member is still the leader.`,
     );
   }
   const unstarted = others.find((member) => !isStarted(member));
@@ -121,19 +142,23 @@ function unhealthyMember(quorum: Quorum, status: EtcdStatus): Decision | undefin
     : wait(
         'serving',
         'AwaitingLearner',
-        `Leading; learner ${unstarted.id} is registered and has not started yet.`,
+        `Learner ${unstarted.id} is registered and has not started yet. This member is the leader.`,
       );
 }
 
 /**
- * Whether a comparison of hashes is this member's to make: once another leads, that one compares. An etcd that hashes a large
- * database answers nobody meanwhile, so to give up for that would be to begin again for ever.
+ * Returns whether this agent should continue a hash comparison. After a leader change, the new leader's agent compares.
+ * etcd does not respond while it hashes a large database, so aborting for that reason would restart the comparison
+ * indefinitely.
  */
 export function isComparisonOfUse(view: MemberView): boolean {
   return isBesideLeader(view) || view.etcd.kind === 'unresponsive';
 }
 
-/** Size 0 is hibernation and a set being deleted keeps its members: neither shrinks a cluster (F42, F43). */
+/**
+ * Returns whether members may be removed. Hibernation (size 0) and a deletion of the StatefulSet keep all members (F42,
+ * F43).
+ */
 function mayShrink(intent: Intent): boolean {
   return intent.replicas > 0 && !intent.statefulSetDeleting;
 }

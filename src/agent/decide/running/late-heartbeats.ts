@@ -1,6 +1,6 @@
 /**
- * A leader that sends its heartbeats late, for want of processor time or of a disk, is about to be voted out: then nobody
- * takes writes for a second or more. So the agent beside it hands the leadership over before, which takes milliseconds.
+ * A leader that sends heartbeats late, because it lacks CPU or has a slow disk, is about to lose an election. An
+ * election blocks writes for a second or more, so the agent transfers leadership first, which takes milliseconds.
  */
 import type { Decision } from '../../../model/decision.ts';
 import { isBesideLeader, type MemberView } from '../../../model/member-view.ts';
@@ -9,31 +9,31 @@ import type { Quorum } from '../membership/quorum.ts';
 import { isSlow, servingVoters } from '../membership/serving-voters.ts';
 import { PATIENCE_MS } from '../patience.ts';
 
-/** Of the hundred that each follower is to get within 10 s. */
-const LATE_OF_EACH_MIN = 10;
+/** The threshold of late heartbeats per follower, out of the 100 that each should receive in 10 s. */
+const LATE_PER_FOLLOWER_MIN = 10;
 
 /**
- * No follower can tell how it would do as leader, and where all nodes are busy none does better. So nobody hands over who
- * has not led for long: that cannot go round and round.
+ * Returns whether a long-standing leader sends its heartbeats late. If all nodes are busy, no follower would do better,
+ * and that cannot be known in advance. The minimum time as leader keeps leadership from rotating continuously.
  */
-function isLeadingLate({ lateHeartbeats = 0, history, nowMs, voters }: MemberView): boolean {
+function hasLateHeartbeats({ lateHeartbeats = 0, history, nowMs, voters }: MemberView): boolean {
   const followers = voters.kind === 'linearizable' ? voters.members.length - 1 : 0;
   return (
     followers > 0 &&
-    lateHeartbeats >= LATE_OF_EACH_MIN * followers &&
+    lateHeartbeats >= LATE_PER_FOLLOWER_MIN * followers &&
     history.leadingSinceMs !== null &&
     nowMs - history.leadingSinceMs >= PATIENCE_MS.leadership
   );
 }
 
-/** Whether the other agents are to say how they do. */
+/** Returns whether the other agents must be queried to find a better leader. */
 export function wantsHealthierLeader(view: MemberView): boolean {
-  return isBesideLeader(view) && isLeadingLate(view);
+  return isBesideLeader(view) && hasLateHeartbeats(view);
 }
 
-/** Hands the leadership to the voter with the quickest disk. */
+/** Transfers leadership to the voter with the fastest disk if heartbeats are late. */
 export function leadFromHealthierNode(view: MemberView, quorum: Quorum): Decision | undefined {
-  const best = isLeadingLate(view)
+  const best = hasLateHeartbeats(view)
     ? servingVoters(view, quorum).find(({ diskPace }) => !isSlow(diskPace))
     : undefined;
   return best === undefined
@@ -42,13 +42,13 @@ export function leadFromHealthierNode(view: MemberView, quorum: Quorum): Decisio
         quorum,
         best.voter.id,
         'HeartbeatsLate',
-        `etcd sends its heartbeats late, so that the others may elect anew at any time; handing leadership to ${best.voter.name}.`,
+        `etcd sends its heartbeats late, which can trigger a leader election at any time. Transferring leadership to ${best.voter.name}.`,
       );
 }
 
-/** What to say of it as long as nothing else is to be said. */
+/** Returns the warning about late heartbeats, which is reported if there is no other decision. */
 export function describeLateHeartbeats(view: MemberView): string | undefined {
-  return isBesideLeader(view) && isLeadingLate(view)
-    ? 'etcd sends its heartbeats late. Give its node more processor time or a faster disk, or find out who else uses them.'
+  return isBesideLeader(view) && hasLateHeartbeats(view)
+    ? 'etcd sends its heartbeats late. Give its node more CPU or a faster disk, or check which other workloads use them.'
     : undefined;
 }

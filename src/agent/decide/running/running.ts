@@ -3,7 +3,7 @@ import type { FormingRecord, VersionedRecord } from '../../../model/formation-re
 import type { EtcdStatus, LocalEtcd } from '../../../model/local-etcd.ts';
 import { quorumOf, votersOf } from '../../../model/member.ts';
 import type { MemberView } from '../../../model/member-view.ts';
-import { ordinalOfMember } from '../../../model/naming.ts';
+import { memberNameOf, ordinalOfMember } from '../../../model/naming.ts';
 import { wait } from '../because.ts';
 import { noteCleanLog } from '../data/log-note.ts';
 import { decidePeerUrl } from '../membership/peer-url.ts';
@@ -16,7 +16,7 @@ import { isSeedOf, markerOf, versionedRecordOf } from '../startup/ownership.ts';
 import { decideHousekeeping } from './housekeeping.ts';
 import { settled } from './settled.ts';
 
-/** etcd runs: seal what it formed, become a voter, or serve. */
+/** Returns the decision while etcd is running: seal the formation record, promote the learner, or serve. */
 export function decideRunning(view: MemberView, etcd: Extract<LocalEtcd, { kind: 'running' }>): Decision {
   const versioned = versionedRecordOf(view);
   if (versioned?.record.phase === 'Forming') {
@@ -26,13 +26,15 @@ export function decideRunning(view: MemberView, etcd: Extract<LocalEtcd, { kind:
     return wait(
       'serving',
       'ForeignCluster',
-      `etcd runs in cluster ${etcd.status.clusterId}, but the formation record names ${versioned.record.clusterId}; changing nothing.`,
+      `etcd runs in cluster ${etcd.status.clusterId}, but the formation record names cluster ${versioned.record.clusterId}. The agent makes no changes.`,
     );
   }
   if (etcd.status.isLearner) {
     return decidePromotion(view, etcd.status);
   }
-  return noteFormation(view, versioned) ?? unsealed(view, versioned) ?? decideServing(view, etcd.status);
+  return (
+    markFormation(view, versioned) ?? waitIfUnsealed(view, versioned) ?? decideServing(view, etcd.status)
+  );
 }
 
 function decideSeal(
@@ -46,17 +48,21 @@ function decideSeal(
     return wait(
       'forming',
       'SeedElsewhere',
-      `etcd runs in cluster ${status.clusterId} while ordinal ${record.seed.ordinal} is still forming; sealing nothing.`,
+      `etcd runs in cluster ${status.clusterId}, but the formation record shows that ${memberNameOf(view.self.names, record.seed.ordinal)} is still creating the cluster. This volume is not the recorded seed, so the record is not changed.`,
     );
   }
   if (view.voters.kind !== 'linearizable') {
-    return wait('forming', 'EtcdStarting', 'The seed runs and has not answered a linearizable read yet.');
+    return wait(
+      'forming',
+      'EtcdStarting',
+      'etcd is running as the first member of the new cluster. Waiting for its first linearizable read to succeed.',
+    );
   }
   return {
     kind: 'seal',
     stage: 'forming',
     reason: 'QuorumProven',
-    message: `The seed serves linearizable reads; sealing cluster ${status.clusterId}.`,
+    message: `The first member serves linearizable reads. Recording cluster ${status.clusterId} as formed.`,
     resourceVersion,
     record: {
       phase: 'Formed',
@@ -68,8 +74,11 @@ function decideSeal(
   };
 }
 
-/** The volume learns once that its cluster is formed, so that it can resume while the API is away (F84). */
-function noteFormation(view: MemberView, versioned: VersionedRecord | undefined): Decision | undefined {
+/**
+ * Records once in the marker that the cluster is formed, so that the member can resume while the API is unavailable
+ * (F84).
+ */
+function markFormation(view: MemberView, versioned: VersionedRecord | undefined): Decision | undefined {
   const marker = markerOf(view);
   if (versioned?.record.phase !== 'Formed') {
     return undefined;
@@ -86,7 +95,7 @@ function noteFormation(view: MemberView, versioned: VersionedRecord | undefined)
     kind: 'write-marker',
     stage: 'serving',
     reason: 'FormationSeen',
-    message: `Cluster ${record.clusterId} is formed; noting it on the volume.`,
+    message: `Cluster ${record.clusterId} is formed. Recording this in the volume marker.`,
     marker: {
       clusterUid: record.clusterUid,
       generation: record.generation,
@@ -99,52 +108,58 @@ function noteFormation(view: MemberView, versioned: VersionedRecord | undefined)
   };
 }
 
-/** A seed that never saw its cluster formed keeps asking for the record: only the seal makes it last. */
-function unsealed(view: MemberView, versioned: VersionedRecord | undefined): Decision | undefined {
+/**
+ * Waits for the record if this seed has never seen its cluster formed. The cluster is permanent only after the record
+ * is sealed.
+ */
+function waitIfUnsealed(view: MemberView, versioned: VersionedRecord | undefined): Decision | undefined {
   const marker = markerOf(view);
   if (versioned !== undefined || (marker !== undefined && marker.clusterId !== null)) {
     return undefined;
   }
-  const why = view.record.known ? 'the formation record is absent' : view.record.why;
+  const why = view.record.known ? 'the formation record does not exist' : view.record.why;
   return wait(
     'forming',
     'FormationUnknown',
-    `etcd runs, but whether its cluster is sealed is unknown: ${why}.`,
+    `etcd is running, but the agent cannot confirm that the cluster is recorded as formed: ${why}.`,
   );
 }
 
 /**
- * Set-aside data of this cluster is superseded once this member is a healthy voter again; only then, and
- * only beyond the newest few, does it go (invariant 6). All of it goes, and sooner, where etcd has no room to go on.
+ * Deletes old quarantined copies of this cluster's data, but only after this member is a healthy voter again (invariant
+ * 6). The newest copies are kept. If etcd is low on disk space, all copies are deleted, and sooner.
  */
 function pruneQuarantine(view: MemberView, status: EtcdStatus): Decision | undefined {
   const { volume, etcd } = view;
-  const isNeeded = lacksRoom(view);
-  const keep = isNeeded ? 0 : QUARANTINE_KEEP;
-  const patienceMs = PATIENCE_MS[isNeeded ? 'healthyBeforePruningInNeed' : 'healthyBeforePruning'];
+  const isLowOnSpace = lacksRoom(view);
+  const keep = isLowOnSpace ? 0 : QUARANTINE_KEEP;
+  const delayMs = PATIENCE_MS[isLowOnSpace ? 'healthyBeforePruningInNeed' : 'healthyBeforePruning'];
   if (volume.kind !== 'readable' || volume.prunable <= keep || status.leaderId === null) {
     return undefined;
   }
-  if (etcd.kind !== 'running' || view.nowMs - etcd.sinceMs < patienceMs) {
+  if (etcd.kind !== 'running' || view.nowMs - etcd.sinceMs < delayMs) {
     return undefined;
   }
   return {
     kind: 'prune-quarantine',
     stage: 'serving',
     reason: 'QuarantineFull',
-    message: `${volume.prunable} set-aside copies of this cluster's data lie on the volume of a healthy voter; keeping the newest ${keep}.`,
+    message: `This voter is healthy, and its volume holds ${volume.prunable} quarantined ${volume.prunable === 1 ? 'copy' : 'copies'} of this cluster's data. ${keep === 0 ? 'Deleting all copies to free disk space' : `Deleting all but the newest ${keep}`}.`,
     keep,
   };
 }
 
-/** A set that was scaled in further than it could carry lacks voters that no Pod tells of: only this list does. */
-function whoIsNeeded({ voters, self }: MemberView): string {
+/**
+ * Returns a sentence that lists the voters needed for a quorum. After an excessive scale-down, the missing voters have
+ * no Pods, so only the member list shows them.
+ */
+function describeRequiredVoters({ voters, self }: MemberView): string {
   const listed = 'members' in voters ? votersOf(voters.members) : [];
   const needed = quorumOf(listed.length);
   const ordinals = listed.map((voter) => ordinalOfMember(self.names, voter) ?? 0).toSorted((a, b) => a - b);
   return listed.length < 2
     ? ''
-    : ` ${needed} of ${listed.map(({ name }) => name).join(', ')} have to run, which takes a size of at least ${(ordinals[needed - 1] ?? 0) + 1}.`;
+    : ` A quorum needs ${needed} of ${listed.map(({ name }) => name).join(', ')} to be running, which requires a cluster size of at least ${(ordinals[needed - 1] ?? 0) + 1}.`;
 }
 
 function decideServing(view: MemberView, status: EtcdStatus): Decision {
@@ -152,7 +167,7 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
     return wait(
       'serving',
       'QuorumLost',
-      `This voter knows no leader; waiting, changing nothing.${whoIsNeeded(view)}`,
+      `This voter has no leader. The agent makes no changes until a quorum elects one.${describeRequiredVoters(view)}`,
     );
   }
   const correction = decidePeerUrl(view, status);

@@ -6,12 +6,15 @@ import { describeLowSpace } from '../space/space.ts';
 import { describeLateHeartbeats } from './late-heartbeats.ts';
 import { describeSlowDisk } from './slow-disk.ts';
 
-/** The member serves and there is nothing to do; what will not stay so by itself is said, so that people can act by day. */
+/**
+ * Returns the decision for a serving member that needs no action. It includes an early warning if a problem is
+ * developing.
+ */
 export function settled(view: MemberView, status: EtcdStatus): Decision {
   const role =
     status.leaderId === status.memberId
       ? 'Serving as leader.'
-      : `Serving as voter; ${status.leaderId} leads.`;
+      : `Serving as voter; the leader is ${status.leaderId}.`;
   const [reason, warning] = warningOf(view, status) ?? ['Serving', ''];
   return { kind: 'settled', stage: 'serving', reason, message: `${role} ${warning}`.trimEnd() };
 }

@@ -1,6 +1,7 @@
 /**
- * A leader whose disk is slow delays every write of every client, and a follower that is slow nobody's. So the agent
- * beside it hands the leadership to a voter that is much quicker. That cannot go back and forth: it takes twice the pace.
+ * A slow disk on the leader delays every write, but a slow disk on a follower does not. The leader's agent therefore
+ * transfers leadership to a voter with a much faster disk. That disk must be twice as fast, so leadership cannot move
+ * back and forth.
  */
 import type { Decision } from '../../../model/decision.ts';
 import { isBesideLeader, type MemberView } from '../../../model/member-view.ts';
@@ -8,34 +9,34 @@ import { handOver } from '../membership/hand-over.ts';
 import type { Quorum } from '../membership/quorum.ts';
 import { isSlow, SLOW_MS, servingVoters } from '../membership/serving-voters.ts';
 
-/** How much quicker another disk has to be. */
-const FACTOR = 2;
+/** How many times faster the other disk must be. */
+const SPEEDUP_MIN = 2;
 
-/** Whether the other agents are to say how quick their disks are. */
+/** Returns whether the other agents must be queried for their disk latency. */
 export function wantsQuickerDisk(view: MemberView): boolean {
   return isBesideLeader(view) && isSlow(view.diskPace);
 }
 
-/** Hands the leadership to the voter with the quickest disk, where that is worth it. */
+/** Transfers leadership to the voter with the fastest disk, if that disk is sufficiently faster. */
 export function leadFromQuickerDisk(view: MemberView, quorum: Quorum): Decision | undefined {
   const { diskPace } = view;
   if (diskPace === undefined || !isSlow(diskPace)) {
     return undefined;
   }
   const [best] = servingVoters(view, quorum);
-  return best?.diskPace === undefined || best.diskPace.slowerMs * FACTOR > diskPace.quickerMs
+  return best?.diskPace === undefined || best.diskPace.slowerMs * SPEEDUP_MIN > diskPace.quickerMs
     ? undefined
     : handOver(
         quorum,
         best.voter.id,
         'DiskSlow',
-        `The disk takes ${Math.round(diskPace.quickerMs)} ms for each write, and that of ${best.voter.name} ${Math.round(best.diskPace.slowerMs)} ms; handing leadership to it.`,
+        `The leader's disk is slow: a write takes ${Math.round(diskPace.quickerMs)} ms, compared with ${Math.round(best.diskPace.slowerMs)} ms on ${best.voter.name}. Transferring leadership to ${best.voter.name}.`,
       );
 }
 
-/** What to say of a slow disk as long as nothing else is to be said. */
+/** Returns the warning about a slow disk, which is reported if there is no other decision. */
 export function describeSlowDisk(view: MemberView): string | undefined {
   return isSlow(view.diskPace)
-    ? `The disk takes more than ${SLOW_MS} ms for each write. Give this member a faster volume, or find out who else uses the disk.`
+    ? `The disk is slow: a write takes more than ${SLOW_MS} ms. Give this member a faster volume, or check which other workloads use the disk.`
     : undefined;
 }

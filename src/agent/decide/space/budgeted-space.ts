@@ -3,8 +3,8 @@ import { type BudgetedSpace, quotaFitting } from '../../../model/space-budget.ts
 import { markerOf } from '../startup/ownership.ts';
 
 /**
- * The volume that etcd is about to be started on, and the database it will hold: its own, or the one that it
- * receives from the voters when it joins. Undefined where the file system does not say how large it is.
+ * Returns the size of the volume and of the database that it must hold: the member's own, or the database that a
+ * joining member receives. Returns undefined if the file system does not report its size.
  */
 export function budgetedSpace(view: MemberView): BudgetedSpace | undefined {
   const space = view.volume.kind === 'readable' ? view.volume.space : undefined;
@@ -15,7 +15,9 @@ export function budgetedSpace(view: MemberView): BudgetedSpace | undefined {
   return { ...space, databaseBytes: Math.max(0, ...databases), quotaBytes: quotaOfOthers(view) };
 }
 
-/** The largest quota among the others; undefined where nobody answers, or one has what is wanted. */
+/**
+ * Returns the largest quota of the other members: infinity if one has the desired quota, or undefined if none responds.
+ */
 function quotaOfOthers({ siblings }: MemberView): number | undefined {
   const quotas = siblings.flatMap(({ agent }) =>
     agent.kind === 'answers' && agent.hasData ? [agent.room?.quotaBytes ?? Number.POSITIVE_INFINITY] : [],
@@ -23,7 +25,7 @@ function quotaOfOthers({ siblings }: MemberView): number | undefined {
   return quotas.length === 0 ? undefined : Math.max(...quotas);
 }
 
-/** Whether the volume cannot hold the quota that is wanted, so that it matters how large the database is by now. */
+/** Returns whether the desired quota does not fit on the volume. The current database size then matters. */
 export function isQuotaTooLarge({ volume, self }: MemberView): boolean {
   const space = volume.kind === 'readable' ? volume.space : undefined;
   return space !== undefined && quotaFitting(space.sizeBytes) < self.quotaBytes;

@@ -1,62 +1,65 @@
 /**
- * The room on the volumes. A quota bounds the database alone; the log of an etcd whose clients write faster than it
- * drops old segments (every 30 s) can still fill a volume, and so can whatever else lies there. One member that ends
- * for it costs nothing: the others go on. So an agent whose volume is short asks the others, and raises etcd's own
- * alarm where those that have room are no quorum: etcd then refuses writes, and nobody ends for want of space, nor is
- * a Pod evicted, which would take an emptyDir with it.
+ * Protects the volumes from filling up. The quota limits only the database. The WAL can still fill a volume if clients
+ * write faster than etcd purges old segments (every 30 s), and so can other files.
+ *
+ * The cluster tolerates one member that exits with a full volume. An agent that is low on space therefore queries the
+ * others, and raises etcd's NOSPACE alarm if the voters with enough space are not a quorum. etcd then rejects writes,
+ * so no member exits and no Pod is evicted, which would delete an emptyDir.
  */
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import type { Decision } from '../../../model/decision.ts';
 import type { EtcdStatus } from '../../../model/local-etcd.ts';
 import { type Member, quorumOf, votersOf } from '../../../model/member.ts';
 import type { MemberView } from '../../../model/member-view.ts';
-import { ordinalOfMember } from '../../../model/naming.ts';
+import { memberNameOf, ordinalOfMember } from '../../../model/naming.ts';
 import { LOG_SEGMENT_BYTES, VOLUME_BYTES_MIN } from '../../../model/space-budget.ts';
 import type { VolumeSpace } from '../../../model/volume.ts';
 import { markerOf } from '../startup/ownership.ts';
 
-/** A segment of the log, which etcd allots at once, and what it writes until the agent looks again. */
+/** One WAL segment, which etcd allocates at once, plus what etcd can write until the agent's next check. */
 const NEEDED_BYTES = LOG_SEGMENT_BYTES + 16_000_000;
-/** A volume from before there was a least size never has a segment to spare. */
-const NEEDED_BYTES_OF_SMALL = 16_000_000;
-/** The alarm is lifted where there is this much more room, or it would come right back. */
-const ROOM_AGAIN = 1.5;
+/** A volume that predates the minimum size never has space for a spare segment. */
+const SMALL_VOLUME_NEEDED_BYTES = 16_000_000;
+/**
+ * The alarm is disarmed only with this multiple of the required space. Otherwise it would be raised again immediately.
+ */
+const DISARM_MARGIN = 1.5;
 
-/** What is left of one member's volume, and what etcd needs of it to go on, in bytes; see `AgentStatus`. */
+/** The free space on a member's volume and the space that etcd needs to keep running, in bytes. See `AgentStatus`. */
 export type Room = Required<AgentStatus>['room'] & { readonly ordinal: number };
 
-/** Raises the alarm where too few voters have room on their volumes; the agent beside the leader lifts it. */
+/** Raises the NOSPACE alarm if too few voters have enough free space. The leader's agent disarms it. */
 export function decideRoom(view: MemberView, { memberId }: EtcdStatus): Decision | undefined {
-  const room = ownRoom(view);
-  return room === undefined || !isShort(room, 1) || hasQuorumRoom(view, 1)
+  const free = ownFreeSpace(view);
+  return free === undefined || !isShort(free, 1) || hasQuorumWithSpace(view, 1)
     ? undefined
     : {
         kind: 'raise-space-alarm',
         stage: 'serving',
         reason: 'VolumeFilling',
-        message: `${describeRoom(room)}, and too few others have more; raising NOSPACE, so that writes are refused before volumes are full.`,
+        message: `${describeRoom(view, free)}. Too few other voters have enough free space, so the agent raises the NOSPACE alarm to reject writes before the volumes are full.`,
         memberId,
       };
 }
 
-/** Whether this member's own volume has less left than etcd needs to go on. */
+/** Returns whether this member's volume has less free space than etcd needs to keep running. */
 export function lacksRoom(view: MemberView): boolean {
-  return isShort(ownRoom(view), 1);
+  return isShort(ownFreeSpace(view), 1);
 }
 
 /**
- * Whether the alarm may go: a quorum has that much more room, or nobody says that he is short of it. Agents that are
- * silent would else keep everybody from writing.
+ * Returns whether there is enough space to disarm the alarm: a quorum has the required margin, or no agent reports a
+ * shortage. Without the second rule, unresponsive agents would block all writes.
  */
 export function hasRoomAgain(view: MemberView): boolean {
-  return hasQuorumRoom(view, ROOM_AGAIN) || shortRoom(view, votersIn(view)) === undefined;
+  return hasQuorumWithSpace(view, DISARM_MARGIN) || shortRoom(view, votersIn(view)) === undefined;
 }
 
-/** Whether so many voters as are needed to go on are known to have room. */
-function hasQuorumRoom(view: MemberView, margin: number): boolean {
+/** Returns whether a quorum of the voters is known to have enough free space. */
+function hasQuorumWithSpace(view: MemberView, margin: number): boolean {
   const voters = votersIn(view);
-  const rooms = voters.map((voter) => roomOf(view, voter));
-  const ample = rooms.filter((room) => room !== 'silent' && !isShort(room, margin));
+  const reports = voters.map((voter) => roomOf(view, voter));
+  const ample = reports.filter((free) => free !== 'silent' && !isShort(free, margin));
   return ample.length >= quorumOf(voters.length);
 }
 
@@ -64,23 +67,23 @@ function votersIn({ voters }: MemberView): readonly Member[] {
   return voters.kind === 'linearizable' ? votersOf(voters.members) : [];
 }
 
-function isShort(room: Room | undefined, margin: number): boolean {
-  return room !== undefined && room.leftBytes < room.neededBytes * margin;
+function isShort(free: Room | undefined, margin: number): boolean {
+  return free !== undefined && free.leftBytes < free.neededBytes * margin;
 }
 
-/** The first voter's volume that is short of room for the alarm to be lifted. */
+/** Returns the free space of the first voter that has too little to disarm the alarm. */
 export function shortRoom(view: MemberView, voters: readonly Member[]): Room | undefined {
   return voters
     .map((voter) => roomOf(view, voter))
-    .find((room): room is Room => room !== 'silent' && isShort(room, ROOM_AGAIN));
+    .find((free): free is Room => free !== 'silent' && isShort(free, DISARM_MARGIN));
 }
 
-/** What a voter's agent says of its volume: undefined where it does not, as older ones. */
+/** Returns the free space that a voter's agent reports, or undefined for an older agent that does not report it. */
 export function roomOf(view: MemberView, voter: Member): Room | 'silent' | undefined {
   const { names, ordinal: own } = view.self;
   const ordinal = ordinalOfMember(names, voter);
   if (ordinal === own) {
-    return ownRoom(view);
+    return ownFreeSpace(view);
   }
   const agent = view.siblings.find((sibling) => sibling.ordinal === ordinal)?.agent;
   if (ordinal === undefined || agent?.kind !== 'answers') {
@@ -89,17 +92,20 @@ export function roomOf(view: MemberView, voter: Member): Room | 'silent' | undef
   return agent.room === undefined ? undefined : { ordinal, ...agent.room };
 }
 
-/** Such as `The volume of ordinal 1 has 45 MB left, and etcd needs 80 MB to go on`. */
-export function describeRoom({ ordinal, leftBytes, neededBytes }: Room): string {
-  return `The volume of ordinal ${ordinal} has ${megabytes(leftBytes)} left, and etcd needs ${megabytes(neededBytes)} to go on`;
+/**
+ * Returns a sentence without a period, such as `The volume of demo-1 has only 45 MB free, and etcd needs 80 MB to keep
+ * running`.
+ */
+export function describeRoom({ self }: MemberView, { ordinal, leftBytes, neededBytes }: Room): string {
+  return `The volume of ${memberNameOf(self.names, ordinal)} has only ${megabytes(leftBytes)} free, and etcd needs ${megabytes(neededBytes)} to keep running`;
 }
 
-function ownRoom(view: MemberView): Room | undefined {
-  const room = roomIn(view);
-  return room === undefined ? undefined : { ordinal: view.self.ordinal, ...room };
+function ownFreeSpace(view: MemberView): Room | undefined {
+  const free = roomIn(view);
+  return free === undefined ? undefined : { ordinal: view.self.ordinal, ...free };
 }
 
-/** As an agent tells it to the others. */
+/** Returns this member's free space as its agent reports it to the others. */
 export function roomIn(view: MemberView): AgentStatus['room'] {
   const space = view.volume.kind === 'readable' ? view.volume.space : undefined;
   const quotaBytes = markerOf(view)?.quotaBytes;
@@ -112,9 +118,9 @@ export function roomIn(view: MemberView): AgentStatus['room'] {
       };
 }
 
-/** What etcd needs to go on, on a volume of this size, in bytes. */
+/** Returns the free space that etcd needs to keep running on a volume of this size, in bytes. */
 export function neededToGoOn({ sizeBytes }: Pick<VolumeSpace, 'sizeBytes'>): number {
-  return sizeBytes < VOLUME_BYTES_MIN ? NEEDED_BYTES_OF_SMALL : NEEDED_BYTES;
+  return sizeBytes < VOLUME_BYTES_MIN ? SMALL_VOLUME_NEEDED_BYTES : NEEDED_BYTES;
 }
 
 export function megabytes(bytes: number): string {

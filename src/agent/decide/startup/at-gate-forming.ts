@@ -2,13 +2,14 @@ import type { Decision } from '../../../model/decision.ts';
 import { type FormingRecord, tokenOf, type UnformedRecord } from '../../../model/formation-record.ts';
 import type { Marker } from '../../../model/marker.ts';
 import { type MemberView, waitedMs } from '../../../model/member-view.ts';
+import { memberNameOf } from '../../../model/naming.ts';
 import { wait } from '../because.ts';
 import { PATIENCE_MS } from '../patience.ts';
 import { waitForRoomToRestore } from '../restore/room-to-restore.ts';
 import { isSeedOf, versionedRecordOf } from './ownership.ts';
 import { isLeftOut, waitForVolumes } from './unheard-volumes.ts';
 
-/** The volume is empty and the record says that this cluster was never formed. */
+/** Returns the decision for an empty volume if the record shows that the cluster was never formed. */
 export function decideUnformed(
   view: MemberView,
   record: UnformedRecord,
@@ -21,23 +22,23 @@ export function decideUnformed(
       ? wait(
           'forming',
           'SeedTurn',
-          `The volume of ordinal ${holder.ordinal} still holds data that was given up; the seed begins once that is set aside.`,
+          `Waiting for ${memberNameOf(view.self.names, holder.ordinal)} to quarantine its discarded data before the cluster is created.`,
         )
       : wait(
           'forming',
           'ForeignData',
-          `The record says Unformed, but the volume of ordinal ${holder.ordinal} holds data; not seeding over it.`,
+          `The volume of ${memberNameOf(view.self.names, holder.ordinal)} holds etcd data, although the formation record has the phase Unformed. No new cluster is created while that data exists.`,
         );
   }
   return (
     waitForVolumes(view, record) ??
-    seedTurn(view) ??
+    waitForSeedTurn(view) ??
     waitForRoomToRestore(view) ??
     claimSeed(view, record, resourceVersion, marker, 1)
   );
 }
 
-/** The volume is empty and a seed was named, but has not formed the cluster yet. */
+/** Returns the decision for an empty volume if a seed was chosen but has not formed the cluster yet. */
 export function decideForming(
   view: MemberView,
   record: FormingRecord,
@@ -48,7 +49,7 @@ export function decideForming(
     return wait(
       'forming',
       'SeedElsewhere',
-      `Ordinal ${record.seed.ordinal} is forming the cluster; joining once it is formed.`,
+      `Waiting for ${memberNameOf(view.self.names, record.seed.ordinal)} to create the cluster. This member joins afterward.`,
     );
   }
   if (record.seed.volumeId !== marker.volumeId) {
@@ -61,7 +62,8 @@ export function decideForming(
       kind: 'write-marker',
       stage: 'forming',
       reason: 'SeedClaimed',
-      message: 'This member is the seed; noting it on the volume before etcd starts.',
+      message:
+        'This member is the seed (first member) of the new cluster. Recording this in the volume marker before etcd starts.',
       marker: {
         clusterUid: record.clusterUid,
         generation: record.generation,
@@ -73,8 +75,8 @@ export function decideForming(
     };
   }
   if (marker.released) {
-    // It was let start before and nothing is left of that. Only a swap proves that the record still says
-    // Forming: an old answer must not start a second cluster under the first one's token.
+    // etcd was started before, but left no data. Only a compare-and-swap proves that the record is still Forming. A
+    // stale read must not start a second cluster with the token of the first.
     return claimSeed(view, record, resourceVersion, marker, record.seed.attempt + 1);
   }
   const source = versionedRecordOf(view)?.restore;
@@ -83,7 +85,7 @@ export function decideForming(
       kind: 'take-restored-data',
       stage: 'forming',
       reason: 'DataRestored',
-      message: `This member is the seed of generation ${record.generation}, which begins with the data of a backup; taking it.`,
+      message: `This member is the seed (first member) of the restored cluster, generation ${record.generation}. Downloading the restored data.`,
       source,
     };
   }
@@ -91,17 +93,18 @@ export function decideForming(
     kind: 'seed',
     stage: 'starting',
     reason: 'SeedClaimed',
-    message: `Starting a new cluster alone, attempt ${record.seed.attempt}; nothing was ever served under this record.`,
+    message: `Starting etcd as the first member of a new cluster (attempt ${record.seed.attempt}).`,
     token: tokenOf(record, record.seed.attempt),
     maxLearners: record.maxLearners,
   };
 }
 
 /**
- * Ordinal 0 goes at once; others only while it is proven not to run, and later the higher they are. Without it, who
- * is first is first.
+ * Returns a wait unless it is this member's turn to claim the seed. Ordinal 0 claims immediately. A higher ordinal
+ * claims only if ordinal 0 is confirmed not to run, after a delay that grows with the ordinal. If ordinal 0 is
+ * excluded, the first claim wins.
  */
-function seedTurn(view: MemberView): Decision | undefined {
+function waitForSeedTurn(view: MemberView): Decision | undefined {
   const { restore, record } = versionedRecordOf(view) ?? {};
   const chosen = restore?.generation === record?.generation ? restore?.seed : undefined;
   if (chosen !== undefined) {
@@ -110,7 +113,7 @@ function seedTurn(view: MemberView): Decision | undefined {
       : wait(
           'forming',
           'SeedElsewhere',
-          `Ordinal ${chosen} begins, on whose volume the newest data was found.`,
+          `Waiting for ${memberNameOf(view.self.names, chosen)} to create the recovered cluster, because the recovery uses the data on its volume.`,
         );
   }
   if (view.self.ordinal === 0 || isLeftOut(view, 0)) {
@@ -118,17 +121,25 @@ function seedTurn(view: MemberView): Decision | undefined {
   }
   const first = view.siblings.find((sibling) => sibling.ordinal === 0);
   if (first === undefined || !first.pod.known) {
-    return wait('forming', 'SeedTurn', 'Ordinal 0 seeds first, and whether it runs is unknown.');
+    return wait(
+      'forming',
+      'SeedTurn',
+      `Waiting for ${memberNameOf(view.self.names, 0)} to create the cluster. The state of its Pod is not known yet.`,
+    );
   }
   if (first.pod.value.kind === 'present' && first.pod.value.running) {
-    return wait('forming', 'SeedElsewhere', 'Ordinal 0 runs and seeds first.');
+    return wait(
+      'forming',
+      'SeedElsewhere',
+      `Waiting for ${memberNameOf(view.self.names, 0)} to create the cluster. This member joins afterward.`,
+    );
   }
   const dueMs = PATIENCE_MS.seedPerOrdinal * view.self.ordinal;
   return waitedMs(view, 'forming') < dueMs
     ? wait(
         'forming',
         'SeedTurn',
-        `Ordinal 0 does not run; this member seeds in its place after ${dueMs / 1000} s.`,
+        `Waiting for ${memberNameOf(view.self.names, 0)}, which is not running yet, to create the cluster. This member creates it instead after ${dueMs / 1000} s.`,
       )
     : undefined;
 }
@@ -146,8 +157,8 @@ function claimSeed(
     reason: attempt === 1 ? 'Unformed' : 'SeedVolumeLost',
     message:
       attempt === 1
-        ? 'This cluster was never formed; claiming to be its seed.'
-        : `The seed's data was lost before the cluster was formed; claiming attempt ${attempt} under a new token.`,
+        ? 'The cluster does not exist yet. Claiming the role of seed (first member) in the formation record.'
+        : `The data of the seed (first member) was lost before the cluster was formed. Starting attempt ${attempt} with a new cluster token.`,
     resourceVersion,
     record: {
       phase: 'Forming',

@@ -12,7 +12,9 @@ import { decideOldEtcd } from './failed-starts.ts';
 import { decideFirstStart } from './first-start.ts';
 import { decideRegistration } from './registration.ts';
 
-/** The volume is empty and the cluster is formed: join it, and never under an ID that already voted. */
+/**
+ * Returns the next step to join a formed cluster with an empty volume. The member never uses an ID that may have voted.
+ */
 export function decideJoining(view: MemberView, record: FormedRecord, marker: Marker): Decision {
   const finding = findQuorum(view.voters);
   if (!finding.found) {
@@ -26,19 +28,22 @@ export function decideJoining(view: MemberView, record: FormedRecord, marker: Ma
   const { names, ordinal } = view.self;
   const listed = quorum.members.find((member) => isListedAs(names, ordinal, member));
   if (listed === undefined) {
-    return isIntentOfNewcomer(marker, record)
+    return isReadyToRegister(marker, record)
       ? decideRegistration(view, record, quorum)
       : writeIntent(
           record,
           'JoinIntent',
           null,
-          'The voters do not list this member; noting on the volume that it joins.',
+          'This Pod is not a member of the cluster yet. Recording its intent to join in the volume marker.',
         );
   }
   return decideListed(view, record, marker, quorum, listed);
 }
 
-/** The volume is empty and my peer URL is listed: either my own registration, or an identity lost. */
+/**
+ * Returns the decision for an empty volume whose peer URL is listed. The entry is either this member's own registration
+ * or a lost identity.
+ */
 function decideListed(
   view: MemberView,
   record: FormedRecord,
@@ -51,7 +56,7 @@ function decideListed(
       return wait(
         'joining',
         'PeerMisdirected',
-        `Member ${listed.id} answers under this member's peer URL although no etcd runs here; not removing it.`,
+        `Another etcd responds as member ${listed.id} at this Pod's peer URL, although etcd is not running in this Pod. The member is not removed. Check what the Pod's DNS name resolves to.`,
       );
     }
     const starting = startUnderWay(view, quorum);
@@ -62,19 +67,19 @@ function decideListed(
       kind: 'remove-lost-identity',
       stage: 'joining',
       reason: 'LostIdentity',
-      message: `The volume is empty but member ${listed.id} is listed under its URL and may have voted; removing that identity, then joining anew.`,
+      message: `The volume is empty, but member ${listed.id} is listed with this Pod's peer URL and may have voted. Removing that member and rejoining as a new member.`,
       memberId: listed.id,
       leaderUrl: quorum.leader.clientUrl,
     };
   }
   const peerUrl = peerUrlOf(view.self.names, view.self.ordinal);
   if (!listed.peerUrls.includes(peerUrl)) {
-    // etcd starts under no other URL than the listed one, and a learner's is never changed (etcd-io/etcd#21736).
+    // etcd starts only with the listed URL, and a learner's URL must not be changed (etcd-io/etcd#21736).
     return {
       kind: 'remove-lost-identity',
       stage: 'joining',
       reason: 'PeerUrlDiffers',
-      message: `Learner ${listed.id} was registered under ${listed.peerUrls.join(', ')} and never started; removing it, then joining under ${peerUrl}.`,
+      message: `Learner ${listed.id} was registered with the peer URL ${listed.peerUrls.join(', ')} and has never started. Removing it and registering again with ${peerUrl}.`,
       memberId: listed.id,
       leaderUrl: quorum.leader.clientUrl,
     };
@@ -84,16 +89,19 @@ function decideListed(
       record,
       'RegistrationSeen',
       listed.id,
-      `Registered as learner ${listed.id}; noting it on the volume.`,
+      `Registered as learner ${listed.id}. Recording the member ID in the volume marker.`,
     );
   }
   return decideFirstStart(view, record, quorum, listed);
 }
 
-/** An unstarted learner under my URL is mine when this volume meant to join and was never let start. */
+/**
+ * Returns whether the listed member is this volume's own registration: an unstarted learner, while the marker has the
+ * intent to join and etcd was never started.
+ */
 function isOwnRegistration(marker: Marker, record: FormedRecord, listed: ContactedMember): boolean {
   return (
-    isMeantToJoin(marker, record) &&
+    isUnusedMarkerOfCluster(marker, record) &&
     marker.intent.kind === 'join' &&
     (marker.intent.memberId === null || marker.intent.memberId === listed.id) &&
     listed.isLearner &&
@@ -101,11 +109,15 @@ function isOwnRegistration(marker: Marker, record: FormedRecord, listed: Contact
   );
 }
 
-function isIntentOfNewcomer(marker: Marker, record: FormedRecord): boolean {
-  return isMeantToJoin(marker, record) && marker.intent.kind === 'join' && marker.intent.memberId === null;
+function isReadyToRegister(marker: Marker, record: FormedRecord): boolean {
+  return (
+    isUnusedMarkerOfCluster(marker, record) &&
+    marker.intent.kind === 'join' &&
+    marker.intent.memberId === null
+  );
 }
 
-function isMeantToJoin(marker: Marker, record: FormedRecord): boolean {
+function isUnusedMarkerOfCluster(marker: Marker, record: FormedRecord): boolean {
   return (
     !marker.released &&
     marker.clusterUid === record.clusterUid &&

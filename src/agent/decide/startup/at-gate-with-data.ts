@@ -15,7 +15,7 @@ import { defragAtStart, startsWithoutHashes } from './defrag-at-start.ts';
 import { decideFailedStarts, decideOldEtcd } from './failed-starts.ts';
 import { markerOf, ownershipOf, recordOf, versionedRecordOf } from './ownership.ts';
 
-/** etcd waits at the gate and the volume holds a write-ahead log. */
+/** Returns the decision if etcd waits at the gate and the volume holds a WAL. */
 export function decideWithData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>): Decision {
   const versioned = versionedRecordOf(view);
   switch (ownershipOf(view, wal)) {
@@ -23,17 +23,17 @@ export function decideWithData(view: MemberView, wal: Extract<Wal, { kind: 'pres
       return decideOwnData(view, wal);
     case 'foreign':
       return (
-        setReplacedAside(view, wal) ??
-        setAside(
+        quarantineReplacedData(view, wal) ??
+        quarantine(
           wal,
           'ForeignData',
-          `The volume holds data of cluster ${wal.clusterId}, which is not this cluster's; setting it aside in quarantine/.`,
+          `The volume holds data of another cluster or generation (cluster ID ${wal.clusterId}). Moving the data to quarantine/.`,
         )
       );
     case 'unclaimed':
       return versioned === undefined
         ? waitForFormation(view, wal)
-        : (setDiscardedAside(view, wal) ??
+        : (quarantineDiscardedData(view, wal) ??
             blockFormation(
               view,
               versioned,
@@ -45,20 +45,20 @@ export function decideWithData(view: MemberView, wal: Extract<Wal, { kind: 'pres
   }
 }
 
-/** etcd waits at the gate and the volume holds a write-ahead log that cannot be read. */
+/** Returns the decision if etcd waits at the gate and the volume holds an unreadable WAL. */
 export function decideUnreadableData(view: MemberView, wal: Extract<Wal, { kind: 'unreadable' }>): Decision {
   if (view.voters.kind === 'linearizable') {
-    return setAside(
+    return quarantine(
       wal,
       'DataUnreadable',
-      `The write-ahead log cannot be read (${wal.why}); a quorum holds every committed entry, so it is set aside and the member joins anew.`,
+      `The WAL cannot be read (${wal.why}). A quorum has all committed entries, so the data is quarantined and the member rejoins as a new member.`,
     );
   }
   if (isOfGivenUpRestore(view)) {
-    return setAside(
+    return quarantine(
       wal,
       'ForeignData',
-      `The write-ahead log cannot be read (${wal.why}) and is of a restore that was given up; setting it aside in quarantine/.`,
+      `The WAL cannot be read (${wal.why}), and it belongs to a restore that was rolled back. Moving the data to quarantine/.`,
     );
   }
   return (
@@ -66,82 +66,92 @@ export function decideUnreadableData(view: MemberView, wal: Extract<Wal, { kind:
     wait(
       'gated',
       'DataUnreadable',
-      `The write-ahead log cannot be read (${wal.why}) and no quorum answers; it may be the last copy, so nothing is touched. Restore the volume or a snapshot.`,
+      `The WAL cannot be read (${wal.why}), and no quorum is available. The data is not changed, because it may be the last copy. Restore the volume or a snapshot.`,
     )
   );
 }
 
-/** Damaged data of a cluster that was never formed is nobody's to repair, so a human decides about it, too. */
+/**
+ * Handles damaged data in a cluster that was never formed. No member can replace such data, so the user must decide
+ * about it.
+ */
 function decideUnclaimedDamage(
   view: MemberView,
   wal: Extract<Wal, { kind: 'unreadable' }>,
 ): Decision | undefined {
   const versioned = versionedRecordOf(view);
-  return versioned?.record.phase !== 'Unformed' || isBegunUnder(versioned.record, view)
+  return versioned?.record.phase !== 'Unformed' || wasWrittenUnder(versioned.record, view)
     ? undefined
-    : (setDiscardedAside(view, wal) ??
+    : (quarantineDiscardedData(view, wal) ??
         blockFormation(view, versioned, 'DataUnreadable', `data that cannot be read (${wal.why})`));
 }
 
-/** This very cluster wrote to the volume, so a record that says that nothing was begun is an old one. */
-function isBegunUnder(record: FormationRecord, view: MemberView): boolean {
+/** Returns whether this cluster and generation wrote to the volume. In that case, an Unformed record is stale. */
+function wasWrittenUnder(record: FormationRecord, view: MemberView): boolean {
   const marker = markerOf(view);
   return marker?.clusterUid === record.clusterUid && marker.generation === record.generation;
 }
 
 /**
- * A human has looked at a cluster that was never formed and given up whatever lies on its volumes, legible or
- * not: what cannot be read would else hold up the formation, and be set aside as foreign right after it. What
- * this very cluster itself began to write was not meant, and the record that was read is older than that.
+ * Quarantines the data if the user or a restore has discarded the data of an unformed cluster. This includes unreadable
+ * data, which would otherwise block the formation and then be quarantined as foreign. It excludes data that this
+ * cluster wrote, because the record that was read is then stale.
  */
-function setDiscardedAside(view: MemberView, wal: HeldData): Decision | undefined {
+function quarantineDiscardedData(view: MemberView, wal: ExistingWal): Decision | undefined {
   const record = recordOf(view);
-  if (record?.phase !== 'Unformed' || record.discarding !== true || isBegunUnder(record, view)) {
+  if (record?.phase !== 'Unformed' || record.discarding !== true || wasWrittenUnder(record, view)) {
     return undefined;
   }
-  const whose = wal.kind === 'present' ? `data of cluster ${wal.clusterId}` : 'data that cannot be read';
-  const why = versionedRecordOf(view)?.restore === undefined ? 'a human has discarded' : 'a restore replaces';
-  return setAside(
+  const description = wal.kind === 'present' ? `data of cluster ${wal.clusterId}` : 'unreadable data';
+  const why =
+    versionedRecordOf(view)?.restore === undefined ? 'the user has discarded' : 'a restore replaces';
+  return quarantine(
     wal,
     'DataDiscarded',
-    `The volume holds ${whose}, which ${why}; setting it aside in quarantine/.`,
+    `The volume holds ${description}, which ${why}. Moving the data to quarantine/.`,
     record.generation,
   );
 }
 
-/** A member may come late, when the restored cluster forms already: what it has is as discarded as that of the others. */
-function setReplacedAside(view: MemberView, wal: Extract<Wal, { kind: 'present' }>): Decision | undefined {
+/**
+ * Quarantines data from before a restore if the member returns after the restored cluster has started to form. The data
+ * is treated like that of the other members.
+ */
+function quarantineReplacedData(
+  view: MemberView,
+  wal: Extract<Wal, { kind: 'present' }>,
+): Decision | undefined {
   const { record, restore } = versionedRecordOf(view) ?? {};
   const marker = markerOf(view);
-  // Without a marker nobody knows; should it be wanted back, its cluster ID says whether it is meant.
+  // Without a marker, the origin is unknown. During a rollback, the cluster ID shows whether this is the right data.
   const isFromBefore =
     marker === undefined ||
     (marker.clusterUid === record?.clusterUid &&
       marker.generation < record.generation &&
       marker.clusterId === wal.clusterId);
   return record !== undefined && restore?.generation === record.generation && isFromBefore
-    ? setAside(
+    ? quarantine(
         wal,
         'DataDiscarded',
-        `The volume holds data of cluster ${wal.clusterId} from before the restore; setting it aside in quarantine/.`,
+        `The volume holds data of cluster ${wal.clusterId} from before the restore. Moving the data to quarantine/.`,
         record.generation,
       )
     : undefined;
 }
 
-type HeldData = Exclude<Wal, { kind: 'none' }>;
+type ExistingWal = Exclude<Wal, { kind: 'none' }>;
 
 function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>): Decision {
-  const unfit = decideRemovedData(view, wal) ?? decideBlankLog(view, wal);
-  if (unfit !== undefined) {
-    return unfit;
+  const unusable = decideRemovedData(view, wal) ?? decideBlankLog(view, wal);
+  if (unusable !== undefined) {
+    return unusable;
   }
   return (
     waitForRecovery(view) ??
     bringMarkerOver(view, wal.memberId) ??
     waitAsCopy(view) ??
     decideOldEtcd(view) ??
-    takeIn(wal) ??
+    moveIntoDataDirectory(wal) ??
     decideRolledBack(view) ??
     decideOldLog(view, wal) ??
     decideFailedStarts(view, wal) ??
@@ -150,14 +160,18 @@ function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>)
   );
 }
 
-function takeIn({ memberId, clusterId, place }: Extract<Wal, { kind: 'present' }>): Decision | undefined {
+function moveIntoDataDirectory({
+  memberId,
+  clusterId,
+  place,
+}: Extract<Wal, { kind: 'present' }>): Decision | undefined {
   return place === undefined
     ? undefined
     : {
         kind: 'take-in-data',
         stage: 'gated',
         reason: 'PlainData',
-        message: `Member ${memberId} of cluster ${clusterId} lies in ${place} on the volume, as a plain etcd left it; moving it to data/.`,
+        message: `Found the data of member ${memberId} of cluster ${clusterId} in the directory "${place}" of the volume, where an unmanaged etcd stored it. Moving the data to data/.`,
         memberId,
         place,
       };
@@ -169,12 +183,12 @@ function resume(view: MemberView, { memberId, clusterId }: Extract<Wal, { kind: 
   const how =
     cleaning.snapshotCount === undefined
       ? ''
-      : `, with a snapshot after ${cleaning.snapshotCount} entries, since its log still holds requests of etcd 3.5 that 3.7 could not read`;
+      : ` Its WAL contains v2 requests from etcd 3.5 that etcd 3.7 cannot read, so etcd writes a snapshot after ${cleaning.snapshotCount} entries.`;
   return {
     kind: 'resume',
     stage: 'starting',
     reason: 'OwnData',
-    message: `The volume holds member ${memberId} of cluster ${clusterId}; starting it${how}.`,
+    message: `Starting etcd with the existing data of member ${memberId} of cluster ${clusterId}.${how}`,
     memberId,
     maxLearners: maxLearnersFor(view),
     initialCorruptCheck: view.voters.kind === 'linearizable' && !startsWithoutHashes(view),
@@ -183,14 +197,17 @@ function resume(view: MemberView, { memberId, clusterId }: Extract<Wal, { kind: 
   };
 }
 
-/** The record's limit, else the one noted on the volume; clusters that never noted one are adopted and have 1. */
+/**
+ * Returns the learner limit from the record, or else from the marker. A cluster without either was adopted and has the
+ * limit 1.
+ */
 function maxLearnersFor(view: MemberView): number {
   const record = recordOf(view);
   return record?.maxLearners ?? markerOf(view)?.maxLearners ?? 1;
 }
 
-function setAside(
-  { place }: HeldData,
+function quarantine(
+  { place }: ExistingWal,
   reason: 'ForeignData' | 'DataDiscarded' | 'DataUnreadable',
   message: string,
   generation?: number,
@@ -200,7 +217,10 @@ function setAside(
   return { kind: 'set-data-aside', stage: 'gated', reason, message, ...where, ...forWhich };
 }
 
-/** The record that was read said Unformed, or nothing would count as unclaimed. */
+/**
+ * Returns the decision to block the formation. The record that was read is Unformed, because only then is data
+ * unclaimed.
+ */
 function blockFormation(
   view: MemberView,
   { record, resourceVersion }: VersionedRecord,
@@ -232,10 +252,10 @@ function waitForFormation(view: MemberView, wal: Extract<Wal, { kind: 'present' 
   if (record?.phase === 'Blocked') {
     return wait('gated', 'FormationBlocked', record.message);
   }
-  const why = view.record.known ? 'the formation record is absent' : view.record.why;
+  const why = view.record.known ? 'the formation record does not exist' : view.record.why;
   return wait(
     'gated',
     'FormationUnknown',
-    `The volume holds data of cluster ${wal.clusterId} that nothing ties to this cluster, and ${why}.`,
+    `Cannot verify that the data on the volume (cluster ${wal.clusterId}) belongs to this cluster: ${why}. etcd is not started until the formation record can be read.`,
   );
 }

@@ -4,16 +4,17 @@ import { quorumOf } from '../../../model/member.ts';
 import { type History, isBesideLeader, type MemberView } from '../../../model/member-view.ts';
 import { clientUrlOf } from '../../../model/naming.ts';
 
-/** Clients write while a member restarts, into what was free before. */
+/** Lowers the threshold, because clients fill some of the free pages while a member restarts. */
 const SHARE_OF_RATIO = 0.9;
-/** A member answers nobody while it hashes: from a disk that takes 9 s for each GB, this within 1.2 s, as long as an election. */
+/** A member does not respond while it hashes. At 9 s per GB, this size takes 1.2 s, about as long as an election. */
 const QUICKLY_HASHED_BYTES_MAX = 128 * 1024 ** 2;
-/** etcd's own start does nothing for less. */
-const GIVEN_BACK_BYTES_MIN = 1024 ** 2;
+/** etcd does not defragment at startup for a smaller gain. */
+const RECLAIMED_BYTES_MIN = 1024 ** 2;
 
 /**
- * Whether etcd writes its database anew as it starts, where that is wanted: only while a quorum serves without this member,
- * where the volume has room for the copy, and not after a start that failed, which may have been for that.
+ * Returns the option that makes etcd defragment at startup, if that is requested. The other members must have a quorum,
+ * the volume must have space for the copy, and the previous start must not have failed, because defragmentation may
+ * have been the cause.
  */
 export function defragAtStart({
   etcd,
@@ -23,7 +24,12 @@ export function defragAtStart({
   const { replicas = 0, defrag } = intent.known ? intent.value : {};
   const space = volume.kind === 'readable' ? volume.space : undefined;
   const hasFailed = etcd.kind === 'at-gate' && etcd.failedStarts > 0;
-  if (defrag === undefined || space === undefined || hasFailed || !isSpared(replicas, defrag.readyPods)) {
+  if (
+    defrag === undefined ||
+    space === undefined ||
+    hasFailed ||
+    !hasQuorumWithoutSelf(replicas, defrag.readyPods)
+  ) {
     return {};
   }
   const copyBytes = space.databaseBytes * (1 - defrag.freeRatio);
@@ -33,8 +39,9 @@ export function defragAtStart({
 }
 
 /**
- * A member that was away for longer than the leader keeps its log is sent the leader's database, free space included. That is
- * written anew once more, before the Pod is ready. This time etcd takes entries meanwhile, so it is not sent another one.
+ * Defragments again before the Pod becomes ready, if needed. A member that was down for longer than the leader retains
+ * its log receives the leader's database, including the free pages. This time etcd accepts entries during the
+ * defragmentation, so it does not receive another snapshot.
  */
 export function defragBeforeReady(view: MemberView, status: EtcdStatus): Decision | undefined {
   const { history, volume, self } = view;
@@ -42,20 +49,23 @@ export function defragBeforeReady(view: MemberView, status: EtcdStatus): Decisio
   const isDue =
     history.startDefrag?.isRepeated === false &&
     status.dbSizeBytes - status.dbSizeInUseBytes >=
-      Math.max(GIVEN_BACK_BYTES_MIN, history.startDefrag.fromBytes);
+      Math.max(RECLAIMED_BYTES_MIN, history.startDefrag.fromBytes);
   return isDue && !isBesideLeader(view) && leftBytes > status.dbSizeInUseBytes
     ? {
         kind: 'defragment',
         stage: 'serving',
         reason: 'DefragBeforeReady',
         message:
-          'The database has too much free space after a start that was to give it back; defragmenting it before the Pod is ready.',
+          'The database still has too much free space after the restart for defragmentation. Defragmenting it again before the Pod becomes ready.',
         clientUrl: clientUrlOf(self.names, self.ordinal),
       }
     : undefined;
 }
 
-/** What is remembered of such a start: until etcd runs, and nothing more is to be done for it. */
+/**
+ * Returns the value of `History.startDefrag` after `decision`. The value is kept until etcd runs and needs no further
+ * defragmentation.
+ */
 export function startDefragAfter({ etcd, history }: MemberView, decision: Decision): History['startDefrag'] {
   if (etcd.kind === 'at-gate') {
     const fromBytes = decision.kind === 'resume' ? decision.defragFromBytes : undefined;
@@ -68,9 +78,9 @@ export function startDefragAfter({ etcd, history }: MemberView, decision: Decisi
 }
 
 /**
- * Whether this start does without the hashes that would hold up the clients it is meant to spare. A database that is
- * defragmented is compacted, too, and etcd compares the hashes that each compaction makes on its way. Where such a start
- * has failed, no hash was the cause, and the next one does without them, too.
+ * Returns whether this start skips the hash checks, which would block the clients that the restart is meant to protect.
+ * A database that is defragmented is also compacted, and etcd compares the hashes that each compaction computes. If
+ * such a start fails, hashing was not the cause, so the next start also skips the checks.
  */
 export function startsWithoutHashes(view: MemberView): boolean {
   const { volume, etcd, history } = view;
@@ -82,9 +92,10 @@ export function startsWithoutHashes(view: MemberView): boolean {
 }
 
 /**
- * Voters are asked too briefly before a start to say so. Kubernetes knows who serves; where it has not heard yet that this
- * member does not, what it knows may be from before all went down.
+ * Returns whether the other members have a quorum without this one. The brief query of the voters before a start cannot
+ * show that, so this uses the number of ready Pods. If this Pod still counts as ready, that number may date from before
+ * a full outage.
  */
-function isSpared(replicas: number, readyPods: number): boolean {
+function hasQuorumWithoutSelf(replicas: number, readyPods: number): boolean {
   return readyPods >= quorumOf(replicas) && readyPods < replicas;
 }

@@ -1,6 +1,6 @@
 /**
- * Starts that fail on own data. Only what etcd is known to say of damaged data counts against the data: whatever else
- * ends etcd, such as too little memory or a wrong option, would end it on the next copy as well.
+ * Handles starts that fail on the member's own data. The data counts as damaged only if etcd prints a known corruption
+ * message. Any other cause, such as too little memory or an invalid option, would also affect a fresh copy.
  */
 import type { Decision } from '../../../model/decision.ts';
 import type { MemberView } from '../../../model/member-view.ts';
@@ -9,7 +9,7 @@ import { wait } from '../because.ts';
 import { lastSentence, saysDamaged, saysTooOld } from '../data/last-words.ts';
 import { FAILED_STARTS_MAX, FREE_BYTES_MIN, PATIENCE_MS } from '../patience.ts';
 
-/** What becomes of own data after starts that failed; undefined where etcd is started, be it again. */
+/** Returns the decision after failed starts, or undefined if etcd should be started again. */
 export function decideFailedStarts(
   view: MemberView,
   wal: Extract<Wal, { kind: 'present' }>,
@@ -23,20 +23,22 @@ export function decideFailedStarts(
     return wait(
       'gated',
       'VolumeFull',
-      `etcd failed to start and the volume has only ${freeBytes} bytes free; nothing on it is touched. Free or enlarge it.`,
+      `etcd failed to start, and the volume has only ${freeBytes} bytes free. The data is not changed. Free up space on the volume, or increase its size.`,
     );
   }
-  const isLasting = etcd.failedStarts >= FAILED_STARTS_MAX;
-  const words = endOf(view)?.words ?? '';
-  if (saysDamaged(words)) {
-    return isLasting && voters.kind === 'linearizable' ? setAside(wal, etcd.failedStarts, words) : undefined;
+  const isPersistent = etcd.failedStarts >= FAILED_STARTS_MAX;
+  const output = lastTerminationOf(view)?.words ?? '';
+  if (saysDamaged(output)) {
+    return isPersistent && voters.kind === 'linearizable'
+      ? quarantineDamagedData(wal, etcd.failedStarts, output)
+      : undefined;
   }
-  // A human may have mended it, so it is tried again now and then.
+  // The cause may have been fixed manually, so the start is retried periodically.
   const isDue = view.nowMs - etcd.sinceMs >= PATIENCE_MS.failedStart;
-  return isDue || !(isLasting || saysTooOld(words)) ? undefined : waitForRemedy(view, etcd.failedStarts);
+  return isDue || !(isPersistent || saysTooOld(output)) ? undefined : waitForRemedy(view, etcd.failedStarts);
 }
 
-/** etcd refuses to run below the version of its cluster, and a first start would end like any other. */
+/** Returns a wait if this etcd is older than the cluster version. etcd would exit, even at a first start. */
 export function decideOldEtcd({ self, voters }: MemberView): Decision | undefined {
   const minors =
     voters.kind === 'linearizable'
@@ -46,59 +48,59 @@ export function decideOldEtcd({ self, voters }: MemberView): Decision | undefine
       : [];
   const clusterMinor = Math.max(0, ...minors);
   return clusterMinor > self.etcdVersion.minor
-    ? tooOld(self.etcdVersion.minor, `the cluster runs 3.${clusterMinor}`)
+    ? waitWithOldEtcd(self.etcdVersion.minor, `the cluster runs 3.${clusterMinor}`)
     : undefined;
 }
 
-function tooOld(minor: number, why: string): Decision {
+function waitWithOldEtcd(minor: number, why: string): Decision {
   return wait(
     'gated',
     'EtcdTooOld',
-    `This etcd is 3.${minor}, and ${why}; its data is sound and stays as it is. Set the version of this member back to that of the others.`,
+    `This member's etcd 3.${minor} is too old: ${why}. The data is intact and is not changed. Set this member's version back to the version of the other members.`,
   );
 }
 
 function waitForRemedy(view: MemberView, failedStarts: number): Decision {
-  const end = endOf(view);
-  const words = lastSentence(end?.words ?? '');
+  const end = lastTerminationOf(view);
+  const output = lastSentence(end?.words ?? '');
   if (saysTooOld(end?.words ?? '')) {
-    return tooOld(view.self.etcdVersion.minor, `a newer one wrote the data (${words})`);
+    return waitWithOldEtcd(view.self.etcdVersion.minor, `a newer version wrote the data (${output})`);
   }
-  if (end?.reason === 'OOMKilled' || /cannot allocate memory|out of memory/.test(words)) {
+  if (end?.reason === 'OOMKilled' || /cannot allocate memory|out of memory/.test(output)) {
     return wait(
       'gated',
       'OutOfMemory',
-      `etcd was killed for memory as it started, ${failedStarts} times in a row; its data stays as it is. Raise the memory limit of its container. It is tried again every minute.`,
+      `etcd ran out of memory during startup ${failedStarts} times in a row. The data is not changed. Increase the memory limit of the etcd container. The agent retries every minute.`,
     );
   }
   const how =
-    end === undefined ? 'why is not known' : `exit status ${end.exitCode}${words === '' ? '' : `: ${words}`}`;
+    end === undefined ? 'cause unknown' : `exit status ${end.exitCode}${output === '' ? '' : `: ${output}`}`;
   return wait(
     'gated',
     'EtcdFails',
-    `etcd ended ${failedStarts} times in a row as it started (${how}), which does not say that its data is damaged; it stays as it is. Read etcd's log. It is tried again every minute.`,
+    `etcd exited during startup ${failedStarts} times in a row (${how}). There is no sign of damaged data, so the data is not changed. Check the etcd log. The agent retries every minute.`,
   );
 }
 
-function setAside(
+function quarantineDamagedData(
   { place }: Extract<Wal, { kind: 'present' }>,
   failedStarts: number,
-  words: string,
+  output: string,
 ): Decision {
   return {
     kind: 'set-data-aside',
     stage: 'gated',
     reason: 'DataUnusable',
-    message: `etcd failed ${failedStarts} times in a row and says that this data is damaged (${lastSentence(words)}), while a quorum serves without it; it is set aside and the member joins anew.`,
+    message: `etcd failed to start ${failedStarts} times in a row because its data is damaged (${lastSentence(output)}). The other members have a quorum, so the data is quarantined and the member rejoins as a new member.`,
     ...(place === undefined ? {} : { place }),
   };
 }
 
-function endOf({ intent }: MemberView) {
+function lastTerminationOf({ intent }: MemberView) {
   return intent.known ? intent.value.ownPod?.etcdEnd : undefined;
 }
 
-/** A file system that does not say how much it has left is not taken for full. */
+/** Returns the free space on the volume, or infinity if the file system does not report it. */
 function freeBytesOf(view: MemberView): number {
   const space = view.volume.kind === 'readable' ? view.volume.space : undefined;
   return space?.freeBytes ?? Number.POSITIVE_INFINITY;

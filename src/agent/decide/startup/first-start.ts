@@ -9,8 +9,8 @@ import type { Quorum } from '../membership/quorum.ts';
 import { PATIENCE_MS } from '../patience.ts';
 
 /**
- * Start as the registered learner `self`, once no other listed peer would hang the start: each peer URL
- * resolves, and its port either answers or refuses (measured on 3.5, 3.6 and 3.7).
+ * Starts etcd as the registered learner `self` when no listed peer would block the start. Each peer URL must resolve,
+ * and its port must respond or refuse the connection (measured on 3.5, 3.6 and 3.7).
  */
 export function decideFirstStart(
   view: MemberView,
@@ -20,14 +20,14 @@ export function decideFirstStart(
 ): Decision {
   const others = quorum.members.filter((member) => member.id !== self.id);
   return (
-    misdirected(others) ??
-    notAnswering(view, others) ??
+    waitForMisdirectedPeer(others) ??
+    waitForUnresponsivePeer(view, others) ??
     changeUnderWay(view, quorum) ??
-    startTurn(view, others) ?? {
+    waitForStartTurn(view, others) ?? {
       kind: 'start-joined',
       stage: 'registered',
       reason: 'Registered',
-      message: `Starting as learner ${self.id} of cluster ${record.clusterId}.`,
+      message: `Starting etcd as learner ${self.id} of cluster ${record.clusterId}.`,
       memberId: self.id,
       token: tokenOf(record, 1),
       maxLearners: record.maxLearners,
@@ -40,44 +40,47 @@ export function decideFirstStart(
   );
 }
 
-/** Starting while a peer's name leads astray made 23 of 23 joins fail, six by a panic (F34). */
-function misdirected(others: readonly ContactedMember[]): Decision | undefined {
+/**
+ * Waits while a peer URL points to the wrong endpoint. In that state, 23 of 23 joins failed, six of them with a panic
+ * (F34).
+ */
+function waitForMisdirectedPeer(others: readonly ContactedMember[]): Decision | undefined {
   for (const member of others) {
     if (member.contact.kind === 'misdirected') {
       return wait(
         'registered',
         'PeerMisdirected',
-        `The peer URL of member ${member.id} leads astray: ${member.contact.why}.`,
+        `The peer URL of member ${member.id} points to the wrong endpoint: ${member.contact.why}. etcd is not started until this is fixed.`,
       );
     }
   }
   return undefined;
 }
 
-function notAnswering(view: MemberView, others: readonly ContactedMember[]): Decision | undefined {
+function waitForUnresponsivePeer(view: MemberView, others: readonly ContactedMember[]): Decision | undefined {
   const stuck = others.find(
     (member) => member.contact.kind === 'silent' || member.contact.kind === 'unresolved',
   );
   if (stuck === undefined) {
     return undefined;
   }
-  const hangsForEver = stuck.contact.kind === 'silent' && view.self.etcdVersion.minor < 6;
-  if (!hangsForEver && waitedMs(view, 'registered') >= PATIENCE_MS.peerNotAnswering) {
+  const hangsIndefinitely = stuck.contact.kind === 'silent' && view.self.etcdVersion.minor < 6;
+  if (!hangsIndefinitely && waitedMs(view, 'registered') >= PATIENCE_MS.peerNotAnswering) {
     return undefined;
   }
   const what =
     stuck.contact.kind === 'silent'
-      ? 'accepts connections but says nothing'
+      ? 'accepts connections but does not respond'
       : 'has a peer URL that does not resolve';
   return wait(
     'registered',
     'PeerNotAnswering',
-    `Member ${stuck.id} ${what}; a first start would hang on it.`,
+    `Member ${stuck.id} ${what}. Waiting to start etcd, because a first start would hang on that member.`,
   );
 }
 
-/** Two first starts at once wait for each other, so lower siblings whose agents are up go first. */
-function startTurn(view: MemberView, others: readonly ContactedMember[]): Decision | undefined {
+/** Lets lower ordinals whose agents respond start first, because two concurrent first starts wait for each other. */
+function waitForStartTurn(view: MemberView, others: readonly ContactedMember[]): Decision | undefined {
   const ahead = others.filter((member) => {
     const ordinal = ordinalOf(view, member);
     const sibling = view.siblings.find((candidate) => candidate.ordinal === ordinal);
@@ -91,11 +94,18 @@ function startTurn(view: MemberView, others: readonly ContactedMember[]): Decisi
     );
   });
   return ahead.length > 0 && waitedMs(view, 'registered') < PATIENCE_MS.startTurn * ahead.length
-    ? wait('registered', 'StartTurn', `Learner ${ahead.map((member) => member.id).join(', ')} starts first.`)
+    ? wait(
+        'registered',
+        'StartTurn',
+        `Waiting for learners with a lower ordinal to start first: ${ahead.map((member) => member.id).join(', ')}.`,
+      )
     : undefined;
 }
 
-/** An unstarted member has no name yet; etcd matches the list by URL, so the name only has to be unique. */
+/**
+ * Returns a member's name for `initial-cluster`. An unstarted member has no name yet. etcd matches members by URL, so
+ * the name only has to be unique.
+ */
 function nameOf(view: MemberView, member: ContactedMember): string {
   const ordinal = ordinalOf(view, member);
   return member.name !== '' || ordinal === undefined

@@ -10,15 +10,15 @@ import type { MemberView } from '../../../model/member-view.ts';
 import type { Wal } from '../../../model/volume.ts';
 
 /**
- * Whose data a volume holds.
- * - `own`: of this cluster and generation.
+ * The owner of the data on a volume.
+ * - `own`: this cluster and generation.
  * - `foreign`: the formation record names another cluster or generation.
- * - `unclaimed`: there is data, but the record says that nothing was ever formed.
- * - `unknown`: nothing at hand tells.
+ * - `unclaimed`: there is data, but the record shows that no cluster was formed.
+ * - `unknown`: the available facts do not identify the owner.
  */
 export type Ownership = 'own' | 'foreign' | 'unclaimed' | 'unknown';
 
-/** Judges the write-ahead log `wal` by the formation record and the marker beside it. */
+/** Returns the owner of `wal`, based on the formation record and the marker. */
 export function ownershipOf(view: MemberView, wal: Extract<Wal, { kind: 'present' }>): Ownership {
   const marker = markerOf(view);
   const record = recordOf(view);
@@ -26,7 +26,7 @@ export function ownershipOf(view: MemberView, wal: Extract<Wal, { kind: 'present
     return marker !== undefined && isOwnWithoutRecord(view, marker, wal) ? 'own' : 'unknown';
   }
   if (record.phase === 'Formed') {
-    const isOwn = isOfGeneration(marker, record) || isFromBefore(marker, returnOf(view));
+    const isOwn = isOfGeneration(marker, record) || predatesRestore(marker, returnOf(view));
     return wal.clusterId === record.clusterId && isOwn ? 'own' : 'foreign';
   }
   if (marker !== undefined && sawItFormed(marker, record) && marker.clusterId === wal.clusterId) {
@@ -39,8 +39,8 @@ export function ownershipOf(view: MemberView, wal: Extract<Wal, { kind: 'present
 }
 
 /**
- * Whether the marker alone proves that the data is of this cluster, for starts without the API (F84). The marker
- * of an earlier cluster of this name does not (F18), where this Pod was told which cluster it is of.
+ * Returns whether the marker alone proves that the data belongs to this cluster, for starts without the API (F84). If
+ * the Pod knows its cluster UID, the marker of an earlier cluster with the same name is not proof (F18).
  */
 export function isOwnWithoutRecord(
   { self }: MemberView,
@@ -51,35 +51,37 @@ export function isOwnWithoutRecord(
   return marker.clusterId === wal.clusterId && isOfThisCluster;
 }
 
-/** The marker, when there is a readable one. */
+/** Returns the marker, or undefined if there is no readable marker. */
 export function markerOf(view: MemberView): Marker | undefined {
   return view.volume.kind === 'readable' && view.volume.marker.kind === 'present'
     ? view.volume.marker.marker
     : undefined;
 }
 
-/** The formation record with its resourceVersion, when it was read and is there. */
+/** Returns the formation record with its resourceVersion, if it was read and exists. */
 export function versionedRecordOf({ record }: Pick<MemberView, 'record'>): VersionedRecord | undefined {
   return record.known && record.value !== 'absent' ? record.value : undefined;
 }
 
-/** The formation record, when it was read and is there. */
+/** Returns the formation record, if it was read and exists. */
 export function recordOf(view: Pick<MemberView, 'record'>): FormationRecord | undefined {
   return versionedRecordOf(view)?.record;
 }
 
-/** Whose data counts again since a restore was given up; undefined where none was in this generation. */
+/** Returns the rollback that created this generation, or undefined if there was none. */
 export function returnOf(view: Pick<MemberView, 'record'>): DataReturn | undefined {
   const { record, dataReturn } = versionedRecordOf(view) ?? {};
   return record?.phase === 'Formed' && dataReturn?.generation === record.generation ? dataReturn : undefined;
 }
 
-/** Whether this volume went on through a restore as if there was none; its marker may be older than the last return. */
-function isFromBefore(marker: Marker | undefined, dataReturn: DataReturn | undefined): boolean {
+/**
+ * Returns whether the volume holds data from before the rolled-back restore. Its marker can predate the last rollback.
+ */
+function predatesRestore(marker: Marker | undefined, dataReturn: DataReturn | undefined): boolean {
   return marker !== undefined && dataReturn !== undefined && marker.generation <= dataReturn.fromGeneration;
 }
 
-/** Whether this volume is the one the record names as the seed's, meant to seed under its token. */
+/** Returns whether the record names this volume as the seed's, and the marker has the matching token. */
 export function isSeedOf(marker: Marker, record: FormingRecord): boolean {
   return (
     marker.volumeId === record.seed.volumeId &&
@@ -88,14 +90,14 @@ export function isSeedOf(marker: Marker, record: FormingRecord): boolean {
   );
 }
 
-/** A volume without a marker may be adopted; one of another generation may not. */
+/** Returns whether the marker matches the record's generation. A volume without a marker can be adopted. */
 function isOfGeneration(marker: Marker | undefined, record: FormationRecord): boolean {
   return marker === undefined || marker.generation === record.generation;
 }
 
 /**
- * Whether this volume once saw this UID and generation formed. That outweighs a record that says "not yet": the
- * record never goes back by itself, so what was read is stale or was reset by hand.
+ * Returns whether the marker shows that this cluster UID and generation were formed. That overrides a record in an
+ * earlier phase: the record never moves backward on its own, so it is stale or was reset manually.
  */
 export function sawItFormed(marker: Marker, record: FormationRecord): boolean {
   return (

@@ -6,6 +6,7 @@ import { type MemberView, waitedMs } from '../../../model/member-view.ts';
 import {
   dnsNameOf,
   isListedAs,
+  memberNameOf,
   ordinalOfMember,
   ordinalOfPeerUrl,
   peerUrlOf,
@@ -17,21 +18,21 @@ import type { Quorum } from '../membership/quorum.ts';
 import { voterToAsk } from '../membership/voter-to-ask.ts';
 import { PATIENCE_MS } from '../patience.ts';
 
-/** Register as a learner, once that can neither hold up others nor be lost in a crowd. */
+/** Registers this member as a learner when that cannot block other members or conflict with their changes. */
 export function decideRegistration(view: MemberView, record: FormedRecord, quorum: Quorum): Decision {
   if (view.ownName !== 'published') {
     return wait(
       'gated',
       'OwnNameUnpublished',
       view.ownName === 'elsewhere'
-        ? 'The name of this Pod resolves to another address; registering it now would send voters there.'
-        : `${dnsNameOf(view.self.names, view.self.ordinal)} does not resolve yet; registering it now would hang every other joiner for 30 s.`,
+        ? "This Pod's DNS name resolves to another address. Waiting to register as a learner, because the voters would connect to that address."
+        : `Waiting for ${dnsNameOf(view.self.names, view.self.ordinal)} to resolve before registering as a learner. An unresolvable peer would delay every other joining member by 30 s.`,
     );
   }
   return (
-    learnerSlot(view, record, quorum) ??
-    correctionUnderWay(view, quorum) ??
-    joinTurn(view, quorum) ??
+    waitForLearnerSlot(view, record, quorum) ??
+    waitForPeerUrlUpdate(view, quorum) ??
+    waitForJoinTurn(view, quorum) ??
     startUnderWay(view, quorum) ??
     register(view, quorum)
   );
@@ -46,7 +47,7 @@ function register(view: MemberView, quorum: Quorum): Decision {
     ...(isPastLeader
       ? {
           reason: 'LeaderDisagrees',
-          message: `Leader ${quorum.leader.id} has not registered this member in time; asking the voters in turn, now ${id}.`,
+          message: `Leader ${quorum.leader.id} did not accept this member's registration in time. Trying each voter in turn, currently ${id}.`,
         }
       : { reason: 'NotListed', message: `Registering as a learner with leader ${id}.` }),
     peerUrl: peerUrlOf(view.self.names, view.self.ordinal),
@@ -55,30 +56,33 @@ function register(view: MemberView, quorum: Quorum): Decision {
   };
 }
 
-function learnerSlot(view: MemberView, record: FormedRecord, quorum: Quorum): Decision | undefined {
+function waitForLearnerSlot(view: MemberView, record: FormedRecord, quorum: Quorum): Decision | undefined {
   const learners = learnersOf(quorum.members);
   if (learners.length >= record.maxLearners) {
     return wait(
       'gated',
       'LearnerSlotTaken',
-      `${learners.length} of ${record.maxLearners} learner slots are taken (${learners.map((learner) => learner.id).join(', ')}); waiting for one.`,
+      `Waiting for a free learner slot: ${learners.length} of ${record.maxLearners} in use (${learners.map((learner) => learner.id).join(', ')}).`,
     );
   }
   if (learners.length === 0) {
     return undefined;
   }
-  const unproven = quorum.members.find((member) => !knowsManyLearners(view, member));
+  const unproven = quorum.members.find((member) => !supportsMultipleLearners(view, member));
   return unproven === undefined
     ? undefined
     : wait(
         'gated',
         'LearnerLimitUnproven',
-        `Member ${unproven.id} is not known to run etcd 3.6 or newer, so a second learner is not registered beside the first.`,
+        `Waiting to register as an additional learner, because member ${unproven.id} is not known to run etcd 3.6 or later. Older versions support only one learner at a time.`,
       );
 }
 
-/** A joiner's first start dials every listed peer URL, and the list must not change under it. */
-function correctionUnderWay(view: MemberView, quorum: Quorum): Decision | undefined {
+/**
+ * Waits for a voter to correct its peer URL. A first start connects to every listed peer URL, and the list must not
+ * change during the start.
+ */
+function waitForPeerUrlUpdate(view: MemberView, quorum: Quorum): Decision | undefined {
   const { names } = view.self;
   const elsewhere = votersOf(quorum.members).find((member) => {
     const ordinal = ordinalOfMember(names, member);
@@ -88,13 +92,16 @@ function correctionUnderWay(view: MemberView, quorum: Quorum): Decision | undefi
     ? wait(
         'joining',
         'PeerUrlDiffers',
-        `Member ${elsewhere.id} (${elsewhere.name}) is still listed under ${elsewhere.peerUrls.join(', ')}; its own agent corrects that first.`,
+        `Waiting for the agent of member ${elsewhere.id} (${elsewhere.name}) to update its outdated peer URL ${elsewhere.peerUrls.join(', ')} before registering.`,
       )
     : undefined;
 }
 
-/** Unequal limits corrupt member lists, so each listed member must be known to run a minor that has it. */
-function knowsManyLearners(view: MemberView, member: ContactedMember): boolean {
+/**
+ * Returns whether a member is known to run a version that supports multiple learners. Different learner limits corrupt
+ * the member lists.
+ */
+function supportsMultipleLearners(view: MemberView, member: ContactedMember): boolean {
   if (member.contact.kind === 'answers') {
     return isSince36(member.contact.etcdVersion);
   }
@@ -108,8 +115,8 @@ function isSince36(etcdVersion: string): boolean {
   return version !== undefined && version.minor >= 6;
 }
 
-/** Lower siblings that are up and want to register go first, for a while. */
-function joinTurn(view: MemberView, quorum: Quorum): Decision | undefined {
+/** Waits, for a limited time, for lower ordinals that are about to register. */
+function waitForJoinTurn(view: MemberView, quorum: Quorum): Decision | undefined {
   const ahead = view.siblings.filter(
     (sibling) =>
       sibling.ordinal < view.self.ordinal &&
@@ -121,7 +128,7 @@ function joinTurn(view: MemberView, quorum: Quorum): Decision | undefined {
     ? wait(
         'joining',
         'JoinTurn',
-        `Ordinal ${ahead.map((sibling) => sibling.ordinal).join(', ')} registers first.`,
+        `Waiting for ${ahead.map((sibling) => memberNameOf(view.self.names, sibling.ordinal)).join(', ')} to register first.`,
       )
     : undefined;
 }

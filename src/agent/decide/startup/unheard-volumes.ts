@@ -1,6 +1,7 @@
 /**
- * Nobody seeds over data that a volume may hold. A Pod that is late and an agent that is silent prove nothing: each
- * wanted member says itself that its volume is empty, or a human lets the cluster be formed without it.
+ * Prevents a new cluster from replacing data that a volume may hold. A late Pod or an unresponsive agent proves
+ * nothing. Each desired member must report that its volume is empty, unless the user allows the cluster to form without
+ * that member.
  */
 import type { Decision } from '../../../model/decision.ts';
 import { FORM_WITHOUT_KEY, type UnformedRecord } from '../../../model/formation-record.ts';
@@ -10,29 +11,29 @@ import type { Sibling } from '../../../model/sibling.ts';
 import { wait } from '../because.ts';
 import { versionedRecordOf } from './ownership.ts';
 
-/** The wait for members that have not said that their volumes are empty; undefined once nobody is waited for. */
+/** Returns a wait for the members that have not reported an empty volume, or undefined if there are none. */
 export function waitForVolumes(view: MemberView, record: UnformedRecord): Decision | undefined {
-  // Who discards what lies on the volumes has decided about those that are silent, too.
-  const unheard = record.discarding === true ? [] : unheardMembers(view);
-  const [have, volumes] = unheard.length === 1 ? ['has', 'its volume is'] : ['have', 'their volumes are'];
-  return unheard.length === 0
+  // Discarding the data on the volumes also covers members that do not respond.
+  const unconfirmed = record.discarding === true ? [] : unconfirmedMembers(view);
+  const volumes = unconfirmed.length === 1 ? 'its volume is' : 'their volumes are';
+  return unconfirmed.length === 0
     ? undefined
     : wait(
         'forming',
         'VolumeUnheard',
-        `${unheard.join(', ')} ${have} not said that ${volumes} empty, and data of an earlier cluster may be there; not forming a new one over it. Get the Pods to run; or, if nothing is needed that they may hold, run \`${commandFor(view.self, unheard)}\`.`,
+        `Waiting for ${unconfirmed.join(', ')} to confirm that ${volumes} empty before creating the cluster. A volume could hold data of an earlier cluster. If this wait continues, get the Pods running. If you do not need any data that they may hold, run \`${commandFor(view.self, unconfirmed)}\`.`,
       );
 }
 
-/** Whether a human lets the cluster be formed without asking the member of `ordinal`. */
+/** Returns whether the user allows the cluster to form without a report from the member with this ordinal. */
 export function isLeftOut(view: MemberView, ordinal: number): boolean {
   const { formWithout = [] } = versionedRecordOf(view) ?? {};
   return formWithout.includes(memberNameOf(view.self.names, ordinal));
 }
 
-function unheardMembers(view: MemberView): readonly string[] {
-  const wanted = view.intent.known ? view.intent.value.replicas : 0;
-  return Array.from({ length: wanted }, (_, ordinal) => ordinal)
+function unconfirmedMembers(view: MemberView): readonly string[] {
+  const desiredSize = view.intent.known ? view.intent.value.replicas : 0;
+  return Array.from({ length: desiredSize }, (_, ordinal) => ordinal)
     .filter((ordinal) => ordinal !== view.self.ordinal && !isLeftOut(view, ordinal))
     .filter((ordinal) => !view.siblings.some((sibling) => sibling.ordinal === ordinal && isEmpty(sibling)))
     .map((ordinal) => memberNameOf(view.self.names, ordinal));

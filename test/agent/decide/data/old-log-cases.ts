@@ -28,24 +28,24 @@ function answers(etcdVersion: string): { readonly contact: PeerContact } {
   return { contact: { kind: 'answers', etcdVersion } };
 }
 
-/** What a quorum says that ordinal 0 leads; this member is down. */
+/** Returns the member list of a quorum that ordinal 0 leads, while this member is down. */
 function quorumOf(
   leader: Partial<ContactedMember>,
   other: Partial<ContactedMember> = answers('3.6.16'),
   raftIndex = 1_000n,
 ): VotersReport {
   const members = [aMember(0, leader), aMember(1, { contact: { kind: 'refuses' } }), aMember(2, other)];
-  const word = aQuorum(members);
-  return { ...word, leader: word.leader === null ? null : { ...word.leader, raftIndex } };
+  const report = aQuorum(members);
+  return { ...report, leader: report.leader === null ? null : { ...report.leader, raftIndex } };
 }
 
-/** Ordinal 1 at the gate of etcd 3.`minor` with its own data, whose log is old. */
+/** Returns ordinal 1 at the gate with etcd 3.`minor` and its own data, whose WAL has v2 requests. */
 export function anOldLog(minor: number, fields: Partial<MemberView> = {}): MemberView {
   const voters = quorumOf(answers('3.7.3'));
   return aMemberView({ self: selfOf(minor), volume: dataVolume(), log: OLD_LOG, voters, ...fields });
 }
 
-/** Ordinal 1 as a voter of etcd 3.`minor` that serves, and has not noted anything of its log. */
+/** Returns ordinal 1 as a serving voter with etcd 3.`minor`, whose WAL is not marked clean. */
 export function anUnnotedVoter(minor: number, fields: Partial<MemberView> = {}): MemberView {
   return aMemberView({
     self: selfOf(minor),
@@ -64,7 +64,7 @@ export const OLD_LOG_CASES: readonly DecisionCase[] = [
   { behaviour: '3.6 starts on an old log, which it converts', view: anOldLog(6), expected: RESUMES },
   {
     behaviour: '3.6 starts on an old log alone as well',
-    view: anOldLog(6, { voters: { kind: 'silent', why: 'nobody' } }),
+    view: anOldLog(6, { voters: { kind: 'silent', why: 'no response' } }),
     expected: RESUMES,
   },
   {
@@ -73,22 +73,22 @@ export const OLD_LOG_CASES: readonly DecisionCase[] = [
     expected: RESUMES,
   },
   {
-    behaviour: '3.7 starts on a log that cannot be read, for etcd to judge',
+    behaviour: '3.7 starts on a WAL that the agent cannot read, and lets etcd check it',
     view: anOldLog(7, { log: UNKNOWN_LOG }),
     expected: RESUMES,
   },
   {
-    behaviour: '3.7 sets an old log aside while a leader of 3.7 serves',
+    behaviour: '3.7 quarantines an old log if the leader runs 3.7',
     view: anOldLog(7),
     expected: 'set-data-aside DataTooOld',
   },
   {
-    behaviour: 'a later etcd does as 3.7',
+    behaviour: 'a later etcd version behaves like 3.7',
     view: anOldLog(8),
     expected: 'set-data-aside DataTooOld',
   },
   {
-    behaviour: '3.7 sets an old log aside while a leader of 3.6 serves that has compacted its memory',
+    behaviour: '3.7 quarantines an old log if a 3.6 leader has compacted its in-memory log',
     view: anOldLog(7, { voters: quorumOf(answers('3.6.16'), answers('3.6.16'), 200n) }),
     expected: 'set-data-aside DataTooOld',
   },
@@ -120,7 +120,7 @@ export const OLD_LOG_CASES: readonly DecisionCase[] = [
     expected: 'set-data-aside DataTooOld',
   },
   {
-    behaviour: '3.7 waits with an old log between two leaders',
+    behaviour: '3.7 waits with an old log during an election',
     view: anOldLog(7, { voters: aQuorum([aMember(0), aMember(1)], { leader: null }) }),
     expected: WAITS,
   },
@@ -133,26 +133,26 @@ export const OLD_LOG_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: '3.7 waits with an old log alone',
-    view: anOldLog(7, { voters: { kind: 'silent', why: 'nobody' } }),
+    view: anOldLog(7, { voters: { kind: 'silent', why: 'no response' } }),
     expected: WAITS,
   },
   {
-    behaviour: '3.7 takes back a note that denies what is in the log',
+    behaviour: '3.7 corrects a marker that wrongly records the log as clean',
     view: anOldLog(7, { volume: dataVolume({ logCleanFor: 6 }) }),
     expected: 'write-marker DataTooOld',
   },
   {
-    behaviour: '3.7 joins anew with an old log of a member that was removed',
+    behaviour: '3.7 rejoins as a new member if the member with the old log was removed',
     view: anOldLog(7, { voters: aQuorum([aMember(0), aMember(2)]) }),
     expected: 'set-data-aside RemovedData',
   },
   {
-    behaviour: '3.7 that failed on an old log says what was wrong with it',
+    behaviour: '3.7 reports the old log as the cause of failed starts',
     view: anOldLog(7, { etcd: { kind: 'at-gate', sinceMs: NOW_MS, failedStarts: FAILED_STARTS_MAX } }),
     expected: 'set-data-aside DataTooOld',
   },
   {
-    behaviour: '3.7 takes in what a plain etcd left before it looks into the log',
+    behaviour: '3.7 moves the data of an unmanaged etcd into place before it checks the log',
     view: anOldLog(7, {
       volume: {
         kind: 'readable',
@@ -164,47 +164,47 @@ export const OLD_LOG_CASES: readonly DecisionCase[] = [
     expected: 'take-in-data PlainData',
   },
   {
-    behaviour: 'a voter of 3.6 notes a log that is clean once the cluster is of 3.6',
+    behaviour: 'a 3.6 voter marks a clean log when the cluster version is 3.6',
     view: anUnnotedVoter(6, { log: CLEAN_LOG, clusterMinor: 6 }),
     expected: 'write-marker LogClean',
   },
   {
-    behaviour: 'a voter of 3.6 notes nothing while members of 3.5 may add to the log',
+    behaviour: 'a 3.6 voter does not mark the log while 3.5 members may add to it',
     view: anUnnotedVoter(6, { log: CLEAN_LOG, clusterMinor: 5 }),
     expected: 'settled Serving',
   },
   {
-    behaviour: 'a voter of 3.6 notes nothing while the cluster version is not known',
+    behaviour: 'a 3.6 voter does not mark the log while the cluster version is unknown',
     view: anUnnotedVoter(6, { log: CLEAN_LOG }),
     expected: 'settled Serving',
   },
   {
-    behaviour: 'a voter of 3.6 notes nothing of a log that is old',
+    behaviour: 'a 3.6 voter does not mark an old log',
     view: anUnnotedVoter(6, { log: OLD_LOG, clusterMinor: 6 }),
     expected: 'settled Serving',
   },
   {
-    behaviour: 'a voter of 3.6 notes nothing of a log that could not be read',
+    behaviour: 'a 3.6 voter does not mark a log that could not be read',
     view: anUnnotedVoter(6, { log: UNKNOWN_LOG, clusterMinor: 6 }),
     expected: 'settled Serving',
   },
   {
-    behaviour: 'a voter of 3.7 notes that it could read its log',
+    behaviour: 'a 3.7 voter marks its log as clean',
     view: anUnnotedVoter(7),
     expected: 'write-marker LogClean',
   },
   {
-    behaviour: 'a voter of 3.7 notes so anew after it was noted for 3.6',
+    behaviour: 'a 3.7 voter marks the log again if it was marked for 3.6',
     view: anUnnotedVoter(7, { volume: dataVolume({ logCleanFor: 6 }) }),
     expected: 'write-marker LogClean',
   },
   {
-    behaviour: 'a voter of 3.5 notes nothing',
+    behaviour: 'a 3.5 voter does not mark the log',
     view: anUnnotedVoter(5, { log: CLEAN_LOG, clusterMinor: 6 }),
     expected: 'settled Serving',
   },
   {
-    behaviour: 'a voter of 3.6 that was of 3.7 before keeps that note',
+    behaviour: 'a 3.6 voter that previously ran 3.7 keeps the mark for 3.7',
     view: anUnnotedVoter(6, { volume: dataVolume({ logCleanFor: 7 }), log: CLEAN_LOG, clusterMinor: 6 }),
     expected: 'settled Serving',
   },

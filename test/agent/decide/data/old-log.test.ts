@@ -23,19 +23,19 @@ describe('the start that cleans a log', () => {
   const countOf = (view: MemberView): number | undefined => {
     const decision = decide(view);
     assert.ok(decision.kind === 'resume');
-    assert.equal(decision.message.includes('requests of etcd 3.5'), decision.snapshotCount !== undefined);
+    assert.equal(decision.message.includes('v2 requests'), decision.snapshotCount !== undefined);
     return decision.snapshotCount;
   };
   const logOf = (entries: bigint): LogTail => ({ kind: 'read', entries, lastIndex: 900n, lastV2Index: 899n });
 
-  it('has etcd write a snapshot as soon as it has replayed all entries, and one at least', () => {
+  it('makes etcd write a snapshot right after the replay, with a count of at least 1', () => {
     assert.equal(countOf(anOldLog(6)), 11);
     assert.equal(countOf(anOldLog(6, { log: logOf(100_000n) })), 99_999);
     assert.equal(countOf(anOldLog(6, { log: logOf(2n) })), 1);
     assert.equal(countOf(anOldLog(6, { log: logOf(1n) })), 1);
   });
 
-  it('is the only one that changes anything', () => {
+  it('is the only start that overrides the snapshot count', () => {
     assert.equal(countOf(anOldLog(6, { log: CLEAN_LOG })), undefined);
     assert.equal(countOf(anOldLog(6, { log: { kind: 'unknown', why: 'EIO' } })), undefined);
     assert.equal(countOf(anOldLog(6, { log: { kind: 'unread' } })), undefined);
@@ -43,27 +43,27 @@ describe('the start that cleans a log', () => {
     assert.equal(countOf(anOldLog(7, { log: CLEAN_LOG })), undefined);
   });
 
-  it('says in its message what it does', () => {
-    assert.match(decide(anOldLog(6)).message, /starting it, with a snapshot after 11 entries, since its log/);
+  it('reports the snapshot count in its message', () => {
+    assert.match(decide(anOldLog(6)).message, /snapshot after 11 entries/);
   });
 });
 
 describe('a wait with a log that is too old', () => {
-  it('says up to where it is, and what to do', () => {
-    const { message } = decide(anOldLog(7, { voters: { kind: 'silent', why: 'nobody' } }));
-    assert.match(message, /member a1 .*up to index 4 that etcd 3\.5 wrote and 3\.7 dies of; not starting it/);
-    assert.match(message, /Set the version back to 3\.6, .* and then to this one again\.$/);
+  it('reports the member, the index, the versions and the remedy', () => {
+    const { message } = decide(anOldLog(7, { voters: { kind: 'silent', why: 'no response' } }));
+    assert.match(message, /3\.7 .*member a1.* 3\.5.* index 4\b/);
+    assert.match(message, /back to 3\.6/);
   });
 });
 
-describe('a note on the log', () => {
-  it('changes nothing else of the marker', () => {
+describe('marking the log as clean', () => {
+  it('changes no other field of the marker', () => {
     const decision = decide(anUnnotedVoter(6, { log: CLEAN_LOG, clusterMinor: 6 }));
     const { volumeId: _name, ...before } = markerIn(anUnnotedVoter(6));
     assert.deepEqual(decision.kind === 'write-marker' && decision.marker, { ...before, logCleanFor: 6 });
   });
 
-  it('goes alone when it is taken back', () => {
+  it('is undone without changing other fields', () => {
     const view = anOldLog(7, { volume: dataVolume({ logCleanFor: 6 }) });
     const decision = decide(view);
     const { volumeId: _name, logCleanFor: _note, ...before } = markerIn(view);
@@ -71,27 +71,27 @@ describe('a note on the log', () => {
   });
 });
 
-describe('the log is read through at the gate', () => {
+describe('the log is scanned at the gate', () => {
   const inQuestion = (minor: number, fields: Partial<MemberView> = {}): boolean =>
     isLogInQuestion(aMemberView({ self: selfOf(minor), volume: dataVolume(), ...fields }));
 
-  it('by 3.6 and later, until it is noted for that minor', () => {
+  it('by 3.6 and later, until it is marked clean for that minor version', () => {
     assert.deepEqual(
       [5, 6, 7, 8].map((minor) => inQuestion(minor)),
       [false, true, true, true],
     );
-    const noted = (logCleanFor: number) => ({ volume: dataVolume({ logCleanFor }) });
+    const marked = (logCleanFor: number) => ({ volume: dataVolume({ logCleanFor }) });
     assert.deepEqual(
-      [5, 6, 7].map((minor) => inQuestion(minor, noted(6))),
+      [5, 6, 7].map((minor) => inQuestion(minor, marked(6))),
       [false, false, true],
     );
     assert.deepEqual(
-      [6, 7, 8].map((minor) => inQuestion(minor, noted(7))),
+      [6, 7, 8].map((minor) => inQuestion(minor, marked(7))),
       [false, false, true],
     );
   });
 
-  it('of data that etcd could be started on, whether an agent has been there or not', () => {
+  it('if etcd could start on the data, with or without a marker', () => {
     assert.equal(inQuestion(6, { volume: emptyVolume() }), false);
     assert.equal(inQuestion(6, { volume: { kind: 'unreadable', why: 'EIO' } }), false);
     assert.equal(inQuestion(6, { etcd: running() }), false);
@@ -102,8 +102,8 @@ describe('the log is read through at the gate', () => {
   });
 });
 
-describe('the log is read once more while etcd runs', () => {
-  it('by a voter of 3.6 that is let serve and has not noted it', () => {
+describe('the log is scanned again while etcd runs', () => {
+  it('by a started 3.6 voter that has not marked it clean', () => {
     assert.deepEqual(
       [5, 6, 7].map((minor) => isLogToBeNoted(anUnnotedVoter(minor))),
       [false, true, false],
@@ -122,15 +122,15 @@ describe('the log is read once more while etcd runs', () => {
   });
 });
 
-describe('a look at the gate with a log that is too old', () => {
-  it('takes its time to hear which versions the others run', () => {
-    const wanted = (minor: number, log: LogTail): readonly boolean[] => {
+describe('the observation at the gate with a log that is too old', () => {
+  it('waits to learn which versions the other members run', () => {
+    const planned = (minor: number, log: LogTail): readonly boolean[] => {
       const { brief, contacts } = wantsOf(anOldLog(minor, { log }), false);
       return [brief, contacts];
     };
-    assert.deepEqual(wanted(7, OLD_LOG), [false, true]);
-    assert.deepEqual(wanted(7, CLEAN_LOG), [true, false]);
-    assert.deepEqual(wanted(6, OLD_LOG), [true, false]);
+    assert.deepEqual(planned(7, OLD_LOG), [false, true]);
+    assert.deepEqual(planned(7, CLEAN_LOG), [true, false]);
+    assert.deepEqual(planned(6, OLD_LOG), [true, false]);
   });
 });
 

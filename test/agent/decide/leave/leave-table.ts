@@ -23,10 +23,10 @@ import {
 } from '../../../support/a-member-view.ts';
 import { keysOf } from '../../../support/keys-of.ts';
 
-/** What is concluded and why. */
+/** The kind and the reason of a verdict. */
 export type ExpectedVerdict = `${LeaveVerdict['kind']} ${LeaveReason}`;
 
-/** One view of a preStop hook and what must follow from it. */
+/** A view of the preStop hook and its expected verdict. */
 export type LeaveCase = {
   readonly behaviour: string;
   readonly view: LeaveView;
@@ -43,17 +43,20 @@ const ETCDS = {
 } as const satisfies Record<string, LocalEtcd>;
 
 const DELETED = { uid: 'pod-1', deleting: true } as const;
-const AWAY = { replicas: 2, ownPod: DELETED } as const;
+const SCALED_DOWN = { replicas: 2, ownPod: DELETED } as const;
 
 const INTENTS = {
   unknown: unknown('the API server timed out'),
-  'scaled away': anIntent(AWAY),
-  'scaled away, my Pod not deleted': anIntent({ ...AWAY, ownPod: { uid: 'pod-1', deleting: false } }),
-  'scaled away, no Pod of my name': anIntent({ ...AWAY, ownPod: null }),
-  'scaled away, another Pod of my name': anIntent({ ...AWAY, ownPod: { uid: 'pod-9', deleting: true } }),
-  'still wanted': anIntent({ replicas: 3, ownPod: DELETED }),
+  'scaled down': anIntent(SCALED_DOWN),
+  'scaled down, my Pod not deleted': anIntent({ ...SCALED_DOWN, ownPod: { uid: 'pod-1', deleting: false } }),
+  'scaled down, no Pod of my name': anIntent({ ...SCALED_DOWN, ownPod: null }),
+  'scaled down, another Pod of my name': anIntent({
+    ...SCALED_DOWN,
+    ownPod: { uid: 'pod-9', deleting: true },
+  }),
+  'within the desired size': anIntent({ replicas: 3, ownPod: DELETED }),
   'scaled to 0': anIntent({ replicas: 0, ownPod: DELETED }),
-  'set deleted': anIntent({ ...AWAY, statefulSetDeleting: true }),
+  'set deleted': anIntent({ ...SCALED_DOWN, statefulSetDeleting: true }),
   'set deleted, scaled to 0': anIntent({ replicas: 0, ownPod: DELETED, statefulSetDeleting: true }),
 } as const satisfies Record<string, Known<Intent>>;
 
@@ -67,7 +70,7 @@ const VOTERS = {
   silent: { kind: 'silent', why: 'connection refused' },
   foreign: { kind: 'foreign', clusterId: FOREIGN_CLUSTER, from: 'http://x:2380' },
   'local list': { kind: 'local-list', clusterId: CLUSTER, members: ALL, why: 'no leader' },
-  'between leaders': { ...ledByNobody(), members: ALL },
+  'during an election': { ...withoutLeader(), members: ALL },
   'another leads': ledBy(0, ALL),
   'I lead': ledBy(2, ALL),
   'I lead, the others are down': ledBy(2, OTHERS_DOWN),
@@ -81,7 +84,7 @@ const VOTERS = {
   'I am a learner, a voter is down': ledBy(0, [aMember(0), aMember(1, { contact: REFUSES }), ME_LEARNING]),
   'a higher member leaves too': ledBy(0, [...ALL, aMember(3)]),
   'a higher member that is down leaves too': ledBy(0, [...ALL, aMember(3, { contact: REFUSES })]),
-  'lack me': ledBy(0, [aMember(0), aMember(1)]),
+  'do not list me': ledBy(0, [aMember(0), aMember(1)]),
 } as const satisfies Record<string, VotersReport>;
 
 const TIMES = {
@@ -95,7 +98,7 @@ type IntentState = keyof typeof INTENTS;
 type VotersState = keyof typeof VOTERS;
 type Time = keyof typeof TIMES;
 
-/** A cell that is a string holds for all that varies beneath it. */
+/** A string cell applies to all values of the remaining dimensions. */
 type ByTime = ExpectedVerdict | Readonly<Record<Time, ExpectedVerdict>>;
 type ByVoters = ByTime | { readonly voters: Readonly<Record<VotersState, ByTime>> };
 type ByIntent = ByVoters | { readonly intents: Readonly<Record<IntentState, ByVoters>> };
@@ -106,7 +109,7 @@ function always(verdict: ExpectedVerdict): ByTime {
   return { 'just called': verdict, 'waited for long': verdict, 'out of time': OUT_OF_TIME };
 }
 
-function lookBriefly(reason: LeaveReason): ByTime {
+function retryBriefly(reason: LeaveReason): ByTime {
   return {
     'just called': `look-again ${reason}`,
     'waited for long': `stay ${reason}`,
@@ -114,7 +117,10 @@ function lookBriefly(reason: LeaveReason): ByTime {
   };
 }
 
-/** A leader hands over where somebody can take over; nobody else does anything. */
+/**
+ * Returns the cells for a restart: a leader transfers leadership if another voter can take over, and other members do
+ * nothing.
+ */
 function stayAndHandOver(reason: LeaveReason): ByVoters {
   const stay = always(`stay ${reason}`);
   return {
@@ -123,7 +129,7 @@ function stayAndHandOver(reason: LeaveReason): ByVoters {
       silent: stay,
       foreign: stay,
       'local list': stay,
-      'between leaders': stay,
+      'during an election': stay,
       'another leads': stay,
       'I lead': always(`move-leader ${reason}`),
       'I lead, the others are down': stay,
@@ -133,7 +139,7 @@ function stayAndHandOver(reason: LeaveReason): ByVoters {
       'I am a learner, a voter is down': stay,
       'a higher member leaves too': stay,
       'a higher member that is down leaves too': stay,
-      'lack me': stay,
+      'do not list me': stay,
     },
   };
 }
@@ -146,7 +152,7 @@ const DEPARTURE: ByVoters = {
     silent: always('look-again QuorumLost'),
     foreign: always('look-again QuorumLost'),
     'local list': always('look-again QuorumLost'),
-    'between leaders': always('look-again QuorumLost'),
+    'during an election': always('look-again QuorumLost'),
     'another leads': LEAVE,
     'I lead': always('move-leader LeadingStill'),
     'I lead, the others are down': always('look-again QuorumAtRisk'),
@@ -160,20 +166,20 @@ const DEPARTURE: ByVoters = {
       'out of time': OUT_OF_TIME,
     },
     'a higher member that is down leaves too': LEAVE,
-    'lack me': always('already-gone AlreadyGone'),
+    'do not list me': always('already-gone AlreadyGone'),
   },
 };
 
-/** `leaving`: it is to leave, or nobody says whether it is; `staying`: it is not. */
+/** `leaving` applies if the member must leave or the desired size is unknown. `staying` applies otherwise. */
 function unanswered(leaving: ByTime, staying: ByTime): ByIntent {
   return {
     intents: {
       unknown: leaving,
-      'scaled away': leaving,
-      'scaled away, my Pod not deleted': staying,
-      'scaled away, no Pod of my name': staying,
-      'scaled away, another Pod of my name': staying,
-      'still wanted': staying,
+      'scaled down': leaving,
+      'scaled down, my Pod not deleted': staying,
+      'scaled down, no Pod of my name': staying,
+      'scaled down, another Pod of my name': staying,
+      'within the desired size': staying,
       'scaled to 0': staying,
       'set deleted': staying,
       'set deleted, scaled to 0': staying,
@@ -181,8 +187,8 @@ function unanswered(leaving: ByTime, staying: ByTime): ByIntent {
   };
 }
 
-const UNSEEN = unanswered(lookBriefly('EtcdNotRunning'), always('stay EtcdNotRunning'));
-/** The volume holds its data, so that it is about to run. */
+const UNSEEN = unanswered(retryBriefly('EtcdNotRunning'), always('stay EtcdNotRunning'));
+/** The volume holds the member's data, so etcd is about to start. */
 const ABOUT_TO_RUN = unanswered(always('look-again EtcdNotRunning'), always('stay EtcdNotRunning'));
 const SLOW = unanswered(always('look-again EtcdUnresponsive'), always('stay EtcdUnresponsive'));
 
@@ -195,11 +201,11 @@ const TABLE: Readonly<Record<EtcdState, ByIntent>> = {
   running: {
     intents: {
       unknown: always('look-again IntentUnknown'),
-      'scaled away': DEPARTURE,
-      'scaled away, my Pod not deleted': stayAndHandOver('PodNotDeleted'),
-      'scaled away, no Pod of my name': stayAndHandOver('PodNotDeleted'),
-      'scaled away, another Pod of my name': stayAndHandOver('PodNotDeleted'),
-      'still wanted': stayAndHandOver('StillWanted'),
+      'scaled down': DEPARTURE,
+      'scaled down, my Pod not deleted': stayAndHandOver('PodNotDeleted'),
+      'scaled down, no Pod of my name': stayAndHandOver('PodNotDeleted'),
+      'scaled down, another Pod of my name': stayAndHandOver('PodNotDeleted'),
+      'within the desired size': stayAndHandOver('StillWanted'),
       'scaled to 0': always('stay Hibernation'),
       'set deleted': always('stay SetDeleted'),
       'set deleted, scaled to 0': always('stay SetDeleted'),
@@ -208,8 +214,8 @@ const TABLE: Readonly<Record<EtcdState, ByIntent>> = {
 };
 
 /**
- * The whole table of leaving: what etcd does × what is wanted × what the voters say × how long the hook
- * has been waiting. The types demand every cell, so a new state cannot be forgotten.
+ * Returns the full decision table of the preStop hook: etcd state × desired state × voters' report × time waited. The
+ * types require every cell, so a new state cannot be forgotten.
  */
 export function leaveCases(): readonly LeaveCase[] {
   return keysOf(ETCDS).flatMap((etcd) =>
@@ -237,6 +243,6 @@ function cellOf(byIntent: ByIntent, intent: IntentState, voters: VotersState, ti
   return typeof byTime === 'string' ? byTime : byTime[time];
 }
 
-function ledByNobody(): Extract<VotersReport, { kind: 'linearizable' }> {
+function withoutLeader(): Extract<VotersReport, { kind: 'linearizable' }> {
   return { kind: 'linearizable', clusterId: CLUSTER, members: [], leader: null, observedAtMs: NOW_MS };
 }

@@ -18,12 +18,12 @@ import { aLeadingView, COMPARED } from '../running/housekeeping-cases.ts';
 import { aVoter } from '../running/running-cases.ts';
 import { aNewcomer } from '../startup/registration-cases.ts';
 
-/** As a plain etcd of one member advertises itself unless it is told better. */
+/** The default peer URL of an unmanaged single-member etcd. */
 export const PLAIN_URL = 'http://localhost:2380';
 
 const OWN_URL = peerUrlOf(NAMES, 1);
 
-/** Ordinal 1 as a voter that follows ordinal 0 and is listed like this. */
+/** Returns ordinal 1 as a voter that follows ordinal 0 and is listed with the fields in `listed`. */
 export function aMislistedVoter(
   listed: Partial<ContactedMember> = { peerUrls: [PLAIN_URL] },
   fields: Partial<MemberView> = {},
@@ -36,8 +36,8 @@ export function aMislistedVoter(
   });
 }
 
-/** An empty volume of ordinal 1 that means to join beside a voter listed like this. */
-function besideVoter(listed: Partial<ContactedMember>, waitedMs = 0): MemberView {
+/** Returns ordinal 1 with an empty volume, about to join a cluster that has a voter with the fields in `listed`. */
+function joiningWithVoter(listed: Partial<ContactedMember>, waitedMs = 0): MemberView {
   return aNewcomer({
     voters: aQuorum([aMember(0, listed), aMember(2)]),
     history: aHistory('joining', waitedMs),
@@ -66,17 +66,17 @@ export const PEER_URL_CASES: readonly DecisionCase[] = [
     expected: 'settled Serving',
   },
   {
-    behaviour: 'a voter corrects nothing before its own name was asked for',
+    behaviour: 'a voter corrects nothing before its DNS name was looked up',
     view: aMislistedVoter(undefined, { ownName: 'unasked' }),
     expected: 'settled Serving',
   },
   {
-    behaviour: 'a voter corrects nothing while its own name leads nowhere',
+    behaviour: 'a voter corrects nothing while its DNS name does not resolve',
     view: aMislistedVoter(undefined, { ownName: 'unpublished' }),
     expected: 'wait OwnNameUnpublished',
   },
   {
-    behaviour: 'a voter corrects nothing while its own name leads elsewhere',
+    behaviour: 'a voter corrects nothing while its DNS name resolves to another address',
     view: aMislistedVoter(undefined, { ownName: 'elsewhere' }),
     expected: 'wait OwnNameUnpublished',
   },
@@ -104,7 +104,7 @@ export const PEER_URL_CASES: readonly DecisionCase[] = [
     expected: 'settled Serving',
   },
   {
-    behaviour: 'a voter corrects nothing between two leaders',
+    behaviour: 'a voter corrects nothing during an election',
     view: aMislistedVoter(undefined, {
       voters: aQuorum([aMember(1, { peerUrls: [PLAIN_URL] })], { leader: null }),
     }),
@@ -116,7 +116,8 @@ export const PEER_URL_CASES: readonly DecisionCase[] = [
     expected: 'wait QuorumLost',
   },
   {
-    behaviour: 'a member that is listed as a learner corrects nothing: old etcds make a voter of it (F33)',
+    behaviour:
+      'a member that is listed as a learner corrects nothing, because older etcd would make it a voter (F33)',
     view: aMislistedVoter({ peerUrls: [PLAIN_URL], isLearner: true }),
     expected: 'settled Serving',
   },
@@ -131,7 +132,7 @@ export const PEER_URL_CASES: readonly DecisionCase[] = [
     expected: 'settled Serving',
   },
   {
-    behaviour: 'a leader corrects its own URL before it keeps house',
+    behaviour: 'a leader corrects its own URL before it does housekeeping',
     view: aLeadingView({
       intent: anIntent({ replicas: 2 }),
       voters: aQuorum([aMember(1, { peerUrls: [PLAIN_URL] }), aMember(0), aMember(3)]),
@@ -139,7 +140,7 @@ export const PEER_URL_CASES: readonly DecisionCase[] = [
     expected: 'correct-peer-url PeerUrlDiffers',
   },
   {
-    behaviour: 'a leader that cannot correct its own URL keeps house all the same',
+    behaviour: 'a leader that cannot correct its own URL still does housekeeping',
     view: aLeadingView(
       { ownName: 'unpublished', voters: aQuorum([aMember(1, { peerUrls: [PLAIN_URL] }), aMember(0)]) },
       {},
@@ -148,7 +149,7 @@ export const PEER_URL_CASES: readonly DecisionCase[] = [
     expected: 'compare-hashes HashesUnverified',
   },
   {
-    behaviour: 'a leader that keeps house says at last that it cannot correct its own URL',
+    behaviour: 'a leader without other housekeeping reports that it cannot correct its own URL',
     view: aLeadingView({
       ownName: 'unpublished',
       voters: aQuorum([aMember(1, { peerUrls: [PLAIN_URL] }), aMember(0), aMember(2)]),
@@ -157,22 +158,22 @@ export const PEER_URL_CASES: readonly DecisionCase[] = [
     expected: 'wait OwnNameUnpublished',
   },
   {
-    behaviour: 'a joiner leaves time to a voter of this set that is still listed under another URL',
-    view: besideVoter({ peerUrls: [PLAIN_URL] }, PATIENCE_MS.peerUrl - 1),
+    behaviour: 'a joining member waits for a voter of this StatefulSet that is listed with another URL',
+    view: joiningWithVoter({ peerUrls: [PLAIN_URL] }, PATIENCE_MS.peerUrl - 1),
     expected: 'wait PeerUrlDiffers',
   },
   {
-    behaviour: 'a joiner joins beside a voter whose URL nobody corrects',
-    view: besideVoter({ peerUrls: [PLAIN_URL] }, PATIENCE_MS.peerUrl),
+    behaviour: 'a joining member continues if the URL is not corrected in time',
+    view: joiningWithVoter({ peerUrls: [PLAIN_URL] }, PATIENCE_MS.peerUrl),
     expected: 'join-as-learner NotListed',
   },
   {
-    behaviour: 'a joiner does not wait for a voter that is none of this set’s',
-    view: besideVoter({ name: 'default', peerUrls: [PLAIN_URL] }),
+    behaviour: 'a joining member does not wait for a voter outside this StatefulSet',
+    view: joiningWithVoter({ name: 'default', peerUrls: [PLAIN_URL] }),
     expected: 'join-as-learner NotListed',
   },
   {
-    behaviour: 'a joiner on a lost volume removes nobody by name alone',
+    behaviour: 'a joining member that lost its volume removes no member based on the name alone',
     view: aNewcomer({
       voters: aQuorum([
         aMember(0),
@@ -184,7 +185,7 @@ export const PEER_URL_CASES: readonly DecisionCase[] = [
   },
 ];
 
-/** A leader that sees `member` beyond the wanted size, or as a learner nobody started. */
+/** Returns a leader that sees `member` beyond the desired size, or as a learner that never started. */
 export function aLeaderBeside(member: ContactedMember): MemberView {
   return aLeadingView({
     intent: anIntent({ replicas: 2 }),

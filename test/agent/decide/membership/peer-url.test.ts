@@ -21,24 +21,24 @@ import { aLearner } from './promotion-cases.ts';
 describeCases('a peer URL that is not the member’s own', PEER_URL_CASES);
 
 describe('a correction', () => {
-  it('is of this member’s own URL alone, and goes to the leader', () => {
+  it('changes only the URL of this member, and is sent to the leader', () => {
     const decision = decide(aMislistedVoter());
     assert.ok(decision.kind === 'correct-peer-url');
     assert.equal(decision.memberId, memberId(1));
     assert.equal(decision.peerUrl, peerUrlOf(NAMES, 1));
     assert.equal(decision.leaderUrl, aMember(0).clientUrls[0]);
-    assert.match(decision.message, /^Listed under http:\/\/localhost:2380; /);
+    assert.match(decision.message, /from http:\/\/localhost:2380 /);
   });
 
-  it('says whose URL is in the way', () => {
+  it('names the member that already has the URL', () => {
     const voters = aQuorum([
       aMember(0, { peerUrls: [peerUrlOf(NAMES, 1)] }),
       aMember(1, { peerUrls: [PLAIN_URL] }),
     ]);
-    assert.match(decide(aMislistedVoter({}, { voters })).message, /is listed for member a0\.$/);
+    assert.match(decide(aMislistedVoter({}, { voters })).message, /member a0\b/);
   });
 
-  it('has the own name asked for, and nothing else beyond what a voter asks', () => {
+  it('adds only the DNS lookup to the usual queries of a voter', () => {
     const settled = wantsOf(aMislistedVoter({}), false);
     assert.equal(settled.ownName, false);
     assert.deepEqual(wantsOf(aMislistedVoter(), false), { ...settled, ownName: true });
@@ -46,8 +46,8 @@ describe('a correction', () => {
   });
 });
 
-describe('a member under a URL that is none of this cluster’s', () => {
-  it('is removed by no janitor, whatever it is called', () => {
+describe('a member whose URL does not belong to this cluster', () => {
+  it('is never removed by housekeeping, whatever its name is', () => {
     for (const name of ['demo-2', 'default', '']) {
       const voter = aMember(2, { name, peerUrls: [PLAIN_URL], contact: { kind: 'unresolved' } });
       for (const member of [voter, { ...voter, isLearner: true }]) {
@@ -56,7 +56,7 @@ describe('a member under a URL that is none of this cluster’s', () => {
     }
   });
 
-  it('counts as the voter of its Pod that reaches a learner', () => {
+  it('counts as a voter that can reach a learner, based on its Pod name', () => {
     const { voters } = aLearner();
     assert.ok(voters.kind === 'linearizable');
     const members = [aMember(0, { peerUrls: [PLAIN_URL] }), aMember(1, { isLearner: true })];
@@ -64,7 +64,7 @@ describe('a member under a URL that is none of this cluster’s', () => {
     assert.equal(wordsOf(decide(view)), 'promote-self CaughtUp');
   });
 
-  it('has the door held for it by no learner', () => {
+  it('does not make a learner delay its promotion', () => {
     const { voters } = aLearner();
     assert.ok(voters.kind === 'linearizable');
     const members = [aMember(0), aMember(1, { isLearner: true }), aMember(2, { peerUrls: [PLAIN_URL] })];
@@ -73,7 +73,7 @@ describe('a member under a URL that is none of this cluster’s', () => {
     assert.equal(wordsOf(decide(view)), 'promote-self CaughtUp');
   });
 
-  it('leaves in the turn of its Pod, and is handed no leadership when it is scaled away', () => {
+  it('leaves in the order of its Pod, and does not become leader if a scale-down removes it', () => {
     const adopted = aMember(3, { peerUrls: [PLAIN_URL] });
     const turn = decideLeave(aLeaveView({ voters: ledBy(0, [aMember(0), aMember(1), aMember(2), adopted]) }));
     assert.equal(turn.reason, 'LeaveTurn');

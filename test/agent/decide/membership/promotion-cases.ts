@@ -30,7 +30,7 @@ const LEADER_INDEX = 1_000n;
 const LEADER = { id: memberId(0), clientUrl: 'http://leader:2379', raftIndex: LEADER_INDEX, raftTerm: 2n };
 const ME = aMember(1, { isLearner: true });
 
-/** Ordinal 1 as a started learner that is caught up; the voter of ordinal 0 reaches it. */
+/** Returns ordinal 1 as a started learner that has caught up and that the voter with ordinal 0 can reach. */
 export function aLearner(fields: Partial<MemberView> = {}, lag = 0n): MemberView {
   return aMemberView({
     volume: dataVolume(),
@@ -42,8 +42,8 @@ export function aLearner(fields: Partial<MemberView> = {}, lag = 0n): MemberView
   });
 }
 
-/** A learner of 1→3 whose sibling has not registered yet. */
-function atTheDoor(
+/** Returns a learner during a scale-up from 1 to 3, whose sibling has not registered yet. */
+function withUnregisteredSibling(
   sibling: Partial<Sibling>,
   waitedMs: number,
   fields: Partial<MemberView> = {},
@@ -56,7 +56,7 @@ function atTheDoor(
   });
 }
 
-/** Ordinal 2 as a caught-up learner, ordinal 1 being one too. */
+/** Returns ordinal 2 as a learner that has caught up, while ordinal 1 is also a learner. */
 function inTurn(waitedMs: number, first = aMember(1, { isLearner: true })): MemberView {
   return aLearner({
     self: aSelf({ ordinal: 2 }),
@@ -75,29 +75,29 @@ function reachedBy(canReachMe: boolean | 'unasked', listed = [aMember(0), ME]): 
   });
 }
 
-/** The voters list `me` in the place of this member. */
+/** Returns a learner for which the member list has the entry `me`. */
 function listedAs(me: ContactedMember): MemberView {
   return aLearner({ voters: aQuorum([aMember(0), me, aMember(2)], { leader: LEADER }) });
 }
 
 export const PROMOTION_CASES: readonly DecisionCase[] = [
   {
-    behaviour: 'is promoted when it is caught up, reached, and nobody has to go first',
+    behaviour: 'is promoted when it has caught up, is reachable, and no other learner goes first',
     view: aLearner(),
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'is promoted at the bound of its lag',
+    behaviour: 'is promoted at the maximum lag',
     view: aLearner({}, PROMOTION_LAG_MAX),
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'waits beyond the bound of its lag, though etcd would promote it',
+    behaviour: 'waits above the maximum lag, although etcd would promote it',
     view: aLearner({}, PROMOTION_LAG_MAX + 1n),
     expected: 'wait CatchingUp',
   },
   {
-    behaviour: 'is promoted when it is ahead of what the leader last said',
+    behaviour: 'is promoted if it is ahead of the last reported index of the leader',
     view: aLearner({}, -5n),
     expected: 'promote-self CaughtUp',
   },
@@ -112,33 +112,33 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
     expected: 'wait VoterCannotReachMe',
   },
   {
-    behaviour: 'is not promoted on the word of another learner',
+    behaviour: 'is not promoted if only another learner can reach it',
     view: reachedBy(true, [aMember(2), ME, aMember(0, { isLearner: true })]),
     expected: 'wait VoterCannotReachMe',
   },
   {
-    behaviour: 'is not promoted while every agent is silent',
+    behaviour: 'is not promoted while no other agent responds',
     view: aLearner({ siblings: [aSibling(0), aSibling(2)] }),
     expected: 'wait VoterCannotReachMe',
   },
   {
-    behaviour: 'holds the door for a sibling that has not registered',
-    view: atTheDoor({}, PATIENCE_MS.door - 1),
+    behaviour: 'delays its promotion for a sibling that has not registered',
+    view: withUnregisteredSibling({}, PATIENCE_MS.door - 1),
     expected: 'wait HoldingDoor',
   },
   {
-    behaviour: 'stops holding the door when its patience is over',
-    view: atTheDoor({}, PATIENCE_MS.door),
+    behaviour: 'stops delaying its promotion after the timeout',
+    view: withUnregisteredSibling({}, PATIENCE_MS.door),
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'holds no door for a sibling whose Pod does not exist',
-    view: atTheDoor({ pod: known({ kind: 'absent' }, NOW_MS) }, 0),
+    behaviour: 'does not wait for a sibling whose Pod does not exist',
+    view: withUnregisteredSibling({ pod: known({ kind: 'absent' }, NOW_MS) }, 0),
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'holds no door for a sibling whose Pod is being deleted',
-    view: atTheDoor(
+    behaviour: 'does not wait for a sibling whose Pod is being deleted',
+    view: withUnregisteredSibling(
       {
         pod: known({ kind: 'present', podUid: 'pod-2', address: '', running: true, deleting: true }, NOW_MS),
       },
@@ -147,33 +147,33 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'holds no door for a sibling of which nothing is known',
-    view: atTheDoor({ pod: unknown('the API server timed out') }, 0),
+    behaviour: 'does not wait for a sibling whose Pod state is unknown',
+    view: withUnregisteredSibling({ pod: unknown('the API server timed out') }, 0),
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'holds no door for a sibling beyond the wanted size',
-    view: atTheDoor({}, 0, { intent: anIntent({ replicas: 2 }) }),
+    behaviour: 'does not wait for a sibling beyond the desired size',
+    view: withUnregisteredSibling({}, 0, { intent: anIntent({ replicas: 2 }) }),
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'holds no door that is shut: the only learner slot is its own',
-    view: atTheDoor({}, 0, { record: recorded(formed({ maxLearners: 1 })) }),
+    behaviour: 'does not wait for siblings if it occupies the only learner slot',
+    view: withUnregisteredSibling({}, 0, { record: recorded(formed({ maxLearners: 1 })) }),
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'holds no door while the record is unknown',
-    view: atTheDoor({}, 0, { record: unknown('the API server timed out') }),
+    behaviour: 'does not wait for siblings while the record is unknown',
+    view: withUnregisteredSibling({}, 0, { record: unknown('the API server timed out') }),
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'holds no door while the record is absent',
-    view: atTheDoor({}, 0, { record: known('absent', NOW_MS) }),
+    behaviour: 'does not wait for siblings while the record is absent',
+    view: withUnregisteredSibling({}, 0, { record: known('absent', NOW_MS) }),
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'holds no door while the wanted size is unknown',
-    view: atTheDoor({}, 0, { intent: unknown('the API server timed out') }),
+    behaviour: 'does not wait for siblings while the desired size is unknown',
+    view: withUnregisteredSibling({}, 0, { intent: unknown('the API server timed out') }),
     expected: 'promote-self CaughtUp',
   },
   {
@@ -182,7 +182,7 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
     expected: 'wait PromotionTurn',
   },
   {
-    behaviour: 'stops letting a lower learner go first when its patience is over',
+    behaviour: 'stops waiting for a lower learner after the timeout',
     view: inTurn(PATIENCE_MS.promotionTurn),
     expected: 'promote-self CaughtUp',
   },
@@ -192,7 +192,7 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'does not wait for a learner that is no ordinal of this set',
+    behaviour: 'does not wait for a learner that has no ordinal in this StatefulSet',
     view: inTurn(
       0,
       aMember(1, { isLearner: true, peerUrls: ['http://elsewhere:2380', peerUrlOf(NAMES, 1)] }),
@@ -200,7 +200,7 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'does not become a voter when it is scaled away',
+    behaviour: 'does not become a voter if a scale-down removes it',
     view: aLearner({ intent: anIntent({ replicas: 1 }) }),
     expected: 'stay-out ScaledAway',
   },
@@ -215,7 +215,7 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
     expected: 'wait PeersUnreachable',
   },
   {
-    behaviour: 'is not promoted between two leaders',
+    behaviour: 'is not promoted during an election',
     view: aLearner({ voters: aQuorum([aMember(0), ME], { leader: null }) }),
     expected: 'wait NoLeader',
   },
@@ -230,12 +230,12 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
     expected: 'wait CaughtUp',
   },
   {
-    behaviour: 'is not promoted once the voters do not list it any more, which is noted on the volume',
+    behaviour: 'records its removal in the marker if the voters no longer list it',
     view: listedAs(aMember(5)),
     expected: 'write-marker RemovedData',
   },
   {
-    behaviour: 'waits for its end once it is noted that the voters do not list it any more',
+    behaviour: 'waits for etcd to exit after its removal is recorded',
     view: { ...listedAs(aMember(5)), volume: dataVolume({ removedMember: memberId(1) }) },
     expected: 'wait RemovedData',
   },
@@ -245,12 +245,12 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
     expected: 'wait PeerMisdirected',
   },
   {
-    behaviour: 'is promoted while the API is away',
+    behaviour: 'is promoted while the API is unavailable',
     view: aLearner({ intent: unknown('connection refused'), record: unknown('connection refused') }),
     expected: 'promote-self CaughtUp',
   },
   {
-    behaviour: 'is not promoted while its Pod is being deleted, whether it is wanted or not',
+    behaviour: 'is not promoted while its Pod is being deleted, even within the desired size',
     view: aLearner({ intent: anIntent({ ownPod: { uid: 'pod-1', deleting: true } }) }),
     expected: 'wait PodSuperseded',
   },

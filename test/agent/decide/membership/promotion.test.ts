@@ -8,19 +8,19 @@ import { aLearner, PROMOTION_CASES } from './promotion-cases.ts';
 describeCases('a running learner', PROMOTION_CASES);
 
 describe('a promotion', () => {
-  it('names this member alone and goes to the leader', () => {
+  it('names only this member and is sent to the leader', () => {
     const decision = decide(aLearner());
     assert.ok(decision.kind === 'promote-self');
     assert.equal(decision.memberId, memberId(1));
     assert.equal(decision.leaderUrl, 'http://leader:2379');
   });
 
-  it('says how far behind it is, never less than nothing', () => {
-    assert.match(decide(aLearner({}, -5n)).message, /Caught up to 0 entries/);
-    assert.match(decide(aLearner({}, 7n)).message, /Caught up to 7 entries/);
+  it('reports the lag, which is never negative', () => {
+    assert.match(decide(aLearner({}, -5n)).message, /[ (]0 entries/);
+    assert.match(decide(aLearner({}, 7n)).message, /[ (]7 entries/);
   });
 
-  it('has an absolute bound of lag, also at an index where etcd’s 90 % are a million entries', () => {
+  it('uses an absolute lag limit instead of etcd’s 90% rule', () => {
     const view = aLearner({}, 600n);
     assert.equal(decide(view).reason, 'CatchingUp');
   });

@@ -5,21 +5,21 @@ import { unknown } from '../../../../src/model/known.ts';
 import { aMember, anIntent, aQuorum, aSelf } from '../../../support/a-member-view.ts';
 
 const alone = { self: aSelf({ ordinal: 0 }), intent: anIntent({ replicas: 1 }) };
-const EVERYBODY_ELSE = [1, 2, 3, 4, 5, 6, 7, 8];
+const ALL_OTHERS = [1, 2, 3, 4, 5, 6, 7, 8];
 
-describe('whom a member asks that has no voter beside it', () => {
-  it('is everybody who is wanted, and whoever was listed last', () => {
+describe('the ordinals that an agent without a local voter queries', () => {
+  it('are all desired ordinals and those in the last member list', () => {
     const view = { ...alone, intent: anIntent({ replicas: 3 }) };
     assert.deepEqual(ordinalsToAsk(view, undefined), [1, 2]);
     assert.deepEqual(ordinalsToAsk(view, aQuorum([aMember(0), aMember(4)])), [1, 2, 4]);
   });
 
-  it('is anybody once those were asked in vain: the voters may be on their way out, and wait for this one', () => {
+  it('are all ordinals after a failed query, because the voters may be leaving and waiting for this member', () => {
     assert.deepEqual(ordinalsToAsk(alone, undefined), []);
-    assert.deepEqual(ordinalsToAsk(alone, { kind: 'silent', why: 'nobody to ask' }), EVERYBODY_ELSE);
+    assert.deepEqual(ordinalsToAsk(alone, { kind: 'silent', why: 'no peers to query' }), ALL_OTHERS);
   });
 
-  it('is as many as most clusters have where the size is unknown', () => {
+  it('assume the most common size if the desired size is unknown', () => {
     assert.deepEqual(ordinalsToAsk({ ...alone, intent: unknown('it timed out') }, undefined), [1, 2]);
   });
 });

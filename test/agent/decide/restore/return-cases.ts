@@ -1,12 +1,9 @@
-/** A restore was given up: generation 1 served, 2 was the restored one, and 3 is the cluster from before it. */
-import { PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
 import type { FormationRecord } from '../../../../src/model/formation-record.ts';
 import { known } from '../../../../src/model/known.ts';
 import type { Marker } from '../../../../src/model/marker.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import type { DiscardedCopy, Volume } from '../../../../src/model/volume.ts';
 import {
-  aHistory,
   aMarker,
   aMember,
   aMemberView,
@@ -28,7 +25,7 @@ import {
 import type { DecisionCase } from '../decision-case.ts';
 
 const SILENT = { kind: 'silent', why: 'connection refused' } as const;
-const RETURNED = known(
+const ROLLED_BACK = known(
   {
     record: formed({ generation: 3 }),
     resourceVersion: '7',
@@ -36,10 +33,10 @@ const RETURNED = known(
   },
   NOW_MS,
 );
-/** What a volume notes that joined the restored cluster, or was meant to. */
-const OF_RESTORE = { generation: 2, clusterId: FOREIGN_CLUSTER, released: true } as const;
-/** The data counts again, and does not lie in `data/` yet. */
-const BROUGHT_OVER = { generation: 3, released: false } as const;
+/** The marker of a volume that joined, or was about to join, the restored cluster. */
+export const RESTORE_MARKER = { generation: 2, clusterId: FOREIGN_CLUSTER, released: true } as const;
+/** The marker when the previous data is valid again, but not yet back in `data/`. */
+const ROLLBACK_MARKER = { generation: 3, released: false } as const;
 
 export function aCopy(fields: Partial<DiscardedCopy> = {}): DiscardedCopy {
   return {
@@ -54,7 +51,7 @@ export function aCopy(fields: Partial<DiscardedCopy> = {}): DiscardedCopy {
 
 const { marker: _lost, ...WITHOUT_MARKER } = aCopy();
 
-function holding(
+export function holding(
   marker: Partial<Marker>,
   copies: readonly DiscardedCopy[] = [aCopy()],
   volume: Volume = emptyVolume(marker),
@@ -62,37 +59,34 @@ function holding(
   return volume.kind === 'readable' ? { ...volume, discarded: copies } : volume;
 }
 
-const AT_THE_GATE = [0, 2].map((ordinal) => aSibling(ordinal, { agent: anAnsweringAgent() }));
-/** The agent of ordinal 0 says nothing, and its Pod runs. */
-const STANDING_STILL = [aSibling(0), ...AT_THE_GATE.slice(1)];
-
-/** Ordinal 1 of a cluster that has gone back, while nobody else of it is there yet. */
+export const AT_THE_GATE = [0, 2].map((ordinal) => aSibling(ordinal, { agent: anAnsweringAgent() }));
+/** Returns ordinal 1 after a rollback, before any other member serves. */
 export function aReturn(volume: Volume, fields: Partial<MemberView> = {}): MemberView {
-  return aMemberView({ record: RETURNED, voters: SILENT, volume, siblings: AT_THE_GATE, ...fields });
+  return aMemberView({ record: ROLLED_BACK, voters: SILENT, volume, siblings: AT_THE_GATE, ...fields });
 }
 
-const LISTED = aQuorum([aMember(0), aMember(1, { contact: { kind: 'refuses' } }), aMember(2)]);
-const NOT_LISTED = aQuorum([aMember(0), aMember(2)]);
-const JOINING = { ...BROUGHT_OVER, intent: { kind: 'join', memberId: null } } as const;
+export const LISTED = aQuorum([aMember(0), aMember(1, { contact: { kind: 'refuses' } }), aMember(2)]);
+export const NOT_LISTED = aQuorum([aMember(0), aMember(2)]);
+const JOINING = { ...ROLLBACK_MARKER, intent: { kind: 'join', memberId: null } } as const;
 
-/** The record of a cluster that is being restored, or was. */
+/** Returns the record of a cluster during or after a restore. */
 function restoring(record: FormationRecord): MemberView['record'] {
   return recorded({ ...record, generation: 2 }, { ...RESTORE, generation: 2 });
 }
 
 export const RETURN_CASES: readonly DecisionCase[] = [
   {
-    behaviour: 'data that was never set aside belongs to the cluster as it goes on, which is noted first',
+    behaviour: 'data that was never quarantined first gets a marker for the current generation',
     view: aReturn(dataVolume()),
     expected: 'write-marker DataTakenBack',
   },
   {
-    behaviour: 'data that was never set aside is started once that is noted',
+    behaviour: 'data that was never quarantined starts after the marker is updated',
     view: aReturn(dataVolume({ generation: 3 })),
     expected: 'resume OwnData',
   },
   {
-    behaviour: 'data whose marker missed an earlier return is own data, too',
+    behaviour: 'data whose marker missed an earlier rollback is also own data',
     view: aReturn(dataVolume(), {
       record: known(
         {
@@ -106,17 +100,17 @@ export const RETURN_CASES: readonly DecisionCase[] = [
     expected: 'write-marker DataTakenBack',
   },
   {
-    behaviour: 'data that was never set aside is that of a removed member all the same',
+    behaviour: 'data that was never quarantined is still checked for a removed member',
     view: aReturn(dataVolume(), { voters: NOT_LISTED }),
     expected: 'set-data-aside RemovedData',
   },
   {
-    behaviour: 'without the note, data of an earlier generation is foreign as ever',
+    behaviour: 'without a rollback entry, data of an earlier generation is foreign',
     view: aReturn(dataVolume(), { record: recorded(formed({ generation: 3 })) }),
     expected: 'set-data-aside ForeignData',
   },
   {
-    behaviour: 'a note of another generation says nothing',
+    behaviour: 'a rollback entry of another generation is ignored',
     view: aReturn(dataVolume(), {
       record: known(
         {
@@ -130,11 +124,11 @@ export const RETURN_CASES: readonly DecisionCase[] = [
     expected: 'set-data-aside ForeignData',
   },
   {
-    behaviour: 'the restored data is set aside first',
+    behaviour: 'the restored data is quarantined first',
     view: aReturn(
       holding({}, [aCopy()], {
         kind: 'readable',
-        marker: { kind: 'present', marker: aMarker(OF_RESTORE) },
+        marker: { kind: 'present', marker: aMarker(RESTORE_MARKER) },
         wal: { kind: 'present', clusterId: FOREIGN_CLUSTER, memberId: memberId(7) },
         prunable: 0,
       }),
@@ -142,11 +136,11 @@ export const RETURN_CASES: readonly DecisionCase[] = [
     expected: 'set-data-aside ForeignData',
   },
   {
-    behaviour: 'restored data that cannot be read is set aside, too: it is not the last copy of what counts',
+    behaviour: 'unreadable restored data is also quarantined, because it is not the last copy of valid data',
     view: aReturn(
       holding({}, [aCopy()], {
         kind: 'readable',
-        marker: { kind: 'present', marker: aMarker(OF_RESTORE) },
+        marker: { kind: 'present', marker: aMarker(RESTORE_MARKER) },
         wal: { kind: 'unreadable', why: 'torn' },
         prunable: 0,
       }),
@@ -154,7 +148,7 @@ export const RETURN_CASES: readonly DecisionCase[] = [
     expected: 'set-data-aside ForeignData',
   },
   {
-    behaviour: 'data from before that cannot be read stays where it is',
+    behaviour: 'unreadable data from before the restore stays in place',
     view: aReturn(
       holding({}, [], {
         kind: 'readable',
@@ -166,17 +160,17 @@ export const RETURN_CASES: readonly DecisionCase[] = [
     expected: 'wait DataUnreadable',
   },
   {
-    behaviour: 'a volume notes that its old data counts again before it has it',
-    view: aReturn(holding(OF_RESTORE)),
+    behaviour: 'the marker is updated before the previous data is moved back',
+    view: aReturn(holding(RESTORE_MARKER)),
     expected: 'write-marker DataTakenBack',
   },
   {
-    behaviour: 'the old data is moved back once that is noted',
-    view: aReturn(holding(BROUGHT_OVER)),
+    behaviour: 'the previous data is moved back after the marker is updated',
+    view: aReturn(holding(ROLLBACK_MARKER)),
     expected: 'take-back-data DataTakenBack',
   },
   {
-    behaviour: 'a volume that has lost its marker takes its old data back as well',
+    behaviour: 'a volume that has lost its marker also gets its previous data back',
     view: aReturn(
       holding({}, [aCopy()], {
         kind: 'readable',
@@ -188,104 +182,24 @@ export const RETURN_CASES: readonly DecisionCase[] = [
     expected: 'write-marker DataTakenBack',
   },
   {
-    behaviour: 'old data comes back whose own marker was lost',
-    view: aReturn(holding(OF_RESTORE, [WITHOUT_MARKER])),
+    behaviour: 'previous data is used even if its own marker was lost',
+    view: aReturn(holding(RESTORE_MARKER, [WITHOUT_MARKER])),
     expected: 'write-marker DataTakenBack',
   },
   {
-    behaviour: 'a member with old data does not join anew where a quorum serves already',
-    view: aReturn(holding(BROUGHT_OVER), { voters: LISTED }),
+    behaviour: 'a member with previous data does not rejoin as a new member if there is already a quorum',
+    view: aReturn(holding(ROLLBACK_MARKER), { voters: LISTED }),
     expected: 'take-back-data DataTakenBack',
   },
   {
-    behaviour: 'the old data waits for a member that still serves the restored data',
-    view: aReturn(holding(OF_RESTORE), {
-      siblings: [aSibling(0, { agent: anAnsweringAgent({ runsCluster: FOREIGN_CLUSTER }) }), aSibling(2)],
-    }),
-    expected: 'wait RestoredDataServes',
-  },
-  {
-    behaviour: 'it waits for an etcd with other data whose agent is silent, too',
-    view: aReturn(holding(OF_RESTORE), {
-      voters: { kind: 'foreign', clusterId: FOREIGN_CLUSTER, from: 'http://demo-0:2380' },
-    }),
-    expected: 'wait RestoredDataServes',
-  },
-  {
-    behaviour: 'it waits for a member that says nothing, which may go on where it stood still',
-    view: aReturn(holding(OF_RESTORE), {
-      siblings: STANDING_STILL,
-      history: aHistory('gated', PATIENCE_MS.restoredData - 1),
-    }),
-    expected: 'wait RestoredDataServes',
-  },
-  {
-    behaviour: 'it waits for a member that has not put the restored data away yet: its etcd may stand still',
-    view: aReturn(holding(OF_RESTORE), {
-      siblings: [
-        aSibling(0, { agent: anAnsweringAgent({ hasDataOf: FOREIGN_CLUSTER }) }),
-        ...AT_THE_GATE.slice(1),
-      ],
-    }),
-    expected: 'wait RestoredDataServes',
-  },
-  {
-    behaviour: 'it does not wait for ever for a member that is lost',
-    view: aReturn(holding(OF_RESTORE), {
-      siblings: STANDING_STILL,
-      history: aHistory('gated', PATIENCE_MS.restoredData),
-    }),
-    expected: 'write-marker DataTakenBack',
-  },
-  {
-    behaviour: 'it does not wait for a member whose Pod is gone',
-    view: aReturn(holding(OF_RESTORE), {
-      siblings: [aSibling(0, { pod: known({ kind: 'absent' }, NOW_MS) }), ...AT_THE_GATE.slice(1)],
-    }),
-    expected: 'write-marker DataTakenBack',
-  },
-  {
-    behaviour: 'it waits for nobody where the cluster serves already',
-    view: aReturn(holding(OF_RESTORE), { siblings: STANDING_STILL, voters: LISTED }),
-    expected: 'write-marker DataTakenBack',
-  },
-  {
-    behaviour: 'the old data does not wait for members that serve it',
-    view: aReturn(holding(OF_RESTORE), {
-      siblings: [aSibling(0, { agent: anAnsweringAgent({ runsCluster: CLUSTER }) }), ...AT_THE_GATE.slice(1)],
-    }),
-    expected: 'write-marker DataTakenBack',
-  },
-  {
-    behaviour: 'the copy of a member that the voters have removed is removed data from then on',
-    view: aReturn(holding(OF_RESTORE), { voters: NOT_LISTED }),
-    expected: 'set-data-aside RemovedData',
-  },
-  {
-    behaviour: 'that member joins anew',
-    view: aReturn(holding(OF_RESTORE, []), { voters: NOT_LISTED }),
-    expected: 'write-marker JoinIntent',
-  },
-  {
-    behaviour: 'a member that was removed before the restore does not come back with its old data',
-    view: aReturn(holding(OF_RESTORE, [aCopy({ marker: aMarker({ removedMember: memberId(1) }) })])),
+    behaviour: 'a copy of another cluster is not moved back',
+    view: aReturn(holding(RESTORE_MARKER, [aCopy({ clusterId: FOREIGN_CLUSTER })])),
     expected: 'wait PeersUnreachable',
   },
   {
-    behaviour: 'a member that was removed comes back for a voter that cannot go on without it',
-    view: aReturn(holding(OF_RESTORE, [aCopy({ marker: aMarker({ removedMember: memberId(1) }) })]), {
-      voters: { kind: 'local-list', clusterId: CLUSTER, members: [aMember(0), aMember(1)], why: 'no leader' },
-    }),
-    expected: 'write-marker DataTakenBack',
-  },
-  {
-    behaviour: 'a copy of another cluster is not taken back',
-    view: aReturn(holding(OF_RESTORE, [aCopy({ clusterId: FOREIGN_CLUSTER })])),
-    expected: 'wait PeersUnreachable',
-  },
-  {
-    behaviour: 'a copy comes back that an earlier restore had set aside, if the next one came too soon',
-    view: aReturn(holding({ ...OF_RESTORE, generation: 4 }), {
+    behaviour:
+      'a copy from an earlier restore is moved back if the next restore started before that rollback finished',
+    view: aReturn(holding({ ...RESTORE_MARKER, generation: 4 }), {
       record: known(
         {
           record: formed({ generation: 5 }),
@@ -298,23 +212,23 @@ export const RETURN_CASES: readonly DecisionCase[] = [
     expected: 'write-marker DataTakenBack',
   },
   {
-    behaviour: 'a copy that makes way for the cluster as it is now is not taken back',
-    view: aReturn(holding(OF_RESTORE, [aCopy({ generation: 3 })])),
+    behaviour: 'a copy that the current generation replaced is not moved back',
+    view: aReturn(holding(RESTORE_MARKER, [aCopy({ generation: 3 })])),
     expected: 'wait PeersUnreachable',
   },
   {
-    behaviour: 'without the note nothing is taken back',
-    view: aReturn(holding(OF_RESTORE), { record: recorded(formed({ generation: 3 })) }),
+    behaviour: 'without a rollback entry, nothing is moved back',
+    view: aReturn(holding(RESTORE_MARKER), { record: recorded(formed({ generation: 3 })) }),
     expected: 'wait PeersUnreachable',
   },
   {
-    behaviour: 'a member that has begun to join anew does not go back to its old data',
+    behaviour: 'a member that has started to rejoin does not return to its previous data',
     view: aReturn(holding(JOINING)),
     expected: 'wait PeersUnreachable',
   },
   {
-    behaviour: 'a member that has run since the return does not go back to older data',
-    view: aReturn(holding({ ...BROUGHT_OVER, released: true })),
+    behaviour: 'a member that has run since the rollback does not return to older data',
+    view: aReturn(holding({ ...ROLLBACK_MARKER, released: true })),
     expected: 'wait PeersUnreachable',
   },
   {
@@ -323,19 +237,19 @@ export const RETURN_CASES: readonly DecisionCase[] = [
     expected: 'join-as-learner NotListed',
   },
   {
-    behaviour: 'a member that comes late to a restore discards its data for it like all others',
+    behaviour: 'a member that returns during a restore discards its data like the other members',
     view: aReturn(dataVolume(), { record: restoring(forming()) }),
     expected: 'set-data-aside DataDiscarded',
   },
   {
-    behaviour: 'a member that comes when the restored cluster is formed does so, too',
+    behaviour: 'a member that returns after the restored cluster is formed also discards its data',
     view: aReturn(dataVolume({ clusterId: FOREIGN_CLUSTER }, FOREIGN_CLUSTER), {
       record: restoring(formed()),
     }),
     expected: 'set-data-aside DataDiscarded',
   },
   {
-    behaviour: 'data that comes late and has lost its marker may be wanted back, too',
+    behaviour: 'late data without a marker is also kept for a rollback',
     view: aReturn(
       holding({}, [], {
         kind: 'readable',
@@ -348,12 +262,12 @@ export const RETURN_CASES: readonly DecisionCase[] = [
     expected: 'set-data-aside DataDiscarded',
   },
   {
-    behaviour: 'what was not of this cluster before the restore is foreign',
+    behaviour: 'data that did not belong to this cluster before the restore is foreign',
     view: aReturn(dataVolume({ clusterUid: 'uid-0' }), { record: restoring(forming()) }),
     expected: 'set-data-aside ForeignData',
   },
   {
-    behaviour: 'nothing is taken back while the restored cluster forms',
+    behaviour: 'nothing is moved back while the restored cluster forms',
     view: aReturn(holding({}), { record: restoring(discarding()) }),
     expected: 'wait SeedElsewhere',
   },

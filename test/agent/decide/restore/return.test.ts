@@ -13,11 +13,13 @@ import {
 } from '../../../support/a-member-view.ts';
 import { describeCases } from '../decision-case.ts';
 import { aCopy, aReturn, RETURN_CASES } from './return-cases.ts';
+import { ROLLBACK_PEERS_CASES } from './rollback-peers-cases.ts';
 
-describeCases('after a restore was given up', RETURN_CASES);
+describeCases('after a restore was rolled back', RETURN_CASES);
+describeCases('after a restore was rolled back, depending on the other members', ROLLBACK_PEERS_CASES);
 
-describe('the marker of data that counts again', () => {
-  it('is the one that was beside it, for the cluster as it goes on and not started in it yet', () => {
+describe('the marker after a rollback', () => {
+  it('is the marker of the quarantined copy, with the current generation, and not released', () => {
     const volume = emptyVolume({ generation: 2, clusterId: FOREIGN_CLUSTER, released: true });
     assert.ok(volume.kind === 'readable');
     const decision = decide(aReturn({ ...volume, discarded: [aCopy()] }));
@@ -32,7 +34,7 @@ describe('the marker of data that counts again', () => {
     });
   });
 
-  it('keeps everything else where the data was never moved', () => {
+  it('keeps all other fields if the data was never moved', () => {
     const intent = { kind: 'join', memberId: memberId(1) } as const;
     const decision = decide(aReturn(dataVolume({ intent, logCleanFor: 6 })));
     assert.partialDeepStrictEqual(decision.kind === 'write-marker' && decision.marker, {
@@ -45,7 +47,7 @@ describe('the marker of data that counts again', () => {
 });
 
 describe('data that a restore replaces', () => {
-  it('is set aside with the generation that it makes way for', () => {
+  it('is quarantined with the generation that replaces it', () => {
     const decision = decide(aReturn(dataVolume(), { record: recorded({ ...discarding(), generation: 2 }) }));
     assert.ok(decision.kind === 'set-data-aside');
     assert.equal(decision.generation, 2);

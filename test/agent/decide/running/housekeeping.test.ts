@@ -16,14 +16,16 @@ import {
   running,
 } from '../../../support/a-member-view.ts';
 import { describeCases } from '../decision-case.ts';
+import { HASH_COMPARISON_CASES } from './hash-comparison-cases.ts';
 import { aLeadingView, HOUSEKEEPING_CASES } from './housekeeping-cases.ts';
 
-describeCases('the agent beside the leader', HOUSEKEEPING_CASES);
+describeCases('the agent of the leader', HOUSEKEEPING_CASES);
+describeCases('the hash comparison by the agent of the leader', HASH_COMPARISON_CASES);
 
 describe('housekeeping', () => {
   const gone: Sibling['pod'] = known({ kind: 'absent' }, NOW_MS);
 
-  it('is left alone by everybody who does not lead', () => {
+  it('is not done by followers', () => {
     const view = aLeadingView({
       etcd: running({ leaderId: memberId(0) }),
       intent: anIntent({ replicas: 2 }),
@@ -44,11 +46,11 @@ describe('housekeeping', () => {
     assert.equal(decision.leaderUrl, aMember(1).clientUrls[0]);
   });
 
-  it('says what is wrong with a member that does not answer, started or not', () => {
-    const sick = (member: ReturnType<typeof aMember>): string =>
+  it('reports why a member does not respond, whether or not it has started', () => {
+    const messageFor = (member: ReturnType<typeof aMember>): string =>
       decide(aLeadingView({ voters: aQuorum([aMember(1), member]) })).message;
-    assert.match(sick(aMember(2, { contact: { kind: 'silent' } })), /a2 \(demo-2\) does not answer: silent/);
-    assert.match(sick(anUnstartedLearner(2)), /learner a2 is registered and has not started yet/);
+    assert.match(messageFor(aMember(2, { contact: { kind: 'silent' } })), /a2 \(demo-2\).* time out/);
+    assert.match(messageFor(anUnstartedLearner(2)), /a2 .*not started/);
   });
 
   it('compares the hashes of all voters that have a client URL, and of no learner', () => {
@@ -59,14 +61,14 @@ describe('housekeeping', () => {
     assert.equal(decision.membershipKey, membershipKeyOf(members));
   });
 
-  it('has hashes compared for as long as this member leads', () => {
+  it('continues a hash comparison as long as this member is the leader', () => {
     assert.equal(isComparisonOfUse(aLeadingView()), true);
     assert.equal(isComparisonOfUse(aLeadingView({}, { leaderId: memberId(0) })), false);
     assert.equal(isComparisonOfUse(aLeadingView({}, { leaderId: null })), false);
     assert.equal(isComparisonOfUse(aLeadingView({ etcd: { kind: 'absent' } })), false);
   });
 
-  it('goes on comparing while its etcd answers nobody, as one does that hashes a large database', () => {
+  it('continues a comparison while etcd is unresponsive, which happens when it hashes a large database', () => {
     assert.equal(isComparisonOfUse(aLeadingView({ etcd: { kind: 'unresponsive' } })), true);
   });
 });

@@ -7,7 +7,7 @@ import { aViewWithDisks } from './slow-disk-cases.ts';
 
 const LONG_MS: number = PATIENCE_MS.leadership;
 
-/** Ordinal 1 has led two followers for `ledMs`, and sent them `late` heartbeats late within 10 s. */
+/** Returns ordinal 1, which has led two followers for `ledMs` and sent `late` late heartbeats within 10 s. */
 export function aViewWithHeartbeats(late: number, ledMs = LONG_MS): MemberView {
   const leadingSinceMs = NOW_MS - ledMs;
   return {
@@ -19,12 +19,12 @@ export function aViewWithHeartbeats(late: number, ledMs = LONG_MS): MemberView {
 
 export const LATE_HEARTBEATS_CASES: readonly DecisionCase[] = [
   {
-    behaviour: 'hands leadership over where every tenth is late',
+    behaviour: 'transfers leadership if every tenth heartbeat is late',
     view: aViewWithHeartbeats(20),
     expected: 'hand-over HeartbeatsLate',
   },
   {
-    behaviour: 'keeps leadership where fewer are',
+    behaviour: 'keeps leadership if fewer heartbeats are late',
     view: aViewWithHeartbeats(19),
     expected: 'settled Serving',
   },
@@ -34,7 +34,7 @@ export const LATE_HEARTBEATS_CASES: readonly DecisionCase[] = [
     expected: 'settled Serving',
   },
   {
-    behaviour: 'keeps leadership, and says so, where every other disk is slow',
+    behaviour: 'keeps leadership and warns if all other disks are slow',
     view: {
       ...aViewWithHeartbeats(20),
       siblings: aViewWithDisks([140, 150], undefined, [140, 150]).siblings,
@@ -42,7 +42,7 @@ export const LATE_HEARTBEATS_CASES: readonly DecisionCase[] = [
     expected: 'settled HeartbeatsLate',
   },
   {
-    behaviour: 'says nothing once another one leads',
+    behaviour: 'does not warn after another member has become the leader',
     view: { ...aViewWithHeartbeats(20), etcd: running({ leaderId: memberId(0) }) },
     expected: 'settled Serving',
   },

@@ -8,13 +8,13 @@ import { aViewWithHeartbeats, LATE_HEARTBEATS_CASES } from './late-heartbeats-ca
 
 describeCases('the agent of a leader whose heartbeats are late', LATE_HEARTBEATS_CASES);
 
-it('the voter with the quickest disk gets the leadership', () => {
+it('the voter with the fastest disk becomes the leader', () => {
   const decision = decide(aViewWithHeartbeats(20));
   assert.ok(decision.kind === 'hand-over');
   assert.equal(decision.target, memberId(2));
 });
 
-it('the other agents are asked how they do only where the own heartbeats are late', () => {
+it('the other agents are queried only if the local heartbeats are late', () => {
   assert.equal(wantsOf(aViewWithHeartbeats(20), false).siblings, true);
   assert.equal(wantsOf(aViewWithHeartbeats(19), false).siblings, false);
 });

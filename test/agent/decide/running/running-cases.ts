@@ -19,15 +19,15 @@ import {
 } from '../../../support/a-member-view.ts';
 import type { DecisionCase } from '../decision-case.ts';
 
-const AWAY = unknown('connection refused');
+const UNAVAILABLE = unknown('connection refused');
 const MEMBERS = [aMember(0), aMember(1), aMember(2)];
 
-/** Ordinal 1 as a voter that follows ordinal 0, and asks nobody else. */
+/** Returns ordinal 1 as a voter that follows ordinal 0. */
 export function aVoter(fields: Partial<MemberView> = {}): MemberView {
   return aMemberView({ volume: dataVolume(), etcd: running(), voters: aQuorum(MEMBERS), ...fields });
 }
 
-/** The seed whose etcd runs while the record still says Forming. */
+/** Returns a seed whose etcd runs while the record is still Forming. */
 export function aSeed(fields: Partial<MemberView> = {}): MemberView {
   return aVoter({
     record: recorded(forming()),
@@ -38,12 +38,12 @@ export function aSeed(fields: Partial<MemberView> = {}): MemberView {
   });
 }
 
-function setAside(prunable: number): Volume {
+function withQuarantinedCopies(prunable: number): Volume {
   const volume = dataVolume();
   return volume.kind === 'readable' ? { ...volume, prunable } : volume;
 }
 
-/** An etcd that has served for this long. */
+/** Returns an etcd that has served for `servedMs`. */
 export function servedFor(servedMs: number, status: Partial<EtcdStatus> = {}): LocalEtcd {
   const etcd = running(status);
   return etcd.kind === 'running' ? { ...etcd, sinceMs: NOW_MS - servedMs } : etcd;
@@ -81,22 +81,22 @@ export const RUNNING_CASES: readonly DecisionCase[] = [
     expected: 'wait ForeignCluster',
   },
   {
-    behaviour: 'a voter that sees its cluster formed notes it on the volume',
+    behaviour: 'a voter records in the marker that its cluster is formed',
     view: aVoter({ volume: dataVolume({ clusterId: null }) }),
     expected: 'write-marker FormationSeen',
   },
   {
-    behaviour: 'a voter notes the formation also on a volume that was never marked as released',
+    behaviour: 'a voter also records the formation in a marker that was never released',
     view: aVoter({ volume: dataVolume({ released: false }) }),
     expected: 'write-marker FormationSeen',
   },
   {
-    behaviour: 'a voter notes the formation under the UID of the record',
+    behaviour: 'a voter records the formation with the UID of the record',
     view: aVoter({ volume: dataVolume({ clusterUid: 'uid-0' }) }),
     expected: 'write-marker FormationSeen',
   },
   {
-    behaviour: 'a voter on adopted data without a marker notes the formation',
+    behaviour: 'a voter on adopted data without a marker records the formation',
     view: aVoter({
       volume: {
         kind: 'readable',
@@ -108,8 +108,8 @@ export const RUNNING_CASES: readonly DecisionCase[] = [
     expected: 'write-marker FormationSeen',
   },
   {
-    behaviour: 'a voter that never saw its cluster formed keeps asking while the API is away',
-    view: aVoter({ record: AWAY, volume: dataVolume({ clusterId: null }) }),
+    behaviour: 'a voter that never saw its cluster formed keeps retrying while the API is unavailable',
+    view: aVoter({ record: UNAVAILABLE, volume: dataVolume({ clusterId: null }) }),
     expected: 'wait FormationUnknown',
   },
   {
@@ -119,7 +119,7 @@ export const RUNNING_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'a voter that once saw its cluster formed serves without the API',
-    view: aVoter({ record: AWAY, intent: AWAY }),
+    view: aVoter({ record: UNAVAILABLE, intent: UNAVAILABLE }),
     expected: 'settled Serving',
   },
   {
@@ -128,22 +128,25 @@ export const RUNNING_CASES: readonly DecisionCase[] = [
     expected: 'settled Serving',
   },
   {
-    behaviour: 'a healthy voter thins out what it set aside',
+    behaviour: 'a healthy voter deletes old quarantined copies',
     view: aVoter({
-      volume: setAside(QUARANTINE_KEEP + 1),
+      volume: withQuarantinedCopies(QUARANTINE_KEEP + 1),
       etcd: servedFor(PATIENCE_MS.healthyBeforePruning),
     }),
     expected: 'prune-quarantine QuarantineFull',
   },
   {
-    behaviour: 'a voter keeps the newest copies it set aside',
-    view: aVoter({ volume: setAside(QUARANTINE_KEEP), etcd: servedFor(PATIENCE_MS.healthyBeforePruning) }),
+    behaviour: 'a voter keeps the newest quarantined copies',
+    view: aVoter({
+      volume: withQuarantinedCopies(QUARANTINE_KEEP),
+      etcd: servedFor(PATIENCE_MS.healthyBeforePruning),
+    }),
     expected: 'settled Serving',
   },
   {
     behaviour: 'a voter that has not served for long keeps every copy',
     view: aVoter({
-      volume: setAside(QUARANTINE_KEEP + 1),
+      volume: withQuarantinedCopies(QUARANTINE_KEEP + 1),
       etcd: servedFor(PATIENCE_MS.healthyBeforePruning - 1),
     }),
     expected: 'settled Serving',
@@ -151,7 +154,7 @@ export const RUNNING_CASES: readonly DecisionCase[] = [
   {
     behaviour: 'a voter without a leader keeps every copy',
     view: aVoter({
-      volume: setAside(QUARANTINE_KEEP + 1),
+      volume: withQuarantinedCopies(QUARANTINE_KEEP + 1),
       etcd: servedFor(PATIENCE_MS.healthyBeforePruning, { leaderId: null }),
     }),
     expected: 'wait QuorumLost',
@@ -159,9 +162,9 @@ export const RUNNING_CASES: readonly DecisionCase[] = [
   {
     behaviour: 'a learner keeps every copy',
     view: aVoter({
-      volume: setAside(QUARANTINE_KEEP + 1),
+      volume: withQuarantinedCopies(QUARANTINE_KEEP + 1),
       etcd: servedFor(PATIENCE_MS.healthyBeforePruning, { isLearner: true }),
-      voters: { kind: 'silent', why: 'nobody' },
+      voters: { kind: 'silent', why: 'no response' },
     }),
     expected: 'wait PeersUnreachable',
   },

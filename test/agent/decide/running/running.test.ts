@@ -17,7 +17,7 @@ import { aSeed, aVoter, RUNNING_CASES } from './running-cases.ts';
 describeCases('a running member', RUNNING_CASES);
 
 describe('a seal', () => {
-  it('swaps the record that was read for Formed under the cluster ID that runs', () => {
+  it('replaces the record that was read with Formed and the running cluster ID', () => {
     const decision = decide(aSeed());
     assert.ok(decision.kind === 'seal');
     assert.equal(decision.resourceVersion, '7');
@@ -31,7 +31,7 @@ describe('a seal', () => {
   });
 });
 
-describe('the formation noted on the volume', () => {
+describe('recording the formation in the marker', () => {
   it('keeps the volume’s intent and counts it as released', () => {
     const intent = { kind: 'seed', token: SEED_TOKEN } as const;
     const decision = decide(aVoter({ volume: dataVolume({ clusterId: null, intent }) }));
@@ -48,8 +48,8 @@ describe('the formation noted on the volume', () => {
 });
 
 describe('a settled member', () => {
-  it('says whether it leads or whom it follows', () => {
-    assert.match(decide(aVoter()).message, /a0 leads/);
+  it('reports whether it is the leader, or which member is', () => {
+    assert.match(decide(aVoter()).message, /^Serving as [^.]*\ba0\b/);
     const leading = decide(
       aVoter({
         etcd: running({ leaderId: memberId(1) }),
@@ -65,11 +65,11 @@ describe('a settled member', () => {
 });
 
 describe('a voter without a leader', () => {
-  it('says who has to run and which size that takes: nothing else tells it where the set was scaled in too far', () => {
+  it('reports the required voters and size, because nothing else reveals an excessive scale-down', () => {
     const members = [aMember(0), aMember(1)];
     const voters = { kind: 'local-list', clusterId: CLUSTER, members, why: 'no leader' } as const;
     const { reason, message } = decide(aVoter({ voters, etcd: running({ leaderId: null }) }));
     assert.equal(reason, 'QuorumLost');
-    assert.match(message, /2 of demo-0, demo-1 have to run, which takes a size of at least 2\.$/);
+    assert.match(message, /\b2 of demo-0, demo-1 .* at least 2\b/);
   });
 });

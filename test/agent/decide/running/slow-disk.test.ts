@@ -8,13 +8,13 @@ import { aViewWithDisks, SLOW_DISK_CASES } from './slow-disk-cases.ts';
 
 describeCases('the agent of a member whose disk is slow', SLOW_DISK_CASES);
 
-it('the voter with the quickest disk is to lead', () => {
+it('the voter with the fastest disk becomes the leader', () => {
   const decision = decide(aViewWithDisks([1, 70], [140, 160], [50, 60]));
   assert.ok(decision.kind === 'hand-over');
   assert.equal(decision.target, memberId(2));
 });
 
-it('the other agents are asked for their disks only where the own one is slow', () => {
+it('the other agents are queried for their disk latency only if the local disk is slow', () => {
   assert.equal(wantsOf(aViewWithDisks(undefined, [140, 160], undefined), false).siblings, true);
   assert.equal(wantsOf(aViewWithDisks(undefined, [99, 160], undefined), false).siblings, false);
 });

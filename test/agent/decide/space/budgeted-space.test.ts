@@ -27,7 +27,7 @@ function statusWith(dbSizeBytes: number): EtcdStatus {
   return etcd.status;
 }
 
-/** An empty volume beside voters whose databases take 40 and 50 MB, and whose agents say these quotas. */
+/** Returns an empty volume in a cluster whose voters have databases of 40 and 50 MB and report these quotas. */
 function joining(...quotas: readonly (number | undefined)[]): MemberView {
   return aMemberView({
     volume: sized(emptyVolume(), 0),
@@ -42,24 +42,24 @@ function joining(...quotas: readonly (number | undefined)[]): MemberView {
   });
 }
 
-describe('the database that a volume is to hold', () => {
-  it('is its own, with the quota that it grew under', () => {
+describe('the database that a volume must hold', () => {
+  it('is the local database, with its previous quota', () => {
     const volume = sized(dataVolume({ quotaBytes: 35_000_000 }), 36_000_000);
     const { databaseBytes, quotaBytes } = budgetedSpace(aMemberView({ volume })) ?? {};
     assert.deepEqual([databaseBytes, quotaBytes], [36_000_000, 35_000_000]);
   });
 
-  it('is the largest among the voters for one that joins, with the largest quota there', () => {
+  it('is the largest database of the voters for a joining member, with their largest quota', () => {
     const { databaseBytes, quotaBytes } = budgetedSpace(joining(35_000_000, 45_000_000)) ?? {};
     assert.deepEqual([databaseBytes, quotaBytes], [50_000_000, 45_000_000]);
   });
 
-  it('grew under what was wanted where one of the voters has that', () => {
+  it('has no quota limit if one of the voters has the desired quota', () => {
     assert.equal(budgetedSpace(joining(35_000_000, undefined))?.quotaBytes, Number.POSITIVE_INFINITY);
     assert.equal(budgetedSpace(joining())?.quotaBytes, undefined);
   });
 
-  it('is unknown where the file system does not say how large it is', () => {
+  it('is unknown if the file system does not report its size', () => {
     assert.equal(budgetedSpace(aMemberView()), undefined);
   });
 });

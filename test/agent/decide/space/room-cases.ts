@@ -18,15 +18,18 @@ import { aLeadingView } from '../running/housekeeping-cases.ts';
 import { servedFor } from '../running/running-cases.ts';
 
 const NEEDED_BYTES = 80_000_000;
-/** More than is needed to go on, and less than lifts an alarm. */
+/** More than etcd needs to keep running, but too little to disarm the alarm. */
 const TIGHT_BYTES = 100_000_000;
 const SHORT_BYTES = 10_000_000;
 const AMPLE_BYTES = 1_000_000_000;
 
-/** What is left of a volume; `silent`: its agent does not answer; `old`: an agent that does not say it. */
+/**
+ * The free space on a volume. `silent` is an agent that does not respond, and `old` is an agent that does not report
+ * it.
+ */
 type Left = number | 'silent' | 'old';
 
-/** Ordinal 1 leads two others, whose volumes have this much left; etcd says `errors`. */
+/** Returns ordinal 1 as the leader of two others, with this much free space. etcd reports `errors`. */
 export function aViewWithRoom(own: number, [first, last]: readonly [Left, Left], errors = ''): MemberView {
   const status = { leaderId: memberId(1), errors: errors === '' ? [] : [errors] };
   const statuses = [0, 1, 2].flatMap((ordinal): [EtcdId, EtcdStatus][] => {
@@ -61,37 +64,38 @@ const NOSPACE = 'memberID:161 alarm:NOSPACE ';
 
 export const ROOM_CASES: readonly DecisionCase[] = [
   {
-    behaviour: 'refuses writes before the volumes are full',
+    behaviour: 'raises the alarm before the volumes are full',
     view: aViewWithRoom(SHORT_BYTES, [SHORT_BYTES, SHORT_BYTES]),
     expected: 'raise-space-alarm VolumeFilling',
   },
   {
-    behaviour: 'refuses none while a quorum has room: one member that ends costs nothing',
+    behaviour:
+      'raises no alarm while a quorum has free space, because the cluster tolerates one failed member',
     view: aViewWithRoom(SHORT_BYTES, [AMPLE_BYTES, AMPLE_BYTES]),
     expected: 'settled Serving',
   },
   {
-    behaviour: 'refuses none on the word of another: who is short says so itself',
+    behaviour: 'raises no alarm for other members, because each agent checks its own volume',
     view: aViewWithRoom(AMPLE_BYTES, [SHORT_BYTES, SHORT_BYTES]),
     expected: 'settled Serving',
   },
   {
-    behaviour: 'takes nobody for one with room who does not answer',
+    behaviour: 'does not assume that an unresponsive member has free space',
     view: aViewWithRoom(SHORT_BYTES, [AMPLE_BYTES, 'silent']),
     expected: 'raise-space-alarm VolumeFilling',
   },
   {
-    behaviour: 'believes that an older agent, which does not say it, has room',
+    behaviour: 'assumes that an older agent, which does not report it, has free space',
     view: aViewWithRoom(SHORT_BYTES, ['old', 'old']),
     expected: 'settled Serving',
   },
   {
-    behaviour: 'refuses writes alone where it is the only voter',
+    behaviour: 'raises the alarm if it is the only voter',
     view: { ...aViewWithRoom(SHORT_BYTES, ['silent', 'silent']), voters: aQuorum([aMember(1)]) },
     expected: 'raise-space-alarm VolumeFilling',
   },
   {
-    behaviour: 'refuses writes beside a leader elsewhere, too',
+    behaviour: 'also raises the alarm as a follower',
     view: {
       ...aViewWithRoom(SHORT_BYTES, [SHORT_BYTES, AMPLE_BYTES]),
       etcd: running({ leaderId: memberId(0) }),
@@ -99,32 +103,32 @@ export const ROOM_CASES: readonly DecisionCase[] = [
     expected: 'raise-space-alarm VolumeFilling',
   },
   {
-    behaviour: 'says what there is to wait for while the volumes are short',
+    behaviour: 'reports what it waits for while the volumes are low on space',
     view: aViewWithRoom(SHORT_BYTES, [SHORT_BYTES, SHORT_BYTES], NOSPACE),
     expected: 'wait VolumeFilling',
   },
   {
-    behaviour: 'does not lift the alarm as soon as it would not raise it',
+    behaviour: 'does not disarm the alarm just above the threshold for raising it',
     view: aViewWithRoom(TIGHT_BYTES, [TIGHT_BYTES, TIGHT_BYTES], NOSPACE),
     expected: 'wait VolumeFilling',
   },
   {
-    behaviour: 'lifts the alarm once a quorum has room again',
+    behaviour: 'disarms the alarm when a quorum has free space again',
     view: aViewWithRoom(AMPLE_BYTES, [SHORT_BYTES, AMPLE_BYTES], NOSPACE),
     expected: 'disarm-space-alarm SpaceReclaimed',
   },
   {
-    behaviour: 'lifts the alarm though the agents of the others are silent',
+    behaviour: 'disarms the alarm even if the other agents do not respond',
     view: aViewWithRoom(AMPLE_BYTES, ['silent', 'silent'], NOSPACE),
     expected: 'disarm-space-alarm SpaceReclaimed',
   },
   {
-    behaviour: 'keeps the alarm that a lone agent has raised for itself',
+    behaviour: 'keeps an alarm that it raised while the other agents do not respond',
     view: aViewWithRoom(SHORT_BYTES, ['silent', 'silent'], NOSPACE),
     expected: 'wait VolumeFilling',
   },
   {
-    behaviour: 'drops every superseded copy before it refuses a write',
+    behaviour: 'deletes all quarantined copies before it raises the alarm',
     view: {
       ...aViewWithRoom(SHORT_BYTES, [SHORT_BYTES, SHORT_BYTES]),
       volume: volumeWith(SHORT_BYTES, 1),

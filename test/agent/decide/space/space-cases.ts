@@ -16,16 +16,16 @@ import { aLeadingView } from '../running/housekeeping-cases.ts';
 const QUOTA_BYTES = 1_000_000;
 const NOSPACE = { errors: ['memberID:161 alarm:NOSPACE '] } as const;
 
-/** How full a database is: its file, and what of it is in use. */
+/** The size of a database file, and the part that is in use. */
 type Fill = { readonly dbSizeBytes: number; readonly dbSizeInUseBytes: number };
 export const FULL: Fill = { dbSizeBytes: 1_000_000, dbSizeInUseBytes: 999_000 };
 export const WASTEFUL: Fill = { dbSizeBytes: 1_000_000, dbSizeInUseBytes: 300_000 };
-/** As etcd says it until something is written: a compaction has freed nearly all of it. */
+/** What etcd reports until the next write, although a compaction has freed nearly all of the database. */
 const UNCOUNTED: Fill = { dbSizeBytes: 1_000_000, dbSizeInUseBytes: 920_000 };
 const LARGE: Fill = { dbSizeBytes: 2_000_000_000, dbSizeInUseBytes: 1_900_000_000 };
 export const LOW: Fill = { dbSizeBytes: 300_000, dbSizeInUseBytes: 299_000 };
 
-/** Ordinal 1 leads voters that are this full, by ordinal; etcd raised NOSPACE. */
+/** Returns ordinal 1 as the leader during a NOSPACE alarm. `fills` has the database sizes by ordinal. */
 export function anExhaustedView(fills: readonly Fill[], silent: readonly number[] = []): MemberView {
   const statuses = fills.map((fill, ordinal): [EtcdId, EtcdStatus] => [
     memberId(ordinal),
@@ -47,7 +47,7 @@ export function anExhaustedView(fills: readonly Fill[], silent: readonly number[
 function statusOf(ordinal: number, fill: Fill): EtcdStatus {
   const etcd = running({ memberId: memberId(ordinal), ...fill });
   if (etcd.kind !== 'running') {
-    throw new Error('a running etcd runs');
+    throw new Error('expected a running etcd');
   }
   return etcd.status;
 }
@@ -60,12 +60,12 @@ const ALONE = anExhaustedView([WASTEFUL, WASTEFUL]);
 
 export const SPACE_CASES: readonly DecisionCase[] = [
   {
-    behaviour: 'without an alarm leaves wasteful databases alone',
+    behaviour: 'does not defragment without an alarm',
     view: { ...anExhaustedView([WASTEFUL, WASTEFUL]), etcd: running({ leaderId: memberId(1) }) },
     expected: 'compare-hashes HashesUnverified',
   },
   {
-    behaviour: 'defragments a database that its start was to defragment',
+    behaviour: 'defragments a database that is still fragmented after a restart for defragmentation',
     view: {
       ...aFollower(LARGE),
       volume: {
@@ -82,22 +82,22 @@ export const SPACE_CASES: readonly DecisionCase[] = [
     expected: 'defragment SpaceExhausted',
   },
   {
-    behaviour: 'hands over before its own database is defragmented',
+    behaviour: 'transfers leadership before its own database is defragmented',
     view: anExhaustedView([LOW, WASTEFUL, LOW]),
     expected: 'hand-over SpaceExhausted',
   },
   {
-    behaviour: 'defragments its own database where nobody can lead instead',
+    behaviour: 'defragments its own database if no other member can lead',
     view: { ...ALONE, voters: aQuorum([aMember(1)]) },
     expected: 'defragment SpaceExhausted',
   },
   {
-    behaviour: 'lifts the alarm once every database is well below its quota',
+    behaviour: 'disarms the alarm when every database is well below its quota',
     view: anExhaustedView([LOW, LOW, LOW]),
     expected: 'disarm-space-alarm SpaceReclaimed',
   },
   {
-    behaviour: 'leaves the alarm where one database is full of what is in use',
+    behaviour: 'keeps the alarm if one database is full of live data',
     view: anExhaustedView([LOW, LOW, FULL]),
     expected: 'wait SpaceExhausted',
   },
@@ -108,22 +108,22 @@ export const SPACE_CASES: readonly DecisionCase[] = [
     expected: 'defragment SpaceExhausted',
   },
   {
-    behaviour: 'gives an early word once 80 % of the quota are taken',
+    behaviour: 'warns when 80% of the quota is used',
     view: aFollower({ dbSizeBytes: 800_000, dbSizeInUseBytes: 100_000 }),
     expected: 'settled SpaceLow',
   },
   {
-    behaviour: 'says nothing of space before that',
+    behaviour: 'does not warn below 80% of the quota',
     view: aFollower({ dbSizeBytes: 799_999, dbSizeInUseBytes: 799_999 }),
     expected: 'settled Serving',
   },
   {
-    behaviour: 'leaves a large database alone that gains little, since its member stands still meanwhile',
+    behaviour: 'does not defragment a large database for a small gain, because that blocks its member',
     view: anExhaustedView([LOW, LOW, LARGE]),
     expected: 'wait SpaceExhausted',
   },
   {
-    behaviour: 'defragments nobody while a voter does not say how full it is',
+    behaviour: 'does not defragment while a voter does not report its database size',
     view: anExhaustedView([WASTEFUL, LOW, WASTEFUL], [2]),
     expected: 'wait SpaceExhausted',
   },

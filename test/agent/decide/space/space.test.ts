@@ -7,32 +7,32 @@ import { describeCases } from '../decision-case.ts';
 import { aLeadingView } from '../running/housekeeping-cases.ts';
 import { anExhaustedView, LOW, SPACE_CASES, WASTEFUL } from './space-cases.ts';
 
-describeCases('the agent beside a leader without space', SPACE_CASES);
+describeCases('the agent of a leader with a NOSPACE alarm', SPACE_CASES);
 
 describe('the remedy for NOSPACE', () => {
-  it('is one voter at a time', () => {
+  it('defragments one voter at a time', () => {
     const decision = decide(anExhaustedView([WASTEFUL, WASTEFUL, WASTEFUL]));
     assert.ok(decision.kind === 'defragment');
     assert.equal(decision.clientUrl, aMember(0).clientUrls[0]);
   });
 
-  it('hands over to a voter that was defragmented before', () => {
+  it('transfers leadership to a voter that is already defragmented', () => {
     const decision = decide(anExhaustedView([LOW, WASTEFUL, LOW]));
     assert.ok(decision.kind === 'hand-over');
     assert.equal(decision.target, memberId(0));
     assert.equal(decision.leaderUrl, 'http://leader:2379');
   });
 
-  it('asks every voter how full it is, and only while the alarm is raised', () => {
+  it('queries the database size of every voter, but only during the alarm', () => {
     const raised = running({ leaderId: memberId(1), errors: ['alarm:NOSPACE'] });
     assert.equal(wantsOf(aLeadingView({ etcd: raised }), false).voterStatuses, true);
     assert.equal(wantsOf(aLeadingView(), false).voterStatuses, false);
   });
 
-  it('says what to do where there is none', () => {
+  it('tells the user what to do if defragmentation cannot help', () => {
     const full = { dbSizeBytes: 1_000_000, dbSizeInUseBytes: 999_000 };
     const { message } = decide(anExhaustedView([full, full]));
-    assert.match(message, /1000000 bytes \(999000 in use\).*Delete keys and compact, or enlarge the volume/);
+    assert.match(message, /1000000 bytes \(999000 in use\).*compact.*volume.*quota/);
   });
 
   it('touches nothing while this member is not listed itself', () => {

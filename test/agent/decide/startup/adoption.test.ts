@@ -1,4 +1,4 @@
-/** What a human's word makes of the data of an earlier cluster, and of a plain etcd's. */
+/** Tests adopting and discarding the data of an earlier cluster or of an unmanaged etcd. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
@@ -30,11 +30,11 @@ import {
 import { type DecisionCase, describeCases } from '../decision-case.ts';
 import { anUnformedView } from './forming-cases.ts';
 
-/** The volumes were an earlier cluster's; this one has another UID. */
+/** The UID of the earlier cluster that the volumes belonged to. */
 const OLD_UID = 'uid-0';
 const SILENT = { kind: 'silent', why: 'connection refused' } as const;
 
-/** What the human wrote: the cluster and generation of the data, and the UID of the new cluster. */
+/** The record that the user wrote: the cluster ID and generation of the data, and the UID of the new cluster. */
 const ADOPTED = recorded(formed({ generation: 2, maxLearners: 4 }));
 
 function adopted(volume: Volume, fields: Partial<MemberView> = {}): MemberView {
@@ -61,7 +61,7 @@ const OF_OLD = dataVolume({ clusterUid: OLD_UID, generation: 2, maxLearners: 4 }
 
 const ADOPTION_CASES: readonly DecisionCase[] = [
   {
-    behaviour: 'starts the data of an earlier cluster that bears the adopted ID and generation',
+    behaviour: 'starts the data of an earlier cluster that has the adopted ID and generation',
     view: adopted(OF_OLD),
     expected: 'resume OwnData',
   },
@@ -71,22 +71,22 @@ const ADOPTION_CASES: readonly DecisionCase[] = [
     expected: 'resume OwnData',
   },
   {
-    behaviour: 'moves adopted data to data/ first, where a plain etcd left it elsewhere',
+    behaviour: 'first moves adopted data to data/ if an unmanaged etcd stored it elsewhere',
     view: adopted(unmarked({ place: 'default.etcd' })),
     expected: 'take-in-data PlainData',
   },
   {
-    behaviour: 'sets data of another cluster aside',
+    behaviour: 'quarantines data of another cluster',
     view: adopted(unmarked({ clusterId: FOREIGN_CLUSTER, place: '.' })),
     expected: 'set-data-aside ForeignData',
   },
   {
-    behaviour: 'sets adopted data of another generation aside (F73)',
+    behaviour: 'quarantines adopted data of another generation (F73)',
     view: adopted(dataVolume({ clusterUid: OLD_UID, generation: 1 })),
     expected: 'set-data-aside ForeignData',
   },
   {
-    behaviour: 'sets the data of a member aside that the adopted cluster had removed',
+    behaviour: 'quarantines the data of a member that the adopted cluster had removed',
     view: adopted(OF_OLD, { voters: aQuorum([aMember(0), aMember(2)]) }),
     expected: 'set-data-aside RemovedData',
   },
@@ -98,7 +98,7 @@ const ADOPTION_CASES: readonly DecisionCase[] = [
     expected: 'write-marker JoinIntent',
   },
   {
-    behaviour: 'takes no registration made for the earlier cluster for its own',
+    behaviour: 'does not reuse a registration that was made for the earlier cluster',
     view: adopted(
       emptyVolume({
         clusterUid: OLD_UID,
@@ -115,7 +115,7 @@ const ADOPTION_CASES: readonly DecisionCase[] = [
     expected: 'remove-lost-identity LostIdentity',
   },
   {
-    behaviour: 'starts nothing of an earlier cluster while the API does not say that it is adopted (F18)',
+    behaviour: 'does not start data of an earlier cluster until the API confirms the adoption (F18)',
     view: adopted(OF_OLD, { record: unknown('the API server timed out') }),
     expected: 'wait FormationUnknown',
   },
@@ -125,12 +125,12 @@ const ADOPTION_CASES: readonly DecisionCase[] = [
     expected: 'resume OwnData',
   },
   {
-    behaviour: 'notes its new cluster in an old marker as soon as it runs',
+    behaviour: 'records the new cluster in an old marker as soon as etcd runs',
     view: adopted(OF_OLD, { etcd: running(), voters: aQuorum([aMember(0), aMember(1)]) }),
     expected: 'write-marker FormationSeen',
   },
   {
-    behaviour: 'notes its cluster on a volume without a marker as soon as it runs',
+    behaviour: 'writes a missing marker as soon as etcd runs',
     view: adopted(unmarked(), { etcd: running(), voters: aQuorum([aMember(0), aMember(1)]) }),
     expected: 'write-marker FormationSeen',
   },
@@ -139,14 +139,14 @@ const ADOPTION_CASES: readonly DecisionCase[] = [
 describeCases('an adoption', ADOPTION_CASES);
 
 describe('adopted data', () => {
-  it('is started with the learner limit a human wrote', () => {
+  it('is started with the learner limit that the user wrote', () => {
     for (const volume of [OF_OLD, unmarked()]) {
       const decision = decide(adopted(volume));
       assert.equal(decision.kind === 'resume' && decision.maxLearners, 4);
     }
   });
 
-  it('is noted with the new UID and the generation it has', () => {
+  it('gets a marker with the new UID and its existing generation', () => {
     const decision = decide(adopted(OF_OLD, { etcd: running(), voters: aQuorum([aMember(0), aMember(1)]) }));
     assert.ok(decision.kind === 'write-marker');
     assert.deepEqual(decision.marker, {
@@ -159,25 +159,25 @@ describe('adopted data', () => {
     });
   });
 
-  it('is named by its place where a plain etcd left it elsewhere', () => {
+  it('is identified by its directory if an unmanaged etcd stored it elsewhere', () => {
     const decision = decide(adopted(unmarked({ place: 'default.etcd' })));
     assert.ok(decision.kind === 'take-in-data');
     assert.deepEqual([decision.place, decision.memberId], ['default.etcd', memberId(1)]);
   });
 
-  it('has its record asked for until its marker says that it is this cluster’s', () => {
+  it('makes the agent query the record until the marker names this cluster', () => {
     const record = unknown('the API was not asked');
     const isAsked = (clusterUid: string, fields: Partial<MemberView> = {}): boolean =>
       wantsOf(adopted(dataVolume({ clusterUid }), { etcd: running(), record, ...fields }), false).api;
     assert.equal(isAsked(OLD_UID), true);
     assert.equal(isAsked(UID), false);
-    assert.equal(isAsked(OLD_UID, { self: aSelf() }), false, 'nobody said which it is');
-    assert.equal(isAsked(OLD_UID, { record: ADOPTED }), true, 'the record says another');
+    assert.equal(isAsked(OLD_UID, { self: aSelf() }), false, 'the cluster UID is unknown');
+    assert.equal(isAsked(OLD_UID, { record: ADOPTED }), true, 'the record has another UID');
     const restored = recorded(formed({ clusterUid: OLD_UID }));
-    assert.equal(isAsked(OLD_UID, { record: restored }), false, 'the record of old was put back');
+    assert.equal(isAsked(OLD_UID, { record: restored }), false, 'the old record was restored');
   });
 
-  it('is asked about at length at the gate, until its marker says that it is this cluster’s', () => {
+  it('gets full queries at the gate until the marker names this cluster', () => {
     assert.equal(wantsOf(adopted(OF_OLD), false).brief, false);
     assert.equal(wantsOf(adopted(dataVolume()), false).brief, true);
   });
@@ -187,7 +187,7 @@ describe('discarded data', () => {
   const view = (volume: Volume): MemberView =>
     anUnformedView(0, [], 0, { record: recorded(discarding()), volume });
 
-  it('is set aside from wherever it lies', () => {
+  it('is quarantined from any directory', () => {
     for (const [volume, place] of [
       [OF_OLD, undefined],
       [unmarked({ place: '.' }), '.'],
@@ -199,7 +199,7 @@ describe('discarded data', () => {
     }
   });
 
-  it('is not what this very cluster wrote, whatever an old record says', () => {
+  it('excludes data that this cluster wrote, even if a stale record says otherwise', () => {
     assert.equal(decide(view(dataVolume())).kind, 'resume');
     const unsealed = dataVolume({ clusterId: null, intent: { kind: 'seed', token: SEED_TOKEN } });
     assert.equal(decide(view(unsealed)).kind, 'block-formation');
@@ -214,7 +214,7 @@ describe('discarded data', () => {
     assert.equal(decide(view(torn)).reason, 'DataUnreadable');
   });
 
-  it('is waited for on the other volumes before anybody seeds', () => {
+  it('must be quarantined on the other volumes before a seed is claimed', () => {
     const siblings = [aSibling(1), aSibling(2, { agent: anAnsweringAgent({ hasData: true }) })];
     const decision = decide(anUnformedView(0, [], 0, { record: recorded(discarding()), siblings }));
     assert.deepEqual([decision.kind, decision.reason], ['wait', 'SeedTurn']);

@@ -18,33 +18,40 @@ import {
 } from '../../../support/a-member-view.ts';
 import { ROLLED_BACK_CASES } from '../data/rolled-back-cases.ts';
 import { describeCases } from '../decision-case.ts';
+import { FAILED_STARTS_CASES } from './failed-starts-cases.ts';
 import { aRestart, GATE_CASES } from './gate-cases.ts';
 
 describeCases('at the gate', GATE_CASES);
-describeCases('at the gate with an old copy', ROLLED_BACK_CASES);
+describeCases('at the gate with an etcd that may not start', FAILED_STARTS_CASES);
+describeCases('at the gate with a rolled-back volume', ROLLED_BACK_CASES);
 
-describe('a volume whose files belong to somebody else', () => {
+describe('a volume whose files belong to another user', () => {
   const messageFor = (owner: number, clusterUid?: string): string => {
     const volume = { kind: 'unreadable', why: 'EACCES', denial: { owner, user: 65_532 } } as const;
     const self = aSelf(clusterUid === undefined ? {} : { clusterUid });
     return decide(aMemberView({ self, volume })).message;
   };
 
-  it('is told with its user, and with the command that runs the Pods as that', () => {
+  it('is reported with its owner, and with the command that runs the Pods as that user', () => {
+    assert.match(messageFor(1001, UID), /EACCES.*user 1001\b.*user 65532\b/);
     assert.equal(
-      messageFor(1001, UID),
-      'The volume cannot be read (EACCES); touching nothing. Its files belong to user 1001, and this Pod runs as user 65532. Run the Pods as their owner: `kubectl --namespace default patch etcdcluster demo --type=merge --patch \'{"spec":{"podTemplate":{"securityContext":{"runAsUser":1001,"runAsGroup":1001,"fsGroup":1001}}}}\'`.',
+      /`(.*)`/.exec(messageFor(1001, UID))?.[1],
+      `kubectl --namespace default patch etcdcluster demo --type=merge --patch '{"spec":{"podTemplate":{"securityContext":{"runAsUser":1001,"runAsGroup":1001,"fsGroup":1001}}}}'`,
     );
-    assert.match(messageFor(0, UID), /"runAsUser":0,.*"runAsNonRoot":false/, 'else no kubelet starts them');
+    assert.match(
+      messageFor(0, UID),
+      /"runAsUser":0,.*"runAsNonRoot":false/,
+      'otherwise the kubelet does not start them',
+    );
     assert.doesNotMatch(messageFor(1001), /kubectl/, 'without an operator there is nothing to patch');
   });
 });
 
 describe('a restart', () => {
   const silent = { kind: 'silent', why: 'connection refused' } as const;
-  const away = unknown('connection refused');
+  const unavailable = unknown('connection refused');
 
-  it('bears the member’s own ID', () => {
+  it('uses the member’s own ID', () => {
     const decision = decide(aRestart());
     assert.ok(decision.kind === 'resume');
     assert.equal(decision.memberId, memberId(1));
@@ -57,7 +64,7 @@ describe('a restart', () => {
     assert.ok(alone.kind === 'resume' && !alone.initialCorruptCheck);
   });
 
-  it('writes the database anew where that is wanted, pays, and takes nobody’s quorum or room', () => {
+  it('defragments if that is requested and worthwhile, and risks neither the quorum nor the disk space', () => {
     const space = { sizeBytes: 20e9, freeBytes: 10e9, leftBytes: 10e9, databaseBytes: 8e9 };
     const asked = (readyPods: number): MemberView['intent'] =>
       anIntent({ defrag: { freeRatio: 0.5, readyPods } });
@@ -72,33 +79,29 @@ describe('a restart', () => {
       return decision.kind === 'resume' && decision.defragFromBytes;
     };
     assert.equal(bytesOf({}), 3.6e9);
-    assert.equal(bytesOf({ intent: anIntent() }), undefined, 'not wanted');
-    assert.equal(bytesOf({ intent: away }), undefined, 'nobody knows');
-    assert.equal(bytesOf({ voters: silent }), 3.6e9, 'who was slow to answer serves all the same');
-    assert.equal(bytesOf({ intent: asked(1) }), undefined, 'the others need it');
-    assert.equal(
-      bytesOf({ intent: asked(3) }),
-      undefined,
-      'Kubernetes has not heard yet that this one is away',
-    );
-    assert.equal(bytesOf({ volume: on({ leftBytes: 3e9 }) }), undefined, 'no room');
+    assert.equal(bytesOf({ intent: anIntent() }), undefined, 'not requested');
+    assert.equal(bytesOf({ intent: unavailable }), undefined, 'the API is unavailable');
+    assert.equal(bytesOf({ voters: silent }), 3.6e9, 'voters that respond slowly still serve');
+    assert.equal(bytesOf({ intent: asked(1) }), undefined, 'the other members need it for a quorum');
+    assert.equal(bytesOf({ intent: asked(3) }), undefined, 'Kubernetes still counts this Pod as ready');
+    assert.equal(bytesOf({ volume: on({ leftBytes: 3e9 }) }), undefined, 'not enough disk space');
     const failed = { kind: 'at-gate', failedStarts: 1, sinceMs: 0 } as const;
-    assert.equal(bytesOf({ etcd: failed }), undefined, 'it may have failed for that');
+    assert.equal(bytesOf({ etcd: failed }), undefined, 'defragmentation may have caused the failure');
   });
 
-  it('takes the learner limit from the record, else from the marker, else the one of adopted clusters', () => {
+  it('takes the learner limit from the record, then from the marker, then from the default for adopted clusters', () => {
     const limitOf = (fields: Parameters<typeof aRestart>[0]): unknown => {
       const decision = decide(aRestart({ voters: silent, ...fields }));
       return decision.kind === 'resume' && decision.maxLearners;
     };
     assert.equal(limitOf({ record: recorded(formed({ maxLearners: 3 })) }), 3);
-    assert.equal(limitOf({ record: away, volume: dataVolume({ maxLearners: 5 }) }), 5);
-    assert.equal(limitOf({ record: away, volume: dataVolume({ maxLearners: null }) }), 1);
+    assert.equal(limitOf({ record: unavailable, volume: dataVolume({ maxLearners: 5 }) }), 5);
+    assert.equal(limitOf({ record: unavailable, volume: dataVolume({ maxLearners: null }) }), 1);
   });
 });
 
 describe('foreign data before anything was formed', () => {
-  it('blocks the formation, and says whose it is and where', () => {
+  it('blocks the formation, and names the volume, the member and the cluster', () => {
     const decision = decide(
       aMemberView({
         record: recorded(unformed()),
@@ -117,11 +120,11 @@ describe('foreign data before anything was formed', () => {
   });
 });
 
-describe('data nothing ties to this cluster', () => {
+describe('data with an unknown owner', () => {
   it('waits and names what is missing', () => {
     const volume = dataVolume({ clusterId: FOREIGN_CLUSTER });
     const decision = decide(aRestart({ record: unknown('the API server timed out'), volume }));
     assert.equal(decision.reason, 'FormationUnknown');
-    assert.match(decision.message, new RegExp(`cluster ${CLUSTER} .* the API server timed out`));
+    assert.match(decision.message, new RegExp(`cluster ${CLUSTER}\\b.* the API server timed out`));
   });
 });

@@ -16,12 +16,12 @@ function aStart(
   return aRestart({ intent, volume: { ...dataVolume(), ...{ space } } });
 }
 
-/** What one agent decides on the last of these views. */
+/** Returns an agent's decision for the last of these views. */
 function decisionAfter(...views: readonly MemberView[]): Decision | undefined {
   return turnsOn(views).at(-1)?.decision;
 }
 
-/** What one agent decides on each of these views, and remembers after it. */
+/** Returns an agent's decision and resulting history for each of these views. */
 function turnsOn(views: readonly MemberView[]): readonly { decision: Decision; history: History }[] {
   let history = emptyHistory(NOW_MS);
   return views.map((view) => {
@@ -37,14 +37,14 @@ describe('a start that defragments', () => {
   const ordinary = aStart(8e9, anIntent());
   const following = aLeadingView({}, { leaderId: memberId(0) });
 
-  it('has the others hash only a small database', () => {
+  it('runs the initial corruption check only for a small database', () => {
     const checks = [large, small, ordinary]
       .map((view) => decide(view))
       .map((decision) => (decision.kind === 'resume' ? decision.initialCorruptCheck : decision.kind));
     assert.deepEqual(checks, [false, true, true]);
   });
 
-  it('has nobody hash it at the next start where it has failed, as for want of memory', () => {
+  it('also skips the check at the next start if it failed, for example for lack of memory', () => {
     const again: MemberView = { ...large, etcd: { kind: 'at-gate', sinceMs: NOW_MS, failedStarts: 1 } };
     const checks = [large, ordinary]
       .map((first) => decisionAfter(first, again, again))
@@ -57,14 +57,14 @@ describe('a start that defragments', () => {
     ]);
   });
 
-  it('has no large database hashed when the leadership comes to its member', () => {
+  it('skips the hash comparison of a large database when its member becomes the leader', () => {
     assert.equal(decisionAfter(large, following, aLeadingView())?.kind, 'settled');
     assert.equal(decisionAfter(large, aLeadingView())?.kind, 'settled');
     assert.equal(decisionAfter(small, following, aLeadingView())?.kind, 'compare-hashes');
     assert.equal(decisionAfter(large, following, ordinary, aLeadingView())?.kind, 'compare-hashes');
   });
 
-  it('spares no voters that have changed since, nor any that etcd finds to differ', () => {
+  it('still compares hashes if the voters have changed or etcd raises CORRUPT', () => {
     const fewer = { ...following, voters: aQuorum([aMember(0), aMember(1)]) };
     assert.equal(decisionAfter(large, fewer, following, aLeadingView())?.kind, 'compare-hashes');
     const corrupt = aLeadingView({}, { errors: ['alarm:CORRUPT'] });
@@ -72,39 +72,39 @@ describe('a start that defragments', () => {
   });
 });
 
-describe('a member that was sent the whole database after a start that defragments', () => {
+describe('a member that received a snapshot after a start that defragments', () => {
   const start = aStart(8e9);
   const running = (dbSizeBytes: number, leaderId = memberId(0), { volume } = start): MemberView => ({
     ...aLeadingView({}, { leaderId, dbSizeBytes, dbSizeInUseBytes: 1e8 }),
     volume,
   });
-  const [wasteful, tight] = [running(8e9), running(1e8)];
-  const busy: MemberView = { ...wasteful, etcd: { kind: 'unresponsive' } };
-  const courseOf = (...views: readonly MemberView[]): readonly string[] =>
+  const [fragmented, tight] = [running(8e9), running(1e8)];
+  const busy: MemberView = { ...fragmented, etcd: { kind: 'unresponsive' } };
+  const stepsOf = (...views: readonly MemberView[]): readonly string[] =>
     turnsOn(views).map(
       ({ decision, history }) => `${decision.kind}${history.startDefrag ? ', not ready' : ''}`,
     );
 
   it('is defragmented once more before its Pod is ready', () => {
     const [resume, defragment] = ['resume, not ready', 'defragment, not ready'];
-    assert.deepEqual(courseOf(start, wasteful, busy, tight), [
+    assert.deepEqual(stepsOf(start, fragmented, busy, tight), [
       resume,
       defragment,
       'wait, not ready',
       'settled',
     ]);
-    assert.deepEqual(courseOf(start, tight, wasteful), [resume, 'settled', 'settled']);
+    assert.deepEqual(stepsOf(start, tight, fragmented), [resume, 'settled', 'settled']);
   });
 
-  it('gets ready all the same where that gives nothing back', () => {
-    assert.deepEqual(courseOf(start, wasteful, wasteful).at(-1), 'settled');
+  it('becomes ready even if that reclaims nothing', () => {
+    assert.deepEqual(stepsOf(start, fragmented, fragmented).at(-1), 'settled');
   });
 
-  it('is left as it is where it leads, has no room for a copy, or was started for nothing of the kind', () => {
+  it('is not defragmented if it is the leader, lacks space for a copy, or had an ordinary start', () => {
     const space = { sizeBytes: 9e9, freeBytes: 9e7, leftBytes: 9e7, databaseBytes: 8e9 };
     const full = { ...start, volume: { ...dataVolume(), ...{ space } } };
     assert.notEqual(decisionAfter(start, running(8e9, memberId(1)))?.reason, 'DefragBeforeReady');
     assert.notEqual(decisionAfter(start, running(8e9, memberId(0), full))?.reason, 'DefragBeforeReady');
-    assert.deepEqual(courseOf(aStart(8e9, anIntent()), wasteful), ['resume', 'settled']);
+    assert.deepEqual(stepsOf(aStart(8e9, anIntent()), fragmented), ['resume', 'settled']);
   });
 });

@@ -20,7 +20,7 @@ const HOUR_MS = 3_600_000;
 const SILENT: PeerContact = { kind: 'silent' };
 const UNRESOLVED: PeerContact = { kind: 'unresolved' };
 
-/** Ordinal 2, registered as a learner that never started, beside `others`. */
+/** Returns ordinal 2 as a registered learner that has never started, in a cluster with `others`. */
 export function aRegistered(
   others: readonly ContactedMember[],
   waitedMs = 0,
@@ -38,7 +38,7 @@ export function aRegistered(
 
 const ON_3_5 = { self: aSelf({ ordinal: 2, etcdVersion: { major: 3, minor: 5, patch: 35 } }) } as const;
 
-/** An unstarted learner of ordinal 1, whose agent says nothing or is up. */
+/** Returns a view in which ordinal 1 is also an unstarted learner, whose agent does or does not respond. */
 function beforeMe(
   agent: 'silent' | 'answers',
   waitedMs: number,
@@ -51,27 +51,27 @@ function beforeMe(
   return aRegistered([aMember(0), anUnstartedLearner(1, fields)], waitedMs, { siblings });
 }
 
-/** An unstarted learner that is no ordinal of this set, beside a Pod that is. */
-function besideAStranger(): MemberView {
+/** Returns a view with an unstarted learner that has no ordinal in this StatefulSet. */
+function withForeignLearner(): MemberView {
   const siblings = [aSibling(0), aSibling(1, { agent: anAnsweringAgent({ stage: 'gated' }) })];
   const stranger = anUnstartedLearner(1, { peerUrls: ['http://elsewhere:2380'] });
   return aRegistered([aMember(0), stranger], 0, { siblings });
 }
 
-/** Ordinal 1 is not listed, and its agent is in `stage`. */
-function besideANewcomer(stage: 'joining' | 'gated' | 'registered', waitedMs: number): MemberView {
+/** Returns a view in which ordinal 1 is not listed, and its agent is in `stage`. */
+function withUnlistedSibling(stage: 'joining' | 'gated' | 'registered', waitedMs: number): MemberView {
   const siblings = [aSibling(0), aSibling(1, { agent: anAnsweringAgent({ stage }) })];
   return aRegistered([aMember(0)], waitedMs, { siblings });
 }
 
-/** Ordinal 1 is not listed, and somebody is there who does not answer in time. */
-function besideALateAgent(waitedMs: number): MemberView {
+/** Returns a view in which ordinal 1 is not listed, and its agent times out. */
+function withLateAgent(waitedMs: number): MemberView {
   const siblings = [aSibling(0), aSibling(1, { agent: { kind: 'silent', late: true } })];
   return aRegistered([aMember(0)], waitedMs, { siblings });
 }
 
-/** Ordinal 1 is listed, and its agent says that it joins. */
-function besideAListed(decides: string): MemberView {
+/** Returns a view in which ordinal 1 is listed, and its agent reports that it is joining. */
+function withListedSibling(decides: string): MemberView {
   const agent: Sibling['agent'] = anAnsweringAgent({ stage: 'joining', decides });
   return aRegistered([aMember(0), aMember(1)], 0, { siblings: [aSibling(0), aSibling(1, { agent })] });
 }
@@ -88,7 +88,7 @@ export const FIRST_START_CASES: readonly DecisionCase[] = [
     expected: 'start-joined Registered',
   },
   {
-    behaviour: 'does not start while a peer URL leads astray, however long that lasts',
+    behaviour: 'never starts while a peer URL points to the wrong endpoint',
     view: aRegistered(
       [aMember(0), aMember(1, { contact: { kind: 'misdirected', why: 'it leads to me' } })],
       HOUR_MS,
@@ -96,7 +96,7 @@ export const FIRST_START_CASES: readonly DecisionCase[] = [
     expected: 'wait PeerMisdirected',
   },
   {
-    behaviour: 'waits for a peer that accepts and says nothing',
+    behaviour: 'waits for a peer that accepts connections but does not respond',
     view: aRegistered([aMember(0), aMember(1, { contact: SILENT })], PATIENCE_MS.peerNotAnswering - 1),
     expected: 'wait PeerNotAnswering',
   },
@@ -106,22 +106,22 @@ export const FIRST_START_CASES: readonly DecisionCase[] = [
     expected: 'wait PeerNotAnswering',
   },
   {
-    behaviour: 'on 3.6 starts beside a silent peer once waiting costs more than starting',
+    behaviour: 'on 3.6, starts despite an unresponsive peer when waiting costs more than starting',
     view: aRegistered([aMember(0), aMember(1, { contact: SILENT })], PATIENCE_MS.peerNotAnswering),
     expected: 'start-joined Registered',
   },
   {
-    behaviour: 'on 3.6 starts beside an unresolved peer once waiting costs more than starting',
+    behaviour: 'on 3.6, starts despite an unresolved peer when waiting costs more than starting',
     view: aRegistered([aMember(0), aMember(1, { contact: UNRESOLVED })], PATIENCE_MS.peerNotAnswering),
     expected: 'start-joined Registered',
   },
   {
-    behaviour: 'on 3.5 never starts beside a silent peer, which would hang it for ever',
+    behaviour: 'on 3.5, never starts with an unresponsive peer, which would block it indefinitely',
     view: aRegistered([aMember(0), aMember(1, { contact: SILENT })], HOUR_MS, ON_3_5),
     expected: 'wait PeerNotAnswering',
   },
   {
-    behaviour: 'on 3.5 starts beside an unresolved peer once waiting costs more than starting',
+    behaviour: 'on 3.5, starts despite an unresolved peer when waiting costs more than starting',
     view: aRegistered(
       [aMember(0), aMember(1, { contact: UNRESOLVED })],
       PATIENCE_MS.peerNotAnswering,
@@ -135,12 +135,12 @@ export const FIRST_START_CASES: readonly DecisionCase[] = [
     expected: 'wait StartTurn',
   },
   {
-    behaviour: 'stops letting a lower learner go first when its patience is over',
+    behaviour: 'stops waiting for a lower learner after the timeout',
     view: beforeMe('answers', PATIENCE_MS.startTurn),
     expected: 'start-joined Registered',
   },
   {
-    behaviour: 'does not wait for a lower learner whose agent is silent',
+    behaviour: 'does not wait for a lower learner whose agent does not respond',
     view: beforeMe('silent', 0),
     expected: 'start-joined Registered',
   },
@@ -150,8 +150,8 @@ export const FIRST_START_CASES: readonly DecisionCase[] = [
     expected: 'start-joined Registered',
   },
   {
-    behaviour: 'does not wait for a learner that is no ordinal of this set',
-    view: besideAStranger(),
+    behaviour: 'does not wait for a learner that has no ordinal in this StatefulSet',
+    view: withForeignLearner(),
     expected: 'start-joined Registered',
   },
   {
@@ -162,43 +162,43 @@ export const FIRST_START_CASES: readonly DecisionCase[] = [
     expected: 'start-joined Registered',
   },
   {
-    behaviour: 'lets a sibling register first, whose registration would change the list under its start',
-    view: besideANewcomer('joining', PATIENCE_MS.change - 1),
+    behaviour: 'lets a sibling register first, because that would change the member list during the start',
+    view: withUnlistedSibling('joining', PATIENCE_MS.change - 1),
     expected: 'wait StartTurn',
   },
   {
-    behaviour: 'stops waiting for a registration when its patience is over',
-    view: besideANewcomer('joining', PATIENCE_MS.change),
+    behaviour: 'stops waiting for a registration after the timeout',
+    view: withUnlistedSibling('joining', PATIENCE_MS.change),
     expected: 'start-joined Registered',
   },
   {
     behaviour: 'waits when a sibling has registered since the list was read (F25)',
-    view: besideANewcomer('registered', 0),
+    view: withUnlistedSibling('registered', 0),
     expected: 'wait StartTurn',
   },
   {
-    behaviour: 'waits a while for a sibling that is there and does not answer in time (F25)',
-    view: besideALateAgent(PATIENCE_MS.lateAgent - 1),
+    behaviour: 'waits briefly for a sibling whose agent times out (F25)',
+    view: withLateAgent(PATIENCE_MS.lateAgent - 1),
     expected: 'wait StartTurn',
   },
   {
     behaviour: 'stops waiting for a sibling that never answers in time',
-    view: besideALateAgent(PATIENCE_MS.lateAgent),
+    view: withLateAgent(PATIENCE_MS.lateAgent),
     expected: 'start-joined Registered',
   },
   {
-    behaviour: 'waits for a sibling that is about to have a lost identity removed (F25)',
-    view: besideAListed('remove-lost-identity'),
+    behaviour: 'waits for a sibling that is about to remove its lost identity (F25)',
+    view: withListedSibling('remove-lost-identity'),
     expected: 'wait StartTurn',
   },
   {
     behaviour: 'does not wait for a sibling that has registered a moment ago',
-    view: besideAListed('join-as-learner'),
+    view: withListedSibling('join-as-learner'),
     expected: 'start-joined Registered',
   },
   {
     behaviour: 'does not wait for a sibling that is not about to register',
-    view: besideANewcomer('gated', 0),
+    view: withUnlistedSibling('gated', 0),
     expected: 'start-joined Registered',
   },
   {

@@ -21,7 +21,7 @@ import { aRegistered, FIRST_START_CASES } from './first-start-cases.ts';
 describeCases('a registered learner', FIRST_START_CASES);
 
 describe('a first start', () => {
-  it('names every listed member, the unstarted and the strange ones too', () => {
+  it('names every listed member, including unstarted members and members without an ordinal', () => {
     const others = [
       aMember(0),
       anUnstartedLearner(1),
@@ -38,10 +38,10 @@ describe('a first start', () => {
       { name: 'demo-2', peerUrl: peerUrlOf(NAMES, 2) },
     ]);
     const names = decision.initialCluster.map(({ name }) => name);
-    assert.equal(new Set(names).size, names.length, 'etcd refuses a name that occurs twice');
+    assert.equal(new Set(names).size, names.length, 'etcd rejects duplicate names');
   });
 
-  it('bears the registered ID, the record’s limit and its generation’s token', () => {
+  it('uses the registered ID, the record’s learner limit and the token of its generation', () => {
     const decision = decide(aRegistered([aMember(0)]));
     assert.ok(decision.kind === 'start-joined');
     assert.equal(decision.memberId, memberId(2));
@@ -49,7 +49,7 @@ describe('a first start', () => {
     assert.equal(decision.token, tokenOf(formed(), 1));
   });
 
-  it('is announced before it is done, unless everybody who is wanted is listed (F25)', () => {
+  it('is announced first, unless all desired members are listed (F25)', () => {
     const others = [aMember(0), aMember(1)];
     const announced = (fields: Parameters<typeof aRegistered>[2]): boolean => {
       const decision = decide(aRegistered(others, 0, fields));
@@ -59,10 +59,14 @@ describe('a first start', () => {
     assert.equal(announced({}), false);
     const siblings = [aSibling(0), aSibling(1), aSibling(3)];
     assert.equal(announced({ siblings, intent: anIntent({ replicas: 4 }) }), true);
-    assert.equal(announced({ siblings, intent: anIntent({ replicas: 3 }) }), false, 'it is scaled away');
+    assert.equal(
+      announced({ siblings, intent: anIntent({ replicas: 3 }) }),
+      false,
+      'ordinal 3 is beyond the desired size',
+    );
   });
 
-  it('waits one patience for each lower learner', () => {
+  it('waits one timeout for each lower learner', () => {
     const up = anAnsweringAgent({ stage: 'registered' });
     const view = (waitedMs: number) =>
       aRegistered([aMember(3), anUnstartedLearner(0), anUnstartedLearner(1)], waitedMs, {

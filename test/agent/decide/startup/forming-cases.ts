@@ -23,18 +23,20 @@ import {
 } from '../../../support/a-member-view.ts';
 import type { DecisionCase } from '../decision-case.ts';
 
-/** Pods of ordinal 0 that may never run, and whose agents say nothing. */
+/** Pods of ordinal 0 that may never run, and whose agents do not respond. */
 const ABSENT = aSibling(0, { pod: known({ kind: 'absent' }, NOW_MS) });
 const PENDING = aSibling(0, {
   pod: known({ kind: 'present', podUid: 'pod-0', address: '', running: false, deleting: false }, NOW_MS),
 });
-/** The agent of ordinal 0 runs, and says that its volume is empty; its etcd does not. */
+/** The agent of ordinal 0 runs and reports an empty volume, but its etcd container does not run. */
 const HALF_UP = { ...PENDING, agent: anEmptySibling(0).agent };
 
-/** What a seed has noted on its volume. */
-const NOTED_CLAIM = { clusterId: null, intent: { kind: 'seed', token: SEED_TOKEN } } as const;
+/** The marker of a seed. */
+const SEED_MARKER = { clusterId: null, intent: { kind: 'seed', token: SEED_TOKEN } } as const;
 
-/** An empty, named volume of `ordinal`, while the record says that nothing was ever formed; all others are empty, too. */
+/**
+ * Returns `ordinal` with an empty, initialized volume while the record is Unformed. The other volumes are also empty.
+ */
 export function anUnformedView(
   ordinal: number,
   siblings: readonly Sibling[] = [],
@@ -55,14 +57,16 @@ export function anUnformedView(
   });
 }
 
-/** A human lets the cluster be formed without these. */
+/** Returns a record in which the user allows the cluster to form without these members. */
 function leavingOut(...formWithout: readonly string[]): Partial<MemberView> {
   return { record: known({ record: unformed(), resourceVersion: '7', formWithout }, NOW_MS) };
 }
 
 const LONG_MS = 3_600_000;
 
-/** Ordinal 0, or 1 as a seed, is to take 2 GB of restored data, and `leftBytes` are left on its volume. */
+/**
+ * Returns a seed (ordinal 0, or 1 if the record is Forming) that needs 2 GB for restored data and has `leftBytes` free.
+ */
 export function aRestoringView(leftBytes: number, record: FormationRecord = unformed()): MemberView {
   const volume = emptyVolume({ clusterUid: null, clusterId: null, maxLearners: null });
   const space = { sizeBytes: 10 * 1024 ** 3, freeBytes: leftBytes, leftBytes, databaseBytes: 0 };
@@ -79,17 +83,17 @@ export const FORMING_CASES: readonly DecisionCase[] = [
     expected: 'claim-seed Unformed',
   },
   {
-    behaviour: 'nobody seeds before a silent agent has said what its volume holds, however long that takes',
+    behaviour: 'no member seeds until an unresponsive agent has reported its volume, however long that takes',
     view: anUnformedView(0, [aSibling(2)], LONG_MS),
     expected: 'wait VolumeUnheard',
   },
   {
-    behaviour: 'nobody seeds in the place of an ordinal 0 that is late, whose volume may hold data',
+    behaviour: 'no member seeds instead of a late ordinal 0, whose volume may hold data',
     view: anUnformedView(1, [ABSENT], LONG_MS),
     expected: 'wait VolumeUnheard',
   },
   {
-    behaviour: 'nobody seeds in the place of an ordinal 0 that cannot be scheduled',
+    behaviour: 'no member seeds instead of an ordinal 0 that cannot be scheduled',
     view: anUnformedView(1, [PENDING], LONG_MS),
     expected: 'wait VolumeUnheard',
   },
@@ -99,33 +103,32 @@ export const FORMING_CASES: readonly DecisionCase[] = [
     expected: 'wait VolumeUnheard',
   },
   {
-    behaviour: 'nobody seeds before it has asked about each wanted ordinal',
+    behaviour: 'no member seeds before it has queried each desired ordinal',
     view: anUnformedView(0, [], LONG_MS, { siblings: [anEmptySibling(1)] }),
     expected: 'wait VolumeUnheard',
   },
   {
-    behaviour: 'ordinal 0 seeds without the word of whom a human leaves out',
+    behaviour: 'ordinal 0 seeds without a report from a member that the user has excluded',
     view: anUnformedView(0, [aSibling(2)], 0, leavingOut('demo-2')),
     expected: 'claim-seed Unformed',
   },
   {
-    behaviour: 'who is left out does not excuse the others',
+    behaviour: 'excluding one member does not exclude the others',
     view: anUnformedView(0, [aSibling(1), aSibling(2)], LONG_MS, leavingOut('demo-2')),
     expected: 'wait VolumeUnheard',
   },
   {
-    behaviour: 'ordinal 1 seeds at once in the place of an ordinal 0 that a human leaves out',
+    behaviour: 'ordinal 1 seeds immediately if the user has excluded ordinal 0',
     view: anUnformedView(1, [ABSENT], 0, leavingOut('demo-0')),
     expected: 'claim-seed Unformed',
   },
   {
-    behaviour:
-      'an ordinal 0 that a human leaves out and that runs without a word does not hold up the others',
+    behaviour: 'an excluded ordinal 0 that runs but does not respond does not block the others',
     view: anUnformedView(2, [aSibling(0)], 0, leavingOut('demo-0')),
     expected: 'claim-seed Unformed',
   },
   {
-    behaviour: 'data that is there is not seeded over, whoever is left out',
+    behaviour: 'existing data blocks the seed, even on an excluded member',
     view: anUnformedView(
       0,
       [aSibling(2, { agent: anAnsweringAgent({ hasData: true }) })],
@@ -135,19 +138,19 @@ export const FORMING_CASES: readonly DecisionCase[] = [
     expected: 'wait ForeignData',
   },
   {
-    behaviour: 'seeds at once where the newest data was found on its volume, whoever else runs',
+    behaviour: 'the member that a recovery has chosen seeds immediately, even if lower ordinals run',
     view: anUnformedView(2, [anEmptySibling(0), anEmptySibling(1)], 0, {
       record: recorded(discarding(), { ...RESTORE, seed: 2 }),
     }),
     expected: 'claim-seed Unformed',
   },
   {
-    behaviour: 'leaves the seed to whom the data of a lost quorum is from',
+    behaviour: 'other members leave the seed to the member that a recovery has chosen',
     view: anUnformedView(0, [PENDING], 0, { record: recorded(discarding(), { ...RESTORE, seed: 2 }) }),
     expected: 'wait SeedElsewhere',
   },
   {
-    behaviour: 'a human who has discarded what there is has decided for silent members, too',
+    behaviour: 'discarding the existing data also covers unresponsive members',
     view: anUnformedView(0, [aSibling(2)], 0, { record: recorded(discarding()) }),
     expected: 'claim-seed Unformed',
   },
@@ -162,7 +165,7 @@ export const FORMING_CASES: readonly DecisionCase[] = [
     expected: 'wait SeedTurn',
   },
   {
-    behaviour: 'ordinal 1 waits its patience for an ordinal 0 whose etcd does not come up',
+    behaviour: 'ordinal 1 waits until the timeout for an ordinal 0 whose etcd does not start',
     view: anUnformedView(1, [HALF_UP], PATIENCE_MS.seedPerOrdinal - 1),
     expected: 'wait SeedTurn',
   },
@@ -177,22 +180,22 @@ export const FORMING_CASES: readonly DecisionCase[] = [
     expected: 'wait SeedTurn',
   },
   {
-    behaviour: 'ordinal 2 seeds when ordinals 0 and 1 had their time',
+    behaviour: 'ordinal 2 seeds after the timeouts for ordinals 0 and 1',
     view: anUnformedView(2, [HALF_UP], 2 * PATIENCE_MS.seedPerOrdinal),
     expected: 'claim-seed Unformed',
   },
   {
-    behaviour: 'nobody seeds over data that another volume holds',
+    behaviour: 'no member seeds while another volume holds data',
     view: anUnformedView(0, [aSibling(2, { agent: anAnsweringAgent({ hasData: true }) })]),
     expected: 'wait ForeignData',
   },
   {
-    behaviour: 'a seed notes its claim before it starts',
+    behaviour: 'a seed records its claim in the marker before it starts',
     view: anUnformedView(1, [], 0, { record: recorded(forming()) }),
     expected: 'write-marker SeedClaimed',
   },
   {
-    behaviour: 'a seed whose claim is noted starts',
+    behaviour: 'a seed starts after its claim is recorded',
     view: anUnformedView(1, [], 0, {
       record: recorded(forming()),
       volume: emptyVolume({ clusterId: null, intent: { kind: 'seed', token: SEED_TOKEN } }),
@@ -200,10 +203,10 @@ export const FORMING_CASES: readonly DecisionCase[] = [
     expected: 'seed SeedClaimed',
   },
   {
-    behaviour: 'the seed of a restored cluster takes the data of the backup in place of starting empty',
+    behaviour: 'the seed of a restored cluster downloads the restored data instead of starting empty',
     view: anUnformedView(1, [], 0, {
       record: recorded(forming(), RESTORE),
-      volume: emptyVolume(NOTED_CLAIM),
+      volume: emptyVolume(SEED_MARKER),
     }),
     expected: 'take-restored-data DataRestored',
   },
@@ -211,35 +214,35 @@ export const FORMING_CASES: readonly DecisionCase[] = [
     behaviour: 'the seed of a restored cluster commits that data before it starts etcd',
     view: anUnformedView(1, [], 0, {
       record: recorded(forming(), RESTORE),
-      volume: dataVolume({ ...NOTED_CLAIM, released: false }),
+      volume: dataVolume({ ...SEED_MARKER, released: false }),
     }),
     expected: 'seal DataRestored',
   },
   {
-    behaviour: 'a seed starts empty where only another generation was restored',
+    behaviour: 'a seed starts empty if the restore was for another generation',
     view: anUnformedView(1, [], 0, {
       record: recorded(forming(), { ...RESTORE, generation: 2 }),
-      volume: emptyVolume(NOTED_CLAIM),
+      volume: emptyVolume(SEED_MARKER),
     }),
     expected: 'seed SeedClaimed',
   },
   {
-    behaviour: 'nobody claims the seed of a restore for whose data there is no room beside the old data',
+    behaviour: 'no member claims the seed if the restored data does not fit in addition to the old data',
     view: aRestoringView(2_079_999_999),
     expected: 'wait RestoreLacksRoom',
   },
   {
-    behaviour: 'nobody claims a further attempt either',
+    behaviour: 'no member claims another attempt if the restored data does not fit',
     view: aRestoringView(2_079_999_999, forming({ volumeId: 'volume-lost' })),
     expected: 'wait RestoreLacksRoom',
   },
   {
-    behaviour: 'the seed of a restore is claimed where there is room for its data, and for etcd to go on',
+    behaviour: 'the seed is claimed if the restored data and etcd’s working space fit',
     view: aRestoringView(2_080_000_000),
     expected: 'claim-seed Unformed',
   },
   {
-    behaviour: 'a seed that was let start and left no data claims the next attempt',
+    behaviour: 'a seed that was started and left no data claims the next attempt',
     view: anUnformedView(1, [], 0, {
       record: recorded(forming()),
       volume: emptyVolume({ clusterId: null, intent: { kind: 'seed', token: SEED_TOKEN }, released: true }),
@@ -252,7 +255,7 @@ export const FORMING_CASES: readonly DecisionCase[] = [
     expected: 'claim-seed SeedVolumeLost',
   },
   {
-    behaviour: 'a seed notes the new token after a later attempt was claimed',
+    behaviour: 'a seed records the new token after a later attempt was claimed',
     view: anUnformedView(1, [], 0, {
       record: recorded(forming({ attempt: 2 })),
       volume: emptyVolume({ clusterId: null, intent: { kind: 'seed', token: SEED_TOKEN } }),
@@ -260,7 +263,7 @@ export const FORMING_CASES: readonly DecisionCase[] = [
     expected: 'write-marker SeedClaimed',
   },
   {
-    behaviour: 'nobody takes over a seed of another ordinal',
+    behaviour: 'no member takes over the seed from another ordinal',
     view: anUnformedView(1, [ABSENT], LONG_MS, { record: recorded(forming({ ordinal: 0 })) }),
     expected: 'wait SeedElsewhere',
   },
@@ -270,7 +273,7 @@ export const FORMING_CASES: readonly DecisionCase[] = [
     expected: 'stay-out ScaledAway',
   },
   {
-    behaviour: 'a volume without a marker is named before anything is claimed',
+    behaviour: 'a volume without a marker is initialized before anything is claimed',
     view: anUnformedView(0, [], 0, {
       volume: { kind: 'readable', marker: { kind: 'none' }, wal: { kind: 'none' }, prunable: 0 },
     }),

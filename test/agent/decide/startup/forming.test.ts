@@ -17,7 +17,7 @@ import { anUnformedView, aRestoringView, FORMING_CASES } from './forming-cases.t
 describeCases('while the cluster is not formed', FORMING_CASES);
 
 describe('a claim of the seed', () => {
-  it('swaps the record that was read for one that names Pod and volume', () => {
+  it('replaces the record that was read with a record that names the Pod and the volume', () => {
     const decision = decide(anUnformedView(0));
     assert.ok(decision.kind === 'claim-seed');
     assert.equal(decision.resourceVersion, '7');
@@ -30,7 +30,7 @@ describe('a claim of the seed', () => {
     });
   });
 
-  it('makes the cluster a new one when the seed’s volume was lost', () => {
+  it('uses a new cluster token if the seed’s volume was lost', () => {
     const record = recorded(forming({ volumeId: 'volume-lost', attempt: 4 }));
     const decision = decide(anUnformedView(1, [], 0, { record }));
     assert.ok(decision.kind === 'claim-seed' && decision.record.phase === 'Forming');
@@ -40,10 +40,10 @@ describe('a claim of the seed', () => {
   });
 });
 
-describe('a restore that lacks room', () => {
-  it('says by which command there is enough', () => {
+describe('a restore that lacks disk space', () => {
+  it('reports the command that enlarges the volumes', () => {
     const { message } = decide(aRestoringView(1_000_000_000));
-    assert.match(message, /takes 2080 MB of the volume of ordinal 0/);
+    assert.match(message, /\b2080 MB .* demo-0\b/);
     const [, command] = /`(.*)`/.exec(message) ?? [];
     assert.equal(
       command,
@@ -55,7 +55,7 @@ describe('a restore that lacks room', () => {
 describe('a seed', () => {
   const record = recorded(forming());
 
-  it('notes its token, unreleased, before etcd may start', () => {
+  it('records its token in an unreleased marker before etcd starts', () => {
     const decision = decide(anUnformedView(1, [], 0, { record }));
     assert.ok(decision.kind === 'write-marker');
     assert.deepEqual(decision.marker, {
@@ -68,7 +68,7 @@ describe('a seed', () => {
     });
   });
 
-  it('starts under the token it noted and the record’s limit', () => {
+  it('starts with the recorded token and the record’s learner limit', () => {
     const volume = emptyVolume({ clusterId: null, intent: { kind: 'seed', token: SEED_TOKEN } });
     const decision = decide(anUnformedView(1, [], 0, { record, volume }));
     assert.ok(decision.kind === 'seed');

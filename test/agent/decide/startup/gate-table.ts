@@ -1,163 +1,74 @@
-import type { VersionedRecord } from '../../../../src/model/formation-record.ts';
-import { type Known, known, unknown } from '../../../../src/model/known.ts';
-import type { Marker } from '../../../../src/model/marker.ts';
-import type { Volume } from '../../../../src/model/volume.ts';
-import type { VotersReport } from '../../../../src/model/voters-report.ts';
-import {
-  aMarker,
-  aMember,
-  aMemberView,
-  anUnstartedLearner,
-  aQuorum,
-  blocked,
-  CLUSTER,
-  discarding,
-  emptyVolume,
-  FOREIGN_CLUSTER,
-  formed,
-  forming,
-  memberId,
-  NOW_MS,
-  recorded,
-  SEED_TOKEN,
-  unformed,
-} from '../../../support/a-member-view.ts';
+import { aMemberView } from '../../../support/a-member-view.ts';
 import { keysOf } from '../../../support/keys-of.ts';
 import type { DecisionCase, ExpectedDecision } from '../decision-case.ts';
-
-const VOLUMES = {
-  unreadable: { kind: 'unreadable', why: 'EACCES' },
-  'own data': withData('present'),
-  'own data without a marker': withData('none'),
-  'a blank log': withBlankLog(),
-  'a blank log, meant to seed': withBlankLog({
-    clusterId: null,
-    intent: { kind: 'seed', token: SEED_TOKEN },
-  }),
-  'foreign data': withForeignData('present'),
-  'data nothing ties to this cluster': withForeignData('none'),
-  'own data where a plain etcd left it': withData('none', 'default.etcd'),
-  'foreign data where a plain etcd left it': withForeignData('none', '.'),
-  'data in several places': { kind: 'unreadable', why: 'a.etcd, b.etcd', holdsData: true },
-  'unreadable data': {
-    kind: 'readable',
-    marker: { kind: 'present', marker: aMarker({ released: true }) },
-    wal: { kind: 'unreadable', why: 'torn' },
-    prunable: 0,
-  },
-  'unreadable data, never formed': {
-    kind: 'readable',
-    marker: { kind: 'none' },
-    wal: { kind: 'unreadable', why: 'torn', place: 'default.etcd' },
-    prunable: 0,
-  },
-  'new and empty': { kind: 'readable', marker: { kind: 'none' }, wal: { kind: 'none' }, prunable: 0 },
-  'empty, marker garbled': {
-    kind: 'readable',
-    marker: { kind: 'invalid', why: 'no JSON' },
-    wal: { kind: 'none' },
-    prunable: 0,
-  },
-  'empty and named': emptyVolume({ clusterId: null, clusterUid: null, maxLearners: null }),
-  'empty, meant to seed': emptyVolume({ clusterId: null, intent: { kind: 'seed', token: SEED_TOKEN } }),
-  'empty, meant to join': emptyVolume({ intent: { kind: 'join', memberId: null } }),
-  'empty, registered': emptyVolume({ intent: { kind: 'join', memberId: memberId(1) } }),
-  'empty, once released': emptyVolume({ intent: { kind: 'join', memberId: memberId(1) }, released: true }),
-} as const satisfies Record<string, Volume>;
-
-const RECORDS = {
-  unknown: unknown('the API server timed out'),
-  absent: known('absent', NOW_MS),
-  Unformed: recorded(unformed()),
-  'Unformed, discarding': recorded(discarding()),
-  'Forming, mine': recorded(forming()),
-  'Forming, my ordinal on another volume': recorded(forming({ volumeId: 'volume-0' })),
-  'Forming, elsewhere': recorded(forming({ ordinal: 0, volumeId: 'volume-0' })),
-  Formed: recorded(formed()),
-  Blocked: recorded(blocked()),
-} as const satisfies Record<string, Known<VersionedRecord | 'absent'>>;
-
-const VOTERS = {
-  silent: { kind: 'silent', why: 'connection refused' },
-  foreign: { kind: 'foreign', clusterId: FOREIGN_CLUSTER, from: 'http://x:2380' },
-  'local list without me': {
-    kind: 'local-list',
-    clusterId: CLUSTER,
-    members: [aMember(0)],
-    why: 'no leader',
-  },
-  'between leaders': aQuorum([aMember(0), aMember(2)], { leader: null }),
-  'list me as a voter': aQuorum([aMember(0), aMember(1, { contact: { kind: 'refuses' } }), aMember(2)]),
-  'list me unstarted': aQuorum([aMember(0), anUnstartedLearner(1), aMember(2)]),
-  'lack me': aQuorum([aMember(0), aMember(2)]),
-} as const satisfies Record<string, VotersReport>;
+import { RECORDS, VOLUMES, VOTERS } from './gate-states.ts';
 
 type VolumeState = keyof typeof VOLUMES;
 type RecordState = keyof typeof RECORDS;
 type VotersState = keyof typeof VOTERS;
-/** One for all voters' words, or one for each. */
+/** One decision for all voter reports, or a decision for each. */
 type Cell = ExpectedDecision | Readonly<Record<VotersState, ExpectedDecision>>;
 
 const RESUME: Readonly<Record<VotersState, ExpectedDecision>> = {
   silent: 'resume OwnData',
   foreign: 'resume OwnData',
   'local list without me': 'resume OwnData',
-  'between leaders': 'set-data-aside RemovedData',
+  'during an election': 'set-data-aside RemovedData',
   'list me as a voter': 'resume OwnData',
   'list me unstarted': 'resume OwnData',
-  'lack me': 'set-data-aside RemovedData',
+  'do not list me': 'set-data-aside RemovedData',
 };
 
 const TAKE_IN: Readonly<Record<VotersState, ExpectedDecision>> = {
   silent: 'take-in-data PlainData',
   foreign: 'take-in-data PlainData',
   'local list without me': 'take-in-data PlainData',
-  'between leaders': 'set-data-aside RemovedData',
+  'during an election': 'set-data-aside RemovedData',
   'list me as a voter': 'take-in-data PlainData',
   'list me unstarted': 'take-in-data PlainData',
-  'lack me': 'set-data-aside RemovedData',
+  'do not list me': 'set-data-aside RemovedData',
 };
 
 const NO_QUORUM = {
   silent: 'wait PeersUnreachable',
   foreign: 'wait ForeignCluster',
   'local list without me': 'wait QuorumLost',
-  'between leaders': 'wait NoLeader',
+  'during an election': 'wait NoLeader',
 } as const;
 
 const LOST: Cell = {
   ...NO_QUORUM,
   'list me as a voter': 'remove-lost-identity LostIdentity',
   'list me unstarted': 'remove-lost-identity LostIdentity',
-  'lack me': 'write-marker JoinIntent',
+  'do not list me': 'write-marker JoinIntent',
 };
 
 const UNREADABLE_DATA: Cell = {
   silent: 'wait DataUnreadable',
   foreign: 'wait DataUnreadable',
   'local list without me': 'wait DataUnreadable',
-  'between leaders': 'set-data-aside DataUnreadable',
+  'during an election': 'set-data-aside DataUnreadable',
   'list me as a voter': 'set-data-aside DataUnreadable',
   'list me unstarted': 'set-data-aside DataUnreadable',
-  'lack me': 'set-data-aside DataUnreadable',
+  'do not list me': 'set-data-aside DataUnreadable',
 };
 
-/** Only a learner's is as it should be. */
+/** A blank WAL is normal only for a learner. */
 const BLANK_LOG: Cell = {
   ...UNREADABLE_DATA,
   'list me unstarted': 'resume OwnData',
-  'lack me': 'set-data-aside RemovedData',
-  'between leaders': 'set-data-aside RemovedData',
+  'do not list me': 'set-data-aside RemovedData',
+  'during an election': 'set-data-aside RemovedData',
 };
 
 const SEED_INTERRUPTED: Cell = {
   silent: 'set-data-aside SeedInterrupted',
   foreign: 'set-data-aside SeedInterrupted',
   'local list without me': 'set-data-aside SeedInterrupted',
-  'between leaders': 'set-data-aside SeedInterrupted',
+  'during an election': 'set-data-aside SeedInterrupted',
   'list me as a voter': 'set-data-aside SeedInterrupted',
   'list me unstarted': 'set-data-aside SeedInterrupted',
-  'lack me': 'set-data-aside SeedInterrupted',
+  'do not list me': 'set-data-aside SeedInterrupted',
 };
 
 function forAllRecords(cell: Cell): Readonly<Record<RecordState, Cell>> {
@@ -184,7 +95,7 @@ const EMPTY = {
   Blocked: 'wait FormationBlocked',
 } as const;
 
-/** The marker saw the cluster formed, so a record that says otherwise is old or was reset by hand. */
+/** The marker shows that the cluster was formed, so a record in an earlier phase is stale or was reset manually. */
 const EMPTY_OF_FORMED = {
   ...forAllRecords('wait FormationUnknown'),
   Blocked: 'wait FormationBlocked',
@@ -215,22 +126,22 @@ const TABLE: Readonly<Record<VolumeState, Readonly<Record<RecordState, Cell>>>> 
   'own data': forAllRecords(RESUME),
   'own data without a marker': { ...FOREIGN_DATA, Formed: RESUME },
   'a blank log': forAllRecords(BLANK_LOG),
-  'a blank log, meant to seed': {
+  'a blank log, intends to seed': {
     ...FOREIGN_DATA,
     'Unformed, discarding': 'block-formation ForeignData',
     'Forming, mine': {
       ...SEED_INTERRUPTED,
-      'between leaders': 'set-data-aside RemovedData',
-      'lack me': 'set-data-aside RemovedData',
+      'during an election': 'set-data-aside RemovedData',
+      'do not list me': 'set-data-aside RemovedData',
     },
     Formed: BLANK_LOG,
   },
   'foreign data': { ...FOREIGN_DATA, unknown: 'wait FormationUnknown' },
-  'data nothing ties to this cluster': FOREIGN_DATA,
-  'own data where a plain etcd left it': { ...FOREIGN_DATA, Formed: TAKE_IN },
-  'foreign data where a plain etcd left it': FOREIGN_DATA,
+  'data of an unknown owner': FOREIGN_DATA,
+  'own data where an unmanaged etcd left it': { ...FOREIGN_DATA, Formed: TAKE_IN },
+  'foreign data where an unmanaged etcd left it': FOREIGN_DATA,
   'data in several places': forAllRecords('wait VolumeUnreadable'),
-  // Its marker saw the cluster formed, which no human has discarded.
+  // The marker shows a formed cluster, so discarding does not apply to this data.
   'unreadable data': forAllRecords(UNREADABLE_DATA),
   'unreadable data, never formed': {
     ...forAllRecords(UNREADABLE_DATA),
@@ -247,29 +158,29 @@ const TABLE: Readonly<Record<VolumeState, Readonly<Record<RecordState, Cell>>>> 
       'local list without me': 'set-data-aside DataDiscarded',
     },
   },
-  // The name and the intent to join are one write.
+  // One write creates the marker and records the intent to join.
   'new and empty': {
     ...UNNAMED,
     Formed: {
       silent: NAMED,
       foreign: NAMED,
       'local list without me': NAMED,
-      'between leaders': NAMED,
+      'during an election': NAMED,
       'list me as a voter': NAMED,
       'list me unstarted': NAMED,
-      'lack me': 'write-marker JoinIntent',
+      'do not list me': 'write-marker JoinIntent',
     },
   },
   'empty, marker garbled': UNNAMED,
-  'empty and named': { ...EMPTY, 'Forming, mine': 'write-marker SeedClaimed', Formed: LOST },
-  'empty, meant to seed': { ...EMPTY, 'Forming, mine': 'seed SeedClaimed', Formed: LOST },
-  'empty, meant to join': {
+  'empty with a marker': { ...EMPTY, 'Forming, mine': 'write-marker SeedClaimed', Formed: LOST },
+  'empty, intends to seed': { ...EMPTY, 'Forming, mine': 'seed SeedClaimed', Formed: LOST },
+  'empty, intends to join': {
     ...EMPTY_OF_FORMED,
     Formed: {
       ...NO_QUORUM,
       'list me as a voter': 'remove-lost-identity LostIdentity',
       'list me unstarted': 'write-marker RegistrationSeen',
-      'lack me': 'join-as-learner NotListed',
+      'do not list me': 'join-as-learner NotListed',
     },
   },
   'empty, registered': {
@@ -278,15 +189,15 @@ const TABLE: Readonly<Record<VolumeState, Readonly<Record<RecordState, Cell>>>> 
       ...NO_QUORUM,
       'list me as a voter': 'remove-lost-identity LostIdentity',
       'list me unstarted': 'start-joined Registered',
-      'lack me': 'write-marker JoinIntent',
+      'do not list me': 'write-marker JoinIntent',
     },
   },
   'empty, once released': { ...EMPTY_OF_FORMED, Formed: LOST },
 };
 
 /**
- * The whole table at the gate: what the volume holds × what the record says × what the voters say. The
- * types demand every cell, so a new state cannot be forgotten.
+ * Returns the full decision table at the gate: volume content × formation record × voters' report. The types require
+ * every cell, so a new state cannot be forgotten.
  */
 export function gateCases(): readonly DecisionCase[] {
   return keysOf(VOLUMES).flatMap((volume) =>
@@ -301,38 +212,4 @@ export function gateCases(): readonly DecisionCase[] {
       }),
     ),
   );
-}
-
-function withData(marker: 'present' | 'none', place?: string): Volume {
-  return {
-    kind: 'readable',
-    marker: marker === 'none' ? { kind: 'none' } : { kind: 'present', marker: aMarker({ released: true }) },
-    wal: { kind: 'present', clusterId: CLUSTER, memberId: memberId(1), ...placed(place) },
-    prunable: 0,
-  };
-}
-
-/** etcd was killed before it wrote its first entry. */
-function withBlankLog(marker: Partial<Marker> = {}): Volume {
-  return {
-    kind: 'readable',
-    marker: { kind: 'present', marker: aMarker({ released: true, ...marker }) },
-    wal: { kind: 'present', clusterId: CLUSTER, memberId: memberId(1), isBlank: true },
-    prunable: 0,
-  };
-}
-
-function placed(place: string | undefined): { readonly place?: string } {
-  return place === undefined ? {} : { place };
-}
-
-function withForeignData(marker: 'present' | 'none', place?: string): Volume {
-  const foreign = aMarker({ clusterUid: 'uid-0', clusterId: FOREIGN_CLUSTER, released: true });
-  return {
-    kind: 'readable',
-    marker:
-      marker === 'none' ? { kind: 'none' } : { kind: 'present', marker: { ...foreign, clusterId: null } },
-    wal: { kind: 'present', clusterId: FOREIGN_CLUSTER, memberId: memberId(1), ...placed(place) },
-    prunable: 0,
-  };
 }

@@ -1,4 +1,7 @@
-/** The record is the one thing in Kubernetes that an agent's token may write: what a record that lies can do. */
+/**
+ * The formation record is the only Kubernetes object that an agent's token can write. These tests limit the damage that
+ * a forged record can do.
+ */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
@@ -17,8 +20,8 @@ import fc from '../../../support/fast-check.ts';
 
 const self = aSelf({ clusterUid: UID });
 
-describe('a record that lies', () => {
-  it('takes nothing from a member that runs: it serves on, or waits and says so', () => {
+describe('a forged formation record', () => {
+  it('does not harm a running member, which keeps serving or waits', () => {
     const kinds = new Set(['settled', 'wait', 'seal']);
     fc.assert(
       fc.property(aRecord, (record) => {
@@ -29,7 +32,7 @@ describe('a record that lies', () => {
     );
   });
 
-  it('lets no member that starts with data be a seed; at worst its data is set aside, and kept', () => {
+  it('never makes a member with data a seed; at worst, the data is quarantined', () => {
     const kinds = new Set(['resume', 'wait', 'block-formation', 'set-data-aside', 'write-marker', 'give-up']);
     const record = fc.oneof(aRecord, fc.constant({ ...discarding(), generation: 2 }));
     fc.assert(

@@ -60,7 +60,7 @@ const UNTIED: Row = {
 };
 const SEEN_FORMED: Row = { ...UNTIED, unknown: 'own', absent: 'own' };
 
-/** Whose data of the recorded cluster is, by the marker beside it. */
+/** The expected ownership of data of the recorded cluster, by marker. */
 const OWN_CLUSTER: Readonly<Record<keyof typeof MARKERS, Row>> = {
   none: UNTIED,
   garbled: UNTIED,
@@ -83,7 +83,7 @@ describe('data of the recorded cluster', () => {
     for (const record of keysOf(RECORDS)) {
       const expected = OWN_CLUSTER[marker][record];
       it(`with a marker ${marker} is ${expected} when the record is ${record}`, () => {
-        assert.equal(judge(marker, record, CLUSTER), expected);
+        assert.equal(ownershipFor(marker, record, CLUSTER), expected);
       });
     }
   }
@@ -95,18 +95,18 @@ describe('data of an earlier cluster of this name', () => {
   const ownership = (clusterUid: string, record: keyof typeof RECORDS): Ownership =>
     ownershipOf(aMemberView({ self, volume: dataVolume({ clusterUid }), record: RECORDS[record] }), wal);
 
-  it('is not own while the record is unknown, where the Pod was told which cluster it is of', () => {
+  it('is not own while the record is unknown, if the Pod knows its cluster UID', () => {
     for (const record of ['unknown', 'absent'] as const) {
       assert.equal(ownership('uid-0', record), 'unknown');
       assert.equal(ownership(UID, record), 'own');
     }
   });
 
-  it('is own as soon as a human has adopted it', () => {
+  it('is own as soon as the user has adopted it', () => {
     assert.equal(ownership('uid-0', 'Formed'), 'own');
   });
 
-  it('is unclaimed before, and nothing of it is this cluster’s own', () => {
+  it('is unclaimed or unknown before it is adopted', () => {
     assert.equal(ownership('uid-0', 'Unformed'), 'unclaimed');
     assert.equal(ownership('uid-0', 'Blocked'), 'unknown');
   });
@@ -115,17 +115,17 @@ describe('data of an earlier cluster of this name', () => {
 describe('data of another cluster', () => {
   for (const marker of keysOf(MARKERS)) {
     it(`with a marker ${marker} is never own once the record says Formed`, () => {
-      assert.equal(judge(marker, 'Formed', FOREIGN_CLUSTER), 'foreign');
+      assert.equal(ownershipFor(marker, 'Formed', FOREIGN_CLUSTER), 'foreign');
     });
   }
 
   it('is not tied to this cluster by a marker that names this one', () => {
-    assert.equal(judge('of this cluster', 'unknown', FOREIGN_CLUSTER), 'unknown');
-    assert.equal(judge('of this cluster', 'Unformed', FOREIGN_CLUSTER), 'unclaimed');
+    assert.equal(ownershipFor('of this cluster', 'unknown', FOREIGN_CLUSTER), 'unknown');
+    assert.equal(ownershipFor('of this cluster', 'Unformed', FOREIGN_CLUSTER), 'unclaimed');
   });
 });
 
-function judge(
+function ownershipFor(
   marker: keyof typeof MARKERS,
   record: keyof typeof RECORDS,
   clusterId: typeof CLUSTER,

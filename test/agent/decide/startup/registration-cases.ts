@@ -14,20 +14,18 @@ import {
   aSelf,
   aSibling,
   emptyVolume,
-  formed,
   memberId,
   NAMES,
   NOW_MS,
-  recorded,
 } from '../../../support/a-member-view.ts';
 import type { DecisionCase } from '../decision-case.ts';
 
-/** An empty volume that means to join a cluster which does not list it yet. */
+/** Returns an empty volume that intends to join a cluster that does not list it yet. */
 export function aNewcomer(fields: Partial<MemberView> = {}): MemberView {
   return aMemberView({ volume: emptyVolume({ intent: { kind: 'join', memberId: null } }), ...fields });
 }
 
-/** Ordinal 2 beside ordinal 0 that is listed and 1 that is about to register. */
+/** Returns ordinal 2, while ordinal 0 is listed and ordinal 1 is about to register. */
 function behindASibling(
   stage: 'joining' | 'gated',
   waitedMs: number,
@@ -42,18 +40,8 @@ function behindASibling(
   });
 }
 
-/** A cluster that lists one learner already, beside members of these kinds. */
-function besideALearner(member: Partial<ContactedMember>, agentVersion: string | undefined): MemberView {
-  const agent =
-    agentVersion === undefined ? undefined : { agent: anAnsweringAgent({ etcdVersion: agentVersion }) };
-  return aNewcomer({
-    voters: aQuorum([aMember(0, member), anUnstartedLearner(2)]),
-    siblings: [aSibling(0, agent), aSibling(2, { agent: anAnsweringAgent() })],
-  });
-}
-
-/** Ordinal 2 is a registered learner whose agent is in `stage`. */
-function besideAStarting(
+/** Returns a view in which ordinal 2 is a registered learner whose agent is in `stage`. */
+function withStartingLearner(
   stage: 'starting' | 'registered',
   waitedMs: number,
   learner: Partial<ContactedMember> = {},
@@ -66,18 +54,18 @@ function besideAStarting(
   });
 }
 
-/** The voters list ordinal 1, which this volume has lost, and 2, which has not started yet. */
-const LOST_BESIDE_A_LEARNER = aQuorum([
+/** The voters list ordinal 1, whose data is lost, and ordinal 2, which has not started yet. */
+const LOST_WITH_LEARNER = aQuorum([
   aMember(0),
   aMember(1, { contact: { kind: 'refuses' } }),
   anUnstartedLearner(2),
 ]);
 
-/** This member's identity is lost, and ordinal 2 a registered learner whose agent is as given. */
-function lostBesideALearner(agent: Sibling['agent'], waitedMs: number): MemberView {
+/** Returns a view in which this member's identity is lost, and ordinal 2 is a registered learner with this `agent`. */
+function lostWithLearner(agent: Sibling['agent'], waitedMs: number): MemberView {
   return aNewcomer({
     volume: emptyVolume({ released: true }),
-    voters: LOST_BESIDE_A_LEARNER,
+    voters: LOST_WITH_LEARNER,
     siblings: [aSibling(0), aSibling(2, { agent })],
     history: aHistory('joining', waitedMs),
   });
@@ -85,12 +73,12 @@ function lostBesideALearner(agent: Sibling['agent'], waitedMs: number): MemberVi
 
 export const REGISTRATION_CASES: readonly DecisionCase[] = [
   {
-    behaviour: 'registers as soon as the voters lack it and its name is published',
+    behaviour: 'registers as soon as it is not listed and its DNS name resolves',
     view: aNewcomer(),
     expected: 'join-as-learner NotListed',
   },
   {
-    behaviour: 'asks other voters, too, once the leader has not agreed for long (etcd-io/etcd#14523)',
+    behaviour: 'also tries other voters if the leader does not accept it in time (etcd-io/etcd#14523)',
     view: aNewcomer({
       history: aHistory('joining', 0, { registeringSinceMs: NOW_MS - PATIENCE_MS.leaderAgrees }),
     }),
@@ -102,57 +90,14 @@ export const REGISTRATION_CASES: readonly DecisionCase[] = [
     expected: 'wait OwnNameUnpublished',
   },
   {
-    behaviour: 'waits while its own name was not asked for',
+    behaviour: 'waits until its own name has been looked up',
     view: aNewcomer({ ownName: 'unasked' }),
     expected: 'wait OwnNameUnpublished',
   },
   {
-    behaviour: 'waits while its own name leads to another address',
+    behaviour: 'waits while its own name resolves to another address',
     view: aNewcomer({ ownName: 'elsewhere' }),
     expected: 'wait OwnNameUnpublished',
-  },
-  {
-    behaviour: 'waits for the one learner slot of a 3.5 or adopted cluster',
-    view: aNewcomer({
-      record: recorded(formed({ maxLearners: 1 })),
-      voters: aQuorum([aMember(0), anUnstartedLearner(2)]),
-    }),
-    expected: 'wait LearnerSlotTaken',
-  },
-  {
-    behaviour: 'registers beside another learner when every listed member is known to run 3.6',
-    view: besideALearner({}, undefined),
-    expected: 'join-as-learner NotListed',
-  },
-  {
-    behaviour: 'believes the agent of a member whose etcd is down',
-    view: besideALearner({ contact: { kind: 'refuses' } }, '3.7.3'),
-    expected: 'join-as-learner NotListed',
-  },
-  {
-    behaviour: 'registers no second learner beside a voter of 3.5',
-    view: besideALearner({ contact: { kind: 'answers', etcdVersion: '3.5.35' } }, '3.6.16'),
-    expected: 'wait LearnerLimitUnproven',
-  },
-  {
-    behaviour: 'registers no second learner beside a voter whose agent names 3.5',
-    view: besideALearner({ contact: { kind: 'silent' } }, '3.5.35'),
-    expected: 'wait LearnerLimitUnproven',
-  },
-  {
-    behaviour: 'registers no second learner beside a voter of an unreadable version',
-    view: besideALearner({ contact: { kind: 'answers', etcdVersion: 'main' } }, '3.6.16'),
-    expected: 'wait LearnerLimitUnproven',
-  },
-  {
-    behaviour: 'registers no second learner beside a member nobody speaks for',
-    view: besideALearner({ contact: { kind: 'refuses' } }, undefined),
-    expected: 'wait LearnerLimitUnproven',
-  },
-  {
-    behaviour: 'registers no second learner beside a member that is no ordinal of this set',
-    view: besideALearner({ contact: { kind: 'refuses' }, peerUrls: ['http://elsewhere:2380'] }, '3.6.16'),
-    expected: 'wait LearnerLimitUnproven',
   },
   {
     behaviour: 'lets a lower sibling register first',
@@ -160,7 +105,7 @@ export const REGISTRATION_CASES: readonly DecisionCase[] = [
     expected: 'wait JoinTurn',
   },
   {
-    behaviour: 'stops letting a lower sibling go first when its patience is over',
+    behaviour: 'stops waiting for a lower sibling after the timeout',
     view: behindASibling('joining', PATIENCE_MS.joinTurn),
     expected: 'join-as-learner NotListed',
   },
@@ -170,7 +115,7 @@ export const REGISTRATION_CASES: readonly DecisionCase[] = [
     expected: 'join-as-learner NotListed',
   },
   {
-    behaviour: 'does not wait for a lower sibling that is silent',
+    behaviour: 'does not wait for a lower sibling that does not respond',
     view: behindASibling('joining', 0, { siblings: [aSibling(0), aSibling(1)] }),
     expected: 'join-as-learner NotListed',
   },
@@ -188,76 +133,76 @@ export const REGISTRATION_CASES: readonly DecisionCase[] = [
     expected: 'join-as-learner NotListed',
   },
   {
-    behaviour: 'lets a sibling start that is about to, for a list that changes would fail its start',
-    view: besideAStarting('starting', PATIENCE_MS.start - 1),
+    behaviour: 'waits for a starting sibling, because a change of the member list would fail that start',
+    view: withStartingLearner('starting', PATIENCE_MS.start - 1),
     expected: 'wait JoinTurn',
   },
   {
-    behaviour: 'stops waiting for a start when its patience is over',
-    view: besideAStarting('starting', PATIENCE_MS.start),
+    behaviour: 'stops waiting for a start after the timeout',
+    view: withStartingLearner('starting', PATIENCE_MS.start),
     expected: 'join-as-learner NotListed',
   },
   {
-    behaviour: 'gives way to a first start that is announced (F25)',
-    view: besideAStarting('registered', 0, {}, 'start-joined'),
+    behaviour: 'yields to an announced first start (F25)',
+    view: withStartingLearner('registered', 0, {}, 'start-joined'),
     expected: 'wait JoinTurn',
   },
   {
-    behaviour: 'has no lost identity removed while a first start is under way (F25)',
-    view: lostBesideALearner(anAnsweringAgent({ stage: 'starting' }), 0),
+    behaviour: 'does not remove a lost identity during a first start (F25)',
+    view: lostWithLearner(anAnsweringAgent({ stage: 'starting' }), 0),
     expected: 'wait JoinTurn',
   },
   {
-    behaviour: 'waits a while for a learner whose agent is there and does not answer in time (F25)',
-    view: lostBesideALearner({ kind: 'silent', late: true }, PATIENCE_MS.lateAgent - 1),
+    behaviour: 'waits briefly for a learner whose agent times out (F25)',
+    view: lostWithLearner({ kind: 'silent', late: true }, PATIENCE_MS.lateAgent - 1),
     expected: 'wait JoinTurn',
   },
   {
     behaviour: 'stops waiting for a learner whose agent never answers in time',
-    view: lostBesideALearner({ kind: 'silent', late: true }, PATIENCE_MS.lateAgent),
+    view: lostWithLearner({ kind: 'silent', late: true }, PATIENCE_MS.lateAgent),
     expected: 'remove-lost-identity LostIdentity',
   },
   {
     behaviour: 'does not wait for a learner that is only registered',
-    view: besideAStarting('registered', 0),
+    view: withStartingLearner('registered', 0),
     expected: 'join-as-learner NotListed',
   },
   {
     behaviour: 'does not wait for a learner that has started',
-    view: besideAStarting('starting', 0, { name: 'demo-2' }),
+    view: withStartingLearner('starting', 0, { name: 'demo-2' }),
     expected: 'join-as-learner NotListed',
   },
   {
     behaviour: 'does not wait for a learner that answers already',
-    view: besideAStarting('starting', 0, { contact: { kind: 'answers', etcdVersion: '3.6.16' } }),
+    view: withStartingLearner('starting', 0, { contact: { kind: 'answers', etcdVersion: '3.6.16' } }),
     expected: 'join-as-learner NotListed',
   },
   {
-    behaviour: 'joins nothing for a Pod that the API does not know any more',
+    behaviour: 'does not join if the API no longer has its Pod',
     view: aNewcomer({ intent: anIntent({ ownPod: null }) }),
     expected: 'wait PodSuperseded',
   },
   {
-    behaviour: 'joins nothing for a Pod that is being deleted',
+    behaviour: 'does not join if its Pod is being deleted',
     view: aNewcomer({ intent: anIntent({ ownPod: { uid: 'pod-1', deleting: true } }) }),
     expected: 'wait PodSuperseded',
   },
   {
-    behaviour: 'notes its intent anew on a volume that meant to join another generation',
+    behaviour: 'records its intent again if the marker is for another generation',
     view: aMemberView({
       volume: emptyVolume({ generation: 2, intent: { kind: 'join', memberId: null } }),
     }),
     expected: 'write-marker JoinIntent',
   },
   {
-    behaviour: 'notes its intent anew on a volume that meant to join another cluster',
+    behaviour: 'records its intent again if the marker is for another cluster',
     view: aMemberView({
       volume: emptyVolume({ clusterUid: 'uid-0', intent: { kind: 'join', memberId: null } }),
     }),
     expected: 'write-marker JoinIntent',
   },
   {
-    behaviour: 'takes no registration for its own that bears another ID than it noted',
+    behaviour: 'does not reuse a registration whose ID differs from the ID in the marker',
     view: aMemberView({
       volume: emptyVolume({ intent: { kind: 'join', memberId: memberId(7) } }),
       voters: aQuorum([aMember(0), anUnstartedLearner(1)]),
@@ -265,33 +210,32 @@ export const REGISTRATION_CASES: readonly DecisionCase[] = [
     expected: 'remove-lost-identity LostIdentity',
   },
   {
-    behaviour:
-      'registers anew where it was registered under another scheme: etcd would not start under it (F82)',
+    behaviour: 'registers again if it was registered with another scheme, because etcd would not start (F82)',
     view: overHttps({ volume: emptyVolume({ intent: { kind: 'join', memberId: memberId(1) } }) }),
     expected: 'remove-lost-identity PeerUrlDiffers',
   },
   {
-    behaviour: 'takes an identity that it lost under another scheme for its own (F82)',
+    behaviour: 'recognizes its lost identity under another scheme (F82)',
     view: overHttps({ volume: emptyVolume() }),
     expected: 'remove-lost-identity LostIdentity',
   },
   {
-    behaviour: 'removes nobody who answers under its own URL',
+    behaviour: 'does not remove a member that responds at its own URL',
     view: aMemberView({ voters: aQuorum([aMember(0), aMember(1)]) }),
     expected: 'wait PeerMisdirected',
   },
   {
-    behaviour: 'stays out when it is scaled away',
+    behaviour: 'stays out if it is beyond the desired size',
     view: aNewcomer({ intent: anIntent({ replicas: 1 }) }),
     expected: 'stay-out ScaledAway',
   },
   {
-    behaviour: 'stays out when the whole set is being deleted',
+    behaviour: 'stays out if the StatefulSet is being deleted',
     view: aNewcomer({ intent: anIntent({ statefulSetDeleting: true }) }),
     expected: 'stay-out ScaledAway',
   },
   {
-    behaviour: 'does not join while the wanted size is unknown',
+    behaviour: 'does not join while the desired size is unknown',
     view: aNewcomer({ intent: unknown('the API server timed out') }),
     expected: 'wait IntentUnknown',
   },
@@ -307,7 +251,7 @@ export const REGISTRATION_CASES: readonly DecisionCase[] = [
   },
 ];
 
-/** A member that is to speak https to its peers, beside a list that was written before. */
+/** Returns a member that uses https for peers, with a member list that still has http URLs. */
 function overHttps(fields: Partial<MemberView>): MemberView {
   const voters = aQuorum([aMember(0), anUnstartedLearner(1)]);
   const self = aSelf({ names: { ...NAMES, peerScheme: 'https' } });

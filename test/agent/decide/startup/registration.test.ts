@@ -20,12 +20,14 @@ import {
   NOW_MS,
 } from '../../../support/a-member-view.ts';
 import { describeCases, wordsOf } from '../decision-case.ts';
+import { LEARNER_LIMIT_CASES } from './learner-limit-cases.ts';
 import { aNewcomer, REGISTRATION_CASES } from './registration-cases.ts';
 
 describeCases('an empty volume that joins', REGISTRATION_CASES);
+describeCases('an empty volume that joins a cluster with a learner', LEARNER_LIMIT_CASES);
 
 describe('a registration', () => {
-  it('bears the own peer URL and goes to the leader', () => {
+  it('has the member’s peer URL and is sent to the leader', () => {
     const voters = aQuorum([aMember(0), aMember(2)], {
       leader: { id: memberId(2), clientUrl: 'http://leader:2379', raftIndex: 9n, raftTerm: 3n },
     });
@@ -35,7 +37,7 @@ describe('a registration', () => {
     assert.equal(decision.voterUrl, 'http://leader:2379');
   });
 
-  it('is announced before it is made, unless it was known already that this member joins (F25)', () => {
+  it('is announced first, unless the status already showed that this member is joining (F25)', () => {
     const announced = (history: ReturnType<typeof aHistory>): boolean => {
       const decision = decide(aNewcomer({ history }));
       assert.ok(decision.kind === 'join-as-learner');
@@ -45,7 +47,7 @@ describe('a registration', () => {
     assert.equal(announced(aHistory('joining')), false);
   });
 
-  it('goes to every voter in turn once the leader has not agreed for long (etcd-io/etcd#14523)', () => {
+  it('is sent to each voter in turn if the leader does not accept it in time (etcd-io/etcd#14523)', () => {
     const silent = aMember(4, { contact: { kind: 'silent' } });
     const voters = aQuorum([aMember(0), aMember(2), aMember(3), silent]);
     const asked = (askedMs: number): string => {
@@ -62,7 +64,7 @@ describe('a registration', () => {
     );
   });
 
-  it('goes to the leader for ever where no other voter answers', () => {
+  it('is always sent to the leader if no other voter responds', () => {
     const voters = aQuorum([aMember(0), aMember(2, { contact: { kind: 'refuses' } })]);
     const decision = decide(
       aNewcomer({ voters, history: registeringFor(PATIENCE_MS.leaderAgrees + PATIENCE_MS.voterAgrees) }),
@@ -72,7 +74,7 @@ describe('a registration', () => {
     assert.equal(decision.reason, 'NotListed');
   });
 
-  it('waits one patience for each lower sibling', () => {
+  it('waits one timeout for each lower sibling', () => {
     const view = (waitedMs: number) =>
       aNewcomer({
         self: aSelf({ ordinal: 3 }),
@@ -88,13 +90,13 @@ describe('a registration', () => {
     assert.equal(wordsOf(decide(view(2 * PATIENCE_MS.joinTurn))), 'join-as-learner NotListed');
   });
 
-  it('has its patience counted anew when the stage was left in between', () => {
+  it('restarts its timeout if the stage was left in between', () => {
     const siblings = [aSibling(0, { agent: anAnsweringAgent({ stage: 'joining' }) })];
     const view = aNewcomer({ voters: aQuorum([aMember(2)]), siblings, history: aHistory('gated', 60_000) });
     assert.equal(wordsOf(decide(view)), 'wait JoinTurn');
   });
 
-  it('is noted on the volume once it is seen in the list', () => {
+  it('is recorded in the marker when it appears in the member list', () => {
     const voters = aQuorum([aMember(0), anUnstartedLearner(1), aMember(2)]);
     const decision = decide(aNewcomer({ voters }));
     assert.ok(decision.kind === 'write-marker');
