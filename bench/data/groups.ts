@@ -7,10 +7,10 @@ import { formatSeconds } from '../harness/report.ts';
 import { samplesOf } from '../harness/sample.ts';
 import { createSeries, type RunContext, runRounds, side } from '../harness/series.ts';
 import { allAtMost, relativeTarget, timesBaseline } from '../harness/target.ts';
-import type { DataStage } from './data-stage.ts';
+import type { DataEnvironment } from './environment.ts';
 import { measureArchive } from './measure-archive.ts';
-import { backUp, run, saveAndUpload, writesDuring } from './measure-backup.ts';
-import { restoreAndServe, restoreByHand } from './measure-restore.ts';
+import { backUp, measureLatencyDuringBackup, run, saveAndUpload } from './measure-backup.ts';
+import { restoreAndServe, restoreWithEtcdutl } from './measure-restore.ts';
 
 /** The groups, in the order in which they are measured. */
 export const DATA_GROUPS = {
@@ -27,26 +27,30 @@ const RATE_TARGET = relativeTarget('≥ 0.95× baseline', (median, baseline) => 
 
 type Timed = { readonly ms: number };
 
-async function measureBackupGroup(stage: DataStage, context: RunContext): Promise<FigureGroup> {
-  using directory = mkdtempDisposableSync(join(stage.folder, 'reference-'));
+async function measureBackupGroup(environment: DataEnvironment, context: RunContext): Promise<FigureGroup> {
+  using directory = mkdtempDisposableSync(join(environment.folder, 'reference-'));
   const snapshot = join(directory.path, 'reference.db');
-  const endpoint = stage.clientUrls[0] ?? '';
-  await run(stage.programs.etcdctl, ['--endpoints', endpoint, 'snapshot', 'save', snapshot], context.signal);
+  const endpoint = environment.clientUrls[0] ?? '';
+  await run(
+    environment.programs.etcdctl,
+    ['--endpoints', endpoint, 'snapshot', 'save', snapshot],
+    context.signal,
+  );
   const backups = createSeries({
     name: 'backup',
     // The unencrypted backup comes last, because the restore reads the newest backup and has no key.
     sides: {
-      packed: side('compressed and encrypted', RUN_MS_MAX, (signal) => backUp(stage, true, signal)),
-      floor: side('etcdctl', RUN_MS_MAX, (signal) => saveAndUpload(stage, signal)),
-      product: side('quorate', RUN_MS_MAX, (signal) => backUp(stage, false, signal)),
+      packed: side('compressed and encrypted', RUN_MS_MAX, (signal) => backUp(environment, true, signal)),
+      floor: side('etcdctl', RUN_MS_MAX, (signal) => saveAndUpload(environment, signal)),
+      product: side('quorate', RUN_MS_MAX, (signal) => backUp(environment, false, signal)),
     },
     format: ({ ms }) => formatSeconds(ms),
   });
   const restores = createSeries({
     name: 'restore',
     sides: {
-      product: side<Timed>('quorate', RUN_MS_MAX, (signal) => restoreAndServe(stage, signal)),
-      floor: side('etcdutl', RUN_MS_MAX, (signal) => restoreByHand(stage, snapshot, signal)),
+      product: side<Timed>('quorate', RUN_MS_MAX, (signal) => restoreAndServe(environment, signal)),
+      floor: side('etcdutl', RUN_MS_MAX, (signal) => restoreWithEtcdutl(environment, snapshot, signal)),
     },
     format: ({ ms }) => formatSeconds(ms),
   });
@@ -74,9 +78,12 @@ async function measureBackupGroup(stage: DataStage, context: RunContext): Promis
   };
 }
 
-async function measureLatencyGroup(stage: DataStage, { log, signal }: RunContext): Promise<FigureGroup> {
+async function measureLatencyGroup(
+  environment: DataEnvironment,
+  { log, signal }: RunContext,
+): Promise<FigureGroup> {
   log('measuring write latency during a backup');
-  const { before, during } = await writesDuring(stage, signal);
+  const { before, during } = await measureLatencyDuringBackup(environment, signal);
   const p90 = (values: readonly number[]): number =>
     values.toSorted((a, b) => a - b)[Math.floor(values.length * 0.9)] ?? Number.NaN;
   return {
@@ -91,12 +98,12 @@ async function measureLatencyGroup(stage: DataStage, { log, signal }: RunContext
 }
 
 async function measureArchiveGroup(
-  stage: DataStage,
+  environment: DataEnvironment,
   { log, signal }: RunContext,
   seconds: number,
 ): Promise<FigureGroup> {
   log('measuring the archive');
-  const archive = await measureArchive(stage, seconds, signal);
+  const archive = await measureArchive(environment, seconds, signal);
   const rates = compare(archive.with, archive.without);
   return {
     title: 'Continuous backup (archive)',

@@ -2,50 +2,54 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { runCommand } from '../../src/runtime/run-command.ts';
-import type { DataStage } from './data-stage.ts';
-import { type Measured, runSubject } from './run-subject.ts';
+import type { DataEnvironment } from './environment.ts';
+import { type JobUsage, runJob } from './run-job.ts';
 import { startWrites } from './write-load.ts';
 
 const TIMEOUT_MS = 30 * 60_000;
-/** What three members on two cores answer without queueing. */
+/** A rate that three members on two cores can handle without queueing. */
 const WRITES_PER_SECOND = 50;
 
-/** One backup into the store, which is read back there. */
-export function backUp(stage: DataStage, isPacked: boolean, signal: AbortSignal): Promise<Measured> {
-  const { store, clientUrls, program } = stage;
-  return runSubject(program, { work: 'back-up', store, clientUrls, isPacked }, signal);
+/** Takes one backup, which includes reading it back from the store. */
+export function backUp(
+  environment: DataEnvironment,
+  isCompressedAndEncrypted: boolean,
+  signal: AbortSignal,
+): Promise<JobUsage> {
+  const { store, clientUrls, program } = environment;
+  return runJob(program, { work: 'back-up', store, clientUrls, isCompressedAndEncrypted }, signal);
 }
 
-/** The same by hand: `etcdctl snapshot save` into a file, and its upload; nobody reads that back. */
+/** Measures the baseline: `etcdctl snapshot save` to a file, followed by an upload that is not read back. */
 export async function saveAndUpload(
-  { folder, store, clientUrls, program, programs }: DataStage,
+  { folder, store, clientUrls, program, programs }: DataEnvironment,
   signal: AbortSignal,
-): Promise<Measured> {
+): Promise<JobUsage> {
   const file = join(folder, 'saved.db');
-  const beganAtMs = performance.now();
+  const startedMs = performance.now();
   await run(programs.etcdctl, ['--endpoints', clientUrls.at(-1) ?? '', 'snapshot', 'save', file], signal);
   const name = `by-hand/${crypto.randomUUID()}.db`;
-  const { peakMB } = await runSubject(program, { work: 'upload', store, file, name }, signal);
-  const ms = performance.now() - beganAtMs;
+  const { peakMB } = await runJob(program, { work: 'upload', store, file, name }, signal);
+  const ms = performance.now() - startedMs;
   rmSync(file);
   return { ms, peakMB };
 }
 
-/** How long writes take for clients, in ms, for as long as a backup takes: without one, and during it. */
-export async function writesDuring(
-  stage: DataStage,
+/** Returns the latencies of client writes in milliseconds, before and during a backup. */
+export async function measureLatencyDuringBackup(
+  environment: DataEnvironment,
   signal: AbortSignal,
 ): Promise<{ readonly before: readonly number[]; readonly during: readonly number[] }> {
-  await using load = startWrites(stage.clients, stage.clientUrls, WRITES_PER_SECOND);
-  // The first ones open connections.
-  await untilWritten(load.take, WRITES_PER_SECOND, signal);
+  await using load = startWrites(environment.clients, environment.clientUrls, WRITES_PER_SECOND);
+  // Discard the first writes, which include the time to open connections.
+  await collectLatencies(load.take, WRITES_PER_SECOND, signal);
   load.take();
-  const before = await untilWritten(load.take, 10 * WRITES_PER_SECOND, signal);
-  await backUp(stage, false, signal);
+  const before = await collectLatencies(load.take, 10 * WRITES_PER_SECOND, signal);
+  await backUp(environment, false, signal);
   return { before, during: load.take() };
 }
 
-async function untilWritten(
+async function collectLatencies(
   take: () => readonly number[],
   count: number,
   signal: AbortSignal,

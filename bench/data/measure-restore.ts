@@ -2,36 +2,36 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatEtcdVersion } from '../../src/model/etcd-version.ts';
 import { startEtcd } from '../../test/support/etcd-process.ts';
-import { type DataStage, NEVER_ABORTED } from './data-stage.ts';
+import { type DataEnvironment, NEVER_ABORTED } from './environment.ts';
 import { run } from './measure-backup.ts';
-import { type Measured, runSubject } from './run-subject.ts';
+import { type JobUsage, runJob } from './run-job.ts';
 
 /** Selects a loopback address that the three members do not use. */
 const ORDINAL = 5;
 
 /** Restores the newest backup from the store, and measures the time until the member has accepted a write. */
-export async function restoreAndServe(stage: DataStage, signal: AbortSignal): Promise<Measured> {
-  const { store, program, programs, version } = stage;
-  using directory = mkdtempDisposableSync(join(stage.folder, 'restored-'));
-  const order = { store, programs, version, place: directory.path, peerUrl: peerUrlOf(stage) };
-  const beganAtMs = performance.now();
-  const { peakMB } = await runSubject(program, { work: 'restore', ...order, revision: undefined }, signal);
-  await serve(stage, join(directory.path, 'data'));
-  return { ms: performance.now() - beganAtMs, peakMB };
+export async function restoreAndServe(environment: DataEnvironment, signal: AbortSignal): Promise<JobUsage> {
+  const { store, program, programs, version } = environment;
+  using directory = mkdtempDisposableSync(join(environment.folder, 'restored-'));
+  const config = { store, programs, version, workDirectory: directory.path, peerUrl: peerUrlOf(environment) };
+  const startedMs = performance.now();
+  const { peakMB } = await runJob(program, { work: 'restore', ...config, revision: undefined }, signal);
+  await serve(environment, join(directory.path, 'data'));
+  return { ms: performance.now() - startedMs, peakMB };
 }
 
 /** Measures the baseline: `etcdutl snapshot restore` of a local file, until the member has accepted a write. */
-export async function restoreByHand(
-  stage: DataStage,
+export async function restoreWithEtcdutl(
+  environment: DataEnvironment,
   file: string,
   signal: AbortSignal,
 ): Promise<{ readonly ms: number }> {
-  using directory = mkdtempDisposableSync(join(stage.folder, 'etcdutl-'));
+  using directory = mkdtempDisposableSync(join(environment.folder, 'etcdutl-'));
   const data = join(directory.path, 'data');
-  const beganAtMs = performance.now();
-  const peerUrl = peerUrlOf(stage);
+  const startedMs = performance.now();
+  const peerUrl = peerUrlOf(environment);
   await run(
-    stage.programs.etcdutl,
+    environment.programs.etcdutl,
     [
       ...['snapshot', 'restore', file, '--data-dir', data, '--name', 'm0'],
       ...['--initial-cluster', `m0=${peerUrl}`, '--initial-advertise-peer-urls', peerUrl],
@@ -39,15 +39,15 @@ export async function restoreByHand(
     ],
     signal,
   );
-  await serve(stage, data);
-  return { ms: performance.now() - beganAtMs };
+  await serve(environment, data);
+  return { ms: performance.now() - startedMs };
 }
 
-function peerUrlOf({ address }: DataStage): string {
+function peerUrlOf({ address }: DataEnvironment): string {
   return `http://${address(ORDINAL)}:2380`;
 }
 
-async function serve({ clients, address, version }: DataStage, dataDirectory: string): Promise<void> {
+async function serve({ clients, address, version }: DataEnvironment, dataDirectory: string): Promise<void> {
   await using etcd = await startEtcd({
     version: formatEtcdVersion(version),
     address: address(ORDINAL),

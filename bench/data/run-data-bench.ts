@@ -6,7 +6,7 @@ import { runGroups } from '../harness/groups.ts';
 import { etcdOption, parsePositiveNumber, runsOption } from '../harness/options.ts';
 import { renderReport } from '../harness/report.ts';
 import { runBenchmark, trackMachineLoad } from '../harness/runner.ts';
-import { setStage } from './data-stage.ts';
+import { setUpEnvironment } from './environment.ts';
 import { DATA_GROUPS } from './groups.ts';
 
 const GROUPS = Object.keys(DATA_GROUPS) as readonly (keyof typeof DATA_GROUPS)[];
@@ -26,9 +26,9 @@ const { megabytes, runs, seconds, etcd } = exitOnUsageErrors(command)
 const status = await runBenchmark(command, async (context) => {
   const readMachine = trackMachineLoad();
   context.log(`writing ${megabytes} MB to a three-member cluster`);
-  const stage = await setStage(etcd, megabytes, context);
+  const environment = await setUpEnvironment(etcd, megabytes, context);
   const { groups, problems } = await runGroups({ ...context, runs }, GROUPS, (name, group) =>
-    DATA_GROUPS[name](stage, group, seconds),
+    DATA_GROUPS[name](environment, group, seconds),
   );
   const report = { machine: readMachine(), runs, groups, problems };
   const layout = { subject: `etcd ${formatEtcdVersion(etcd)}, ${megabytes} MB`, baselineName: 'baseline' };

@@ -4,29 +4,32 @@ import type { Clients } from '../../test/contract/a-stored-cluster.ts';
 const VALUE = 'v'.repeat(512);
 const KEYS = 10_000;
 
-/** Writes at a steady pace, whether or not the last write was answered. */
+/** Sends writes at a fixed rate, without waiting for earlier writes to finish. */
 export type WriteLoad = AsyncDisposable & {
-  /** How long each write has taken since the last call, in ms, from when it was due. */
+  /**
+   * Returns the latency of each write since the last call, in milliseconds from its scheduled time. Throws if a write
+   * failed.
+   */
   readonly take: () => readonly number[];
 };
 
-/** `perSecond` writes to the members in turn, each of them awaited by somebody as clients do. */
+/** Starts sending `perSecond` writes per second to the members in round-robin order. */
 export function startWrites(clients: Clients, urls: readonly string[], perSecond: number): WriteLoad {
-  const beganAtMs = performance.now();
-  const underWay = new Set<Promise<void>>();
-  let taken: number[] = [];
-  let isOver = false;
+  const startedMs = performance.now();
+  const inFlight = new Set<Promise<void>>();
+  let latencies: number[] = [];
+  let isStopped = false;
   let failure: { readonly error: unknown } | undefined;
   const write = async (number: number, dueMs: number): Promise<void> => {
     await clients
       .of(urls[number % urls.length] ?? '')
       .put(`load/${number % KEYS}`)
       .value(VALUE);
-    taken.push(performance.now() - dueMs);
+    latencies.push(performance.now() - dueMs);
   };
   const running = (async () => {
-    for (let number = 0; !isOver; number++) {
-      const dueMs = beganAtMs + (number * 1_000) / perSecond;
+    for (let number = 0; !isStopped; number++) {
+      const dueMs = startedMs + (number * 1_000) / perSecond;
       const restMs = dueMs - performance.now();
       if (restMs > 0) {
         await delay(restMs);
@@ -34,8 +37,8 @@ export function startWrites(clients: Clients, urls: readonly string[], perSecond
       const writing = write(number, dueMs).catch((error: unknown) => {
         failure ??= { error };
       });
-      underWay.add(writing);
-      void writing.finally(() => underWay.delete(writing));
+      inFlight.add(writing);
+      void writing.finally(() => inFlight.delete(writing));
     }
   })();
   return {
@@ -43,14 +46,14 @@ export function startWrites(clients: Clients, urls: readonly string[], perSecond
       if (failure !== undefined) {
         throw failure.error;
       }
-      const given = taken;
-      taken = [];
-      return given;
+      const result = latencies;
+      latencies = [];
+      return result;
     },
     [Symbol.asyncDispose]: async () => {
-      isOver = true;
+      isStopped = true;
       await running;
-      await Promise.all(underWay);
+      await Promise.all(inFlight);
     },
   };
 }

@@ -1,5 +1,5 @@
 /** A figure is one row of a report: quorate (`product`) compared with a baseline (`floor`), and a target. */
-import { failuresIn, mapSamples, measuredIn, type Sample } from './sample.ts';
+import { failureReasons, mapSamples, measuredValues, type Sample } from './sample.ts';
 import { round, type Spread, spreadOf } from './statistics.ts';
 import type { Target } from './target.ts';
 
@@ -62,8 +62,8 @@ export function withSpeedRatio(figure: Figure): Figure {
 const VALUE_DECIMALS = 3;
 
 function summarize(samples: readonly Sample<number>[]): SideSummary {
-  const values = measuredIn(samples).map((value) => round(value, VALUE_DECIMALS));
-  return { values, failed: failuresIn(samples).length, spread: spreadOf(values) };
+  const values = measuredValues(samples).map((value) => round(value, VALUE_DECIMALS));
+  return { values, failed: failureReasons(samples).length, spread: spreadOf(values) };
 }
 
 function ratioOf(dividend: Spread | null, divisor: Spread | null): number | null {

@@ -1,4 +1,4 @@
-/** One run of a measurement: what was measured, or why it failed. A failed run is reported, never dropped. */
+/** A sample is the result of one run: a value, or the reason why the run failed. Failed runs are always reported. */
 import { within } from '../../src/runtime/abort.ts';
 import { errorText } from '../../src/runtime/error-text.ts';
 
@@ -11,39 +11,43 @@ export function samplesOf<T>(values: readonly T[]): readonly Sample<T>[] {
   return values.map((value) => ({ kind: 'measured', value }));
 }
 
-/** The same samples, of something else: what failed stays failed. */
-export function mapSamples<T, U>(samples: readonly Sample<T>[], of: (value: T) => U): readonly Sample<U>[] {
+/** Applies `select` to each successful sample. Failed samples are unchanged. */
+export function mapSamples<T, U>(
+  samples: readonly Sample<T>[],
+  select: (value: T) => U,
+): readonly Sample<U>[] {
   return samples.map((sample) =>
-    sample.kind === 'measured' ? { kind: 'measured', value: of(sample.value) } : sample,
+    sample.kind === 'measured' ? { kind: 'measured', value: select(sample.value) } : sample,
   );
 }
 
-/** What was measured, in the order of the runs. */
-export function measuredIn<T>(samples: readonly Sample<T>[]): readonly T[] {
+/** Returns the values of the successful runs, in order. */
+export function measuredValues<T>(samples: readonly Sample<T>[]): readonly T[] {
   return samples.flatMap((sample) => (sample.kind === 'measured' ? [sample.value] : []));
 }
 
-/** Why runs failed, in their order. */
-export function failuresIn(samples: readonly Sample<unknown>[]): readonly string[] {
+/** Returns the reasons of the failed runs, in order. */
+export function failureReasons(samples: readonly Sample<unknown>[]): readonly string[] {
   return samples.flatMap((sample) => (sample.kind === 'failed' ? [sample.why] : []));
 }
 
 /**
- * Measures once, for at most `limitMs`; `measure` is to give up when its signal fires.
+ * Calls `measure` once, and returns its result or its error as a sample. The signal that `measure` receives is aborted
+ * after `timeoutMs`, and `measure` is responsible for stopping then.
  *
- * @throws the reason of `signal` when that fires
+ * @throws the abort reason if `signal` is aborted
  */
 export async function sampleOnce<T>(
   measure: (signal: AbortSignal) => Promise<T>,
-  limitMs: number,
+  timeoutMs: number,
   signal: AbortSignal,
 ): Promise<Sample<T>> {
-  const limited = within(signal, limitMs);
+  const limitedSignal = within(signal, timeoutMs);
   try {
-    return { kind: 'measured', value: await measure(limited) };
+    return { kind: 'measured', value: await measure(limitedSignal) };
   } catch (error) {
     signal.throwIfAborted();
-    const late = limited.aborted ? `not done after ${limitMs / 1000} s: ` : '';
-    return { kind: 'failed', why: `${late}${errorText(error)}` };
+    const timeoutPrefix = limitedSignal.aborted ? `timed out after ${timeoutMs / 1000} s: ` : '';
+    return { kind: 'failed', why: `${timeoutPrefix}${errorText(error)}` };
   }
 }

@@ -1,4 +1,4 @@
-/** Several measurements of one thing, told in short. */
+/** Summary statistics of repeated measurements. */
 export type Spread = {
   readonly n: number;
   readonly min: number;
@@ -6,7 +6,9 @@ export type Spread = {
   readonly max: number;
 };
 
-/** The spread of `values`; null when there are none. The median of an even number is the mean of its two. */
+/**
+ * Summarizes `values`, or returns null if there are none. The median of an even count is the mean of the middle two.
+ */
 export function spreadOf(values: readonly number[]): Spread | null {
   const sorted = [...values].sort((a, b) => a - b);
   const low = sorted[Math.floor((sorted.length - 1) / 2)];

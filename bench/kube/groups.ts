@@ -4,13 +4,13 @@ import type { FigureGroup } from '../harness/groups.ts';
 import { samplesOf } from '../harness/sample.ts';
 import { type RunContext, runSeries, type SamplesBySide, side } from '../harness/series.ts';
 import { allAtMost, baselinePlus, medianAtMost, timesBaseline } from '../harness/target.ts';
-import { measureCrowd, measureForming } from './measure-forming.ts';
+import type { KubeEnvironment } from './environment.ts';
+import { measureConcurrentForming, measureForming } from './measure-forming.ts';
 import { measureLeaderPod, measureLostVolume } from './measure-healing.ts';
 import { measureJoin } from './measure-join.ts';
-import { measureScaling, type Scaled } from './measure-scaling.ts';
+import { measureScaling, type ScalingStep } from './measure-scaling.ts';
+import type { ClusterKind } from './measured-cluster.ts';
 import type { OperatorCost } from './operator-cost.ts';
-import type { Stage } from './stage.ts';
-import type { SubjectKind } from './subject.ts';
 
 /** The groups, in the order in which they are measured. */
 export const KUBE_GROUPS = {
@@ -23,16 +23,16 @@ export const KUBE_GROUPS = {
 
 /** A failure after this time is reported as a timeout. The individual waits within a run have their own timeouts. */
 const RUN_MS_MAX = 300_000;
-const CROWD = 5;
+const CONCURRENT_CLUSTERS = 5;
 const CROWD_RUNS_MAX = 3;
 
-type Kinds = { readonly product: SubjectKind; readonly floor: SubjectKind };
+type Kinds = { readonly product: ClusterKind; readonly floor: ClusterKind };
 
 const AGAINST_PLAIN: Kinds = { product: 'quorate', floor: 'plain' };
 const TLS_AGAINST_PLAINTEXT: Kinds = { product: 'encrypted', floor: 'quorate' };
 
-async function measureFormingGroup(stage: Stage, context: RunContext): Promise<FigureGroup> {
-  const runs = await compare(context, 'forming', AGAINST_PLAIN, (kind) => measureForming(stage, kind));
+async function measureFormingGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
+  const runs = await compare(context, 'forming', AGAINST_PLAIN, (kind) => measureForming(environment, kind));
   const own = { product: runs.product };
   return {
     title: 'Forming a three-member cluster',
@@ -40,16 +40,17 @@ async function measureFormingGroup(stage: Stage, context: RunContext): Promise<F
       'Measured from the Kubernetes API request until three voters have started and a write through the Service is acknowledged. The baseline is a plain StatefulSet of the official image with a static member list.',
     ],
     figures: [
-      buildFigure('apply → 3 voters and a write', 's', runs, (run) => run.wholeMs / 1e3, timesBaseline(2)),
+      buildFigure('apply → 3 voters and a write', 's', runs, (run) => run.healthyMs / 1e3, timesBaseline(2)),
       buildFigure('status lag', 's', own, (run) => (run.statusLagMs ?? 0) / 1e3, allAtMost(2, 's')),
     ],
   };
 }
 
-async function measureScalingGroup(stage: Stage, context: RunContext): Promise<FigureGroup> {
-  const runs = await repeat(context, 'scaling', () => measureScaling(stage));
-  const seconds = (step: number) => (run: readonly Scaled[]) => (run[step] as Scaled).listedMs / 1e3;
-  const worst = (select: (step: Scaled) => number) => (run: readonly Scaled[]) =>
+async function measureScalingGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
+  const runs = await repeat(context, 'scaling', () => measureScaling(environment));
+  const seconds = (step: number) => (run: readonly ScalingStep[]) =>
+    (run[step] as ScalingStep).listedMs / 1e3;
+  const worst = (select: (step: ScalingStep) => number) => (run: readonly ScalingStep[]) =>
     Math.max(...run.map(select));
   const statusLag = worst((step) => step.statusLagMs / 1e3);
   const servingLag = worst((step) => step.servingLagMs / 1e3);
@@ -71,9 +72,11 @@ async function measureScalingGroup(stage: Stage, context: RunContext): Promise<F
   };
 }
 
-async function measureHealingGroup(stage: Stage, context: RunContext): Promise<FigureGroup> {
-  const pod = await compare(context, 'leader Pod', AGAINST_PLAIN, (kind) => measureLeaderPod(stage, kind));
-  const volume = await repeat(context, 'lost volume', () => measureLostVolume(stage));
+async function measureHealingGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
+  const pod = await compare(context, 'leader Pod', AGAINST_PLAIN, (kind) =>
+    measureLeaderPod(environment, kind),
+  );
+  const volume = await repeat(context, 'lost volume', () => measureLostVolume(environment));
   return {
     title: 'Recovery of a three-member cluster',
     notes: ['A plain StatefulSet never recovers a member whose volume is lost.'],
@@ -91,12 +94,12 @@ async function measureHealingGroup(stage: Stage, context: RunContext): Promise<F
   };
 }
 
-async function measureCrowdGroup(stage: Stage, context: RunContext): Promise<FigureGroup> {
+async function measureCrowdGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
   let cost: OperatorCost | undefined;
-  const limited = { ...context, runs: Math.min(CROWD_RUNS_MAX, context.runs) };
-  const runs = await compare(limited, 'five clusters', AGAINST_PLAIN, (kind) =>
-    measureCrowd(stage, kind, CROWD, async () => {
-      cost ??= await stage.measureOperator();
+  const limitedSignal = { ...context, runs: Math.min(CROWD_RUNS_MAX, context.runs) };
+  const runs = await compare(limitedSignal, 'five clusters', AGAINST_PLAIN, (kind) =>
+    measureConcurrentForming(environment, kind, CONCURRENT_CLUSTERS, async () => {
+      cost ??= await environment.measureOperator();
     }),
   );
   const idle = { product: samplesOf(cost === undefined ? [] : [cost]) };
@@ -114,21 +117,26 @@ async function measureCrowdGroup(stage: Stage, context: RunContext): Promise<Fig
       ),
       buildFigure('operator, API calls', 'calls', idle, (op) => op.apiCalls, allAtMost(0, 'calls')),
       buildFigure('operator, Lease renewals', 'calls', idle, (op) => op.leaseCalls),
-      buildFigure('operator, share of one CPU', '%', idle, (op) => op.processorShare * 100),
+      buildFigure('operator, share of one CPU', '%', idle, (op) => op.cpuShare * 100),
     ],
   };
 }
 
-async function measureEncryptionGroup(stage: Stage, context: RunContext): Promise<FigureGroup> {
+async function measureEncryptionGroup(
+  environment: KubeEnvironment,
+  context: RunContext,
+): Promise<FigureGroup> {
   const residentBytes: number[] = [];
   const formed = await compare(context, 'forming', TLS_AGAINST_PLAINTEXT, (kind) =>
-    measureForming(stage, kind, async (name) => {
+    measureForming(environment, kind, async (name) => {
       if (kind === 'encrypted') {
-        residentBytes.push(await stage.agentBytes(`${name}-0`));
+        residentBytes.push(await environment.agentBytes(`${name}-0`));
       }
     }),
   );
-  const joined = await compare(context, 'joining', TLS_AGAINST_PLAINTEXT, (kind) => measureJoin(stage, kind));
+  const joined = await compare(context, 'joining', TLS_AGAINST_PLAINTEXT, (kind) =>
+    measureJoin(environment, kind),
+  );
   const memory = { product: samplesOf(residentBytes) };
   return {
     title: 'With TLS',
@@ -141,7 +149,7 @@ async function measureEncryptionGroup(stage: Stage, context: RunContext): Promis
         'apply → 3 voters and a write',
         's',
         formed,
-        (run) => run.wholeMs / 1e3,
+        (run) => run.healthyMs / 1e3,
         timesBaseline(1.2),
       ),
       buildFigure('3 → 5, last promotion', 's', joined, (run) => run.listedMs / 1e3, baselinePlus(0.3)),
@@ -156,7 +164,7 @@ function compare<T>(
   context: RunContext,
   name: string,
   { product, floor }: Kinds,
-  measure: (kind: SubjectKind) => Promise<T>,
+  measure: (kind: ClusterKind) => Promise<T>,
 ): Promise<SamplesBySide<keyof Kinds, T>> {
   const sides = {
     floor: side(floor, RUN_MS_MAX, () => measure(floor)),

@@ -1,31 +1,34 @@
-import type { Door } from './prober-program.ts';
-import type { Stage } from './stage.ts';
-import type { Subject, SubjectKind } from './subject.ts';
+import type { KubeEnvironment } from './environment.ts';
+import type { ClusterKind, MeasuredCluster } from './measured-cluster.ts';
+import type { Endpoint } from './prober-program.ts';
 
-export type Formed = {
-  /** From the request until three voters have started and a write through the Service was acknowledged. */
-  readonly wholeMs: number;
-  /** From then until the status says so; ours only. */
+export type FormingResult = {
+  /** From the create request until three voters have started and a write through the Service is acknowledged. */
+  readonly healthyMs: number;
+  /** From then until the status reports Running. Undefined for a plain StatefulSet. */
   readonly statusLagMs: number | undefined;
 };
 
 const SIZE = 3;
 
-/** Makes a cluster of three, lets `look` see it, and takes it away again. */
+/** Creates a three-member cluster, calls `inspect` when the cluster is healthy, and deletes the cluster. */
 export async function measureForming(
-  stage: Stage,
-  kind: SubjectKind,
-  look: (name: string) => Promise<void> = () => Promise.resolve(),
-): Promise<Formed> {
-  const subject = stage.subject(kind);
-  const createdMs = await subject.create(SIZE);
-  const wholeMs = await stage.prober.untilWhole({ door: await subject.door(), voters: SIZE });
-  const saidMs = kind !== 'plain' ? await stage.untilSaid(subject.name, SIZE) : undefined;
-  await look(subject.name);
-  await subject.remove();
+  environment: KubeEnvironment,
+  kind: ClusterKind,
+  inspect: (name: string) => Promise<void> = () => Promise.resolve(),
+): Promise<FormingResult> {
+  const cluster = environment.cluster(kind);
+  const createdMs = await cluster.create(SIZE);
+  const healthyMs = await environment.prober.waitUntilHealthy({
+    door: await cluster.clientEndpoint(),
+    voters: SIZE,
+  });
+  const runningMs = kind !== 'plain' ? await environment.waitUntilRunning(cluster.name, SIZE) : undefined;
+  await inspect(cluster.name);
+  await cluster.remove();
   return {
-    wholeMs: wholeMs - createdMs,
-    statusLagMs: saidMs === undefined ? undefined : Math.max(0, saidMs - wholeMs),
+    healthyMs: healthyMs - createdMs,
+    statusLagMs: runningMs === undefined ? undefined : Math.max(0, runningMs - healthyMs),
   };
 }
 
@@ -33,35 +36,38 @@ export async function measureForming(
  * Creates several three-member clusters at once, and returns the milliseconds until the last one is healthy. For
  * quorate clusters, `whileIdle` runs after the status of every cluster reports Running.
  */
-export async function measureCrowd(
-  stage: Stage,
-  kind: SubjectKind,
-  clusters: number,
+export async function measureConcurrentForming(
+  environment: KubeEnvironment,
+  kind: ClusterKind,
+  count: number,
   whileIdle: () => Promise<void>,
 ): Promise<number> {
-  const subjects = Array.from({ length: clusters }, () => stage.subject(kind));
+  const clusters = Array.from({ length: count }, () => environment.cluster(kind));
   const startedMs = Date.now();
   const times = await Promise.all(
-    subjects.map(async (subject) => {
-      await subject.create(SIZE);
-      return stage.prober.untilWhole({ door: await subject.door(), voters: SIZE });
+    clusters.map(async (cluster) => {
+      await cluster.create(SIZE);
+      return environment.prober.waitUntilHealthy({ door: await cluster.clientEndpoint(), voters: SIZE });
     }),
   );
   if (kind === 'quorate') {
-    await Promise.all(subjects.map(({ name }) => stage.untilSaid(name, SIZE)));
+    await Promise.all(clusters.map(({ name }) => environment.waitUntilRunning(name, SIZE)));
     await whileIdle();
   }
-  await Promise.all(subjects.map((subject) => subject.remove()));
+  await Promise.all(clusters.map((cluster) => cluster.remove()));
   return Math.max(...times) - startedMs;
 }
 
 /** Creates a three-member cluster, waits until it is healthy, and returns its endpoint. */
-export async function wholeCluster(stage: Stage, subject: Subject): Promise<Door> {
-  await subject.create(SIZE);
-  const door = await subject.door();
-  await stage.prober.untilWhole({ door, voters: SIZE });
-  if (subject.kind !== 'plain') {
-    await stage.untilSaid(subject.name, SIZE);
+export async function createHealthyCluster(
+  environment: KubeEnvironment,
+  cluster: MeasuredCluster,
+): Promise<Endpoint> {
+  await cluster.create(SIZE);
+  const endpoint = await cluster.clientEndpoint();
+  await environment.prober.waitUntilHealthy({ door: endpoint, voters: SIZE });
+  if (cluster.kind !== 'plain') {
+    await environment.waitUntilRunning(cluster.name, SIZE);
   }
-  return door;
+  return endpoint;
 }

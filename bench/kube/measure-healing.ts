@@ -1,44 +1,50 @@
 import { CLAIM } from '../../src/resources/kinds.ts';
-import { wholeCluster } from './measure-forming.ts';
-import type { Stage } from './stage.ts';
-import { deletePod, must, type SubjectKind } from './subject.ts';
+import type { KubeEnvironment } from './environment.ts';
+import { createHealthyCluster } from './measure-forming.ts';
+import { type ClusterKind, deletePod, expectDone } from './measured-cluster.ts';
 
 const SIZE = 3;
 
-export type Returned = {
-  /** From the deletion of the leader's Pod until its successor answers as a voter. */
+export type LeaderPodResult = {
+  /** From the deletion of the leader's Pod until the new Pod serves requests as a voter. */
   readonly backMs: number;
-  /** Longest time without an acknowledged write meanwhile. */
+  /** The longest time without an acknowledged write during the replacement. */
   readonly longestGapMs: number;
 };
 
-/** Deletes the leader's Pod of a cluster of three, while a client writes. */
-export async function measureLeaderPod(stage: Stage, kind: SubjectKind): Promise<Returned> {
-  const subject = stage.subject(kind);
-  const door = await wholeCluster(stage, subject);
-  const leader = await stage.leaderOf(subject.name, SIZE);
-  const [backMs, written] = await stage.prober.whileWriting(door, async () => {
-    const successor = stage.successorOf(leader);
-    const deletedMs = await deletePod(stage, leader);
-    return (await stage.prober.untilServes({ base: await successor })) - deletedMs;
+/** Deletes the leader's Pod in a three-member cluster while a client writes. */
+export async function measureLeaderPod(
+  environment: KubeEnvironment,
+  kind: ClusterKind,
+): Promise<LeaderPodResult> {
+  const cluster = environment.cluster(kind);
+  const endpoint = await createHealthyCluster(environment, cluster);
+  const leader = await environment.leaderOf(cluster.name, SIZE);
+  const [backMs, written] = await environment.prober.whileWriting(endpoint, async () => {
+    const successor = environment.successorOf(leader);
+    const deletedMs = await deletePod(environment, leader);
+    return (await environment.prober.waitUntilServing({ base: await successor })) - deletedMs;
   });
-  await subject.remove();
+  await cluster.remove();
   return { backMs, longestGapMs: written.longestGapMs };
 }
 
-/** Deletes a follower's Pod and claim; from the end of the Pod until three voters are listed without the lost one. */
-export async function measureLostVolume(stage: Stage): Promise<number> {
-  const subject = stage.subject('quorate');
-  const door = await wholeCluster(stage, subject);
-  const leader = await stage.leaderOf(subject.name, SIZE);
-  const pod = leader.endsWith('-2') ? `${subject.name}-1` : `${subject.name}-2`;
-  const without = await stage.memberIdOf(pod);
-  const place = { namespace: stage.view.namespace, name: `data-${pod}` };
-  must(await stage.api.remove(CLAIM, place, {}, stage.signal));
-  const gone = stage.untilGone(pod);
-  await deletePod(stage, pod);
+/**
+ * Deletes a follower's Pod and PVC. Returns the milliseconds from the removal of the Pod until etcd lists three voters
+ * that do not include the lost member.
+ */
+export async function measureLostVolume(environment: KubeEnvironment): Promise<number> {
+  const cluster = environment.cluster('quorate');
+  const endpoint = await createHealthyCluster(environment, cluster);
+  const leader = await environment.leaderOf(cluster.name, SIZE);
+  const pod = leader.endsWith('-2') ? `${cluster.name}-1` : `${cluster.name}-2`;
+  const without = await environment.memberIdOf(pod);
+  const place = { namespace: environment.view.namespace, name: `data-${pod}` };
+  expectDone(await environment.api.remove(CLAIM, place, {}, environment.signal));
+  const gone = environment.waitUntilDeleted(pod);
+  await deletePod(environment, pod);
   const goneMs = await gone;
-  const healedMs = await stage.prober.untilWhole({ door, voters: SIZE, without });
-  await subject.remove();
+  const healedMs = await environment.prober.waitUntilHealthy({ door: endpoint, voters: SIZE, without });
+  await cluster.remove();
   return healedMs - goneMs;
 }

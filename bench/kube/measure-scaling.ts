@@ -1,46 +1,51 @@
-import type { Stage } from './stage.ts';
+import type { KubeEnvironment } from './environment.ts';
 
-export type Scaled = {
+export type ScalingStep = {
   readonly from: number;
   readonly to: number;
-  /** From the edit of the size until exactly so many voters are listed and have started. */
+  /** From the size change until exactly `to` voters are listed and have started. */
   readonly listedMs: number;
-  /** From then until the status lists them. */
+  /** From then until the status lists those voters. */
   readonly statusLagMs: number;
-  /** From then until the status says that all of them serve clients. */
+  /** From then until the status reports all members as ready. */
   readonly servingLagMs: number;
   readonly longestGapMs: number;
 };
 
 const SIZES = [1, 3, 5, 3] as const;
 
-/** Takes one cluster through the sizes, while a client writes. */
-export async function measureScaling(stage: Stage): Promise<readonly Scaled[]> {
-  const subject = stage.subject('quorate');
+/** Scales one cluster through `SIZES` while a client writes. */
+export async function measureScaling(environment: KubeEnvironment): Promise<readonly ScalingStep[]> {
+  const cluster = environment.cluster('quorate');
   const [first, ...others] = SIZES;
-  await subject.create(first);
-  const door = await subject.door();
-  await stage.prober.untilWhole({ door, voters: first });
-  const scaled: Scaled[] = [];
+  await cluster.create(first);
+  const endpoint = await cluster.clientEndpoint();
+  await environment.prober.waitUntilHealthy({ door: endpoint, voters: first });
+  const scaled: ScalingStep[] = [];
   let from: number = first;
   for (const to of others) {
-    await stage.untilSaid(subject.name, from);
-    const [times, written] = await stage.prober.whileWriting(door, async () => {
-      const editedMs = await subject.resize(to);
-      const listedMs = await stage.prober.untilWhole({ door, voters: to });
-      const toldMs = await stage.untilListed(subject.name, to);
-      return { editedMs, listedMs, toldMs, saidMs: await stage.untilSaid(subject.name, to) };
+    await environment.waitUntilRunning(cluster.name, from);
+    const [times, written] = await environment.prober.whileWriting(endpoint, async () => {
+      const editedMs = await cluster.resize(to);
+      const listedMs = await environment.prober.waitUntilHealthy({ door: endpoint, voters: to });
+      const reportedMs = await environment.waitForVotersInStatus(cluster.name, to);
+      return {
+        editedMs,
+        listedMs,
+        reportedMs,
+        runningMs: await environment.waitUntilRunning(cluster.name, to),
+      };
     });
     scaled.push({
       from,
       to,
       listedMs: times.listedMs - times.editedMs,
-      statusLagMs: Math.max(0, times.toldMs - times.listedMs),
-      servingLagMs: Math.max(0, times.saidMs - times.listedMs),
+      statusLagMs: Math.max(0, times.reportedMs - times.listedMs),
+      servingLagMs: Math.max(0, times.runningMs - times.listedMs),
       longestGapMs: written.longestGapMs,
     });
     from = to;
   }
-  await subject.remove();
+  await cluster.remove();
   return scaled;
 }

@@ -1,10 +1,10 @@
 /**
- * The floor: what somebody writes by hand who knows how many members there will be. The official image, a static
- * member list, probes as etcd's own documentation has them, and everything else as our Pods have it.
+ * The baseline: a hand-written etcd StatefulSet of a fixed size. It uses the official image, a static member list and
+ * the probes from the etcd documentation. All other settings match quorate's Pods.
  */
 import { type EtcdVersion, formatEtcdVersion } from '../../src/model/etcd-version.ts';
 
-export type PlainWish = {
+export type PlainEtcdOptions = {
   readonly name: string;
   readonly namespace: string;
   readonly size: number;
@@ -16,9 +16,9 @@ const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
 const METRICS_PORT = 2381;
 
-/** Two Services and a StatefulSet, in the order in which they are to be made. */
-export function plainEtcd(wish: PlainWish): readonly Readonly<Record<string, unknown>>[] {
-  const { name, namespace } = wish;
+/** Returns two Services and a StatefulSet, in the order in which to create them. */
+export function plainEtcd(options: PlainEtcdOptions): readonly Readonly<Record<string, unknown>>[] {
+  const { name, namespace } = options;
   const metadata = (suffix: string): unknown => ({ name: `${name}${suffix}`, namespace });
   const selector = { app: name };
   return [
@@ -39,12 +39,12 @@ export function plainEtcd(wish: PlainWish): readonly Readonly<Record<string, unk
       metadata: metadata('-client'),
       spec: { selector, ports: [port('client', CLIENT_PORT)] },
     },
-    { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: metadata(''), spec: setSpec(wish) },
+    { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: metadata(''), spec: setSpec(options) },
   ];
 }
 
-function setSpec(wish: PlainWish): unknown {
-  const { name, size } = wish;
+function setSpec(options: PlainEtcdOptions): unknown {
+  const { name, size } = options;
   return {
     replicas: size,
     serviceName: `${name}-peer`,
@@ -63,7 +63,7 @@ function setSpec(wish: PlainWish): unknown {
           fsGroupChangePolicy: 'OnRootMismatch',
           seccompProfile: { type: 'RuntimeDefault' },
         },
-        containers: [etcdContainer(wish)],
+        containers: [etcdContainer(options)],
       },
     },
     volumeClaimTemplates: [
@@ -75,7 +75,7 @@ function setSpec(wish: PlainWish): unknown {
   };
 }
 
-function etcdContainer({ name, namespace, size, version }: PlainWish): unknown {
+function etcdContainer({ name, namespace, size, version }: PlainEtcdOptions): unknown {
   const host = (pod: string): string => `${pod}.${name}-peer.${namespace}.svc.cluster.local`;
   const members = Array.from(
     { length: size },

@@ -1,34 +1,35 @@
 /**
- * Runs in a Pod beside the clusters that are measured, and sees them as a client does. Node's own modules are all
- * it has; times are of its own clock, in milliseconds since 1970.
+ * An HTTP server that runs in a Pod in the benchmark namespace and accesses the clusters as a client. It can import
+ * only Node's built-in modules. Times are epoch milliseconds on the Pod's clock.
  *
- * - `GET /now`: the time.
- * Every question has the `door` of a cluster or member: `{base, tls}`.
+ * In a request, `door` is the endpoint of a cluster or member: `{base, tls}`.
  *
- * - `POST /whole` `{door, voters, without}`: answers once etcd lists exactly so many members, all of them
- *   voters that have started, none of them `without`, and has acknowledged a write after that.
- * - `POST /serves` `{door}`: answers once this member has answered a linearizable read.
- * - `POST /members` `{door}`: the IDs of the members that are listed.
- * - `POST /writing` `{door}`: writes all the time from now on. `POST /written`: stops, and reports.
+ * - `GET /now` returns the current time.
+ * - `POST /whole` `{door, voters, without}` responds when etcd lists exactly `voters` members and has then
+ *   acknowledged a write. All members must be voters that have started, and none may have the ID `without`.
+ * - `POST /serves` `{door}` responds when the member has served a linearizable read.
+ * - `POST /members` `{door}` returns the member IDs.
+ * - `POST /writing` `{door}` starts writing continuously.
+ * - `POST /written` stops writing and returns the statistics.
  */
 import { Agent, createServer, request as requestPlain, type ServerResponse } from 'node:http';
 import { request as requestSecure, Agent as SecureAgent } from 'node:https';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Finer than what is measured, and a small part of a processor. */
-const LOOK_MS = 10;
-const ASK_MS_MAX = 1_000;
-/** The API server's proxy would give up later; whoever asks asks again. */
+/** Much shorter than the measured times, but long enough to use little CPU. */
+const POLL_MS = 10;
+const REQUEST_MS_MAX = 1_000;
+/** Shorter than the timeout of the API server's proxy. The caller repeats a request that times out. */
 const ANSWER_MS_MAX = 25_000;
 
-/** One write at a time on each lane, so that one that hangs does not hide that others go through. */
-const LANES = 8;
-const LANE_PACE_MS = 40;
+/** Each writer sends one write at a time. With several writers, one hanging write does not look like an outage. */
+const WRITERS = 8;
+const WRITE_INTERVAL_MS = 40;
 
-export type Door = {
+export type Endpoint = {
   readonly base: string;
-  /** What to show and to trust; nothing in plain text. */
+  /** The client certificate and the CA. Undefined for a cluster without TLS. */
   readonly tls?: {
     readonly cert: string;
     readonly key: string;
@@ -37,83 +38,83 @@ export type Door = {
   };
 };
 
-type Question = {
-  readonly door: Door;
+type ProbeRequest = {
+  readonly door: Endpoint;
   readonly voters?: number;
   readonly without?: string;
 };
 
-const plainAgent = new Agent({ keepAlive: true, maxSockets: LANES });
+const plainAgent = new Agent({ keepAlive: true, maxSockets: WRITERS });
 const secureAgents = new Map<string, SecureAgent>();
 let writing: Writing | undefined;
 
 createServer((incoming, response) => {
   json(incoming)
     .catch(() => ({}))
-    .then((question) => handle(incoming.url ?? '/', question as Question, response))
+    .then((request) => handle(incoming.url ?? '/', request as ProbeRequest, response))
     .catch((error: unknown) => response.writeHead(500).end(String(error)));
 }).listen(Number(process.env['PORT']));
 
-async function handle(path: string, question: Question, response: ServerResponse): Promise<void> {
+async function handle(path: string, request: ProbeRequest, response: ServerResponse): Promise<void> {
   switch (path) {
     case '/now':
-      return answer(response, { atMs: Date.now() });
+      return reply(response, { atMs: Date.now() });
     case '/whole':
-      return answer(response, await until(() => isWhole(question)));
+      return reply(response, await until(() => isHealthy(request)));
     case '/serves':
-      return answer(response, await until(() => serves(question.door)));
+      return reply(response, await until(() => serves(request.door)));
     case '/members':
-      return answer(response, { ids: (await listMembers(question.door)).map(({ ID }) => ID) });
+      return reply(response, { ids: (await listMembers(request.door)).map(({ ID }) => ID) });
     case '/writing':
-      writing = startWriting(question.door);
-      return answer(response, {});
+      writing = startWriting(request.door);
+      return reply(response, {});
     case '/written':
-      return answer(response, (await writing?.stop()) ?? {});
+      return reply(response, (await writing?.stop()) ?? {});
     default:
       response.writeHead(404).end();
   }
 }
 
-function answer(response: ServerResponse, value: unknown): void {
+function reply(response: ServerResponse, value: unknown): void {
   response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(value));
 }
 
-/** When `look` was first true; without a time when that took too long. */
-async function until(look: () => Promise<boolean>): Promise<{ readonly atMs?: number }> {
-  const givenUpMs = Date.now() + ANSWER_MS_MAX;
-  while (Date.now() < givenUpMs) {
-    if (await look().catch(() => false)) {
+/** Returns the time at which `check` first returned true, or no time after a timeout. */
+async function until(check: () => Promise<boolean>): Promise<{ readonly atMs?: number }> {
+  const deadlineMs = Date.now() + ANSWER_MS_MAX;
+  while (Date.now() < deadlineMs) {
+    if (await check().catch(() => false)) {
       return { atMs: Date.now() };
     }
-    await sleep(LOOK_MS);
+    await sleep(POLL_MS);
   }
   return {};
 }
 
 type Member = { readonly ID: string; readonly name?: string; readonly isLearner?: boolean };
 
-async function listMembers(door: Door): Promise<readonly Member[]> {
-  const said = (await ask(door, '/v3/cluster/member/list', { linearizable: true })) as {
+async function listMembers(endpoint: Endpoint): Promise<readonly Member[]> {
+  const parsed = (await post(endpoint, '/v3/cluster/member/list', { linearizable: true })) as {
     readonly members?: readonly Member[];
   };
-  return said.members ?? [];
+  return parsed.members ?? [];
 }
 
-async function isWhole({ door, voters, without }: Question): Promise<boolean> {
-  const members = await listMembers(door);
-  const isSo =
+async function isHealthy({ door: endpoint, voters, without }: ProbeRequest): Promise<boolean> {
+  const members = await listMembers(endpoint);
+  const hasExpectedMembers =
     members.length === voters &&
     members.every(({ ID, name = '', isLearner = false }) => ID !== without && name !== '' && !isLearner);
-  return isSo && (await put(door, 'whole'));
+  return hasExpectedMembers && (await put(endpoint, 'whole'));
 }
 
-async function serves(door: Door): Promise<boolean> {
-  await ask(door, '/v3/kv/range', { key: base64('whole') });
+async function serves(endpoint: Endpoint): Promise<boolean> {
+  await post(endpoint, '/v3/kv/range', { key: base64('whole') });
   return true;
 }
 
-async function put(door: Door, key: string): Promise<boolean> {
-  await ask(door, '/v3/kv/put', { key: base64(`bench/${key}`), value: base64('1') });
+async function put(endpoint: Endpoint, key: string): Promise<boolean> {
+  await post(endpoint, '/v3/kv/put', { key: base64(`bench/${key}`), value: base64('1') });
   return true;
 }
 
@@ -124,16 +125,16 @@ export type Written = {
 };
 type Writing = { readonly stop: () => Promise<Written> };
 
-function startWriting(door: Door): Writing {
-  let isOver = false;
+function startWriting(endpoint: Endpoint): Writing {
+  let isStopped = false;
   let acknowledged = 0;
   let failed = 0;
   let lastMs = Date.now();
   let longestGapMs = 0;
-  const lane = async (number: number): Promise<void> => {
-    await sleep((number * LANE_PACE_MS) / LANES);
-    while (!isOver) {
-      const isDone = await put(door, `lane-${number}`).catch(() => false);
+  const runWriter = async (number: number): Promise<void> => {
+    await sleep((number * WRITE_INTERVAL_MS) / WRITERS);
+    while (!isStopped) {
+      const isDone = await put(endpoint, `lane-${number}`).catch(() => false);
       const nowMs = Date.now();
       if (isDone) {
         acknowledged += 1;
@@ -142,24 +143,24 @@ function startWriting(door: Door): Writing {
       } else {
         failed += 1;
       }
-      await sleep(LANE_PACE_MS);
+      await sleep(WRITE_INTERVAL_MS);
     }
   };
-  const lanes = Array.from({ length: LANES }, (_, number) => lane(number));
+  const writers = Array.from({ length: WRITERS }, (_, number) => runWriter(number));
   return {
     stop: async () => {
-      isOver = true;
-      await Promise.all(lanes);
+      isStopped = true;
+      await Promise.all(writers);
       return { acknowledged, failed, longestGapMs };
     },
   };
 }
 
-/** The answer of etcd's JSON gateway. Rejects for everything but a 200. */
-async function ask({ base, tls }: Door, path: string, body: unknown): Promise<unknown> {
+/** Calls etcd's JSON gateway and returns the response body. Rejects unless the status is 200. */
+async function post({ base, tls }: Endpoint, path: string, body: unknown): Promise<unknown> {
   const { promise, resolve, reject } = Promise.withResolvers<unknown>();
   const url = new URL(path, base);
-  const options = { method: 'POST', signal: AbortSignal.timeout(ASK_MS_MAX) };
+  const options = { method: 'POST', signal: AbortSignal.timeout(REQUEST_MS_MAX) };
   const outgoing =
     tls === undefined
       ? requestPlain(url, { ...options, agent: plainAgent })
@@ -167,7 +168,8 @@ async function ask({ base, tls }: Door, path: string, body: unknown): Promise<un
   outgoing.on('error', reject);
   outgoing.on('response', (incoming) => {
     json(incoming).then(
-      (said) => (incoming.statusCode === 200 ? resolve(said) : reject(new Error(`${incoming.statusCode}`))),
+      (parsed) =>
+        incoming.statusCode === 200 ? resolve(parsed) : reject(new Error(`${incoming.statusCode}`)),
       reject,
     );
   });
@@ -175,8 +177,9 @@ async function ask({ base, tls }: Door, path: string, body: unknown): Promise<un
   return promise;
 }
 
-function secureAgentOf(tls: NonNullable<Door['tls']>): SecureAgent {
-  const agent = secureAgents.get(tls.key) ?? new SecureAgent({ keepAlive: true, maxSockets: LANES, ...tls });
+function secureAgentOf(tls: NonNullable<Endpoint['tls']>): SecureAgent {
+  const agent =
+    secureAgents.get(tls.key) ?? new SecureAgent({ keepAlive: true, maxSockets: WRITERS, ...tls });
   secureAgents.set(tls.key, agent);
   return agent;
 }

@@ -1,4 +1,4 @@
-/** The client's eye: a Pod that asks clusters, and says when something was so by this machine's clock. */
+/** Controls the prober Pod, which accesses the clusters as a client. Times are converted to this machine's clock. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
@@ -6,27 +6,27 @@ import { bareContainer, barePod } from '../../test/e2e/support/bare-pod.ts';
 import type { ClusterAccess } from '../../test/e2e/support/cluster-access.ts';
 import type { Kubectl } from '../../test/e2e/support/kubectl.ts';
 import type { NamespaceView } from '../../test/e2e/support/namespace-view.ts';
-import type { Door, Written } from './prober-program.ts';
+import type { Endpoint, Written } from './prober-program.ts';
 
 export type Prober = {
-  /** When the cluster behind that door was first whole, on this machine's clock. */
-  readonly untilWhole: (wish: WholeWish) => Promise<number>;
-  /** When the member there first answered a linearizable read. */
-  readonly untilServes: (door: Door) => Promise<number>;
-  /** IDs of the members that are listed, in decimal. */
-  readonly members: (door: Door) => Promise<readonly string[]>;
-  /** Writes there while `act` runs. */
-  readonly whileWriting: <T>(door: Door, act: () => Promise<T>) => Promise<readonly [T, Written]>;
+  /** Returns the time at which the cluster first had the expected voters and acknowledged a write. */
+  readonly waitUntilHealthy: (options: HealthCriteria) => Promise<number>;
+  /** Returns the time at which the member first served a linearizable read. */
+  readonly waitUntilServing: (endpoint: Endpoint) => Promise<number>;
+  /** Returns the member IDs in decimal. */
+  readonly members: (endpoint: Endpoint) => Promise<readonly string[]>;
+  /** Writes to the endpoint while `act` runs. */
+  readonly whileWriting: <T>(endpoint: Endpoint, act: () => Promise<T>) => Promise<readonly [T, Written]>;
 };
 
-export type WholeWish = {
-  readonly door: Door;
+export type HealthCriteria = {
+  readonly door: Endpoint;
   readonly voters: number;
-  /** A member that must not be listed any more. */
+  /** The ID of a member that must no longer be listed. */
   readonly without?: string;
 };
 
-type ProberParts = {
+type ProberDeps = {
   readonly access: ClusterAccess;
   readonly view: NamespaceView;
   readonly kubectl: Kubectl;
@@ -36,22 +36,22 @@ type ProberParts = {
 
 const PROGRAM = 'prober-program.ts';
 const POD = 'prober';
-const FOLDER = '/work';
+const DIRECTORY = '/work';
 const PORT = 8080;
-/** The Pod answers within 25 s at the latest. */
-const ASK_MS_MAX = 30_000;
-/** A cluster that takes longer is not slow but broken. */
-const UNTIL_MS_MAX = 120_000;
-const CLOCK_LOOKS = 7;
+/** The prober responds within 25 s. */
+const REQUEST_MS_MAX = 30_000;
+/** A cluster that takes longer than this is considered broken. */
+const WAIT_MS_MAX = 120_000;
+const CLOCK_SAMPLES = 7;
 
-const momentSchema = v.object({ atMs: v.optional(v.number()) });
+const timeSchema = v.object({ atMs: v.optional(v.number()) });
 const nowSchema = v.object({ atMs: v.number() });
 const membersSchema = v.object({ ids: v.array(v.string()) });
 const writtenSchema = v.object({ acknowledged: v.number(), failed: v.number(), longestGapMs: v.number() });
 
-/** Starts the Pod in the namespace of `view`. */
-export async function startProber(parts: ProberParts): Promise<Prober> {
-  const { access, view, kubectl, image, signal } = parts;
+/** Starts the prober Pod in the namespace of `view`. */
+export async function startProber(deps: ProberDeps): Promise<Prober> {
+  const { access, view, kubectl, image, signal } = deps;
   const items = [
     {
       apiVersion: 'v1',
@@ -64,46 +64,52 @@ export async function startProber(parts: ProberParts): Promise<Prober> {
   await kubectl.must(['create', '-f', '-'], {
     input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
   });
-  await view.until(`Pod ${POD} runs`, () => view.pod(POD)?.ready);
-  const ask = async (path: string, json: unknown = {}): Promise<unknown> => {
+  await view.until(`Pod ${POD} is ready`, () => view.pod(POD)?.ready);
+  const post = async (path: string, json: unknown = {}): Promise<unknown> => {
     const place = { namespace: view.namespace, pod: POD, port: PORT };
-    const answer = await access.askPod(place, { method: 'POST', path, json, timeoutMs: ASK_MS_MAX }, signal);
-    if (answer.kind !== 'answered' || answer.status !== 200) {
-      throw new Error(`the prober did not answer ${path}: ${JSON.stringify(answer)}`);
+    const reply = await access.askPod(
+      place,
+      { method: 'POST', path, json, timeoutMs: REQUEST_MS_MAX },
+      signal,
+    );
+    if (reply.kind !== 'answered' || reply.status !== 200) {
+      throw new Error(`request ${path} to the prober failed: ${JSON.stringify(reply)}`);
     }
-    return JSON.parse(answer.body);
+    return JSON.parse(reply.body);
   };
-  const aheadMs = await clockAheadMs(async () => v.parse(nowSchema, await ask('/now')).atMs);
+  const aheadMs = await clockAheadMs(async () => v.parse(nowSchema, await post('/now')).atMs);
   const until = async (path: string, json: unknown): Promise<number> => {
-    for (const givenUpMs = Date.now() + UNTIL_MS_MAX; Date.now() < givenUpMs; ) {
-      const { atMs } = v.parse(momentSchema, await ask(path, json));
+    for (const deadlineMs = Date.now() + WAIT_MS_MAX; Date.now() < deadlineMs; ) {
+      const { atMs } = v.parse(timeSchema, await post(path, json));
       if (atMs !== undefined) {
         return atMs - aheadMs;
       }
     }
-    throw new Error(`${path} was not so within ${UNTIL_MS_MAX / 1000} s`);
+    throw new Error(
+      `timed out after ${WAIT_MS_MAX / 1000} s waiting for the prober's check ${path} to succeed`,
+    );
   };
   return {
-    untilWhole: (wish) => until('/whole', wish),
-    untilServes: (door) => until('/serves', { door }),
-    members: async (door) => v.parse(membersSchema, await ask('/members', { door })).ids,
-    whileWriting: async (door, act) => {
-      await ask('/writing', { door });
+    waitUntilHealthy: (options) => until('/whole', options),
+    waitUntilServing: (endpoint) => until('/serves', { door: endpoint }),
+    members: async (endpoint) => v.parse(membersSchema, await post('/members', { door: endpoint })).ids,
+    whileWriting: async (endpoint, act) => {
+      await post('/writing', { door: endpoint });
       const done = await act();
-      return [done, v.parse(writtenSchema, await ask('/written'))];
+      return [done, v.parse(writtenSchema, await post('/written'))];
     },
   };
 }
 
-/** How far the Pod's clock is ahead of this machine's, by the quickest of a few answers. */
+/** Returns how far the Pod's clock is ahead of this machine's clock, based on the fastest of several requests. */
 async function clockAheadMs(now: () => Promise<number>): Promise<number> {
   let best = { tookMs: Number.POSITIVE_INFINITY, aheadMs: 0 };
-  for (let look = 0; look < CLOCK_LOOKS; look++) {
-    const askedMs = Date.now();
+  for (let check = 0; check < CLOCK_SAMPLES; check++) {
+    const requestedMs = Date.now();
     const atMs = await now();
-    const tookMs = Date.now() - askedMs;
+    const tookMs = Date.now() - requestedMs;
     if (tookMs < best.tookMs) {
-      best = { tookMs, aheadMs: atMs - (askedMs + tookMs / 2) };
+      best = { tookMs, aheadMs: atMs - (requestedMs + tookMs / 2) };
     }
   }
   return best.aheadMs;
@@ -113,10 +119,10 @@ function proberPod(image: string): unknown {
   return barePod(POD, {
     containers: [
       {
-        ...bareContainer(POD, image, ['/usr/local/bin/node', `${FOLDER}/${PROGRAM}`]),
+        ...bareContainer(POD, image, ['/usr/local/bin/node', `${DIRECTORY}/${PROGRAM}`]),
         env: [{ name: 'PORT', value: String(PORT) }],
         readinessProbe: { tcpSocket: { port: PORT }, periodSeconds: 1 },
-        volumeMounts: [{ name: 'program', mountPath: FOLDER, readOnly: true }],
+        volumeMounts: [{ name: 'program', mountPath: DIRECTORY, readOnly: true }],
       },
     ],
     volumes: [{ name: 'program', configMap: { name: POD } }],

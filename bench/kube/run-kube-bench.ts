@@ -27,10 +27,10 @@ import { runGroups } from '../harness/groups.ts';
 import { etcdOption, jsonOption, onlyOption, runsOption } from '../harness/options.ts';
 import { renderReport } from '../harness/report.ts';
 import { type BenchContext, runBenchmark, trackMachineLoad } from '../harness/runner.ts';
+import { createEnvironment, type KubeEnvironment } from './environment.ts';
 import { KUBE_GROUPS } from './groups.ts';
 import { measureOperator } from './operator-cost.ts';
 import { startProber } from './prober.ts';
-import { openStage, type Stage } from './stage.ts';
 
 type Group = keyof typeof KUBE_GROUPS;
 
@@ -60,11 +60,11 @@ if ('problems' in settings) {
 const status = await runBenchmark(command, async (context) => {
   const readMachine = trackMachineLoad();
   const startedAt = new Date().toISOString();
-  const stage = await setUp(settings, context);
+  const environment = await setUp(settings, context);
   const { groups, problems } = await runGroups(
-    { ...context, signal: stage.signal, runs },
+    { ...context, signal: environment.signal, runs },
     only,
-    (name, group) => KUBE_GROUPS[name](stage, group),
+    (name, group) => KUBE_GROUPS[name](environment, group),
   );
   const report = { startedAt, etcdVersion: formatEtcdVersion(etcd), runs, machine: readMachine(), groups };
   const layout = { subject: `etcd ${report.etcdVersion}`, baselineName: 'plain StatefulSet' };
@@ -73,7 +73,10 @@ const status = await runBenchmark(command, async (context) => {
 process.exit(status);
 
 /** Installs the operator, creates a namespace and starts the prober. `cleanup` removes all of them. */
-async function setUp(settings: E2eSettings, { cleanup, log, ...context }: BenchContext): Promise<Stage> {
+async function setUp(
+  settings: E2eSettings,
+  { cleanup, log, ...context }: BenchContext,
+): Promise<KubeEnvironment> {
   const run = randomBytes(3).toString('hex');
   const closing = new AbortController();
   const signal = within(AbortSignal.any([context.signal, closing.signal]), BENCH_MS_MAX);
@@ -108,7 +111,16 @@ async function setUp(settings: E2eSettings, { cleanup, log, ...context }: BenchC
   const operatorKubectl = createKubectl(settings.kubectl, deployment.namespace, signal);
   const measure = () => measureOperator(access, operatorKubectl, deployment.namespace, signal);
   const api = await openApi();
-  return openStage({ api, view, version: etcd, signal, access, prober, kubectl, measureOperator: measure });
+  return createEnvironment({
+    api,
+    view,
+    version: etcd,
+    signal,
+    access,
+    prober,
+    kubectl,
+    measureOperator: measure,
+  });
 }
 
 async function openApi(): Promise<ReturnType<typeof createHttpObjectApi>> {

@@ -1,4 +1,4 @@
-/** The processes of a cluster of bare etcds, and what is known of them without asking. */
+/** Manages the processes of a bare etcd cluster, which is etcd without quorate. */
 import { randomInt } from 'node:crypto';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,27 +6,33 @@ import { clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
 import { checkMemberPorts, claimBlock } from '../../src/playground/local/claim-block.ts';
 import { namesOf } from '../../src/playground/local/cluster-layout.ts';
 import { poll } from '../harness/poll.ts';
-import { type BareEtcd, type BareGround, type BareStart, startBareEtcd, wipeBareEtcd } from './bare-etcd.ts';
+import {
+  type BareClusterConfig,
+  type BareEtcd,
+  type BareStart,
+  startBareEtcd,
+  wipeBareEtcd,
+} from './bare-etcd.ts';
 import type { BenchGround } from './bench-ground.ts';
 import { type EtcdAccess, openEtcdAccess } from './etcd-access.ts';
 
-/** A starting etcd listens after some tens of ms; asking one that refuses costs little. */
-const LOOK_MS = 5;
+/** A starting etcd listens after tens of milliseconds, and a refused connection is cheap. */
+const POLL_MS = 5;
 
 const SEED_END = 2 ** 32;
 
-/** A cluster of no members at addresses of its own. */
-export async function newBareCluster(ground: BenchGround): Promise<BareCluster> {
-  const clusterFolder = mkdtempSync(join(ground.folder, 'bare-'));
+/** Returns an empty cluster with its own block of loopback addresses. */
+export async function newBareCluster(config: BenchGround): Promise<BareCluster> {
+  const clusterFolder = mkdtempSync(join(config.folder, 'bare-'));
   const { block } = await claimBlock(randomInt(SEED_END), checkMemberPorts);
-  return new BareCluster({ ...ground, clusterFolder, names: namesOf('bare', 'bench', block) });
+  return new BareCluster({ ...config, clusterFolder, names: namesOf('bare', 'bench', block) });
 }
 
 export class BareCluster {
-  readonly ground: BareGround;
+  readonly ground: BareClusterConfig;
   readonly access: EtcdAccess = openEtcdAccess();
   readonly #running = new Map<number, BareEtcd>();
-  /** Ordinals of the members that a Service would send clients to. */
+  /** The ordinals of the members that a Service would route clients to. */
   #serving: readonly number[] = [];
   readonly #killAll = (): void => {
     for (const etcd of this.#running.values()) {
@@ -34,17 +40,17 @@ export class BareCluster {
     }
   };
 
-  constructor(ground: BareGround) {
-    this.ground = ground;
-    // Whatever way this process ends, short of SIGKILL, it takes its children along.
+  constructor(config: BareClusterConfig) {
+    this.ground = config;
+    // Kills the etcd processes whenever this process exits, unless it receives SIGKILL.
     process.once('exit', this.#killAll);
   }
 
-  get names(): BareGround['names'] {
+  get names(): BareClusterConfig['names'] {
     return this.ground.names;
   }
 
-  /** The ordinals of those that run, lowest first. */
+  /** The ordinals of the running members, in ascending order. */
   get ordinals(): readonly number[] {
     return [...this.#running.keys()].sort((a, b) => a - b);
   }
@@ -53,7 +59,7 @@ export class BareCluster {
     return this.#serving.map((ordinal) => clientUrlOf(this.names, ordinal));
   }
 
-  /** From now on clients go to these. */
+  /** Routes clients to these members from now on. */
   serve(ordinals: readonly number[]): void {
     this.#serving = [...ordinals].sort((a, b) => a - b);
   }
@@ -62,15 +68,15 @@ export class BareCluster {
     this.#running.set(start.ordinal, startBareEtcd(this.ground, start));
   }
 
-  /** Starts etcd and resolves once it answers GET /version on its peer port, as later starts want it to. */
-  async startAndHear(start: BareStart, signal: AbortSignal): Promise<void> {
+  /** Starts etcd and waits until it answers GET /version on its peer port, which members that start later need. */
+  async startAndWaitForPeerPort(start: BareStart, signal: AbortSignal): Promise<void> {
     this.start(start);
-    await this.#untilAnswers(peerUrlOf(this.names, start.ordinal), signal);
+    await this.#waitForResponse(peerUrlOf(this.names, start.ordinal), signal);
   }
 
-  /** Resolves once the client port of `ordinal` is open, which it is once a leader has been heard. */
-  async untilOpen(ordinal: number, signal: AbortSignal): Promise<void> {
-    await this.#untilAnswers(clientUrlOf(this.names, ordinal), signal);
+  /** Waits until the member's client port is open. etcd opens the port after it has contact with a leader. */
+  async waitForClientPort(ordinal: number, signal: AbortSignal): Promise<void> {
+    await this.#waitForResponse(clientUrlOf(this.names, ordinal), signal);
   }
 
   async end(ordinal: number, how: NodeJS.Signals): Promise<void> {
@@ -79,23 +85,23 @@ export class BareCluster {
     await etcd?.end(how);
   }
 
-  /** Kills the member, and its disk is empty. */
-  async lose(ordinal: number): Promise<void> {
+  /** Kills the member and deletes its data directory. */
+  async killAndWipe(ordinal: number): Promise<void> {
     await this.end(ordinal, 'SIGKILL');
     await wipeBareEtcd(this.ground, ordinal);
   }
 
-  /** Kills all; safe to call twice. */
+  /** Kills all members. Calling this method twice is safe. */
   async close(): Promise<void> {
-    await Promise.all(this.ordinals.map((ordinal) => this.lose(ordinal)));
+    await Promise.all(this.ordinals.map((ordinal) => this.killAndWipe(ordinal)));
     process.removeListener('exit', this.#killAll);
     await this.access.close();
   }
 
   /** Waits for a response to GET /version, which etcd serves on both the peer port and the client port. */
-  async #untilAnswers(url: string, signal: AbortSignal): Promise<void> {
+  async #waitForResponse(url: string, signal: AbortSignal): Promise<void> {
     await poll(
-      LOOK_MS,
+      POLL_MS,
       signal,
       async () => (await this.access.peers.contact(url, signal)).kind === 'answers',
     );

@@ -1,4 +1,4 @@
-/** One raw etcd process, as a person would start it by hand. */
+/** Starts a single etcd process directly, without an agent. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -7,33 +7,33 @@ import { type ClusterNames, clientUrlOf, memberNameOf, peerUrlOf } from '../../s
 import { SUPERVISOR_MARK } from '../../src/playground/local/orphans.ts';
 import type { BenchGround } from './bench-ground.ts';
 
-export type BareGround = BenchGround & {
+export type BareClusterConfig = BenchGround & {
   readonly names: ClusterNames;
-  /** This cluster's own, below the bench's. */
+  /** The cluster's directory, inside the benchmark's work directory. */
   readonly clusterFolder: string;
 };
 
 export type BareStart = {
   readonly ordinal: number;
   readonly state: 'new' | 'existing';
-  /** The members to be told of, itself included. */
+  /** The ordinals for `--initial-cluster`, including this member. */
   readonly listed: readonly number[];
 };
 
 export type BareEtcd = {
-  /** Sends `signal` and resolves once the process has ended; at once when it has already. */
+  /** Sends `signal` and waits until the process has exited. */
   readonly end: (signal: NodeJS.Signals) => Promise<void>;
-  /** SIGKILL without waiting, for the end of this process. */
+  /** Sends SIGKILL without waiting, for use in an exit handler. */
   readonly kill: () => void;
 };
 
-/** Starts etcd; it is running when this returns, or `end` resolves at once. */
-export function startBareEtcd(ground: BareGround, start: BareStart): BareEtcd {
-  const log = openSync(join(ground.clusterFolder, `${start.ordinal}.log`), 'a');
-  const child = spawn(ground.etcdPath, [...bareFlagsOf(ground, start)], {
-    env: environmentOf(ground),
+/** Starts etcd. If the process cannot be started, `end` resolves immediately. */
+export function startBareEtcd(config: BareClusterConfig, start: BareStart): BareEtcd {
+  const log = openSync(join(config.clusterFolder, `${start.ordinal}.log`), 'a');
+  const child = spawn(config.etcdPath, [...bareFlagsOf(config, start)], {
+    env: environmentOf(config),
     stdio: ['ignore', log, log],
-    // Ctrl-C in the terminal is answered by the bench alone, which then ends all in order.
+    // Only the benchmark should receive Ctrl-C, so that it can stop the processes in order.
     detached: true,
   });
   closeSync(log);
@@ -47,17 +47,17 @@ export function startBareEtcd(ground: BareGround, start: BareStart): BareEtcd {
   };
 }
 
-/** etcd's flags: its defaults, but for names, addresses and, from 3.6 on, as many learners as a join needs. */
+/** Returns etcd's flags. Only names, addresses and, from etcd 3.6, the learner limit differ from the defaults. */
 export function bareFlagsOf(
-  ground: Pick<BareGround, 'names' | 'clusterFolder' | 'maxLearners'>,
+  config: Pick<BareClusterConfig, 'names' | 'clusterFolder' | 'maxLearners'>,
   { ordinal, state, listed }: BareStart,
 ): readonly string[] {
-  const { names, maxLearners } = ground;
+  const { names, maxLearners } = config;
   const peerUrl = peerUrlOf(names, ordinal);
   const clientUrl = clientUrlOf(names, ordinal);
   return [
     `--name=${memberNameOf(names, ordinal)}`,
-    `--data-dir=${dataFolderOf(ground, ordinal)}`,
+    `--data-dir=${dataFolderOf(config, ordinal)}`,
     `--listen-peer-urls=${peerUrl}`,
     `--initial-advertise-peer-urls=${peerUrl}`,
     `--listen-client-urls=${clientUrl}`,
@@ -65,22 +65,22 @@ export function bareFlagsOf(
     `--initial-cluster-token=${names.cluster}`,
     `--initial-cluster-state=${state}`,
     `--initial-cluster=${listed.map((each) => `${memberNameOf(names, each)}=${peerUrlOf(names, each)}`).join()}`,
-    // etcd 3.5 allows one learner and has no such flag.
+    // etcd 3.5 allows only one learner and does not have this flag.
     ...(maxLearners > 1 ? [`--max-learners=${maxLearners}`] : []),
   ];
 }
 
-/** Loses the disk of `ordinal`, whose process has ended. */
-export async function wipeBareEtcd(ground: BareGround, ordinal: number): Promise<void> {
-  await rm(dataFolderOf(ground, ordinal), { recursive: true, force: true });
+/** Deletes the data directory of a member whose process has exited. */
+export async function wipeBareEtcd(config: BareClusterConfig, ordinal: number): Promise<void> {
+  await rm(dataFolderOf(config, ordinal), { recursive: true, force: true });
 }
 
-function dataFolderOf({ clusterFolder }: Pick<BareGround, 'clusterFolder'>, ordinal: number): string {
+function dataFolderOf({ clusterFolder }: Pick<BareClusterConfig, 'clusterFolder'>, ordinal: number): string {
   return join(clusterFolder, String(ordinal));
 }
 
-/** etcd reads ETCD_* variables as flags. */
-function environmentOf({ environment, supervisorMark }: BareGround): NodeJS.ProcessEnv {
+/** Returns the environment without ETCD_* variables, which etcd would read as flags. */
+function environmentOf({ environment, supervisorMark }: BareClusterConfig): NodeJS.ProcessEnv {
   const inherited = Object.entries(environment).filter(([name]) => !name.startsWith('ETCD_'));
   return { ...Object.fromEntries(inherited), [SUPERVISOR_MARK]: supervisorMark };
 }
@@ -88,7 +88,7 @@ function environmentOf({ environment, supervisorMark }: BareGround): NodeJS.Proc
 function exitOf(child: ChildProcess): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   child.once('exit', () => resolve());
-  // It could not be started at all; whoever waits for its ports sees that they stay shut.
+  // The process failed to start. The caller notices because the ports never open.
   child.once('error', () => resolve());
   return promise;
 }

@@ -1,8 +1,10 @@
 /**
- * Membership changes of bare etcd, made by hand in the fastest order that is correct: all learners are
- * added at once where etcd allows it, each is started after the one before it answers on its peer port,
- * and each is promoted as soon as it has caught up. Leavers go highest first, after the leader was moved
- * off them. A lost member is removed before it is added again, and never started under its old ID.
+ * Changes the membership of bare etcd in the fastest order that is safe.
+ *
+ * - To add members: add as many learners at once as etcd allows, start each after the previous one answers on its
+ *   peer port, and promote each as soon as it has caught up.
+ * - To remove members: transfer leadership to a remaining member, then remove the highest ordinal first.
+ * - To replace a member: remove it, then add it again. A lost member never starts with its old ID.
  */
 import type { ChangeOutcome, MemberList } from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdId } from '../../src/model/member.ts';
@@ -12,10 +14,10 @@ import type { BareCluster } from './bare-cluster.ts';
 import { idOf, leaderAmong, seatLeader } from './seat-leader.ts';
 import { memberOf } from './until-listed.ts';
 
-/** A learner that just started is in sync within some tens of ms; asking costs one round. */
+/** A new learner catches up within tens of milliseconds, and a retry costs one round trip. */
 const RETRY_MS = 20;
 
-/** Makes members of `ordinals`, whose disks are empty, and resolves once the last is a voter. */
+/** Adds the members in `ordinals`, which must have no data, and waits until all of them are voters. */
 export async function joinBare(
   cluster: BareCluster,
   ordinals: readonly number[],
@@ -23,12 +25,12 @@ export async function joinBare(
 ): Promise<void> {
   const rest = [...ordinals];
   while (rest.length > 0) {
-    await joinAtOnce(cluster, rest.splice(0, cluster.ground.maxLearners), signal);
+    await joinBatch(cluster, rest.splice(0, cluster.ground.maxLearners), signal);
   }
 }
 
-/** Takes the members above the lowest `size` out of the list; their processes end by themselves. */
-export async function leaveBare(cluster: BareCluster, size: number, signal: AbortSignal): Promise<void> {
+/** Removes the members whose ordinal is `size` or higher. Their processes then exit on their own. */
+export async function shrinkBare(cluster: BareCluster, size: number, signal: AbortSignal): Promise<void> {
   const { names, access } = cluster;
   const staying = cluster.ordinals.filter((ordinal) => ordinal < size);
   const leaving = cluster.ordinals.filter((ordinal) => ordinal >= size).reverse();
@@ -39,7 +41,7 @@ export async function leaveBare(cluster: BareCluster, size: number, signal: Abor
   const leader = await leaderAmong(cluster, staying, signal);
   for (const ordinal of leaving) {
     const id = await poll(RETRY_MS, signal, () => idOf(cluster, ordinal, leader, signal));
-    await changeUntil(
+    await retryChange(
       cluster,
       leader,
       () => access.members.remove(clientUrlOf(names, leader), id, signal),
@@ -49,7 +51,7 @@ export async function leaveBare(cluster: BareCluster, size: number, signal: Abor
   }
 }
 
-/** Kills the member of `ordinal`, loses its disk and resolves once its replacement is a voter. */
+/** Kills a member, deletes its data, and waits until its replacement is a voter. */
 export async function replaceBare(
   cluster: BareCluster,
   ordinal: number,
@@ -57,9 +59,9 @@ export async function replaceBare(
   signal: AbortSignal,
 ): Promise<void> {
   const { names, access } = cluster;
-  await cluster.lose(ordinal);
+  await cluster.killAndWipe(ordinal);
   const leader = await leaderAmong(cluster, cluster.ordinals, signal);
-  await changeUntil(
+  await retryChange(
     cluster,
     leader,
     () => access.members.remove(clientUrlOf(names, leader), id, signal),
@@ -69,7 +71,7 @@ export async function replaceBare(
   await joinBare(cluster, [ordinal], signal);
 }
 
-async function joinAtOnce(
+async function joinBatch(
   cluster: BareCluster,
   ordinals: readonly number[],
   signal: AbortSignal,
@@ -79,7 +81,7 @@ async function joinAtOnce(
   const leader = await leaderAmong(cluster, before, signal);
   const leaderUrl = clientUrlOf(names, leader);
   for (const ordinal of ordinals) {
-    await changeUntil(
+    await retryChange(
       cluster,
       leader,
       () => access.members.addLearner(leaderUrl, peerUrlOf(names, ordinal), signal),
@@ -89,11 +91,11 @@ async function joinAtOnce(
   }
   const listed = [...before, ...ordinals];
   for (const ordinal of ordinals) {
-    await cluster.startAndHear({ ordinal, state: 'existing', listed }, signal);
+    await cluster.startAndWaitForPeerPort({ ordinal, state: 'existing', listed }, signal);
   }
   for (const ordinal of ordinals) {
     const id = await poll(RETRY_MS, signal, () => idOf(cluster, ordinal, leader, signal));
-    await changeUntil(
+    await retryChange(
       cluster,
       leader,
       () => access.members.promote(leaderUrl, id, signal),
@@ -104,8 +106,8 @@ async function joinAtOnce(
   cluster.serve(cluster.ordinals);
 }
 
-/** Makes a change until it is done, or until the list shows that it was although no answer said so. */
-async function changeUntil(
+/** Repeats `change` until it succeeds, or until the member list shows that an unconfirmed attempt was applied. */
+async function retryChange(
   { names, access }: BareCluster,
   through: number,
   change: () => Promise<ChangeOutcome>,

@@ -1,11 +1,11 @@
-/** Bare etcd, driven by hand, as a cluster under measurement. */
+/** Implements `TestCluster` for bare etcd. */
 import { clientUrlOf } from '../../src/model/naming.ts';
 import { pause } from '../../src/runtime/abort.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import { poll } from '../harness/poll.ts';
 import { type BareCluster, newBareCluster } from './bare-cluster.ts';
 import { formStatic } from './bare-forming.ts';
-import { joinBare, leaveBare, replaceBare } from './bare-membership.ts';
+import { joinBare, replaceBare, shrinkBare } from './bare-membership.ts';
 import type { BenchGround } from './bench-ground.ts';
 import { idOf, leaderAmong } from './seat-leader.ts';
 import type { StepTime, TestCluster } from './test-cluster.ts';
@@ -14,30 +14,30 @@ import { untilListed } from './until-listed.ts';
 
 const RETRY_MS = 5;
 
-/** A formed cluster of `size` members. */
+/** Starts a cluster of `size` members and waits until it has formed. */
 export async function openBareTestCluster(
-  ground: BenchGround,
+  config: BenchGround,
   size: number,
   signal: AbortSignal,
 ): Promise<TestCluster> {
-  const cluster = await newBareCluster(ground);
+  const cluster = await newBareCluster(config);
   try {
     await formStatic(cluster, size, signal);
   } catch (error) {
     await cluster.close();
     throw error;
   }
-  return facadeOf(cluster, size);
+  return toTestCluster(cluster, size);
 }
 
-function facadeOf(cluster: BareCluster, formedSize: number): TestCluster {
+function toTestCluster(cluster: BareCluster, formedSize: number): TestCluster {
   const { names, access } = cluster;
   const traffic = startTraffic(access.keys, () => cluster.endpoints);
   let size = formedSize;
-  /** Removed by etcd, they end by themselves; what is slow to do so is of no further interest. */
-  const clearOut = async (): Promise<void> => {
+  /** Removed members exit on their own. This function kills any that are still running, and deletes their data. */
+  const removeDepartedMembers = async (): Promise<void> => {
     for (const ordinal of cluster.ordinals.filter((each) => each >= size)) {
-      await cluster.lose(ordinal);
+      await cluster.killAndWipe(ordinal);
     }
   };
   return {
@@ -45,28 +45,28 @@ function facadeOf(cluster: BareCluster, formedSize: number): TestCluster {
     access,
     traffic,
     size: () => size,
-    scale: async (wanted, signal) => {
-      const added = ordinalsBelow(wanted, size);
-      const isShrinking = wanted < size;
-      size = wanted;
+    scale: async (desired, signal) => {
+      const added = ordinalsBelow(desired, size);
+      const isShrinking = desired < size;
+      size = desired;
       return timed(async () => {
-        await (isShrinking ? leaveBare(cluster, wanted, signal) : joinBare(cluster, added, signal));
-        await listed(cluster, size, 0, signal);
+        await (isShrinking ? shrinkBare(cluster, desired, signal) : joinBare(cluster, added, signal));
+        await confirmMemberList(cluster, size, 0, signal);
       });
     },
     loseDisk: async (ordinal, signal) => {
       const through = cluster.ordinals.find((each) => each !== ordinal) ?? 0;
       const id = await idOf(cluster, ordinal, through, signal);
       if (id === undefined) {
-        throw new Error(`the member of ordinal ${ordinal} is not listed`);
+        throw new Error(`cannot simulate a lost disk: member ${ordinal} was not found in the member list`);
       }
       return timed(async () => {
         await replaceBare(cluster, ordinal, id, signal);
-        await listed(cluster, size, through, signal);
+        await confirmMemberList(cluster, size, through, signal);
       });
     },
     roll: (signal) => timed(() => roll(cluster, signal)),
-    untilQuiet: clearOut,
+    untilQuiet: removeDepartedMembers,
     close: async () => {
       await traffic.stop();
       await cluster.close();
@@ -75,18 +75,25 @@ function facadeOf(cluster: BareCluster, formedSize: number): TestCluster {
 }
 
 async function timed(action: () => Promise<void>): Promise<StepTime> {
-  const begunMs = performance.now();
+  const startedMs = performance.now();
   await action();
-  return { ms: performance.now() - begunMs, joins: [] };
+  return { ms: performance.now() - startedMs, joins: [] };
 }
 
-/** All calls have been answered before, so the first list is as wanted. */
-function listed(cluster: BareCluster, size: number, through: number, signal: AbortSignal): Promise<void> {
-  const news = () => (limited: AbortSignal) => pause(RETRY_MS, limited);
-  return untilListed(cluster.access, cluster.names, { size, without: null }, through, news, signal);
+/** Confirms the member list. All changes have already been applied, so the first list should match. */
+function confirmMemberList(
+  cluster: BareCluster,
+  size: number,
+  through: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const watchChanges = () => (limitedSignal: AbortSignal) => pause(RETRY_MS, limitedSignal);
+  return untilListed(cluster.access, cluster.names, { size, without: null }, through, watchChanges, signal);
 }
 
-/** etcd moves the leadership itself on SIGTERM, which is as fast as moving it before. */
+/**
+ * Restarts all members, the leader last. On SIGTERM, etcd transfers leadership as fast as an explicit transfer would.
+ */
 async function roll(cluster: BareCluster, signal: AbortSignal): Promise<void> {
   const waiting = new Set(cluster.ordinals);
   const listedAll = cluster.ordinals;
@@ -97,15 +104,15 @@ async function roll(cluster: BareCluster, signal: AbortSignal): Promise<void> {
     waiting.delete(next);
     cluster.serve(listedAll.filter((ordinal) => ordinal !== next));
     await cluster.end(next, 'SIGTERM');
-    await cluster.startAndHear({ ordinal: next, state: 'existing', listed: listedAll }, signal);
-    await untilCaughtUp(cluster, next, signal);
+    await cluster.startAndWaitForPeerPort({ ordinal: next, state: 'existing', listed: listedAll }, signal);
+    await waitUntilCaughtUp(cluster, next, signal);
     cluster.serve(listedAll);
   }
 }
 
-/** A linearizable read through the member itself waits until it has applied all that was committed. */
-async function untilCaughtUp(cluster: BareCluster, ordinal: number, signal: AbortSignal): Promise<void> {
-  await cluster.untilOpen(ordinal, signal);
+/** Uses a linearizable read, which returns only after the member has applied all committed entries. */
+async function waitUntilCaughtUp(cluster: BareCluster, ordinal: number, signal: AbortSignal): Promise<void> {
+  await cluster.waitForClientPort(ordinal, signal);
   const { members } = cluster.access;
   const url = clientUrlOf(cluster.names, ordinal);
   await poll(RETRY_MS, signal, async () => (await members.listMembers(url, true, signal)).kind !== 'unknown');

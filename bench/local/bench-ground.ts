@@ -1,18 +1,18 @@
-/** What both sides of a comparison stand on. */
+/** The settings that the quorate clusters and the bare etcd clusters have in common. */
 export type BenchGround = {
-  /** A folder of the bench's own; every cluster makes its own in it. */
+  /** The benchmark's work directory. Each cluster creates a subdirectory. */
   readonly folder: string;
-  /** Such as `3.6.16`. */
+  /** For example, `3.6.16`. */
   readonly etcdVersion: string;
-  /** How many learners etcd of this version may have at once. */
+  /** The number of learners that this etcd version allows at once. */
   readonly maxLearners: number;
   readonly etcdPath: string;
   /** See `PodTemplate`. */
   readonly agentEntry: readonly string[];
-  /** What children inherit, such as PATH. */
+  /** The environment that child processes inherit, such as PATH. */
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** To be put into the environment of every child that no local cluster marks itself. */
+  /** Identifies child processes for orphan cleanup. Local quorate clusters set their own mark. */
   readonly supervisorMark: string;
-  /** Told in one line what goes on. */
+  /** Prints one line of progress. */
   readonly tell: (line: string) => void;
 };

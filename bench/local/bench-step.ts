@@ -1,15 +1,15 @@
-/** The steps that are measured, each on both sides. */
+/** An operation that is measured on both quorate and bare etcd. */
 export type BenchStep = {
   readonly name: string;
-  /** How many members there are when it begins. */
+  /** The number of members before the step. */
   readonly from: number;
-} /** `leader` is the ordinal that leads when the step begins; null where it does not matter. */ & (
+} /** `leader` is the ordinal that must be the leader before the step, or null for any member. */ & (
   | { readonly kind: 'scale'; readonly to: number; readonly leader: number | null }
-  | { readonly kind: 'lose-disk'; readonly who: 'follower' | 'leader' }
+  | { readonly kind: 'lose-disk'; readonly role: 'follower' | 'leader' }
   | { readonly kind: 'roll' }
 );
 
-/** One round; it ends as it began. The leader is always among the leavers, which is the harder case. */
+/** One round, which ends at its initial size. Every scale-down removes the leader, which is the harder case. */
 export const SCALING_STEPS: readonly BenchStep[] = [
   { kind: 'scale', name: '1→3', from: 1, to: 3, leader: null },
   { kind: 'scale', name: '3→5', from: 3, to: 5, leader: null },
@@ -20,6 +20,6 @@ export const SCALING_STEPS: readonly BenchStep[] = [
 export const ROLL_STEPS: readonly BenchStep[] = [{ kind: 'roll', name: 'rolling restart of 3', from: 3 }];
 
 export const LOST_DISK_STEPS: readonly BenchStep[] = [
-  { kind: 'lose-disk', name: 'lost disk of a follower of 3', from: 3, who: 'follower' },
-  { kind: 'lose-disk', name: 'lost disk of the leader of 3', from: 3, who: 'leader' },
+  { kind: 'lose-disk', name: 'lost disk of a follower of 3', from: 3, role: 'follower' },
+  { kind: 'lose-disk', name: 'lost disk of the leader of 3', from: 3, role: 'leader' },
 ];

@@ -1,4 +1,4 @@
-/** Notes what agents do, and when, on this process's monotonic clock. */
+/** Records the actions of agents, with timestamps from this process's monotonic clock. */
 import { membershipCallIn } from '../../src/playground/demo/membership-call-count.ts';
 import type { AgentLine } from '../../src/playground/local/agent-line.ts';
 import type { ClusterEvent } from '../../src/playground/local/cluster-event.ts';
@@ -10,7 +10,7 @@ export type TraceEntry = { readonly atMs: number; readonly ordinal: number } & (
   | { readonly kind: 'call'; readonly call: string; readonly outcome: string }
 );
 
-/** A step makes some tens; the bound only guards against an agent that never settles. */
+/** A step produces tens of entries. The limit only protects against an agent that never settles. */
 const ENTRIES_MAX = 20_000;
 
 export class ClusterTrace {
@@ -18,68 +18,68 @@ export class ClusterTrace {
   #calls = 0;
   readonly #waiting = new Set<() => void>();
 
-  /** Those since the last `begin`. */
+  /** The entries since the last `begin`. */
   get entries(): readonly TraceEntry[] {
     return this.#entries;
   }
 
-  /** How many membership calls have been answered in all. */
+  /** The total number of completed membership calls. */
   get calls(): number {
     return this.#calls;
   }
 
-  /** Forgets what was noted; gives the time on the trace's clock. */
+  /** Clears the entries and returns the current time on the trace's clock. */
   begin(): number {
     this.#entries = [];
     return performance.now();
   }
 
-  noteEvent(event: ClusterEvent): void {
+  recordEvent(event: ClusterEvent): void {
     if (event.kind === 'container-started' && event.container === 'agent') {
-      this.#note({ ...at(event.ordinal), kind: 'process', pid: event.pid });
+      this.#record({ ...at(event.ordinal), kind: 'process', pid: event.pid });
     }
   }
 
-  noteLine(ordinal: number, line: AgentLine): void {
+  recordLine(ordinal: number, line: AgentLine): void {
     const call = membershipCallIn(line);
     const decision = line['decision'];
     if (call !== undefined) {
       this.#calls += 1;
-      this.#note({ ...at(ordinal), kind: 'call', call: call.call, outcome: call.outcome });
+      this.#record({ ...at(ordinal), kind: 'call', call: call.call, outcome: call.outcome });
     } else if (line['msg'] === 'agent started') {
-      this.#note({ ...at(ordinal), kind: 'started' });
+      this.#record({ ...at(ordinal), kind: 'started' });
     } else if (typeof decision === 'string' && typeof line['stage'] === 'string') {
-      this.#note({ ...at(ordinal), kind: 'decision', decision });
+      this.#record({ ...at(ordinal), kind: 'decision', decision });
     }
   }
 
   /**
-   * Resolves once `condition` holds; looks whenever something is noted.
+   * Waits until `condition` is true, checking after each new entry.
    *
-   * @throws the reason of `signal` when that fires before
+   * @throws the abort reason if `signal` is aborted first
    */
   async until(condition: () => boolean, signal: AbortSignal): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
-    const look = (): void => {
+    const check = (): void => {
       if (signal.aborted || condition()) {
         resolve();
       }
     };
-    this.#waiting.add(look);
-    signal.addEventListener('abort', look, { once: true });
-    look();
+    this.#waiting.add(check);
+    signal.addEventListener('abort', check, { once: true });
+    check();
     await promise;
-    signal.removeEventListener('abort', look);
-    this.#waiting.delete(look);
+    signal.removeEventListener('abort', check);
+    this.#waiting.delete(check);
     signal.throwIfAborted();
   }
 
-  #note(entry: TraceEntry): void {
+  #record(entry: TraceEntry): void {
     if (this.#entries.length < ENTRIES_MAX) {
       this.#entries.push(entry);
     }
-    for (const look of this.#waiting) {
-      look();
+    for (const check of this.#waiting) {
+      check();
     }
   }
 }

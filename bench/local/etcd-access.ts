@@ -7,7 +7,7 @@ import { createEtcd3KeyValueApi } from '../../src/playground/demo/etcd3-key-valu
 import type { KeyValueApi } from '../../src/playground/demo/key-value-api.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 
-/** The connections to one cluster under measurement: the same code for the product and for bare etcd. */
+/** The clients for one cluster. quorate and bare etcd are accessed through the same code. */
 export type EtcdAccess = {
   readonly members: MemberApi;
   readonly maintenance: MaintenanceApi;

@@ -1,6 +1,6 @@
 /** Defines what each group of the local benchmark measures, and how its table is labeled. */
 import type { FigureGroup } from '../harness/groups.ts';
-import { measuredIn } from '../harness/sample.ts';
+import { measuredValues } from '../harness/sample.ts';
 import type { RunContext } from '../harness/series.ts';
 import type { BenchGround } from './bench-ground.ts';
 import type { BenchGroup } from './bench-group.ts';
@@ -13,13 +13,13 @@ import {
   rollFigures,
   scalingFigures,
   settledFigures,
-} from './figures-of-runs.ts';
+} from './figures.ts';
 import type { JoinTimeline } from './join-timeline.ts';
-import { SETTLE_MS } from './lane.ts';
 import { measureAgentStart } from './measure-agent-start.ts';
 import { measureForming } from './measure-forming.ts';
 import { measureSettled } from './measure-settled.ts';
-import { lanesOn, measureSteps } from './measure-steps.ts';
+import { createStepRunners, measureSteps } from './measure-steps.ts';
+import { SETTLE_MS } from './step-runner.ts';
 
 const BASELINE_NOTE =
   'The baseline is bare etcd on loopback addresses, managed directly in the fastest order that is safe.';
@@ -31,7 +31,7 @@ const ONE_LEARNER_NOTE =
 
 /** Returns the function that measures each group. `onJoins` receives the join timelines of each 1→3 run. */
 export function defineGroups(
-  ground: BenchGround,
+  config: BenchGround,
   onJoins: (joins: readonly JoinTimeline[]) => void,
 ): Readonly<Record<BenchGroup, (context: RunContext) => Promise<FigureGroup>>> {
   return {
@@ -39,14 +39,14 @@ export function defineGroups(
       title:
         'New three-member cluster: from the first process start to three voters and an acknowledged write',
       notes: [BASELINE_NOTE],
-      figures: formingFigures(await measureForming(ground, context)),
+      figures: formingFigures(await measureForming(config, context)),
     }),
     scale: async (context) => {
-      const runs = await measureSteps(lanesOn(ground), SCALING_STEPS, context);
-      for (const { joins } of measuredIn(runs.find(({ step }) => step.name === '1→3')?.product ?? [])) {
+      const runs = await measureSteps(createStepRunners(config), SCALING_STEPS, context);
+      for (const { joins } of measuredValues(runs.find(({ step }) => step.name === '1→3')?.product ?? [])) {
         onJoins(joins);
       }
-      const joinsInParallel = ground.maxLearners > 1;
+      const joinsInParallel = config.maxLearners > 1;
       return {
         title: 'Scaling: from the size change until the member list matches the new size',
         notes: [
@@ -62,7 +62,7 @@ export function defineGroups(
     roll: async (context) => ({
       title: 'Rolling restart: every Pod is replaced, the leader last',
       notes: ['The baseline only stops etcd with SIGTERM and restarts it with the same data.', GAP_NOTE],
-      figures: rollFigures(await measureSteps(lanesOn(ground), ROLL_STEPS, context)),
+      figures: rollFigures(await measureSteps(createStepRunners(config), ROLL_STEPS, context)),
     }),
     'lost-disk': async (context) => ({
       title: 'Lost disk: from killing the member until its replacement is a voter',
@@ -71,17 +71,17 @@ export function defineGroups(
         SETTLED_NOTE,
         'Losing the leader includes an election, which takes etcd 1 to 2 s.',
       ],
-      figures: lostDiskFigures(await measureSteps(lanesOn(ground), LOST_DISK_STEPS, context)),
+      figures: lostDiskFigures(await measureSteps(createStepRunners(config), LOST_DISK_STEPS, context)),
     }),
     'agent-start': async (context) => ({
       title: 'Agent startup, with etcd already running on an otherwise idle machine',
       notes: ['The agent is killed and restarted immediately.'],
-      figures: agentStartFigures(await measureAgentStart(ground, context)),
+      figures: agentStartFigures(await measureAgentStart(config, context)),
     }),
     settled: async (context) => ({
       title: 'Agents of an idle three-member cluster without clients',
       notes: ['1 MB is 10⁶ bytes. CPU is a percentage of one core, averaged over 60 s.'],
-      figures: settledFigures(await measureSettled(ground, context)),
+      figures: settledFigures(await measureSettled(config, context)),
     }),
   };
 }

@@ -1,36 +1,36 @@
-/** What the new agents of a step did and when: pure. */
+/** Extracts from a trace when each new agent reached each stage of joining. */
 import type { TraceEntry } from './cluster-trace.ts';
 
-/** Milliseconds since the step began; null for what was not seen. */
+/** Times in milliseconds since the step started. Null if the stage was not observed. */
 export type JoinTimeline = {
   readonly ordinal: number;
-  /** The agent's process was started. */
+  /** The agent process was started. */
   readonly execMs: number | null;
-  /** It listens. */
+  /** The agent is listening. */
   readonly startedMs: number | null;
-  /** It has looked around for the first time. */
+  /** The agent has observed the cluster and made its first decision. */
   readonly firstDecisionMs: number | null;
-  /** Its member is listed. */
+  /** The member was added to the member list. */
   readonly registeredMs: number | null;
-  /** etcd was given its configuration. */
+  /** The agent gave etcd its configuration. */
   readonly admittedMs: number | null;
-  /** The agent found that its etcd has caught up. */
+  /** The agent observed that etcd has caught up. */
   readonly caughtUpMs: number | null;
-  /** Its member is a voter. */
+  /** The member was promoted to voter. */
   readonly promotedMs: number | null;
 };
 
-/** The timelines of `ordinals`, out of what was noted since the step began at `begunMs`. */
+/** Returns a timeline for each of `ordinals`, relative to `startedMs`. */
 export function joinTimelinesOf(
   entries: readonly TraceEntry[],
   ordinals: readonly number[],
-  begunMs: number,
+  startedMs: number,
 ): readonly JoinTimeline[] {
   return ordinals.map((ordinal) => {
-    const own = lastAgentOf(entries, ordinal);
-    const msOf = (isIt: (entry: TraceEntry) => boolean): number | null => {
-      const atMs = own.find(isIt)?.atMs;
-      return atMs === undefined ? null : atMs - begunMs;
+    const own = entriesOfCurrentAgent(entries, ordinal);
+    const msOf = (matches: (entry: TraceEntry) => boolean): number | null => {
+      const atMs = own.find(matches)?.atMs;
+      return atMs === undefined ? null : atMs - startedMs;
     };
     const decided = (decision: string) => (entry: TraceEntry) =>
       entry.kind === 'decision' && entry.decision === decision;
@@ -49,8 +49,8 @@ export function joinTimelinesOf(
   });
 }
 
-/** When the last of the new agents had looked around for the first time; null unless all of them had. */
-export function allLookedMs(joins: readonly JoinTimeline[]): number | null {
+/** Returns the time by which every new agent had made its first decision, or null if any agent has not. */
+export function lastFirstDecisionMs(joins: readonly JoinTimeline[]): number | null {
   let last: number | null = null;
   for (const { firstDecisionMs } of joins) {
     if (firstDecisionMs === null) {
@@ -61,8 +61,8 @@ export function allLookedMs(joins: readonly JoinTimeline[]): number | null {
   return last;
 }
 
-/** What the agent that runs now did: a lost member's former agent may have said something, too. */
-function lastAgentOf(entries: readonly TraceEntry[], ordinal: number): readonly TraceEntry[] {
+/** Skips the entries of the previous agent with this ordinal, which can log something just before it is killed. */
+function entriesOfCurrentAgent(entries: readonly TraceEntry[], ordinal: number): readonly TraceEntry[] {
   const own = entries.filter((entry) => entry.ordinal === ordinal);
   const start = own.findLastIndex((entry) => entry.kind === 'process');
   return own.slice(Math.max(0, start));

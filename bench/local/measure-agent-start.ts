@@ -1,46 +1,45 @@
-/** How long an agent takes from its exec to its first decision, on a machine that does nothing else. */
+/** Measures the time from the start of an agent process to its first decision, on an otherwise idle machine. */
 import { pause, within } from '../../src/runtime/abort.ts';
-import { usageOf } from '../harness/process-usage.ts';
+import { readProcessUsage } from '../harness/process-usage.ts';
 import type { Sample } from '../harness/sample.ts';
 import { type RunContext, runSeries, side } from '../harness/series.ts';
 import type { BenchGround } from './bench-ground.ts';
 import type { TraceEntry } from './cluster-trace.ts';
-import { type ProductCluster, startProduct } from './product-cluster.ts';
+import { type QuorateCluster, startQuorateCluster } from './quorate-cluster.ts';
 
-/** Fewer say little of a median. */
+/** The median of fewer runs is unreliable. */
 const RUNS_MIN = 10;
 
-/** Until the agent has settled again and its etcd has forgotten that it was away. */
+/** The pause before each run, in which the agent and etcd recover from the previous restart. */
 const REST_MS = 500;
 
-const LIMIT_MS = 20_000;
+const TIMEOUT_MS = 20_000;
 
-/** Restarts at once, however often: what is measured is the agent, not the kubelet's patience. */
-const NO_BACK_OFF = { firstMs: 0, maxMs: 0, forgivenAfterMs: 1 };
+/** Restarts the agent immediately every time, so that the kubelet's backoff is not part of the measurement. */
+const NO_BACKOFF = { firstMs: 0, maxMs: 0, forgivenAfterMs: 1 };
 
-/** How one agent started. */
 export type AgentStart = {
   readonly ms: number;
-  /** What the processors did for it until then, which other load on the machine does not change much. */
+  /** CPU time until the first decision. Other load on the machine has little effect on this value. */
   readonly cpuMs: number;
 };
 
-/** Kills the agent of a settled cluster of one, time after time. */
+/** Repeatedly kills the agent of an idle one-member cluster. */
 export async function measureAgentStart(
-  ground: BenchGround,
+  config: BenchGround,
   context: RunContext,
 ): Promise<readonly Sample<AgentStart>[]> {
   const { signal } = context;
   const runs = Math.max(RUNS_MIN, context.runs);
-  const product = await startProduct(ground, 1, signal, { backOff: NO_BACK_OFF });
+  const product = await startQuorateCluster(config, 1, signal, { backOff: NO_BACKOFF });
   try {
-    await untilDecided(product, isSettled, within(signal, LIMIT_MS));
+    await waitForDecision(product, isSettled, within(signal, TIMEOUT_MS));
     const samples = await runSeries(
       { ...context, runs },
       {
         name: 'agent start',
         prepare: () => pause(REST_MS, signal),
-        sides: { product: side('quorate', LIMIT_MS, (limited) => restart(product, limited)) },
+        sides: { product: side('quorate', TIMEOUT_MS, (limitedSignal) => restart(product, limitedSignal)) },
         format: ({ ms }) => `${Math.round(ms)} ms`,
       },
     );
@@ -50,12 +49,12 @@ export async function measureAgentStart(
   }
 }
 
-async function restart(product: ProductCluster, signal: AbortSignal): Promise<AgentStart> {
+async function restart(product: QuorateCluster, signal: AbortSignal): Promise<AgentStart> {
   product.trace.begin();
   product.local.killContainer(0, 'agent', 'SIGKILL');
-  const { process, decision } = await untilDecided(product, () => true, signal);
-  const { cpuMs } = usageOf(process.pid);
-  await untilDecided(product, isSettled, signal);
+  const { process, decision } = await waitForDecision(product, () => true, signal);
+  const { cpuMs } = readProcessUsage(process.pid);
+  await waitForDecision(product, isSettled, signal);
   return { ms: decision.atMs - process.atMs, cpuMs };
 }
 
@@ -65,16 +64,16 @@ function isSettled({ decision }: EntryOf<'decision'>): boolean {
   return decision === 'settled';
 }
 
-/** The process of the agent that runs now, and its first decision of a kind, once there is one. */
-async function untilDecided(
-  { trace }: ProductCluster,
-  isIt: (entry: EntryOf<'decision'>) => boolean,
+/** Waits for the first decision of the current agent process that `matches`, and returns both trace entries. */
+async function waitForDecision(
+  { trace }: QuorateCluster,
+  matches: (entry: EntryOf<'decision'>) => boolean,
   signal: AbortSignal,
 ): Promise<{ readonly process: EntryOf<'process'>; readonly decision: EntryOf<'decision'> }> {
   for (;;) {
     const process = trace.entries.findLast((entry) => entry.kind === 'process');
     const since = process === undefined ? [] : trace.entries.slice(trace.entries.indexOf(process));
-    const decision = since.find((entry) => entry.kind === 'decision' && isIt(entry));
+    const decision = since.find((entry) => entry.kind === 'decision' && matches(entry));
     if (process !== undefined && decision?.kind === 'decision') {
       return { process, decision };
     }

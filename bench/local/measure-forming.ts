@@ -1,11 +1,11 @@
-/** How long a new cluster takes until it has all its voters and has acknowledged a write. */
+/** Measures the time until a new cluster has all its voters and has acknowledged a write. */
 
 import { formatSeconds } from '../harness/report.ts';
 import { type RunContext, runSeries, type SamplesBySide, side } from '../harness/series.ts';
 import { type BareCluster, newBareCluster } from './bare-cluster.ts';
 import { formSeeded, formStatic, untilWritten } from './bare-forming.ts';
 import type { BenchGround } from './bench-ground.ts';
-import { startProduct } from './product-cluster.ts';
+import { startQuorateCluster } from './quorate-cluster.ts';
 import { untilListed } from './until-listed.ts';
 
 /** Milliseconds from the start of the first process. Bare etcd is formed in both of the safe ways. */
@@ -13,53 +13,53 @@ export type FormingRuns = SamplesBySide<'product' | 'bareStatic' | 'bareSeeded',
 
 const SIZE = 3;
 
-/** Many times what forming takes, 3.5's waits for its own rule included. */
-const LIMIT_MS = 60_000;
+/** Far longer than forming takes, even with the delays that etcd 3.5 imposes on membership changes. */
+const TIMEOUT_MS = 60_000;
 
-export function measureForming(ground: BenchGround, context: RunContext): Promise<FormingRuns> {
+export function measureForming(config: BenchGround, context: RunContext): Promise<FormingRuns> {
   return runSeries(context, {
     name: 'form 3',
     sides: {
-      product: side('quorate', LIMIT_MS, (signal) => formProduct(ground, signal)),
-      bareStatic: side('bare etcd (static)', LIMIT_MS, (signal) => formBare(ground, formStatic, signal)),
-      bareSeeded: side('bare etcd (seeded)', LIMIT_MS, (signal) => formBare(ground, formSeeded, signal)),
+      product: side('quorate', TIMEOUT_MS, (signal) => formQuorate(config, signal)),
+      bareStatic: side('bare etcd (static)', TIMEOUT_MS, (signal) => formBare(config, formStatic, signal)),
+      bareSeeded: side('bare etcd (seeded)', TIMEOUT_MS, (signal) => formBare(config, formSeeded, signal)),
     },
     format: formatSeconds,
   });
 }
 
-async function formProduct(ground: BenchGround, signal: AbortSignal): Promise<number> {
-  const product = await startProduct(ground, SIZE, signal);
+async function formQuorate(config: BenchGround, signal: AbortSignal): Promise<number> {
+  const product = await startQuorateCluster(config, SIZE, signal);
   try {
     const { trace, access, local } = product;
     await trace.until(() => trace.calls > 0, signal);
-    await product.untilListed({ size: SIZE, without: null }, 0, signal);
+    await product.waitForMembers({ size: SIZE, without: null }, 0, signal);
     await untilWritten({ access, names: local.template.names }, signal);
     const endedMs = performance.now();
-    const begunMs = trace.entries.find((entry) => entry.kind === 'process')?.atMs;
-    if (begunMs === undefined) {
+    const startedMs = trace.entries.find((entry) => entry.kind === 'process')?.atMs;
+    if (startedMs === undefined) {
       throw new Error('no agent was started');
     }
-    return endedMs - begunMs;
+    return endedMs - startedMs;
   } finally {
     await product.close();
   }
 }
 
 async function formBare(
-  ground: BenchGround,
+  config: BenchGround,
   form: (cluster: BareCluster, size: number, signal: AbortSignal) => Promise<void>,
   signal: AbortSignal,
 ): Promise<number> {
-  const cluster = await newBareCluster(ground);
+  const cluster = await newBareCluster(config);
   try {
-    const begunMs = performance.now();
+    const startedMs = performance.now();
     await form(cluster, SIZE, signal);
     const { access, names } = cluster;
-    const wanted = { size: SIZE, without: null };
-    await untilListed(access, names, wanted, 0, () => () => Promise.resolve(), signal);
+    const desired = { size: SIZE, without: null };
+    await untilListed(access, names, desired, 0, () => () => Promise.resolve(), signal);
     await untilWritten(cluster, signal);
-    return performance.now() - begunMs;
+    return performance.now() - startedMs;
   } finally {
     await cluster.close();
   }

@@ -4,25 +4,25 @@ import { createSeries, type RunContext, runRounds, type SamplesBySide } from '..
 import { openBareTestCluster } from './bare-test-cluster.ts';
 import type { BenchGround } from './bench-ground.ts';
 import type { BenchStep } from './bench-step.ts';
-import { Lane, SETTLE_MS, type StepResult } from './lane.ts';
-import { openProductTestCluster } from './product-test-cluster.ts';
+import { openQuorateTestCluster } from './quorate-test-cluster.ts';
+import { SETTLE_MS, type StepResult, StepRunner } from './step-runner.ts';
 
 /** All runs of one step, on quorate (`product`) and on bare etcd (`floor`). */
 export type StepRuns = SamplesBySide<'product' | 'floor', StepResult> & { readonly step: BenchStep };
 
-type BothLanes = { readonly product: Lane; readonly bare: Lane };
+type StepRunners = { readonly product: StepRunner; readonly bare: StepRunner };
 
 /** Returns step runners that start real clusters. */
-export function lanesOn(ground: BenchGround): BothLanes {
+export function createStepRunners(config: BenchGround): StepRunners {
   return {
-    product: new Lane((size, signal) => openProductTestCluster(ground, size, signal), SETTLE_MS),
-    bare: new Lane((size, signal) => openBareTestCluster(ground, size, signal), SETTLE_MS),
+    product: new StepRunner((size, signal) => openQuorateTestCluster(config, size, signal), SETTLE_MS),
+    bare: new StepRunner((size, signal) => openBareTestCluster(config, size, signal), SETTLE_MS),
   };
 }
 
 /** Runs all `steps` in each round, then closes both clusters. While one cluster is measured, the other is idle. */
 export async function measureSteps(
-  { product, bare }: BothLanes,
+  { product, bare }: StepRunners,
   steps: readonly BenchStep[],
   context: RunContext,
 ): Promise<readonly StepRuns[]> {
@@ -32,8 +32,8 @@ export async function measureSteps(
       name: step.name,
       prepare: (signal) => Promise.all([product.prepare(step, signal), bare.prepare(step, signal)]),
       sides: {
-        product: { label: 'quorate', run: (signal) => product.take(step, signal) },
-        floor: { label: 'bare etcd', run: (signal) => bare.take(step, signal) },
+        product: { label: 'quorate', run: (signal) => product.run(step, signal) },
+        floor: { label: 'bare etcd', run: (signal) => bare.run(step, signal) },
       },
       format: ({ ms, gapMs }: StepResult) => `${formatSeconds(ms)} (gap ${Math.round(gapMs)} ms)`,
     }),

@@ -8,14 +8,14 @@ import { isInstallProblem } from '../../src/playground/install/etcd-binaries.ts'
 import { runGroups } from '../harness/groups.ts';
 import { type BenchContext, runBenchmark, trackMachineLoad } from '../harness/runner.ts';
 import { round } from '../harness/statistics.ts';
-import { makeBenchFolder, sweepKilledBenches } from './bench-folder.ts';
 import type { BenchGround } from './bench-ground.ts';
 import { BENCH_GROUPS, type BenchGroup } from './bench-group.ts';
 import { type BenchReport, renderBench } from './bench-report.ts';
 import { defineGroups } from './groups.ts';
 import type { JoinTimeline } from './join-timeline.ts';
-import { SETTLE_MS } from './lane.ts';
 import { measureForming } from './measure-forming.ts';
+import { SETTLE_MS } from './step-runner.ts';
+import { cleanUpKilledBenchmarks, createWorkDirectory } from './work-directory.ts';
 
 type Options = { readonly runs: number; readonly only?: readonly BenchGroup[]; readonly etcd: EtcdVersion };
 
@@ -33,8 +33,8 @@ async function setUp(version: EtcdVersion, { signal, log, cleanup }: BenchContex
   if (isInstallProblem(etcd)) {
     throw new Error(`${etcd.code}: ${etcd.message}`);
   }
-  await sweepKilledBenches(tmpdir(), signal);
-  const folder = makeBenchFolder(tmpdir());
+  await cleanUpKilledBenchmarks(tmpdir(), signal);
+  const folder = createWorkDirectory(tmpdir());
   cleanup.defer(folder.remove);
   return {
     folder: folder.path,
@@ -49,7 +49,7 @@ async function setUp(version: EtcdVersion, { signal, log, cleanup }: BenchContex
 }
 
 async function measure(
-  ground: BenchGround,
+  config: BenchGround,
   { runs, only = BENCH_GROUPS }: Options,
   { signal, log }: BenchContext,
 ): Promise<BenchReport> {
@@ -58,14 +58,14 @@ async function measure(
   const readMachine = trackMachineLoad();
   // Loads the programs of both sides into the caches of the operating system and of Node.
   log('warming up with one run of each side, which is not counted');
-  await measureForming(ground, { signal, runs: 1, log: () => undefined, reportFailure: () => undefined });
+  await measureForming(config, { signal, runs: 1, log: () => undefined, reportFailure: () => undefined });
   const joinTimelines: (readonly JoinTimeline[])[] = [];
-  const definitions = defineGroups(ground, (joins) => void joinTimelines.push(joins));
+  const definitions = defineGroups(config, (joins) => void joinTimelines.push(joins));
   const { groups, problems } = await runGroups({ signal, log, runs }, only, (name, group) =>
     definitions[name](group),
   );
   return {
-    etcdVersion: ground.etcdVersion,
+    etcdVersion: config.etcdVersion,
     nodeVersion: process.versions.node,
     startedAt,
     seconds: round((performance.now() - startedMs) / 1000, 1),

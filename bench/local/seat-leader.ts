@@ -1,4 +1,4 @@
-/** Who leads a cluster under measurement, and making somebody else lead. */
+/** Finds the leader of a cluster and transfers leadership. */
 
 import type { EtcdId } from '../../src/model/member.ts';
 import { clientUrlOf } from '../../src/model/naming.ts';
@@ -8,52 +8,52 @@ import { poll } from '../harness/poll.ts';
 import type { TestCluster } from './test-cluster.ts';
 import { memberOf } from './until-listed.ts';
 
-type Place = Pick<TestCluster, 'names' | 'access'>;
+type ClusterHandle = Pick<TestCluster, 'names' | 'access'>;
 
-/** An election takes 1 to 2 s; asking costs a millisecond. */
-const LOOK_MS = 20;
+/** An election takes 1 to 2 s, and a poll takes about 1 ms. */
+const POLL_MS = 20;
 
 /**
- * The ordinal of the leader among `ordinals`, as soon as there is one.
+ * Waits until one of `ordinals` is the leader, and returns its ordinal.
  *
- * @throws the reason of `signal` when that fires before
+ * @throws the abort reason if `signal` is aborted first
  */
 export async function leaderAmong(
-  { names, access }: Place,
+  { names, access }: ClusterHandle,
   ordinals: readonly number[],
   signal: AbortSignal,
 ): Promise<number> {
   const among = ordinals.map((ordinal) => ({ ordinal, clientUrl: clientUrlOf(names, ordinal) }));
-  return poll(LOOK_MS, signal, () => findLeader(among, access.maintenance, signal));
+  return poll(POLL_MS, signal, () => findLeader(among, access.maintenance, signal));
 }
 
 /**
- * Makes the member of `ordinal` lead.
+ * Transfers leadership to the member with `ordinal`.
  *
- * @throws the reason of `signal` when that fires before it does
+ * @throws the abort reason if `signal` is aborted first
  */
 export async function seatLeader(
-  place: Place,
+  cluster: ClusterHandle,
   ordinals: readonly number[],
   ordinal: number,
   signal: AbortSignal,
 ): Promise<void> {
   for (;;) {
-    const leader = await leaderAmong(place, ordinals, signal);
+    const leader = await leaderAmong(cluster, ordinals, signal);
     if (leader === ordinal) {
       return;
     }
-    const target = await idOf(place, ordinal, leader, signal);
+    const target = await idOf(cluster, ordinal, leader, signal);
     if (target !== undefined) {
-      await place.access.members.moveLeader(clientUrlOf(place.names, leader), target, signal);
+      await cluster.access.members.moveLeader(clientUrlOf(cluster.names, leader), target, signal);
     }
-    await pause(LOOK_MS, signal);
+    await pause(POLL_MS, signal);
   }
 }
 
-/** The ID of the member of `ordinal`, as the member of ordinal `through` has it; undefined when unknown. */
+/** Returns the ID of member `ordinal` according to member `through`, or undefined if the ID is not known. */
 export async function idOf(
-  { names, access }: Place,
+  { names, access }: ClusterHandle,
   ordinal: number,
   through: number,
   signal: AbortSignal,

@@ -3,26 +3,26 @@ import type { EtcdAccess } from './etcd-access.ts';
 import type { JoinTimeline } from './join-timeline.ts';
 import type { Traffic } from './traffic.ts';
 
-/** How long a step took, and for the product what its new agents did when. */
+/** The duration of a step and, for quorate, the timelines of the new agents. */
 export type StepTime = { readonly ms: number; readonly joins: readonly JoinTimeline[] };
 
 /**
- * A cluster under measurement: the product's, or bare etcd driven by hand. Every step resolves, with its
- * time, once the members wanted, and no others, are voters in a linearizable member list.
+ * A cluster under measurement, either quorate or bare etcd. Each step resolves with its duration when a linearizable
+ * member list contains exactly the desired members, all of them voters.
  */
 export type TestCluster = {
   readonly names: ClusterNames;
   readonly access: EtcdAccess;
   readonly traffic: Traffic;
-  /** How many members are wanted now. */
+  /** Returns the desired number of members. */
   readonly size: () => number;
   readonly scale: (size: number, signal: AbortSignal) => Promise<StepTime>;
-  /** Kills a member and loses its disk; over when it is replaced. */
+  /** Kills a member, deletes its data, and waits until the member is replaced. */
   readonly loseDisk: (ordinal: number, signal: AbortSignal) => Promise<StepTime>;
-  /** Restarts every member, one after another, the leader last. */
+  /** Restarts the members one at a time, the leader last. */
   readonly roll: (signal: AbortSignal) => Promise<StepTime>;
-  /** Resolves once nothing that belongs to the last step is under way any more. */
+  /** Waits until all effects of the last step have finished. */
   readonly untilQuiet: (signal: AbortSignal) => Promise<void>;
-  /** Leaves nothing behind; safe to call twice. */
+  /** Stops all processes and deletes their data. Calling this function twice is safe. */
   readonly close: () => Promise<void>;
 };

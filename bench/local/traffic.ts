@@ -1,4 +1,4 @@
-/** The writer of the demo, as one client of a cluster under measurement: it writes only during a step. */
+/** Uses the demo's writer as a client of the measured cluster. The client writes only during a step. */
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import type { KeyValueApi } from '../../src/playground/demo/key-value-api.ts';
 import { WriteLedger } from '../../src/playground/demo/write-ledger.ts';
@@ -7,10 +7,10 @@ import { Writer } from '../../src/playground/demo/writer.ts';
 export type Traffic = {
   readonly writer: Writer;
   /**
-   * Writes without a pause from before `action` until after it; gives what `action` gave and what the writes
-   * met with.
+   * Writes continuously from before `action` starts until after it finishes. Returns the action's result and the
+   * longest write gap.
    *
-   * @throws what `action` throws; the reason of `signal` when that fires
+   * @throws the error of `action`, or the abort reason if `signal` is aborted
    */
   readonly during: <T>(
     action: () => Promise<T>,
@@ -20,21 +20,21 @@ export type Traffic = {
 };
 
 export type WriteGap = {
-  /** The longest pause between two acknowledged writes. */
+  /** The longest time between two acknowledged writes. */
   readonly gapMs: number;
   /**
-   * The longest time for which this process, which is client, kubelet and DNS server in one, did not get to
-   * work. A gap can be due to it; on Kubernetes none would be.
+   * The longest event loop stall of this process, which acts as client, kubelet and DNS server. A stall can cause a
+   * write gap that would not occur on Kubernetes.
    */
-  readonly standstillMs: number;
+  readonly stallMs: number;
 };
 
-/** How often it is looked whether this process gets to work; what is longer is a standstill. */
-const LOOK_MS = 2;
+/** The sampling interval of the event loop monitor. Any delay beyond this interval counts as a stall. */
+const RESOLUTION_MS = 2;
 
 const NS_PER_MS = 1_000_000;
 
-/** A client of the members whose client URLs `endpoints` gives at each moment. */
+/** Starts a client that writes to the URLs that `endpoints` currently returns. */
 export function startTraffic(keys: KeyValueApi, endpoints: () => readonly string[]): Traffic {
   const stopping = new AbortController();
   const nowMs = (): number => performance.now();
@@ -51,7 +51,7 @@ export function startTraffic(keys: KeyValueApi, endpoints: () => readonly string
   return {
     writer,
     during: async (action, signal) => {
-      const delays = monitorEventLoopDelay({ resolution: LOOK_MS });
+      const delays = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
       writer.resume();
       try {
         await writer.acknowledgedAnew(signal);
@@ -59,8 +59,8 @@ export function startTraffic(keys: KeyValueApi, endpoints: () => readonly string
         delays.enable();
         const value = await action();
         await writer.acknowledgedAnew(signal);
-        const standstillMs = Math.max(0, delays.max / NS_PER_MS - LOOK_MS);
-        return { value, gapMs: ledger.totals(nowMs()).longestGapInStepMs, standstillMs };
+        const stallMs = Math.max(0, delays.max / NS_PER_MS - RESOLUTION_MS);
+        return { value, gapMs: ledger.totals(nowMs()).longestGapInStepMs, stallMs };
       } finally {
         delays.disable();
         writer.pause();

@@ -1,4 +1,4 @@
-/** What a member list must look like for a step to be over. */
+/** Checks the member list that marks the end of a step. */
 import type { MemberList } from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdId, Member } from '../../src/model/member.ts';
 import { type ClusterNames, clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
@@ -6,56 +6,61 @@ import { within } from '../../src/runtime/abort.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import type { EtcdAccess } from './etcd-access.ts';
 
-export type Wanted = {
+export type DesiredMembers = {
   readonly size: number;
-  /** An ID that must be gone: that of a member that lost its disk. */
+  /** The ID of a member that lost its disk and must no longer be listed. */
   readonly without: EtcdId | null;
 };
 
-/** Whether the members 0 to `size` - 1 are listed, all of them voters, and nobody else. Pure. */
-export function isAsWanted(list: MemberList, names: ClusterNames, { size, without }: Wanted): boolean {
-  const wanted = ordinalsBelow(size).map((ordinal) => peerUrlOf(names, ordinal));
+/** Returns whether the list contains exactly the members 0 to `size` - 1, all of them voters. */
+export function matchesDesiredMembers(
+  list: MemberList,
+  names: ClusterNames,
+  { size, without }: DesiredMembers,
+): boolean {
+  const desired = ordinalsBelow(size).map((ordinal) => peerUrlOf(names, ordinal));
   const urls = list.members.map((member) => member.peerUrls.join());
   return (
     list.members.every((member) => !member.isLearner && member.id !== without) &&
-    urls.sort().join() === wanted.sort().join()
+    urls.sort().join() === desired.sort().join()
   );
 }
 
-/** The member of `ordinal` in `list`. Pure. */
 export function memberOf(list: MemberList, names: ClusterNames, ordinal: number): Member | undefined {
   const peerUrl = peerUrlOf(names, ordinal);
   return list.members.find((member) => member.peerUrls.includes(peerUrl));
 }
 
-/** For what comes without news, such as a call that was applied although its answer was lost. */
-const LOOK_MS = 250;
+/** Detects changes that have no notification, such as a call that was applied although its response was lost. */
+const POLL_MS = 250;
 
 /**
- * Resolves once the member of ordinal `through` gives a linearizable list that is as wanted. Asks anew when
- * `news` resolves; that may fire early but not late, and must take its signal.
+ * Waits until the member with ordinal `through` returns a linearizable member list that matches `desired`.
  *
- * @throws Error saying what was last seen when `signal` fires
+ * `watchChanges` is called before each request, and returns a function that waits for the next change. That function
+ * may resolve early but not late, and must stop when its signal is aborted.
+ *
+ * @throws Error with the last observed list if `signal` is aborted
  */
 export async function untilListed(
   access: Pick<EtcdAccess, 'members'>,
   names: ClusterNames,
-  wanted: Wanted,
+  desired: DesiredMembers,
   through: number,
-  news: () => (signal: AbortSignal) => Promise<unknown>,
+  watchChanges: () => (signal: AbortSignal) => Promise<unknown>,
   signal: AbortSignal,
 ): Promise<void> {
-  let seen = 'no list yet';
+  let seen = 'no list was received';
   while (!signal.aborted) {
-    const next = news();
+    const next = watchChanges();
     const answer = await access.members.listMembers(clientUrlOf(names, through), true, signal);
-    if (answer.kind === 'answered' && isAsWanted(answer.value, names, wanted)) {
+    if (answer.kind === 'answered' && matchesDesiredMembers(answer.value, names, desired)) {
       return;
     }
     seen = answer.kind === 'answered' ? describe(answer.value) : answer.why;
-    await next(within(signal, LOOK_MS)).catch(() => undefined);
+    await next(within(signal, POLL_MS)).catch(() => undefined);
   }
-  throw new Error(`the member list is not as wanted: ${seen}`);
+  throw new Error(`the member list did not reach the desired state; last result: ${seen}`);
 }
 
 function describe(list: MemberList): string {

@@ -1,4 +1,4 @@
-/** Many clusters and one operator: what it takes until all are right, what it costs then, and after a restart. */
+/** Measures one operator with many clusters: the time until all are ready, the idle cost, edits, and a restart. */
 import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,180 +10,183 @@ import { playKubernetes } from '../../test/support/played-kubernetes.ts';
 import { type RealApiServer, startRealApiServer } from '../../test/support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient } from '../../test/support/real-api-server-client.ts';
 import { installKinds } from '../../test/support/real-api-server-kinds.ts';
-import { usageOf } from '../harness/process-usage.ts';
+import { readProcessUsage } from '../harness/process-usage.ts';
 import { round } from '../harness/statistics.ts';
-import { type ClusterBoard, createClusterBoard } from './cluster-board.ts';
 import {
-  countRunningTold,
+  countRunningEvents,
   createClusters,
   createNamespaces,
   editCluster,
   measureEdits,
-} from './many-clusters.ts';
+} from './cluster-objects.ts';
 import {
-  loadOf,
   measureQuiet,
   type OperatorLoad,
   type QuietLoad,
-  untilCalm,
-  untilLeading,
-  untilReconciled,
+  readOperatorLoad,
+  waitUntilIdle,
+  waitUntilLeader,
+  waitUntilReconciled,
 } from './operator-load.ts';
 import { type OperatorProcess, startOperatorProcess } from './operator-process.ts';
+import { createReadinessTracker, type ReadinessTracker } from './readiness-tracker.ts';
 
 export type ScaleOptions = {
   readonly clusters: number;
   readonly program: string;
-  /** Of the operator's Node. */
+  /** Node flags for the operator process. */
   readonly flags: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  /** How long nothing happens while it is measured. */
+  /** The duration of the idle measurement. */
   readonly quietSeconds: number;
-  readonly tell: (line: string) => void;
-  /** Told the operator's process when all is right and nothing is under way. */
-  readonly onRight: (pid: number) => void;
+  readonly log: (line: string) => void;
+  /** Called with the operator's PID when all clusters are ready and the operator is idle. */
+  readonly onAllReady: (pid: number) => void;
 };
 
-/** Of several measurements. */
-type Spread = { readonly median: number; readonly p99: number };
+type Percentiles = { readonly median: number; readonly p99: number };
 
 export type ScaleFigures = {
   readonly clusters: number;
   readonly residentMBEmpty: number;
-  /** From the first creation until the last cluster is right. */
+  /** From the creation of the first cluster until all clusters are ready. */
   readonly allRightSeconds: number;
-  /** Of each cluster, from its own creation until it is right. */
-  readonly rightSeconds: Spread;
+  /** Per cluster, from its creation until it is ready. */
+  readonly rightSeconds: Percentiles;
   readonly created: OperatorLoad;
-  /** Clusters of which an Event says that they run. */
+  /** The number of clusters that have a PhaseChanged Event for Running. */
   readonly runningTold: number;
-  /** Processor seconds of those that served and played meanwhile, by process. */
+  /** CPU seconds of the servers and the fake controllers (`played`) during the creation, by process name. */
   readonly elsewhere: Readonly<Record<string, number>>;
   readonly quiet: QuietLoad;
-  /** Edits of single clusters, one after another, with all others there: until status has seen them. */
-  readonly editSeconds: Spread;
+  /** From an edit of one cluster, while all others exist, until its status reflects the edit. */
+  readonly editSeconds: Percentiles;
   readonly restarted: OperatorLoad & {
-    /** Until every cluster was reconciled over and nothing waits. */
+    /** Until every cluster has been reconciled and the queue is empty. */
     readonly passedSeconds: number;
-    /** Until those that were edited while no operator ran are right, and all others still are. */
+    /** Until all clusters are ready, including those that were edited while the operator was down. */
     readonly allRightSeconds: number;
     readonly edited: number;
   };
 };
 
-type Ground = {
+type Environment = {
   readonly client: RealApiClient;
-  readonly board: ClusterBoard;
-  /** Starts an operator; it ends with the ground. */
+  readonly tracker: ReadinessTracker;
+  /** Starts an operator, which is killed when the environment is cleaned up. */
   readonly start: () => OperatorProcess;
-  /** What went wrong in the played controllers, by cluster. */
-  readonly troubles: ReadonlyMap<string, unknown>;
+  /** Errors of the fake controllers, by cluster. */
+  readonly fakeErrors: ReadonlyMap<string, unknown>;
 };
 
 const SIZE = 3;
 const EDITS = 20;
-const PLAYED_AT_ONCE = 8;
+const FAKE_CONTROLLER_WORKERS = 8;
 const ALL_MS_MAX = 3_600_000;
 
 export async function measureScale(options: ScaleOptions, interrupted: AbortSignal): Promise<ScaleFigures> {
-  await using undo = new AsyncDisposableStack();
-  const { clusters, tell } = options;
+  await using cleanup = new AsyncDisposableStack();
+  const { clusters, log } = options;
   const signal = within(interrupted, ALL_MS_MAX);
-  const ground = await prepare(undo, options, signal);
-  const keys = await createNamespaces(ground.client, clusters);
-  const operator = ground.start();
-  await untilLeading(operator, signal);
-  await untilCalm(operator, signal);
-  const { residentMB: residentMBEmpty } = await loadOf(operator);
-  tell(`${residentMBEmpty} MB without clusters`);
-  const created = await measureCreation(ground, operator, keys, options, signal);
+  const environment = await prepare(cleanup, options, signal);
+  const keys = await createNamespaces(environment.client, clusters);
+  const operator = environment.start();
+  await waitUntilLeader(operator, signal);
+  await waitUntilIdle(operator, signal);
+  const { residentMB: residentMBEmpty } = await readOperatorLoad(operator);
+  log(`resident memory without clusters: ${residentMBEmpty} MB`);
+  const created = await measureCreation(environment, operator, keys, options, signal);
   const quiet = await measureQuiet(operator, options.quietSeconds, signal);
-  tell(`quiet: ${JSON.stringify(quiet)}`);
-  const editSeconds = spreadOf(await measureEdits(ground.client, ground.board, keys, EDITS, signal));
-  tell(`edits: ${JSON.stringify(editSeconds)}`);
-  await untilCalm(operator, signal);
+  log(`idle: ${JSON.stringify(quiet)}`);
+  const editSeconds = percentilesOf(
+    await measureEdits(environment.client, environment.tracker, keys, EDITS, signal),
+  );
+  log(`edits: ${JSON.stringify(editSeconds)}`);
+  await waitUntilIdle(operator, signal);
   await operator.stop();
-  const restarted = await measureRestart(ground, keys, signal);
-  tell(`restarted: ${JSON.stringify(restarted)}`);
-  for (const [key, error] of ground.troubles) {
-    tell(`played: ${key}: ${error}`);
+  const restarted = await measureRestart(environment, keys, signal);
+  log(`restarted: ${JSON.stringify(restarted)}`);
+  for (const [key, error] of environment.fakeErrors) {
+    log(`a fake controller failed for ${key}: ${error}`);
   }
   return { clusters, residentMBEmpty, ...created, quiet, editSeconds, restarted };
 }
 
 async function prepare(
-  undo: AsyncDisposableStack,
+  cleanup: AsyncDisposableStack,
   options: ScaleOptions,
   signal: AbortSignal,
-): Promise<Ground> {
-  const server = undo.use(await startRealApiServer(signal));
-  const client = undo.use(createRealApiClient(server));
+): Promise<Environment> {
+  const server = cleanup.use(await startRealApiServer(signal));
+  const client = cleanup.use(createRealApiClient(server));
   await installKinds(client, signal);
-  const troubles = new Map<string, unknown>();
-  const onTrouble = (key: string, error: unknown): void => void troubles.set(key, error);
-  undo.use(await playKubernetes({ server, workers: PLAYED_AT_ONCE, onTrouble }));
-  const addresses = undo.use(await claimLoopbackAddresses());
-  const folder = undo.use(mkdtempDisposableSync(join(tmpdir(), 'quorate-bench-operator-'))).path;
+  const fakeErrors = new Map<string, unknown>();
+  const onTrouble = (key: string, error: unknown): void => void fakeErrors.set(key, error);
+  cleanup.use(await playKubernetes({ server, workers: FAKE_CONTROLLER_WORKERS, onTrouble }));
+  const addresses = cleanup.use(await claimLoopbackAddresses());
+  const folder = cleanup.use(mkdtempDisposableSync(join(tmpdir(), 'quorate-bench-operator-'))).path;
   const metricsAddress = `${addresses.of(0)}:8080`;
   return {
     client,
-    board: startBoard(undo, server),
-    start: () => undo.use(startOperatorProcess({ ...options, folder, server, metricsAddress })),
-    troubles,
+    tracker: startTracker(cleanup, server),
+    start: () => cleanup.use(startOperatorProcess({ ...options, folder, server, metricsAddress })),
+    fakeErrors,
   };
 }
 
-function startBoard(undo: AsyncDisposableStack, server: RealApiServer): ClusterBoard {
+function startTracker(cleanup: AsyncDisposableStack, server: RealApiServer): ReadinessTracker {
   const transport = createHttpTransport({
     server: server.url,
     namespace: undefined,
     read: async () => ({ headers: { authorization: `Bearer ${server.token}` }, tls: { ca: server.ca } }),
   });
-  undo.defer(() => transport.close());
-  const board = createClusterBoard(createHttpObjectApi({ transport, fieldManager: 'bench' }));
+  cleanup.defer(() => transport.close());
+  const tracker = createReadinessTracker(createHttpObjectApi({ transport, fieldManager: 'bench' }));
   const stop = new AbortController();
-  const running = board.run(stop.signal);
-  undo.defer(async () => {
+  const running = tracker.run(stop.signal);
+  cleanup.defer(async () => {
     stop.abort();
     await running;
   });
-  return board;
+  return tracker;
 }
 
 async function measureCreation(
-  { client, board }: Ground,
+  { client, tracker }: Environment,
   operator: OperatorProcess,
   keys: readonly string[],
-  { tell, onRight }: ScaleOptions,
+  { log, onAllReady }: ScaleOptions,
   signal: AbortSignal,
 ): Promise<Pick<ScaleFigures, 'allRightSeconds' | 'rightSeconds' | 'created' | 'runningTold' | 'elsewhere'>> {
-  const before = cpuElsewhere(operator);
+  const before = cpuOfOtherProcesses(operator);
   const startedMs = performance.now();
   const createdAtMs = await createClusters(client, keys, SIZE);
-  tell(`created after ${secondsSince(startedMs)} s`);
-  await board.whenRight(keys.length, new Map(), signal);
+  log(`all clusters created after ${secondsSince(startedMs)} s`);
+  await tracker.waitUntilReady(keys.length, new Map(), signal);
   const allRightSeconds = secondsSince(startedMs);
-  const rightSeconds = spreadOf(
-    keys.map((key) => ((board.firstRightAtMs(key) ?? 0) - (createdAtMs.get(key) ?? 0)) / 1_000),
+  const rightSeconds = percentilesOf(
+    keys.map((key) => ((tracker.firstReadyAtMs(key) ?? 0) - (createdAtMs.get(key) ?? 0)) / 1_000),
   );
-  await untilCalm(operator, signal);
-  const created = await loadOf(operator);
-  tell(`all right after ${allRightSeconds} s: ${JSON.stringify(created)}`);
-  onRight(operator.pid);
+  await waitUntilIdle(operator, signal);
+  const created = await readOperatorLoad(operator);
+  log(`all clusters ready after ${allRightSeconds} s: ${JSON.stringify(created)}`);
+  onAllReady(operator.pid);
   const elsewhere = Object.fromEntries(
-    Object.entries(cpuElsewhere(operator)).map(([name, seconds]) => [
+    Object.entries(cpuOfOtherProcesses(operator)).map(([name, seconds]) => [
       name,
       round(seconds - (before[name] ?? 0)),
     ]),
   );
-  const runningTold = await countRunningTold(client);
-  tell(`${runningTold} are told to run; processor seconds elsewhere: ${JSON.stringify(elsewhere)}`);
+  const runningTold = await countRunningEvents(client);
+  log(
+    `${runningTold} clusters have a Running Event; CPU seconds of other processes: ${JSON.stringify(elsewhere)}`,
+  );
   return { allRightSeconds, rightSeconds, created, runningTold, elsewhere };
 }
 
-/** Some are edited while no operator runs. */
+/** Edits some clusters while the operator is down, then starts the operator and measures its recovery. */
 async function measureRestart(
-  { client, board, start }: Ground,
+  { client, tracker, start }: Environment,
   keys: readonly string[],
   signal: AbortSignal,
 ): Promise<ScaleFigures['restarted']> {
@@ -194,22 +197,22 @@ async function measureRestart(
   const startedMs = performance.now();
   const operator = start();
   const [passedSeconds, allRightSeconds] = await Promise.all([
-    untilReconciled(operator, keys.length, signal).then(() => secondsSince(startedMs)),
-    board.whenRight(keys.length, generations, signal).then(() => secondsSince(startedMs)),
+    waitUntilReconciled(operator, keys.length, signal).then(() => secondsSince(startedMs)),
+    tracker.waitUntilReady(keys.length, generations, signal).then(() => secondsSince(startedMs)),
   ]);
-  await untilCalm(operator, signal);
-  const load = await loadOf(operator);
+  await waitUntilIdle(operator, signal);
+  const load = await readOperatorLoad(operator);
   await operator.stop();
   return { ...load, passedSeconds, allRightSeconds, edited: generations.size };
 }
 
-/** Processor seconds so far of this process, which plays, and of the servers it has started. */
-function cpuElsewhere(operator: OperatorProcess): Readonly<Record<string, number>> {
-  const seconds: Record<string, number> = { played: usageOf(process.pid).cpuMs / 1_000 };
+/** Returns the CPU seconds of this process, which runs the fake controllers, and of the servers that it started. */
+function cpuOfOtherProcesses(operator: OperatorProcess): Readonly<Record<string, number>> {
+  const seconds: Record<string, number> = { played: readProcessUsage(process.pid).cpuMs / 1_000 };
   const children = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim().split(' ');
   for (const pid of children.filter((child) => Number(child) !== operator.pid)) {
     const name = readFileSync(`/proc/${pid}/comm`, 'utf8').trim();
-    seconds[name] = (seconds[name] ?? 0) + usageOf(Number(pid)).cpuMs / 1_000;
+    seconds[name] = (seconds[name] ?? 0) + readProcessUsage(Number(pid)).cpuMs / 1_000;
   }
   return seconds;
 }
@@ -218,7 +221,7 @@ function secondsSince(startedMs: number): number {
   return round((performance.now() - startedMs) / 1_000);
 }
 
-function spreadOf(values: readonly number[]): Spread {
+function percentilesOf(values: readonly number[]): Percentiles {
   const sorted = values.toSorted((a, b) => a - b);
   const at = (share: number): number => round(sorted[Math.floor((sorted.length - 1) * share)] ?? 0);
   return { median: at(0.5), p99: at(0.99) };

@@ -1,8 +1,8 @@
-/** What an operator has done so far, and what it holds: by its own metrics, and by the system's. */
+/** Reads the operator's activity and resource usage from its metrics and from /proc. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { metricSumIn, quantileIn } from '../harness/metrics.ts';
+import { estimateQuantile, sumMetric } from '../harness/metrics.ts';
 import { poll } from '../harness/poll.ts';
-import { usageOf } from '../harness/process-usage.ts';
+import { readProcessUsage } from '../harness/process-usage.ts';
 import { round } from '../harness/statistics.ts';
 import type { OperatorProcess } from './operator-process.ts';
 
@@ -26,39 +26,39 @@ const RECONCILES = 'quorate_operator_reconciles_total';
 const DURATIONS = 'quorate_operator_reconcile_duration_seconds';
 const VERBS = ['GET', 'POST', 'PATCH', 'PUT', 'DELETE', 'WATCH'];
 
-const CALM_POLL_MS = 500;
-/** So long without a call, and nothing is under way any more. */
-const CALM_MS = 3_000;
+const IDLE_POLL_MS = 500;
+/** The operator counts as idle after this time without an API call. */
+const IDLE_MS = 3_000;
 const POLL_MS = 100;
 
-export async function loadOf(operator: OperatorProcess): Promise<OperatorLoad> {
+export async function readOperatorLoad(operator: OperatorProcess): Promise<OperatorLoad> {
   const text = await operator.metrics();
-  const { residentBytes, cpuMs } = usageOf(operator.pid);
+  const { residentBytes, cpuMs } = readProcessUsage(operator.pid);
   const calls = VERBS.map(
-    (verb) => [verb, metricSumIn(text, API_CALLS, new RegExp(`verb="${verb}"`))] as const,
+    (verb) => [verb, sumMetric(text, API_CALLS, new RegExp(`verb="${verb}"`))] as const,
   );
   return {
     residentMB: round(residentBytes / 1_000_000),
     cpuSeconds: cpuMs / 1_000,
-    apiCalls: metricSumIn(text, API_CALLS),
+    apiCalls: sumMetric(text, API_CALLS),
     callsByVerb: Object.fromEntries(calls),
-    reconciles: metricSumIn(text, RECONCILES),
+    reconciles: sumMetric(text, RECONCILES),
     passMs: {
-      p50: round(quantileIn(text, DURATIONS, 0.5) * 1_000),
-      p99: round(quantileIn(text, DURATIONS, 0.99) * 1_000),
+      p50: round(estimateQuantile(text, DURATIONS, 0.5) * 1_000),
+      p99: round(estimateQuantile(text, DURATIONS, 0.99) * 1_000),
     },
   };
 }
 
-/** What it does in so many seconds in which nothing happens. */
+/** Measures the operator for `seconds` while no cluster changes. */
 export async function measureQuiet(
   operator: OperatorProcess,
   seconds: number,
   signal: AbortSignal,
 ): Promise<QuietLoad> {
-  const before = await loadOf(operator);
+  const before = await readOperatorLoad(operator);
   await delay(seconds * 1_000, undefined, { signal });
-  const after = await loadOf(operator);
+  const after = await readOperatorLoad(operator);
   const apiCalls = after.apiCalls - before.apiCalls;
   const cpuSeconds = round(after.cpuSeconds - before.cpuSeconds);
   const calls = Object.entries(after.callsByVerb).map(
@@ -76,31 +76,30 @@ export async function measureQuiet(
   };
 }
 
-/** Resolves once it leads. */
-export function untilLeading(operator: OperatorProcess, signal: AbortSignal): Promise<void> {
-  return untilMetrics(operator, signal, (text) => metricSumIn(text, 'quorate_operator_leading') === 1);
+export function waitUntilLeader(operator: OperatorProcess, signal: AbortSignal): Promise<void> {
+  return waitForMetrics(operator, signal, (text) => sumMetric(text, 'quorate_operator_leading') === 1);
 }
 
-/** Resolves once it has made so many reconciles and no cluster waits for one. */
-export function untilReconciled(
+/** Waits until the operator has completed at least `reconciles` reconciles and its queue is empty. */
+export function waitUntilReconciled(
   operator: OperatorProcess,
   reconciles: number,
   signal: AbortSignal,
 ): Promise<void> {
-  return untilMetrics(
+  return waitForMetrics(
     operator,
     signal,
     (text) =>
-      metricSumIn(text, RECONCILES) >= reconciles && metricSumIn(text, 'quorate_operator_queue_depth') === 0,
+      sumMetric(text, RECONCILES) >= reconciles && sumMetric(text, 'quorate_operator_queue_depth') === 0,
   );
 }
 
-/** No call for a while but those that renew the Lease: Events are written, views are up to date. */
-export async function untilCalm(operator: OperatorProcess, signal: AbortSignal): Promise<void> {
+/** Waits until the only API calls are Lease renewals (PUT). By then, Events are written and caches are current. */
+export async function waitUntilIdle(operator: OperatorProcess, signal: AbortSignal): Promise<void> {
   let calls = -1;
-  for (let sinceMs = performance.now(); performance.now() - sinceMs < CALM_MS; ) {
-    await delay(CALM_POLL_MS, undefined, { signal });
-    const now = metricSumIn(await operator.metrics(), API_CALLS, /verb="(?!PUT)/);
+  for (let sinceMs = performance.now(); performance.now() - sinceMs < IDLE_MS; ) {
+    await delay(IDLE_POLL_MS, undefined, { signal });
+    const now = sumMetric(await operator.metrics(), API_CALLS, /verb="(?!PUT)/);
     if (now !== calls) {
       calls = now;
       sinceMs = performance.now();
@@ -108,7 +107,7 @@ export async function untilCalm(operator: OperatorProcess, signal: AbortSignal):
   }
 }
 
-async function untilMetrics(
+async function waitForMetrics(
   operator: OperatorProcess,
   signal: AbortSignal,
   holds: (text: string) => boolean,

@@ -4,37 +4,41 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { request } from 'undici';
 
-/** `quorate operator` in a process of its own, from the bundle, as its Deployment starts it. */
+/** A `quorate operator` process that runs from the bundle with the arguments of its Deployment. */
 export type OperatorProcess = AsyncDisposable & {
   readonly pid: number;
-  /** What its page `/metrics` says. */
+  /** Returns the body of `/metrics`. */
   metrics(): Promise<string>;
-  /** SIGTERM; resolves when it has ended. */
+  /** Sends SIGTERM and waits until the process has exited. */
   stop(): Promise<void>;
 };
 
-export type OperatorPlace = {
-  /** An empty folder. */
+export type OperatorProcessOptions = {
+  /** An empty directory. */
   readonly folder: string;
   readonly server: { readonly url: string; readonly ca: string; readonly token: string };
-  /** Where it serves its metrics, such as `127.141.7.10:8080`. */
+  /** The address of the metrics endpoint, such as `127.141.7.10:8080`. */
   readonly metricsAddress: string;
   readonly program: string;
-  /** For Node. */
+  /** Node flags. */
   readonly flags: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
 };
 
 const SCRAPE_MS_MAX = 30_000;
-/** What SIGTERM is given before SIGKILL; with a profile to write it takes a while. */
-const END_MS_MAX = 20_000;
+/** The grace period between SIGTERM and SIGKILL. Writing a profile can take a while. */
+const STOP_MS_MAX = 20_000;
 
-export function startOperatorProcess(place: OperatorPlace): OperatorProcess {
-  const child = spawn(process.execPath, [...place.flags, place.program, 'operator', ...argumentsOf(place)], {
-    env: { PATH: process.env['PATH'], ...place.environment },
-    stdio: ['ignore', 'ignore', 'inherit'],
-    cwd: place.folder,
-  });
+export function startOperatorProcess(options: OperatorProcessOptions): OperatorProcess {
+  const child = spawn(
+    process.execPath,
+    [...options.flags, options.program, 'operator', ...argumentsOf(options)],
+    {
+      env: { PATH: process.env['PATH'], ...options.environment },
+      stdio: ['ignore', 'ignore', 'inherit'],
+      cwd: options.folder,
+    },
+  );
   const kill = (): void => void child.kill('SIGKILL');
   process.once('exit', kill);
   child.once('exit', () => process.off('exit', kill));
@@ -42,17 +46,17 @@ export function startOperatorProcess(place: OperatorPlace): OperatorProcess {
     pid: child.pid ?? 0,
     metrics: async () => {
       const signal = AbortSignal.timeout(SCRAPE_MS_MAX);
-      // A connection of its own each time: one that is kept may be shut just when it is used again.
-      const page = await request(`http://${place.metricsAddress}/metrics`, { signal, reset: true });
-      return page.body.text();
+      // Use a new connection each time, because the server may close a kept-alive connection just as it is reused.
+      const response = await request(`http://${options.metricsAddress}/metrics`, { signal, reset: true });
+      return response.body.text();
     },
-    stop: () => end(child, 'SIGTERM'),
-    [Symbol.asyncDispose]: () => end(child, 'SIGKILL'),
+    stop: () => stopProcess(child, 'SIGTERM'),
+    [Symbol.asyncDispose]: () => stopProcess(child, 'SIGKILL'),
   };
 }
 
-/** The arguments of the Deployment in `manifests/install.yaml`, but for where things are. */
-function argumentsOf({ folder, server, metricsAddress }: OperatorPlace): readonly string[] {
+/** Writes a kubeconfig, and returns the arguments from `manifests/install.yaml` with local paths and addresses. */
+function argumentsOf({ folder, server, metricsAddress }: OperatorProcessOptions): readonly string[] {
   const kubeconfig = join(folder, 'kubeconfig');
   const ca = Buffer.from(server.ca).toString('base64');
   const config = {
@@ -72,12 +76,12 @@ function argumentsOf({ folder, server, metricsAddress }: OperatorPlace): readonl
   ];
 }
 
-async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
+async function stopProcess(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) {
     return;
   }
   const ended = once(child, 'exit');
   child.kill(signal);
-  const timer = setTimeout(() => child.kill('SIGKILL'), END_MS_MAX);
+  const timer = setTimeout(() => child.kill('SIGKILL'), STOP_MS_MAX);
   await ended.finally(() => clearTimeout(timer));
 }

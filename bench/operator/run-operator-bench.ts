@@ -8,7 +8,7 @@ import { wholeNumber } from '../../src/runtime/cli/option-values.ts';
 import { exitOnUsageErrors } from '../../src/runtime/cli/usage-errors.ts';
 import { jsonOption, parsePositiveNumber } from '../harness/options.ts';
 import { runBenchmark, trackMachineLoad } from '../harness/runner.ts';
-import { deployedNode } from './deployed-node.ts';
+import { readDeployedNodeOptions } from './deployed-node-options.ts';
 import { measureScale, type ScaleFigures } from './measure-scale.ts';
 import { renderScale } from './scale-table.ts';
 
@@ -47,18 +47,16 @@ const {
   nodeFlags,
   program,
   profile,
-} = exitOnUsageErrors(command)
-  .parse()
-  .opts<{
-    clusters: number[];
-    quietSeconds: number;
-    nodeFlags?: string;
-    program: string;
-    profile?: string;
-  }>();
+} = exitOnUsageErrors(command).parse().opts<{
+  clusters: number[];
+  quietSeconds: number;
+  nodeFlags?: string;
+  program: string;
+  profile?: string;
+}>();
 
 const status = await runBenchmark(command, async ({ signal, log }) => {
-  const { environment, flags: deployedFlags } = deployedNode();
+  const { environment, flags: deployedFlags } = readDeployedNodeOptions();
   const flags = nodeFlags?.split(' ').filter((flag) => flag !== '') ?? deployedFlags;
   const readMachine = trackMachineLoad();
   const measured: ScaleFigures[] = [];
@@ -69,8 +67,8 @@ const status = await runBenchmark(command, async ({ signal, log }) => {
       flags: [...flags, ...(profile === undefined ? [] : profilingFlags(resolve(profile)))],
       environment,
       quietSeconds,
-      tell: (line: string) => log(`${clusters}: ${line}`),
-      onRight: (pid: number) => {
+      log: (line: string) => log(`${clusters}: ${line}`),
+      onAllReady: (pid: number) => {
         if (profile !== undefined) {
           process.kill(pid, SNAPSHOT_SIGNAL);
         }

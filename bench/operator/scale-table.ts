@@ -3,69 +3,71 @@ import { describeMachine, formatVerdict, renderTable } from '../harness/report.t
 import type { Machine } from '../harness/runner.ts';
 import type { ScaleFigures } from './measure-scale.ts';
 
-/** A line of the table, and what is aimed at. */
 type Row = {
   readonly name: string;
   readonly show: (figures: ScaleFigures) => string;
-  readonly goal?: { readonly text: string; readonly isMet: (figures: ScaleFigures) => boolean };
+  readonly target?: { readonly text: string; readonly isMet: (figures: ScaleFigures) => boolean };
 };
 
-/** Bounds of issue 4: many clusters, and few. */
+/** The limits from issue 4, for many clusters and for few clusters. */
 const MANY = { clusters: 1_000, residentMB: 300 };
 const FEW = { clusters: 5, residentMB: 100 };
 const QUIET_CALLS_PER_SECOND = 1;
 
 const ROWS: readonly Row[] = [
-  { name: 'all right after, s', show: ({ allRightSeconds }) => fixed(allRightSeconds) },
+  { name: 'time until all clusters are ready, s', show: ({ allRightSeconds }) => fixed(allRightSeconds) },
   {
-    name: 'one cluster, from its creation, s',
+    name: 'time from creation to ready, per cluster, s',
     show: ({ rightSeconds: { median, p99 } }) => `${fixed(median)} / ${fixed(p99)}`,
   },
   {
-    name: 'a reconcile, ms',
+    name: 'reconcile duration, ms',
     show: ({ created: { passMs } }) => `${fixed(passMs.p50)} / ${fixed(passMs.p99)}`,
   },
   {
-    name: 'clusters whose Event says that they run',
+    name: 'clusters with a Running Event',
     show: ({ runningTold }) => String(runningTold),
-    goal: { text: 'all', isMet: ({ runningTold, clusters }) => runningTold === clusters },
+    target: { text: 'all', isMet: ({ runningTold, clusters }) => runningTold === clusters },
   },
   {
-    name: 'reconciles for each cluster',
+    name: 'reconciles per cluster',
     show: ({ created, clusters }) => fixed(created.reconciles / clusters),
   },
-  { name: 'API calls for each cluster', show: ({ created, clusters }) => fixed(created.apiCalls / clusters) },
+  { name: 'API calls per cluster', show: ({ created, clusters }) => fixed(created.apiCalls / clusters) },
   {
-    name: 'processor for each cluster, ms',
+    name: 'CPU time per cluster, ms',
     show: (all) => fixed((all.created.cpuSeconds * 1_000) / all.clusters),
   },
   { name: 'resident memory without clusters, MB', show: ({ residentMBEmpty }) => fixed(residentMBEmpty) },
   {
     name: 'resident memory, MB',
     show: ({ quiet }) => fixed(quiet.residentMB),
-    goal: {
-      text: `≤ ${FEW.residentMB} of ${FEW.clusters}, < ${MANY.residentMB} of ${MANY.clusters}`,
+    target: {
+      text: `≤ ${FEW.residentMB} with ${FEW.clusters} clusters, < ${MANY.residentMB} with ${MANY.clusters}`,
       isMet: ({ quiet, clusters }) =>
         quiet.residentMB < (clusters <= FEW.clusters ? FEW.residentMB : MANY.residentMB),
     },
   },
   {
-    name: 'API calls per second when quiet',
+    name: 'API calls per second when idle',
     show: ({ quiet: { callsPerSecond } }) => fixed(callsPerSecond),
-    goal: {
+    target: {
       text: `< ${QUIET_CALLS_PER_SECOND}`,
       isMet: ({ quiet }) => quiet.callsPerSecond < QUIET_CALLS_PER_SECOND,
     },
   },
-  { name: 'processor when quiet, % of one', show: ({ quiet: { cpuPercent } }) => fixed(cpuPercent) },
+  { name: 'CPU when idle, % of one core', show: ({ quiet: { cpuPercent } }) => fixed(cpuPercent) },
   {
-    name: 'an edit, until status has seen it, s',
+    name: 'time from an edit to its status update, s',
     show: ({ editSeconds: { median, p99 } }) => `${fixed(median)} / ${fixed(p99)}`,
   },
-  { name: 'restart: all passed over after, s', show: ({ restarted }) => fixed(restarted.passedSeconds) },
-  { name: 'restart: all right after, s', show: ({ restarted }) => fixed(restarted.allRightSeconds) },
   {
-    name: 'restart: API calls for each cluster',
+    name: 'restart: time until all are reconciled, s',
+    show: ({ restarted }) => fixed(restarted.passedSeconds),
+  },
+  { name: 'restart: time until all are ready, s', show: ({ restarted }) => fixed(restarted.allRightSeconds) },
+  {
+    name: 'restart: API calls per cluster',
     show: ({ restarted, clusters }) => fixed(restarted.apiCalls / clusters),
   },
   { name: 'restart: resident memory, MB', show: ({ restarted }) => fixed(restarted.residentMB) },
@@ -74,12 +76,12 @@ const ROWS: readonly Row[] = [
 /** Returns a table with a column for each number of clusters. The text ends with a newline. */
 export function renderScale(measured: readonly ScaleFigures[], machine: Machine, paint: Paint): string {
   const head = ['three-member clusters', ...measured.map(({ clusters }) => String(clusters)), 'target'];
-  const rows = ROWS.map(({ name, show, goal }) => [
+  const rows = ROWS.map(({ name, show, target }) => [
     name,
     ...measured.map((each) =>
-      goal === undefined ? show(each) : `${show(each)} ${formatVerdict(goal.isMet(each), paint)}`,
+      target === undefined ? show(each) : `${show(each)} ${formatVerdict(target.isMet(each), paint)}`,
     ),
-    goal?.text ?? '',
+    target?.text ?? '',
   ]);
   const note =
     'A pair of values is median / 99th percentile. Other load on the machine makes the results worse.';

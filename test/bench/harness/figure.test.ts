@@ -25,7 +25,7 @@ function isMet(target: Target, product: readonly Sample<number>[], floor?: reado
 }
 
 describe('a figure', () => {
-  it('puts both sides next to each other, with the ratio of their medians', () => {
+  it('contains both sides and the ratio of their medians', () => {
     assert.deepEqual(
       buildFigure(
         'a step',
@@ -49,7 +49,7 @@ describe('a figure', () => {
     assert.deepEqual(product, { values: [1], failed: 1, spread: { n: 1, min: 1, median: 1, max: 1 } });
   });
 
-  it('has no ratio to a floor of which nothing was measured', () => {
+  it('has no ratio if every run of the baseline failed', () => {
     assert.equal(buildFigure('x', 's', { product: measured(1), floor: [FAILED] }, Number).ratio, null);
   });
 
@@ -60,12 +60,12 @@ describe('a figure', () => {
 });
 
 describe('a target', () => {
-  it('for the median ignores the worst', () => {
+  it('on the median ignores the worst run', () => {
     assert.equal(isMet(medianAtMost(2, 's'), measured(1, 2, 9)), true);
     assert.equal(isMet(medianAtMost(2, 's'), measured(1, 2.001, 9)), false);
   });
 
-  it('counts a failed run as endless', () => {
+  it('counts a failed run as an infinite value', () => {
     assert.equal(isMet(medianAtMost(2, 's'), [...measured(1, 1), FAILED]), true);
     assert.equal(isMet(medianAtMost(2, 's'), [...measured(1), FAILED, FAILED]), false);
     assert.equal(isMet(allAtMost(2, 's'), [...measured(1, 1), FAILED]), false);
@@ -75,14 +75,14 @@ describe('a target', () => {
     assert.equal(isMet(medianAtMost(2, 's'), []), false);
   });
 
-  it('for all values is about the worst', () => {
+  it('on all values checks the worst run', () => {
     assert.equal(isMet(allAtMost(0, 'calls'), measured(0, 0)), true);
     assert.equal(isMet(allAtMost(0, 'calls'), measured(0, 1)), false);
     assert.equal(isMet(allBelow(1, '%'), measured(0.99)), true);
     assert.equal(isMet(allBelow(1, '%'), measured(1)), false);
   });
 
-  it('for gaps is about both the median and the worst', () => {
+  it('on write gaps checks both the median and the worst run', () => {
     const target = medianAndWorst(100, 500, 'ms');
     assert.equal(isMet(target, measured(50, 90, 500)), true);
     assert.equal(isMet(target, measured(50, 90, 501)), false);
@@ -96,7 +96,7 @@ describe('a target', () => {
     assert.equal(isMet(baselinePlus(2), measured(5.1), measured(3)), false);
   });
 
-  it('near the floor is met by either of its two ways', () => {
+  it('near the baseline is met by either the factor or the margin', () => {
     const target = nearBaseline(1.5, 1);
     assert.equal(isMet(target, measured(1.4), measured(0.4)), true);
     assert.equal(isMet(target, measured(1.41), measured(0.4)), false);

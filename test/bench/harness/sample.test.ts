@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  failuresIn,
+  failureReasons,
   mapSamples,
-  measuredIn,
+  measuredValues,
   type Sample,
   sampleOnce,
 } from '../../../bench/harness/sample.ts';
 
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 const SAMPLES: readonly Sample<number>[] = [
   { kind: 'measured', value: 1 },
@@ -16,12 +16,12 @@ const SAMPLES: readonly Sample<number>[] = [
   { kind: 'measured', value: 3 },
 ];
 
-test('keeps failed runs apart from measured ones', () => {
-  assert.deepEqual(measuredIn(SAMPLES), [1, 3]);
-  assert.deepEqual(failuresIn(SAMPLES), ['no leader']);
+test('separates failed runs from successful runs', () => {
+  assert.deepEqual(measuredValues(SAMPLES), [1, 3]);
+  assert.deepEqual(failureReasons(SAMPLES), ['no leader']);
 });
 
-test('a failed run stays failed whatever is read off the others', () => {
+test('mapping leaves failed runs unchanged', () => {
   const texts = mapSamples(SAMPLES, String);
   assert.deepEqual(texts, [
     { kind: 'measured', value: '1' },
@@ -30,16 +30,16 @@ test('a failed run stays failed whatever is read off the others', () => {
   ]);
 });
 
-test('gives what was measured', async (t) => {
-  assert.deepEqual(await sampleOnce(async () => 7, PATIENCE_MS, t.signal), { kind: 'measured', value: 7 });
+test('returns the measured value', async (t) => {
+  assert.deepEqual(await sampleOnce(async () => 7, TIMEOUT_MS, t.signal), { kind: 'measured', value: 7 });
 });
 
-test('a run that throws is a failed one', async (t) => {
-  const sample = await sampleOnce(() => Promise.reject(new Error('refused')), PATIENCE_MS, t.signal);
+test('records an error as a failed run', async (t) => {
+  const sample = await sampleOnce(() => Promise.reject(new Error('refused')), TIMEOUT_MS, t.signal);
   assert.deepEqual(sample, { kind: 'failed', why: 'refused' });
 });
 
-test('a run that takes too long is a failed one and says what it waited for', async (t) => {
+test('records a timeout as a failed run, with the limit and the error', async (t) => {
   const sample = await sampleOnce(
     async (signal) => {
       const aborted = Promise.withResolvers<void>();
@@ -50,13 +50,13 @@ test('a run that takes too long is a failed one and says what it waited for', as
     1,
     t.signal,
   );
-  assert.deepEqual(sample, { kind: 'failed', why: 'not done after 0.001 s: a learner is listed' });
+  assert.match(failureReasons([sample]).join(), /\b0\.001 s: a learner is listed$/);
 });
 
-test('being told to stop is not a failed run', async () => {
+test('throws the abort reason instead of recording a failed run', async () => {
   const stopped = AbortSignal.abort(new Error('stopped'));
   await assert.rejects(
-    sampleOnce(() => Promise.reject(new Error('anything')), PATIENCE_MS, stopped),
+    sampleOnce(() => Promise.reject(new Error('anything')), TIMEOUT_MS, stopped),
     /stopped/,
   );
 });

@@ -3,21 +3,21 @@ import { test } from 'node:test';
 import { spreadOf } from '../../../bench/harness/statistics.ts';
 import fc from '../../support/fast-check.ts';
 
-test('nothing measured has no spread', () => {
+test('returns null if there are no values', () => {
   assert.equal(spreadOf([]), null);
 });
 
-test('the median of an odd number of values is the one in the middle', () => {
+test('the median of an odd number of values is the middle value', () => {
   assert.deepEqual(spreadOf([3, 1, 2]), { n: 3, min: 1, median: 2, max: 3 });
 });
 
-test('the median of an even number of values is the mean of the two in the middle', () => {
+test('the median of an even number of values is the mean of the two middle values', () => {
   assert.deepEqual(spreadOf([4, 1, 2, 3]), { n: 4, min: 1, median: 2.5, max: 4 });
 });
 
-test('endless values keep their place', () => {
-  const endless = Number.POSITIVE_INFINITY;
-  assert.deepEqual(spreadOf([endless, 1, endless]), { n: 3, min: 1, median: endless, max: endless });
+test('infinite values sort last', () => {
+  const infinite = Number.POSITIVE_INFINITY;
+  assert.deepEqual(spreadOf([infinite, 1, infinite]), { n: 3, min: 1, median: infinite, max: infinite });
 });
 
 test('half of the values lie on each side of the median', () => {

@@ -16,7 +16,7 @@ const SCRIPT = `
 
 type Outcome = { readonly code: unknown; readonly stdout: string; readonly stderr: string };
 
-/** The command in a process of its own, as a person runs it. */
+/** Runs the command in a separate process. */
 async function run(...args: readonly string[]): Promise<Outcome> {
   const child = spawn(process.execPath, ['--input-type=module', '-e', SCRIPT, '--', ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -29,7 +29,7 @@ async function run(...args: readonly string[]): Promise<Outcome> {
   return { code, stdout, stderr };
 }
 
-test('a wrong command line ends with 2 and one line that says what is right', async () => {
+test('an invalid option exits with 2 and prints one line that explains the problem', async () => {
   const cases: readonly (readonly [args: readonly string[], expected: RegExp])[] = [
     [['--only', 'speed'], /^bench: .*--only.*"speed".*form, scale, /],
     [['--runs', '0'], /^bench: .*--runs.*\b1\b.*\b1000\b/],
@@ -46,7 +46,7 @@ test('a wrong command line ends with 2 and one line that says what is right', as
   }
 });
 
-test('its help says what is measured and what the exit codes mean', async () => {
+test('the help describes the groups and the exit statuses', async () => {
   const { code, stdout } = await run('--help');
   assert.equal(code, 0);
   assert.match(stdout, /^ {2}lost-disk +.*follower.*leader.*disk/m);

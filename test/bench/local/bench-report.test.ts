@@ -29,7 +29,7 @@ function report(change: Partial<BenchReport> = {}): BenchReport {
   };
 }
 
-test('shows each figure beside its floor and its target', () => {
+test('shows each figure next to its baseline and its target', () => {
   const text = renderBench(report(), noPaint);
   assert.ok(
     text.includes(
@@ -53,12 +53,12 @@ A note.
   assert.match(text, /\nTargets not met: 3→5\.\n/);
 });
 
-test('names what failed to run', () => {
+test('lists the failed runs', () => {
   const text = renderBench(report({ groups: [], problems: ['scale: 1→3 failed: no leader'] }), noPaint);
   assert.match(text, /Every target is met\.\nFailed to run:\n {2}- scale: 1→3 failed: no leader\n/);
 });
 
-test('shows where the time goes, for the first and the last of the new members', () => {
+test('shows the join timeline of the first and the last new member', () => {
   const join: JoinTimeline = {
     ordinal: 1,
     execMs: 10,

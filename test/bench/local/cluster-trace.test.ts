@@ -18,16 +18,16 @@ function withoutTime(entries: readonly TraceEntry[]): readonly object[] {
   return entries.map(({ atMs, ...rest }) => rest);
 }
 
-test('keeps what agents do and leaves the rest out', () => {
+test('records agent actions and ignores other events and log lines', () => {
   const trace = new ClusterTrace();
-  trace.noteEvent(PROCESS);
-  trace.noteEvent({ ...PROCESS, container: 'etcd' });
-  trace.noteEvent({ kind: 'volume-emptied', ordinal: 1, atMs: 0 });
-  trace.noteLine(1, { msg: 'agent started' });
-  trace.noteLine(1, { msg: 'hello' });
-  trace.noteLine(1, { decision: 'promote-self', reason: 'CaughtUp', stage: 'promoting', msg: '…' });
-  trace.noteLine(1, { decision: 'promote-self', reason: 'CaughtUp', msg: 'promote-self failed' });
-  trace.noteLine(1, PROMOTED);
+  trace.recordEvent(PROCESS);
+  trace.recordEvent({ ...PROCESS, container: 'etcd' });
+  trace.recordEvent({ kind: 'volume-emptied', ordinal: 1, atMs: 0 });
+  trace.recordLine(1, { msg: 'agent started' });
+  trace.recordLine(1, { msg: 'hello' });
+  trace.recordLine(1, { decision: 'promote-self', reason: 'CaughtUp', stage: 'promoting', msg: '…' });
+  trace.recordLine(1, { decision: 'promote-self', reason: 'CaughtUp', msg: 'promote-self failed' });
+  trace.recordLine(1, PROMOTED);
   assert.deepEqual(withoutTime(trace.entries), [
     { ordinal: 1, kind: 'process', pid: 42 },
     { ordinal: 1, kind: 'started' },
@@ -36,11 +36,11 @@ test('keeps what agents do and leaves the rest out', () => {
   ]);
 });
 
-test('forgets at the beginning of a step, but goes on counting calls', () => {
+test('begin clears the entries but keeps the call count', () => {
   const trace = new ClusterTrace();
-  trace.noteLine(1, PROMOTED);
+  trace.recordLine(1, PROMOTED);
   trace.begin();
-  trace.noteLine(1, PROMOTED);
+  trace.recordLine(1, PROMOTED);
   assert.equal(trace.entries.length, 1);
   assert.equal(trace.calls, 2);
 });
@@ -48,12 +48,12 @@ test('forgets at the beginning of a step, but goes on counting calls', () => {
 test('resolves as soon as a condition holds', async (t) => {
   const trace = new ClusterTrace();
   const waiting = trace.until(() => trace.calls > 0, t.signal);
-  trace.noteLine(1, { msg: 'agent started' });
-  trace.noteLine(1, PROMOTED);
+  trace.recordLine(1, { msg: 'agent started' });
+  trace.recordLine(1, PROMOTED);
   await waiting;
 });
 
-test('gives up waiting when told to', async () => {
+test('stops waiting when the signal is aborted', async () => {
   const trace = new ClusterTrace();
   const stop = new AbortController();
   const waiting = trace.until(() => false, stop.signal);

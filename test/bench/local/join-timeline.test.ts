@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TraceEntry } from '../../../bench/local/cluster-trace.ts';
-import { allLookedMs, joinTimelinesOf } from '../../../bench/local/join-timeline.ts';
+import { joinTimelinesOf, lastFirstDecisionMs } from '../../../bench/local/join-timeline.ts';
 
-const BEGUN_MS = 1_000;
+const STARTED_MS = 1_000;
 
 const JOIN: readonly TraceEntry[] = [
   { atMs: 1_010, ordinal: 1, kind: 'process', pid: 7 },
@@ -27,27 +27,27 @@ const JOINED = {
   promotedMs: 410,
 };
 
-test('tells when each new agent came how far', () => {
-  assert.deepEqual(joinTimelinesOf(JOIN, [1], BEGUN_MS), [JOINED]);
+test('returns the time at which a new agent reached each stage', () => {
+  assert.deepEqual(joinTimelinesOf(JOIN, [1], STARTED_MS), [JOINED]);
 });
 
-test('tells apart a member from the one of the same ordinal that was lost', () => {
+test('ignores the previous agent with the same ordinal', () => {
   const before: readonly TraceEntry[] = [
     { atMs: 1_001, ordinal: 1, kind: 'decision', decision: 'settled' },
     { atMs: 1_002, ordinal: 1, kind: 'call', call: 'MemberPromote', outcome: 'done' },
   ];
-  assert.deepEqual(joinTimelinesOf([...before, ...JOIN], [1], BEGUN_MS), [JOINED]);
+  assert.deepEqual(joinTimelinesOf([...before, ...JOIN], [1], STARTED_MS), [JOINED]);
 });
 
-test('leaves open what was not seen', () => {
-  const [timeline] = joinTimelinesOf(JOIN.slice(0, 2), [1], BEGUN_MS);
+test('returns null for a stage that was not observed', () => {
+  const [timeline] = joinTimelinesOf(JOIN.slice(0, 2), [1], STARTED_MS);
   assert.equal(timeline?.startedMs, 200);
   assert.equal(timeline?.firstDecisionMs, null);
 });
 
-test('all have looked once the last has, and never while one has not', () => {
+test('returns the latest first decision, or null if an agent has not decided yet', () => {
   const later = { ...JOINED, ordinal: 2, firstDecisionMs: 350 };
-  assert.equal(allLookedMs([later, JOINED]), 350);
-  assert.equal(allLookedMs([later, { ...JOINED, firstDecisionMs: null }]), null);
-  assert.equal(allLookedMs([]), null);
+  assert.equal(lastFirstDecisionMs([later, JOINED]), 350);
+  assert.equal(lastFirstDecisionMs([later, { ...JOINED, firstDecisionMs: null }]), null);
+  assert.equal(lastFirstDecisionMs([]), null);
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type AgentLook, costBetween } from '../../../bench/local/measure-settled.ts';
+import { type AgentReading, costBetween } from '../../../bench/local/measure-settled.ts';
 
-function aLook(change: Partial<AgentLook> = {}): AgentLook {
+function createReading(change: Partial<AgentReading> = {}): AgentReading {
   return {
     pid: 7,
     atMs: 0,
@@ -13,14 +13,14 @@ function aLook(change: Partial<AgentLook> = {}): AgentLook {
   };
 }
 
-test('what an agent costs is what it used between two looks', () => {
-  const after = aLook({
+test("computes an agent's usage from two readings", () => {
+  const after = createReading({
     atMs: 60_000,
     apiCalls: 6,
     usage: { cpuMs: 700, residentBytes: 80_000_000, proportionalBytes: null },
   });
-  assert.deepEqual(costBetween(aLook(), after, true), {
-    leads: true,
+  assert.deepEqual(costBetween(createReading(), after, true), {
+    isLeader: true,
     residentMb: 80,
     reportedMb: 78,
     proportionalMb: null,
@@ -29,7 +29,7 @@ test('what an agent costs is what it used between two looks', () => {
   });
 });
 
-test('an agent that was restarted in between is none to compare', () => {
-  assert.throws(() => costBetween(aLook({ pid: 6 }), aLook(), false), /not the one/);
-  assert.throws(() => costBetween(undefined, aLook(), false), /not the one/);
+test('throws if the agent restarted between the readings', () => {
+  assert.throws(() => costBetween(createReading({ pid: 6 }), createReading(), false), /PID 7\b/);
+  assert.throws(() => costBetween(undefined, createReading(), false), /PID 7\b/);
 });

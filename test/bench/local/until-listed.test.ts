@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdAccess } from '../../../bench/local/etcd-access.ts';
-import { isAsWanted, memberOf, untilListed } from '../../../bench/local/until-listed.ts';
+import { matchesDesiredMembers, memberOf, untilListed } from '../../../bench/local/until-listed.ts';
 import type { Answer, MemberList } from '../../../src/adapters/etcd/member-api.ts';
 import type { Member } from '../../../src/model/member.ts';
 import { peerUrlOf } from '../../../src/model/naming.ts';
@@ -19,35 +19,44 @@ function voter(ordinal: number): Member {
 const TWO = { size: 2, without: null };
 
 describe('a member list', () => {
-  it('is as wanted when exactly the wanted members are voters, in whatever order', () => {
-    assert.equal(isAsWanted(listOf(voter(1), voter(0)), NAMES, TWO), true);
+  it('matches if exactly the desired members are voters, in any order', () => {
+    assert.equal(matchesDesiredMembers(listOf(voter(1), voter(0)), NAMES, TWO), true);
   });
 
-  it('is not as wanted with a member too few, too many, or another one', () => {
-    assert.equal(isAsWanted(listOf(voter(0)), NAMES, TWO), false);
-    assert.equal(isAsWanted(listOf(voter(0), voter(1), voter(2)), NAMES, TWO), false);
-    assert.equal(isAsWanted(listOf(voter(0), voter(2)), NAMES, TWO), false);
+  it('does not match if a member is missing, extra or different', () => {
+    assert.equal(matchesDesiredMembers(listOf(voter(0)), NAMES, TWO), false);
+    assert.equal(matchesDesiredMembers(listOf(voter(0), voter(1), voter(2)), NAMES, TWO), false);
+    assert.equal(matchesDesiredMembers(listOf(voter(0), voter(2)), NAMES, TWO), false);
   });
 
-  it('is not as wanted while one is a learner', () => {
-    assert.equal(isAsWanted(listOf(voter(0), { ...voter(1), isLearner: true }), NAMES, TWO), false);
+  it('does not match while a member is a learner', () => {
+    assert.equal(
+      matchesDesiredMembers(listOf(voter(0), { ...voter(1), isLearner: true }), NAMES, TWO),
+      false,
+    );
   });
 
-  it('is not as wanted while the lost member is listed under its old ID', () => {
-    assert.equal(isAsWanted(listOf(voter(0), voter(1)), NAMES, { size: 2, without: memberId(1) }), false);
-    assert.equal(isAsWanted(listOf(voter(0), voter(1)), NAMES, { size: 2, without: memberId(5) }), true);
+  it('does not match while the lost member is listed with its old ID', () => {
+    assert.equal(
+      matchesDesiredMembers(listOf(voter(0), voter(1)), NAMES, { size: 2, without: memberId(1) }),
+      false,
+    );
+    assert.equal(
+      matchesDesiredMembers(listOf(voter(0), voter(1)), NAMES, { size: 2, without: memberId(5) }),
+      true,
+    );
   });
 
-  it('names the member of an ordinal', () => {
+  it('can be searched by ordinal', () => {
     assert.equal(memberOf(listOf(voter(0), voter(1)), NAMES, 1)?.id, memberId(1));
     assert.equal(memberOf(listOf(voter(0)), NAMES, 1), undefined);
   });
 });
 
-/** An access whose lists are `answers`, one after another, the last one again and again. */
+/** Returns a fake client that gives `answers` in order and then repeats the last answer. */
 function accessWith(answers: readonly Answer<MemberList>[]): Pick<EtcdAccess, 'members'> {
   let asked = 0;
-  const refuse = (): Promise<never> => Promise.reject(new Error('nothing is changed'));
+  const refuse = (): Promise<never> => Promise.reject(new Error('unexpected membership change'));
   return {
     members: {
       listMembers: () => {
@@ -66,7 +75,7 @@ function accessWith(answers: readonly Answer<MemberList>[]): Pick<EtcdAccess, 'm
 }
 
 describe('waiting for a list', () => {
-  it('asks again at each piece of news until the list is as wanted', async (t) => {
+  it('checks again after each notification until the list matches', async (t) => {
     const access = accessWith([
       { kind: 'unknown', why: 'no answer' },
       { kind: 'answered', value: listOf(voter(0)) },
@@ -75,7 +84,7 @@ describe('waiting for a list', () => {
     await untilListed(access, NAMES, TWO, 0, () => () => Promise.resolve(), t.signal);
   });
 
-  it('asks again in time when no news comes', async (t) => {
+  it('polls if there is no notification', async (t) => {
     const access = accessWith([
       { kind: 'answered', value: listOf(voter(0)) },
       { kind: 'answered', value: listOf(voter(0), voter(1)) },
@@ -84,11 +93,11 @@ describe('waiting for a list', () => {
     await untilListed(access, NAMES, TWO, 0, never, t.signal);
   });
 
-  it('says what was last seen when it gives up', async () => {
+  it('reports the last observed list when the signal is aborted', async () => {
     const stop = new AbortController();
     const access = accessWith([{ kind: 'answered', value: listOf({ ...voter(0), isLearner: true }) }]);
-    const news = () => async () => stop.abort();
-    await assert.rejects(untilListed(access, NAMES, TWO, 0, news, stop.signal), /\(learner\)/);
+    const watchChanges = () => async () => stop.abort();
+    await assert.rejects(untilListed(access, NAMES, TWO, 0, watchChanges, stop.signal), /\(learner\)/);
   });
 });
 

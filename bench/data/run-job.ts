@@ -6,19 +6,19 @@ import { text } from 'node:stream/consumers';
 import { build } from 'esbuild';
 import { parsedProtos } from '../../scripts/slim/parsed-protos.ts';
 import { JOB_NODE_FLAGS } from '../../src/resources/backup/job-pod.ts';
-import { FOLLOWS, type Order } from './subject.ts';
+import { ARCHIVE_STARTED, type JobConfig } from './job-program.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
-export type Measured = { readonly ms: number; readonly peakMB: number };
+export type JobUsage = { readonly ms: number; readonly peakMB: number };
 
-/** As `scripts/bundle.ts` bundles the product, whose sizes count here. */
-export async function bundleSubject(folder: string): Promise<string> {
-  const outfile = join(folder, 'subject.cjs');
+/** Bundles the job program with the settings of `scripts/bundle.ts`, because bundle size affects the results. */
+export async function bundleJobProgram(folder: string): Promise<string> {
+  const outfile = join(folder, 'job-program.cjs');
   await build({
     absWorkingDir: root,
     stdin: {
-      contents: "import { run } from './subject.ts'; run(JSON.parse(process.argv[2]));",
+      contents: "import { run } from './job-program.ts'; run(JSON.parse(process.argv[2]));",
       resolveDir: import.meta.dirname,
       loader: 'ts',
     },
@@ -37,30 +37,33 @@ export async function bundleSubject(folder: string): Promise<string> {
   return outfile;
 }
 
-/** How long `order` takes from the start of its process to its end, and how much memory that had at most. */
-export async function runSubject(program: string, order: Order, signal: AbortSignal): Promise<Measured> {
-  const beganAtMs = performance.now();
-  const child = start(program, order, signal);
-  const [said, [code]] = await Promise.all([text(child.stdout), once(child, 'close')]);
+/** Runs one job, and returns the time from process start to exit and the peak memory. */
+export async function runJob(program: string, config: JobConfig, signal: AbortSignal): Promise<JobUsage> {
+  const startedMs = performance.now();
+  const child = start(program, config, signal);
+  const [output, [code]] = await Promise.all([text(child.stdout), once(child, 'close')]);
   if (code !== 0) {
-    throw new Error(`${order.work} ended with ${code}`);
+    throw new Error(`the ${config.work} job exited with code ${code}`);
   }
-  return { ms: performance.now() - beganAtMs, peakMB: megabytesIn(said) };
+  return { ms: performance.now() - startedMs, peakMB: kibibytesToMB(output) };
 }
 
-/** An archive that follows its cluster; `stop` resolves once all it has seen is stored, with its memory at most, in MB. */
+/**
+ * Starts an archive job. `stop` waits until all changes that the job has seen are stored, and returns its peak memory
+ * in MB.
+ */
 export async function startArchive(
   program: string,
-  order: Extract<Order, { work: 'archive' }>,
+  config: Extract<JobConfig, { work: 'archive' }>,
   signal: AbortSignal,
 ): Promise<Disposable & { readonly stop: () => Promise<number> }> {
-  const child = start(program, order, signal);
+  const child = start(program, config, signal);
   const ended = once(child, 'close');
   // An abort rejects this promise before `stop` awaits it.
   ended.catch(() => undefined);
   const [first] = await once(child.stdout, 'data');
-  if (String(first) !== FOLLOWS) {
-    throw new Error(`the archive says ${first}`);
+  if (String(first) !== ARCHIVE_STARTED) {
+    throw new Error(`the archive job failed to start: unexpected output: ${first}`);
   }
   const rest = text(child.stdout);
   return {
@@ -68,23 +71,23 @@ export async function startArchive(
     stop: async () => {
       child.kill('SIGTERM');
       await ended;
-      return megabytesIn((await rest).replaceAll(FOLLOWS, ''));
+      return kibibytesToMB((await rest).replaceAll(ARCHIVE_STARTED, ''));
     },
   };
 }
 
 function start(
   program: string,
-  order: Order,
+  config: JobConfig,
   signal: AbortSignal,
 ): ChildProcessByStdio<null, Readable, null> {
-  return spawn(process.execPath, [...JOB_NODE_FLAGS, program, JSON.stringify(order)], {
+  return spawn(process.execPath, [...JOB_NODE_FLAGS, program, JSON.stringify(config)], {
     stdio: ['ignore', 'pipe', 'inherit'],
     signal,
     killSignal: 'SIGKILL',
   });
 }
 
-function megabytesIn(kibibytes: string): number {
+function kibibytesToMB(kibibytes: string): number {
   return (Number(kibibytes) * 1_024) / 1_000_000;
 }

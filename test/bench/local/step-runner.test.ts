@@ -1,10 +1,10 @@
-/** A lane and the turns of two lanes, over clusters that only pretend. */
+/** Tests `StepRunner` and `measureSteps` with fake clusters. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { BenchStep } from '../../../bench/local/bench-step.ts';
 import { openEtcdAccess } from '../../../bench/local/etcd-access.ts';
-import { Lane } from '../../../bench/local/lane.ts';
 import { measureSteps } from '../../../bench/local/measure-steps.ts';
+import { StepRunner } from '../../../bench/local/step-runner.ts';
 import type { StepTime, TestCluster } from '../../../bench/local/test-cluster.ts';
 import { startTraffic } from '../../../bench/local/traffic.ts';
 import type { KeyValueApi } from '../../../src/playground/demo/key-value-api.ts';
@@ -15,7 +15,7 @@ const DOWN: BenchStep = { kind: 'scale', name: '3→1', from: 3, to: 1, leader: 
 
 const KEYS: KeyValueApi = {
   put: () => Promise.resolve({ kind: 'acknowledged', clusterId: CLUSTER }),
-  readPage: () => Promise.reject(new Error('nothing is read')),
+  readPage: () => Promise.reject(new Error('unexpected read')),
 };
 
 const JOIN = {
@@ -29,25 +29,25 @@ const JOIN = {
   promotedMs: null,
 };
 
-/** Opens clusters whose steps are `act`, and notes what happens to them. */
-function opener(
+/** Returns a function that opens fake clusters, which record their calls in `journal`. */
+function fakeOpener(
   journal: string[],
-  act: (size: number) => Promise<StepTime> = () => Promise.resolve({ ms: 500, joins: [JOIN] }),
+  performStep: (size: number) => Promise<StepTime> = () => Promise.resolve({ ms: 500, joins: [JOIN] }),
 ): (size: number) => Promise<TestCluster> {
   return async (formedSize) => {
     journal.push(`open ${formedSize}`);
     let size = formedSize;
     const traffic = startTraffic(KEYS, () => ['a']);
-    const other = (): Promise<never> => Promise.reject(new Error('no such step here'));
+    const other = (): Promise<never> => Promise.reject(new Error('unexpected step'));
     return {
       names: NAMES,
       access: openEtcdAccess(),
       traffic,
       size: () => size,
-      scale: (wanted) => {
-        journal.push(`scale ${wanted}`);
-        size = wanted;
-        return act(wanted);
+      scale: (desired) => {
+        journal.push(`scale ${desired}`);
+        size = desired;
+        return performStep(desired);
       },
       loseDisk: other,
       roll: other,
@@ -60,81 +60,86 @@ function opener(
   };
 }
 
-describe('a lane', () => {
-  it('opens its cluster once, takes steps on it under traffic, and closes it', async (t) => {
+describe('a step runner', () => {
+  it('opens its cluster once, runs steps under traffic, and closes the cluster', async (t) => {
     const journal: string[] = [];
-    const lane = new Lane(opener(journal), 0);
+    const runner = new StepRunner(fakeOpener(journal), 0);
     for (const step of [UP, DOWN]) {
-      await lane.prepare(step, t.signal);
-      const sample = await lane.take(step, t.signal);
+      await runner.prepare(step, t.signal);
+      const sample = await runner.run(step, t.signal);
       assert.equal(sample.kind, 'measured');
-      assert.equal(sample.kind === 'measured' && sample.value.afterLookMs, 300);
+      assert.equal(sample.kind === 'measured' && sample.value.afterAgentStartMs, 300);
     }
-    await lane.close();
+    await runner.close();
     assert.deepEqual(journal, ['open 1', 'scale 3', 'quiet', 'scale 1', 'quiet', 'close']);
   });
 
-  it('begins anew, where the next step begins, after a step that failed', async (t) => {
+  it('after a failed step, opens a new cluster of the size that the next step needs', async (t) => {
     const journal: string[] = [];
-    const act = (size: number): Promise<StepTime> =>
+    const performStep = (size: number): Promise<StepTime> =>
       size === 3 ? Promise.reject(new Error('no leader')) : Promise.resolve({ ms: 500, joins: [] });
-    const lane = new Lane(opener(journal, act), 0);
-    await lane.prepare(UP, t.signal);
-    assert.deepEqual(await lane.take(UP, t.signal), { kind: 'failed', why: 'no leader' });
-    await lane.prepare(DOWN, t.signal);
-    assert.equal((await lane.take(DOWN, t.signal)).kind, 'measured');
-    await lane.close();
+    const runner = new StepRunner(fakeOpener(journal, performStep), 0);
+    await runner.prepare(UP, t.signal);
+    assert.deepEqual(await runner.run(UP, t.signal), { kind: 'failed', why: 'no leader' });
+    await runner.prepare(DOWN, t.signal);
+    assert.equal((await runner.run(DOWN, t.signal)).kind, 'measured');
+    await runner.close();
     assert.deepEqual(journal, ['open 1', 'scale 3', 'close', 'open 3', 'scale 1', 'quiet', 'close']);
   });
 
-  it('is given up after three failures, and says why', async (t) => {
+  it('stops opening clusters after three failures, and reports the last error', async (t) => {
     let opened = 0;
-    const lane = new Lane(() => {
+    const runner = new StepRunner(() => {
       opened += 1;
       return Promise.reject(new Error('no etcd'));
     }, 0);
     const failures: string[] = [];
     for (let run = 0; run < 5; run++) {
-      await lane.prepare(UP, t.signal);
-      const sample = await lane.take(UP, t.signal);
+      await runner.prepare(UP, t.signal);
+      const sample = await runner.run(UP, t.signal);
       failures.push(sample.kind === 'failed' ? sample.why : 'measured');
     }
     assert.equal(opened, 3);
-    const why = 'before the step: no etcd';
-    const givenUp = `given up after 3 failures: ${why}`;
-    assert.deepEqual(failures, [why, why, givenUp, givenUp, givenUp]);
+    assert.ok(
+      failures.every((why) => /prepare.*: no etcd$/.test(why)),
+      failures.join('; '),
+    );
+    assert.deepEqual(
+      failures.map((why) => why.includes('3 failures')),
+      [false, false, true, true, true],
+    );
   });
 
-  it('stops at once when told to', async () => {
+  it('stops immediately when the signal is aborted', async () => {
     const stop = new AbortController();
     const journal: string[] = [];
-    const lane = new Lane(opener(journal), 60_000);
-    await lane.prepare(UP, stop.signal);
-    const taking = lane.take(UP, stop.signal);
+    const runner = new StepRunner(fakeOpener(journal), 60_000);
+    await runner.prepare(UP, stop.signal);
+    const taking = runner.run(UP, stop.signal);
     stop.abort(new Error('stopped'));
     await assert.rejects(taking, /stopped/);
-    await lane.close();
+    await runner.close();
     assert.deepEqual(journal, ['open 1', 'close']);
   });
 });
 
-describe('two lanes', () => {
-  it('take each step in turn, and both are closed', async (t) => {
+describe('measureSteps', () => {
+  it('runs each step on both sides in turn, and closes both clusters', async (t) => {
     const journal: string[] = [];
-    const told: string[] = [];
-    const product = new Lane(
-      opener(journal, (size) => Promise.resolve({ ms: size * 1000, joins: [] })),
+    const logged: string[] = [];
+    const product = new StepRunner(
+      fakeOpener(journal, (size) => Promise.resolve({ ms: size * 1000, joins: [] })),
       0,
     );
-    const bare = new Lane(
-      opener(journal, () => Promise.reject(new Error('no leader'))),
+    const bare = new StepRunner(
+      fakeOpener(journal, () => Promise.reject(new Error('no leader'))),
       0,
     );
-    const lanes = { product, bare };
-    const [up, down] = await measureSteps(lanes, [UP, DOWN], {
+    const runners = { product, bare };
+    const [up, down] = await measureSteps(runners, [UP, DOWN], {
       runs: 2,
       signal: t.signal,
-      log: (line) => told.push(line),
+      log: (line) => logged.push(line),
       reportFailure: () => undefined,
     });
     assert.equal(up?.product.length, 2);
@@ -144,6 +149,9 @@ describe('two lanes', () => {
       ['scale 3', 'scale 3', 'scale 1', 'scale 1', 'scale 3', 'scale 3', 'scale 1'],
     );
     assert.equal(journal.filter((entry) => entry === 'close').length, 4);
-    assert.match(told[0] ?? '', /^1→3 1\/2: quorate 3\.00 s \(gap \d+ ms\), bare etcd FAILED \(no leader\)$/);
+    assert.match(
+      logged[0] ?? '',
+      /^1→3 1\/2: quorate 3\.00 s \(gap \d+ ms\), bare etcd FAILED \(no leader\)$/,
+    );
   });
 });

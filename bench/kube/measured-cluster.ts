@@ -1,4 +1,4 @@
-/** What is measured: a cluster of ours, over TLS or not, or the plain one beside it; handled alike. */
+/** One interface for the clusters that are measured: quorate with or without TLS, and a plain StatefulSet. */
 
 import type { ObjectReader, ObjectWriter } from '../../src/adapters/kube/object-api.ts';
 import { failureText, type Outcome } from '../../src/adapters/kube/outcome.ts';
@@ -10,25 +10,25 @@ import { dataIn } from '../../src/operator/tls/secret-contents.ts';
 import { CLAIM, SECRET, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import type { NamespaceView } from '../../test/e2e/support/namespace-view.ts';
 import { plainEtcd } from './plain-etcd.ts';
-import type { Door } from './prober-program.ts';
+import type { Endpoint } from './prober-program.ts';
 
-export type SubjectKind = 'quorate' | 'encrypted' | 'plain';
+export type ClusterKind = 'quorate' | 'encrypted' | 'plain';
 
-export type Subject = {
-  readonly kind: SubjectKind;
+export type MeasuredCluster = {
+  readonly kind: ClusterKind;
   readonly name: string;
-  /** Asks Kubernetes for it; the time is that of the first request. */
+  /** Creates the cluster, and returns the time of the first API request. */
   readonly create: (size: number) => Promise<number>;
-  /** Edits the size; the time is that of the request. Only a cluster of ours can do that. */
+  /** Changes the size, and returns the time of the API request. A plain StatefulSet does not support this. */
   readonly resize: (size: number) => Promise<number>;
-  /** Where its clients connect, by address: a name that was asked for too early may be remembered as missing. */
-  readonly door: () => Promise<Door>;
+  /** Returns the client endpoint as an IP address, because DNS can cache a failed lookup that was made too early. */
+  readonly clientEndpoint: () => Promise<Endpoint>;
   readonly remove: () => Promise<void>;
 };
 
 export type BenchApi = ObjectReader & ObjectWriter;
 
-export type SubjectParts = {
+export type ClusterDeps = {
   readonly api: BenchApi;
   readonly view: NamespaceView;
   readonly version: EtcdVersion;
@@ -37,12 +37,12 @@ export type SubjectParts = {
 
 const SERVICE: ResourceType = { apiVersion: 'v1', kind: 'Service', plural: 'services' };
 const CLIENT_PORT = 2379;
-/** Volumes go with the cluster: nothing may be left of one run for the next. */
+/** Volumes are deleted with the cluster, so that a run leaves nothing behind for the next run. */
 const STORAGE = { size: '1Gi', retentionPolicy: { whenDeleted: 'Delete', whenScaled: 'Delete' } } as const;
 
-/** A cluster of that kind and name in the namespace of the view; nothing is made yet. */
-export function subjectOf(kind: SubjectKind, name: string, parts: SubjectParts): Subject {
-  const { api, view, version, signal } = parts;
+/** Returns a handle for a cluster in the view's namespace, without creating the cluster. */
+export function defineCluster(kind: ClusterKind, name: string, deps: ClusterDeps): MeasuredCluster {
+  const { api, view, version, signal } = deps;
   const { namespace } = view;
   const applySpec = async (size: number): Promise<number> => {
     const spec: EtcdClusterSpec = {
@@ -52,7 +52,7 @@ export function subjectOf(kind: SubjectKind, name: string, parts: SubjectParts):
       ...(kind === 'encrypted' ? { security: { tls: { enabled: true } } } : {}),
     };
     const atMs = Date.now();
-    must(await api.apply(ETCD_CLUSTER, { metadata: { name, namespace }, spec }, signal));
+    expectDone(await api.apply(ETCD_CLUSTER, { metadata: { name, namespace }, spec }, signal));
     return atMs;
   };
   return {
@@ -64,18 +64,18 @@ export function subjectOf(kind: SubjectKind, name: string, parts: SubjectParts):
       }
       const atMs = Date.now();
       for (const object of plainEtcd({ name, namespace, size, version })) {
-        must(await api.apply(typeOf(object), object as never, signal));
+        expectDone(await api.apply(typeOf(object), object as never, signal));
       }
       return atMs;
     },
     resize: applySpec,
-    door: async () => {
-      const address = await serviceAddress(parts, `${name}-client`);
+    clientEndpoint: async () => {
+      const address = await serviceAddress(deps, `${name}-client`);
       return kind === 'encrypted'
-        ? { base: `https://${address}`, tls: await identityOf(parts, name) }
+        ? { base: `https://${address}`, tls: await readClientTls(deps, name) }
         : { base: `http://${address}` };
     },
-    remove: () => (kind === 'plain' ? removePlain(parts, name) : removeOurs(parts, name)),
+    remove: () => (kind === 'plain' ? removePlain(deps, name) : removeQuorate(deps, name)),
   };
 }
 
@@ -83,8 +83,8 @@ function typeOf({ kind }: Readonly<Record<string, unknown>>): ResourceType {
   return kind === 'StatefulSet' ? STATEFUL_SET : SERVICE;
 }
 
-/** It has its address as soon as it exists. */
-async function serviceAddress({ api, view, signal }: SubjectParts, name: string): Promise<string> {
+/** Waits until the Service exists, at which point it already has its cluster IP. */
+async function serviceAddress({ api, view, signal }: ClusterDeps, name: string): Promise<string> {
   for (;;) {
     signal.throwIfAborted();
     const found = await api.read(SERVICE, { namespace: view.namespace, name }, signal);
@@ -98,12 +98,12 @@ async function serviceAddress({ api, view, signal }: SubjectParts, name: string)
   }
 }
 
-/** What people's clients have; it is there before any member is. */
-async function identityOf(
-  { api, view, signal }: SubjectParts,
+/** Reads the client certificate that applications use. Its Secret exists before any member starts. */
+async function readClientTls(
+  { api, view, signal }: ClusterDeps,
   name: string,
-): Promise<NonNullable<Door['tls']>> {
-  const secret = must(
+): Promise<NonNullable<Endpoint['tls']>> {
+  const secret = expectDone(
     await api.read(SECRET, { namespace: view.namespace, name: `${name}-client-tls` }, signal),
   );
   const data = dataIn(secret);
@@ -112,45 +112,45 @@ async function identityOf(
   return { cert: text('tls.crt'), key: text('tls.key'), ca: text('ca.crt'), servername };
 }
 
-async function removeOurs({ api, view, signal }: SubjectParts, name: string): Promise<void> {
-  must(await api.remove(ETCD_CLUSTER, { namespace: view.namespace, name }, {}, signal));
+async function removeQuorate({ api, view, signal }: ClusterDeps, name: string): Promise<void> {
+  expectDone(await api.remove(ETCD_CLUSTER, { namespace: view.namespace, name }, {}, signal));
   await view.until(`EtcdCluster ${name} is gone`, () => view.cluster(name) === undefined);
-  await untilBare(view, name);
+  await waitUntilRemoved(view, name);
 }
 
-async function removePlain({ api, view, signal }: SubjectParts, name: string): Promise<void> {
+async function removePlain({ api, view, signal }: ClusterDeps, name: string): Promise<void> {
   const { namespace } = view;
-  must(await api.remove(STATEFUL_SET, { namespace, name }, { propagation: 'Foreground' }, signal));
+  expectDone(await api.remove(STATEFUL_SET, { namespace, name }, { propagation: 'Foreground' }, signal));
   for (const service of [`${name}-peer`, `${name}-client`]) {
-    must(await api.remove(SERVICE, { namespace, name: service }, {}, signal));
+    expectDone(await api.remove(SERVICE, { namespace, name: service }, {}, signal));
   }
   await view.until(`StatefulSet ${name} is gone`, () => view.statefulSet(name) === undefined);
-  for (const claim of view.claims().keys()) {
-    if (claim.startsWith(`data-${name}-`)) {
-      must(await api.remove(CLAIM, { namespace, name: claim }, {}, signal));
+  for (const pvc of view.claims().keys()) {
+    if (pvc.startsWith(`data-${name}-`)) {
+      expectDone(await api.remove(CLAIM, { namespace, name: pvc }, {}, signal));
     }
   }
-  await untilBare(view, name);
+  await waitUntilRemoved(view, name);
 }
 
-async function untilBare(view: NamespaceView, name: string): Promise<void> {
+async function waitUntilRemoved(view: NamespaceView, name: string): Promise<void> {
   await view.until(
-    `nothing of ${name} is left`,
+    `the Pods and PVCs of ${name} are gone`,
     () =>
-      ![...view.claims().keys()].some((claim) => claim.startsWith(`data-${name}-`)) &&
+      ![...view.claims().keys()].some((pvc) => pvc.startsWith(`data-${name}-`)) &&
       !view.pods().some((pod) => pod.name.startsWith(`${name}-`)),
   );
 }
 
-/** Deletes a Pod as `kubectl delete pod` does; the time is that of the request. */
-export async function deletePod({ api, view, signal }: SubjectParts, name: string): Promise<number> {
+/** Deletes a Pod like `kubectl delete pod`, and returns the time of the API request. */
+export async function deletePod({ api, view, signal }: ClusterDeps, name: string): Promise<number> {
   const atMs = Date.now();
-  must(await api.remove(POD, { namespace: view.namespace, name }, {}, signal));
+  expectDone(await api.remove(POD, { namespace: view.namespace, name }, {}, signal));
   return atMs;
 }
 
-/** @throws Error that says what the API server said */
-export function must<T>(outcome: Outcome<T>): T {
+/** Returns the result of an API call, or throws the API server's error. */
+export function expectDone<T>(outcome: Outcome<T>): T {
   if (outcome.kind !== 'done') {
     throw new Error(failureText(outcome));
   }

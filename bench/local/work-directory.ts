@@ -1,27 +1,27 @@
-/** Where the clusters of a bench live: a folder of its own under the system's temporary one. */
+/** Manages the benchmark's work directory, which holds its clusters and is in the system's temporary directory. */
 import { existsSync, mkdtempSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { endOrphans, supervisorMarkOf } from '../../src/playground/local/orphans.ts';
 import { runningSupervisor, takeSupervisorLock } from '../../src/playground/local/supervisor-lock.ts';
-import { PRODUCT_PREFIX } from './product-cluster.ts';
+import { STATE_DIRECTORY_PREFIX } from './quorate-cluster.ts';
 
 const PREFIX = 'quorate-bench-';
 const LOCK = 'bench.json';
 
-type BenchFolder = {
+type WorkDirectory = {
   readonly path: string;
-  /** To be put into the environment of every process that no local cluster marks itself. */
+  /** Identifies child processes for orphan cleanup. Local quorate clusters set their own mark. */
   readonly supervisorMark: string;
   readonly remove: () => Promise<void>;
 };
 
 /**
- * A new folder in `parent`, locked by this process.
+ * Creates a directory in `parent` and locks it for this process.
  *
- * @throws LocalClusterError those of `takeSupervisorLock`; the system's error
+ * @throws LocalClusterError from `takeSupervisorLock`, or a system error
  */
-export function makeBenchFolder(parent: string): BenchFolder {
+export function createWorkDirectory(parent: string): WorkDirectory {
   const path = mkdtempSync(join(parent, PREFIX));
   const supervisor = takeSupervisorLock(join(path, LOCK), path);
   return {
@@ -31,13 +31,13 @@ export function makeBenchFolder(parent: string): BenchFolder {
   };
 }
 
-/** Ends the processes and removes the folders of benches that were killed and could not do it themselves. */
-export async function sweepKilledBenches(parent: string, signal: AbortSignal): Promise<void> {
+/** Kills the processes and deletes the directories that killed benchmarks left behind. */
+export async function cleanUpKilledBenchmarks(parent: string, signal: AbortSignal): Promise<void> {
   for (const name of readdirSync(parent).filter((each) => each.startsWith(PREFIX))) {
     const path = join(parent, name);
     const lock = join(path, LOCK);
     if (existsSync(lock) && runningSupervisor(lock) === undefined) {
-      const products = readdirSync(path).filter((each) => each.startsWith(PRODUCT_PREFIX));
+      const products = readdirSync(path).filter((each) => each.startsWith(STATE_DIRECTORY_PREFIX));
       for (const folder of [path, ...products.map((each) => join(path, each))]) {
         await endOrphans(folder, signal);
       }

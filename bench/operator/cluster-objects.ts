@@ -1,12 +1,12 @@
 import { type RealApiClient, valueAt } from '../../test/support/real-api-server-client.ts';
-import type { ClusterBoard } from './cluster-board.ts';
+import type { ReadinessTracker } from './readiness-tracker.ts';
 
-/** Namespaces of a large installation hold a few clusters each. */
+/** In a large installation, each namespace holds only a few clusters. */
 const CLUSTERS_PER_NAMESPACE = 20;
-/** Objects created at once. */
+/** The number of concurrent create requests. */
 const CREATORS = 8;
 
-/** Makes namespaces for so many clusters; their keys, `NAMESPACE/NAME`. */
+/** Creates the namespaces for `clusters` clusters, and returns a `NAMESPACE/NAME` key for each cluster. */
 export async function createNamespaces(client: RealApiClient, clusters: number): Promise<readonly string[]> {
   const keys: string[] = [];
   for (let first = 0; first < clusters; first += CLUSTERS_PER_NAMESPACE) {
@@ -19,16 +19,16 @@ export async function createNamespaces(client: RealApiClient, clusters: number):
   return keys;
 }
 
-/** Creates them all; when each was, on the monotonic clock. */
+/** Creates the clusters, and returns the creation time of each on the monotonic clock. */
 export async function createClusters(
   client: RealApiClient,
   keys: readonly string[],
   size: number,
 ): Promise<ReadonlyMap<string, number>> {
   const createdAtMs = new Map<string, number>();
-  const left = [...keys];
+  const remaining = [...keys];
   const create = async (): Promise<void> => {
-    for (let key = left.shift(); key !== undefined; key = left.shift()) {
+    for (let key = remaining.shift(); key !== undefined; key = remaining.shift()) {
       createdAtMs.set(key, performance.now());
       const object = {
         apiVersion: 'etcd.etcd.io/v1alpha1',
@@ -38,7 +38,7 @@ export async function createClusters(
       };
       const { status, body } = await client.send('POST', collectionOf(key), object);
       if (status !== 201) {
-        throw new Error(`EtcdCluster ${key}: ${status} ${JSON.stringify(body)}`);
+        throw new Error(`failed to create EtcdCluster ${key}: ${status} ${JSON.stringify(body)}`);
       }
     }
   };
@@ -46,7 +46,7 @@ export async function createClusters(
   return createdAtMs;
 }
 
-/** Merges `change` into the cluster; the generation that comes of it. */
+/** Applies `change` as a merge patch, and returns the new generation. */
 export async function editCluster(client: RealApiClient, key: string, change: object): Promise<number> {
   const path = `${collectionOf(key)}/${key.split('/')[1]}`;
   const contentType = 'application/merge-patch+json';
@@ -54,10 +54,10 @@ export async function editCluster(client: RealApiClient, key: string, change: ob
   return Number(valueAt(body, 'metadata.generation'));
 }
 
-/** Edits clusters one after another, while all others are right; the seconds until status has seen each. */
+/** Edits one cluster at a time while all others are ready. Returns the seconds until the status reflects each edit. */
 export async function measureEdits(
   client: RealApiClient,
-  board: ClusterBoard,
+  tracker: ReadinessTracker,
   keys: readonly string[],
   edits: number,
   signal: AbortSignal,
@@ -68,31 +68,31 @@ export async function measureEdits(
     const startedMs = performance.now();
     const change = { spec: { clientService: { annotations: { round: String(round) } } } };
     const generation = await editCluster(client, key, change);
-    await board.whenRight(keys.length, new Map([[key, generation]]), signal);
+    await tracker.waitUntilReady(keys.length, new Map([[key, generation]]), signal);
     seconds.push((performance.now() - startedMs) / 1_000);
   }
   return seconds;
 }
 
-/** How many of all clusters an Event says of that they run. */
-export async function countRunningTold(client: RealApiClient): Promise<number> {
-  const told = new Set<unknown>();
+/** Counts the clusters that have a PhaseChanged Event for Running. The new phase is the last word of the message. */
+export async function countRunningEvents(client: RealApiClient): Promise<number> {
+  const uids = new Set<unknown>();
   let next = '';
   do {
-    const query = `fieldSelector=reason%3DPhaseChanged&limit=${PAGE}&continue=${next}`;
+    const query = `fieldSelector=reason%3DPhaseChanged&limit=${PAGE_SIZE}&continue=${next}`;
     const { body } = await client.send('GET', `/api/v1/events?${query}`);
     const items = valueAt(body, 'items');
     for (const event of Array.isArray(items) ? items : []) {
       if (/Running\.$/.test(String(valueAt(event, 'message')))) {
-        told.add(valueAt(event, 'involvedObject.uid'));
+        uids.add(valueAt(event, 'involvedObject.uid'));
       }
     }
     next = String(valueAt(body, 'metadata.continue') ?? '');
   } while (next !== '');
-  return told.size;
+  return uids.size;
 }
 
-const PAGE = 500;
+const PAGE_SIZE = 500;
 
 function collectionOf(key: string): string {
   return `/apis/etcd.etcd.io/v1alpha1/namespaces/${key.split('/')[0]}/etcdclusters`;

@@ -16,20 +16,20 @@ import {
   rollFigures,
   scalingFigures,
   settledFigures,
-} from '../../../bench/local/figures-of-runs.ts';
-import type { StepResult } from '../../../bench/local/lane.ts';
+} from '../../../bench/local/figures.ts';
 import type { AgentCost } from '../../../bench/local/measure-settled.ts';
 import type { StepRuns } from '../../../bench/local/measure-steps.ts';
+import type { StepResult } from '../../../bench/local/step-runner.ts';
 
 function result(change: Partial<StepResult> = {}): Sample<StepResult> {
   return {
     kind: 'measured',
-    value: { ms: 900, gapMs: 40, standstillMs: 5, afterLookMs: 400, joins: [], ...change },
+    value: { ms: 900, gapMs: 40, stallMs: 5, afterAgentStartMs: 400, joins: [], ...change },
   };
 }
 
 function runsOf(steps: readonly BenchStep[], product: Sample<StepResult> = result()): readonly StepRuns[] {
-  const floor = [result({ ms: 300, gapMs: 20, afterLookMs: null })];
+  const floor = [result({ ms: 300, gapMs: 20, afterAgentStartMs: null })];
   return steps.map((step) => ({ step, product: [product], floor }));
 }
 
@@ -41,8 +41,8 @@ function marks(figures: readonly Figure[]): readonly string[] {
   return figures.map(({ name, target }) => `${name}: ${target?.text ?? 'no target'} ${target?.isMet ?? ''}`);
 }
 
-describe('the figures of forming', () => {
-  it('hold the target against the faster way of forming by hand', () => {
+describe('forming figures', () => {
+  it('apply the target to the faster baseline', () => {
     const figures = formingFigures({
       product: seconds(1.3),
       bareStatic: seconds(0.9),
@@ -55,8 +55,8 @@ describe('the figures of forming', () => {
   });
 });
 
-describe('the figures of scaling', () => {
-  it('hold growing and shrinking against their targets', () => {
+describe('scaling figures', () => {
+  it('have targets for scale-up and scale-down', () => {
     assert.deepEqual(marks(scalingFigures(runsOf(SCALING_STEPS), true)), [
       '1→3: ≤ 2 s true',
       '1→3, excluding agent startup: ≤ 0.5 s true',
@@ -67,24 +67,24 @@ describe('the figures of scaling', () => {
     ]);
   });
 
-  it('aim at nothing for growing where etcd allows one learner at a time', () => {
+  it('have no scale-up target if etcd allows only one learner at a time', () => {
     const grown = scalingFigures(runsOf(SCALING_STEPS), false).slice(0, 4);
     assert.ok(grown.every(({ target }) => target === null));
   });
 
   it('miss the target when the first decision of a new agent was never seen', () => {
-    const [, afterLook] = scalingFigures(runsOf(SCALING_STEPS, result({ afterLookMs: null })), true);
+    const [, afterLook] = scalingFigures(runsOf(SCALING_STEPS, result({ afterAgentStartMs: null })), true);
     assert.equal(afterLook?.target?.isMet, false);
   });
 
-  it('miss every target when the product failed', () => {
+  it('miss every target if quorate failed', () => {
     const figures = scalingFigures(runsOf(SCALING_STEPS, { kind: 'failed', why: 'no leader' }), true);
     assert.ok(figures.every(({ target, product }) => target?.isMet === false && product.failed === 1));
   });
 });
 
-describe('the figures of write gaps', () => {
-  it('tell of each kind of step and of all together', () => {
+describe('write gap figures', () => {
+  it('cover each step and all steps combined', () => {
     const figures = gapFigures(runsOf(SCALING_STEPS));
     assert.deepEqual(
       figures.map(({ name, product }) => [name, product.values.length]),
@@ -114,8 +114,8 @@ describe('the figures of write gaps', () => {
   });
 });
 
-describe('the figures of agents', () => {
-  it('tell how long a start takes and what it costs', () => {
+describe('agent figures', () => {
+  it('include the startup time and the CPU time', () => {
     const figures = agentStartFigures([{ kind: 'measured', value: { ms: 300, cpuMs: 250 } }]);
     assert.deepEqual(
       figures.map(({ product }) => product.values),
@@ -123,9 +123,9 @@ describe('the figures of agents', () => {
     );
   });
 
-  it('keep the agent beside the leader apart from the others', () => {
+  it("separate the leader's agent from the followers' agents", () => {
     const cost: AgentCost = {
-      leads: false,
+      isLeader: false,
       residentMb: 79,
       reportedMb: 79.5,
       proportionalMb: null,
@@ -135,7 +135,7 @@ describe('the figures of agents', () => {
     const figures = settledFigures([
       {
         kind: 'measured',
-        value: [{ ...cost, leads: true, cpuPercent: 1 }, cost, { ...cost, apiCalls: 1 }],
+        value: [{ ...cost, isLeader: true, cpuPercent: 1 }, cost, { ...cost, apiCalls: 1 }],
       },
     ]);
     const missed = figures.filter(({ target }) => target?.isMet === false).map(({ name }) => name);
@@ -143,7 +143,7 @@ describe('the figures of agents', () => {
     assert.equal(figures.find(({ name }) => name.includes('follower'))?.product.values.length, 2);
   });
 
-  it('fail together', () => {
+  it('all count a failure if the measurement failed', () => {
     const figures = settledFigures([{ kind: 'failed', why: 'no leader' }]);
     assert.ok(figures.every(({ product }) => product.failed === 1));
   });

@@ -1,6 +1,6 @@
 /** Converts the measurements of the local benchmark into figures, and assigns their targets. */
 import { buildFigure, type Figure } from '../harness/figure.ts';
-import { mapSamples, measuredIn, type Sample, samplesOf } from '../harness/sample.ts';
+import { mapSamples, measuredValues, type Sample, samplesOf } from '../harness/sample.ts';
 import { spreadOf } from '../harness/statistics.ts';
 import {
   allAtMost,
@@ -39,7 +39,7 @@ export function scalingFigures(runs: readonly StepRuns[], joinsInParallel: boole
       return [timeFigure(each, medianAtMost(1.5, 's'))];
     }
     const afterStartup = {
-      product: mapSamples(product, ({ afterLookMs }) => afterLookMs),
+      product: mapSamples(product, ({ afterAgentStartMs }) => afterAgentStartMs),
       floor: mapSamples(floor, ({ ms }) => ms),
     };
     return [
@@ -52,7 +52,7 @@ export function scalingFigures(runs: readonly StepRuns[], joinsInParallel: boole
 export function lostDiskFigures(runs: readonly StepRuns[]): readonly Figure[] {
   return runs.flatMap((each) =>
     each.step.kind === 'lose-disk'
-      ? [timeFigure(each, medianAtMost(LOST_DISK_LIMIT_S[each.step.who], 's')), gapFigure(each)]
+      ? [timeFigure(each, medianAtMost(LOST_DISK_LIMIT_S[each.step.role], 's')), gapFigure(each)]
       : [],
   );
 }
@@ -65,7 +65,7 @@ export function gapFigures(runs: readonly StepRuns[]): readonly Figure[] {
     ...(runs.length > 1
       ? [buildFigure('write gap, all steps', 'ms', all, (run) => run.gapMs, GAP_TARGET)]
       : []),
-    buildFigure('longest stall of the benchmark process', 'ms', all, (run) => run.standstillMs),
+    buildFigure('longest stall of the benchmark process', 'ms', all, (run) => run.stallMs),
   ];
 }
 
@@ -82,7 +82,7 @@ export function agentStartFigures(product: readonly Sample<AgentStart>[]): reado
 
 /** Returns separate figures for the leader's agent and for the followers' agents. */
 export function settledFigures(runs: readonly Sample<readonly AgentCost[]>[]): readonly Figure[] {
-  return [true, false].flatMap((leads) => {
+  return [true, false].flatMap((isLeader) => {
     const figure = (
       name: string,
       unit: Figure['unit'],
@@ -92,10 +92,10 @@ export function settledFigures(runs: readonly Sample<readonly AgentCost[]>[]): r
       const product = runs.flatMap((run) =>
         run.kind === 'failed'
           ? [run]
-          : samplesOf(run.value.flatMap((cost) => (cost.leads === leads ? (select(cost) ?? []) : []))),
+          : samplesOf(run.value.flatMap((cost) => (cost.isLeader === isLeader ? (select(cost) ?? []) : []))),
       );
       return buildFigure(
-        `${leads ? 'leader' : 'follower'} agent, ${name}`,
+        `${isLeader ? 'leader' : 'follower'} agent, ${name}`,
         unit,
         { product },
         Number,
@@ -126,5 +126,5 @@ function seconds(ms: number | null): number {
 }
 
 function medianOf(samples: readonly Sample<number>[]): number {
-  return spreadOf(measuredIn(samples))?.median ?? Number.POSITIVE_INFINITY;
+  return spreadOf(measuredValues(samples))?.median ?? Number.POSITIVE_INFINITY;
 }

@@ -1,4 +1,4 @@
-/** The product as a cluster under measurement: it is told what is wanted, and does it by itself. */
+/** Implements `TestCluster` for quorate, whose agents make all membership changes. */
 
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
 import { endpointsOf } from '../../src/playground/demo/member-board.ts';
@@ -10,22 +10,22 @@ import { within } from '../../src/runtime/abort.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import type { BenchGround } from './bench-ground.ts';
 import { joinTimelinesOf } from './join-timeline.ts';
-import { type ProductCluster, startProduct } from './product-cluster.ts';
+import { type QuorateCluster, startQuorateCluster } from './quorate-cluster.ts';
 import { idOf } from './seat-leader.ts';
 import type { StepTime, TestCluster } from './test-cluster.ts';
 import { startTraffic, type Traffic } from './traffic.ts';
 
-/** A formed cluster of `size` members. */
-export async function openProductTestCluster(
-  ground: BenchGround,
+/** Starts a cluster of `size` members and waits until it is healthy. */
+export async function openQuorateTestCluster(
+  config: BenchGround,
   size: number,
   signal: AbortSignal,
 ): Promise<TestCluster> {
-  const product = await startProduct(ground, size, signal);
+  const product = await startQuorateCluster(config, size, signal);
   product.watch.start(product.local);
   const { watch, access } = product;
   const traffic = startTraffic(access.keys, () => endpointsOf(watch.board));
-  const cluster = facadeOf(product, traffic);
+  const cluster = toTestCluster(product, traffic);
   try {
     await cluster.untilQuiet(signal);
     return cluster;
@@ -35,7 +35,7 @@ export async function openProductTestCluster(
   }
 }
 
-function facadeOf(product: ProductCluster, traffic: Traffic): TestCluster {
+function toTestCluster(product: QuorateCluster, traffic: Traffic): TestCluster {
   const { local, access, trace } = product;
   const { names } = local.template;
   return {
@@ -45,28 +45,28 @@ function facadeOf(product: ProductCluster, traffic: Traffic): TestCluster {
     size: local.replicas,
     scale: async (size, signal) => {
       const added = ordinalsBelow(size, local.replicas());
-      const begunMs = trace.begin();
+      const startedMs = trace.begin();
       local.scale(size);
-      await product.untilListed({ size, without: null }, 0, signal);
-      return timeOf(product, begunMs, added);
+      await product.waitForMembers({ size, without: null }, 0, signal);
+      return timeOf(product, startedMs, added);
     },
     loseDisk: async (ordinal, signal) => {
       const through = ordinal === 0 ? 1 : 0;
       const id = await idOf({ names, access }, ordinal, through, signal);
       if (id === undefined) {
-        throw new Error(`the member of ordinal ${ordinal} is not listed`);
+        throw new Error(`cannot simulate a lost disk: member ${ordinal} was not found in the member list`);
       }
-      const begunMs = trace.begin();
+      const startedMs = trace.begin();
       await local.wipeVolume(ordinal);
-      await product.untilListed({ size: local.replicas(), without: id }, through, signal);
-      return timeOf(product, begunMs, [ordinal]);
+      await product.waitForMembers({ size: local.replicas(), without: id }, through, signal);
+      return timeOf(product, startedMs, [ordinal]);
     },
     roll: async (signal) => {
-      const begunMs = trace.begin();
+      const startedMs = trace.begin();
       await runStep({ kind: 'roll', text: 'roll' }, rollDeps(product, traffic), signal);
-      return timeOf(product, begunMs, []);
+      return timeOf(product, startedMs, []);
     },
-    untilQuiet: (signal) => untilWhole(product, signal),
+    untilQuiet: (signal) => waitUntilHealthy(product, signal),
     close: async () => {
       await traffic.stop();
       await product.close();
@@ -74,14 +74,14 @@ function facadeOf(product: ProductCluster, traffic: Traffic): TestCluster {
   };
 }
 
-function timeOf({ trace }: ProductCluster, begunMs: number, ordinals: readonly number[]): StepTime {
+function timeOf({ trace }: QuorateCluster, startedMs: number, ordinals: readonly number[]): StepTime {
   return {
-    ms: performance.now() - begunMs,
-    joins: joinTimelinesOf(trace.entries, ordinals, begunMs),
+    ms: performance.now() - startedMs,
+    joins: joinTimelinesOf(trace.entries, ordinals, startedMs),
   };
 }
 
-function rollDeps(product: ProductCluster, traffic: Traffic): StepDeps {
+function rollDeps(product: QuorateCluster, traffic: Traffic): StepDeps {
   const { local, watch, access } = product;
   return {
     cluster: local,
@@ -89,30 +89,33 @@ function rollDeps(product: ProductCluster, traffic: Traffic): StepDeps {
     writer: traffic.writer,
     maintenance: access.maintenance,
     random: createRandom(0),
-    untilWhole: (signal) => untilWhole(product, signal),
+    untilWhole: (signal) => waitUntilHealthy(product, signal),
     onChosen: () => undefined,
   };
 }
 
-/** For what comes without an event, such as the first member list after a promotion. */
-const LOOK_MS = 50;
+/** Detects changes that have no event, such as the first member list after a promotion. */
+const POLL_MS = 50;
 
-/** All wanted members serve, and of the others neither a member nor a Pod is left. */
-async function untilWhole({ local, watch, access }: ProductCluster, signal: AbortSignal): Promise<void> {
+/** Waits until all desired members serve clients, and all other members and their Pods are gone. */
+async function waitUntilHealthy(
+  { local, watch, access }: QuorateCluster,
+  signal: AbortSignal,
+): Promise<void> {
   for (;;) {
-    const wanted = wantedIn(local);
-    const missing = missingIn(watch.board, wanted);
-    if (missing.length === 0 && (await proveWhole(access.members, wanted, signal)).kind === 'whole') {
+    const desired = desiredMembersOf(local);
+    const missing = missingIn(watch.board, desired);
+    if (missing.length === 0 && (await proveWhole(access.members, desired, signal)).kind === 'whole') {
       return;
     }
     if (signal.aborted) {
-      throw new Error(`the cluster is not whole: ${missing.join('; ')}`);
+      throw new Error(`the cluster did not become healthy: ${missing.join('; ')}`);
     }
-    await watch.changed(within(signal, LOOK_MS));
+    await watch.changed(within(signal, POLL_MS));
   }
 }
 
-function wantedIn(local: LocalCluster): readonly WantedMember[] {
+function desiredMembersOf(local: LocalCluster): readonly WantedMember[] {
   const { names } = local.template;
   return ordinalsBelow(local.replicas()).map((ordinal) => ({
     ordinal,

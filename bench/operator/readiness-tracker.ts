@@ -6,32 +6,32 @@ import { ETCD_CLUSTER } from '../../src/api/own-kinds.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { valueAt } from '../../test/support/real-api-server-client.ts';
 
-/** Which clusters are right, as the API server has them. */
-export type ClusterBoard = {
+/** Watches which clusters are ready: their status is for the current generation, Ready, and not Progressing. */
+export type ReadinessTracker = {
   run(signal: AbortSignal): Promise<void>;
-  /** Resolves when `total` clusters are right, each at least at the generation that `generations` says. */
-  whenRight(total: number, generations: ReadonlyMap<string, number>, signal: AbortSignal): Promise<void>;
-  /** When the cluster first became right, on the monotonic clock. */
-  firstRightAtMs(key: string): number | undefined;
-  right(): number;
+  /** Waits until `total` clusters are ready and each cluster in `generations` has reached the given generation. */
+  waitUntilReady(total: number, generations: ReadonlyMap<string, number>, signal: AbortSignal): Promise<void>;
+  /** Returns the time at which the cluster first became ready, on the monotonic clock. */
+  firstReadyAtMs(key: string): number | undefined;
+  ready(): number;
 };
 
-type Row = { readonly generation: number; readonly isRight: boolean };
+type Row = { readonly generation: number; readonly isReady: boolean };
 
-export function createClusterBoard(reader: ObjectReader): ClusterBoard {
+export function createReadinessTracker(reader: ObjectReader): ReadinessTracker {
   const changes = new EventTarget();
-  const firstRight = new Map<string, number>();
-  const right = new Set<string>();
+  const firstReady = new Map<string, number>();
+  const ready = new Set<string>();
   const reflector = createReflector<Row>({
     reader,
     type: ETCD_CLUSTER,
     keep: rowOf,
     onChange: (change) => {
-      if ('now' in change && change.now.value.isRight) {
-        right.add(change.key);
-        firstRight.set(change.key, firstRight.get(change.key) ?? performance.now());
+      if ('now' in change && change.now.value.isReady) {
+        ready.add(change.key);
+        firstReady.set(change.key, firstReady.get(change.key) ?? performance.now());
       } else {
-        right.delete(change.key);
+        ready.delete(change.key);
       }
       changes.dispatchEvent(new Event('change'));
     },
@@ -44,13 +44,13 @@ export function createClusterBoard(reader: ObjectReader): ClusterBoard {
   };
   return {
     run: (signal) => reflector.run(signal),
-    whenRight: async (total, generations, signal) => {
-      while (right.size < total || ![...generations].every(([key, generation]) => isAt(key, generation))) {
+    waitUntilReady: async (total, generations, signal) => {
+      while (ready.size < total || ![...generations].every(([key, generation]) => isAt(key, generation))) {
         await once(changes, 'change', { signal });
       }
     },
-    firstRightAtMs: (key) => firstRight.get(key),
-    right: () => right.size,
+    firstReadyAtMs: (key) => firstReady.get(key),
+    ready: () => ready.size,
   };
 }
 
@@ -64,9 +64,9 @@ function rowOf(object: LiveObject): Row {
           'status',
         )
       : undefined;
-  const isRight =
+  const isReady =
     valueAt(object, 'status.observedGeneration') === generation &&
     statusOf('Ready') === 'True' &&
     statusOf('Progressing') === 'False';
-  return { generation, isRight };
+  return { generation, isReady };
 }

@@ -1,4 +1,4 @@
-/** What is measured, for a process of its own that is bundled as the product is; see `run-subject.ts`. */
+/** The code that is measured. `run-job.ts` bundles it like quorate itself and runs it in a separate process. */
 
 import { createReadStream, readFileSync } from 'node:fs';
 import { openBackupApis } from '../../src/adapters/etcd/etcd3-backup-apis.ts';
@@ -11,42 +11,50 @@ import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import { buildPicked } from '../../src/jobs/restore/build-picked.ts';
 import { spawnedEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
-import { kibibytesIn } from '../harness/process-usage.ts';
+import { parseKibibytes } from '../harness/process-usage.ts';
 
 export const MEASURED_CLUSTER = { namespace: 'bench', name: 'measured' };
 
-export type Order = { readonly store: StoreSettings } & (
-  | { readonly work: 'back-up'; readonly clientUrls: readonly string[]; readonly isPacked: boolean }
-  /** Until SIGTERM. */
+export type JobConfig = { readonly store: StoreSettings } & (
+  | {
+      readonly work: 'back-up';
+      readonly clientUrls: readonly string[];
+      readonly isCompressedAndEncrypted: boolean;
+    }
+  /** Runs until SIGTERM. */
   | { readonly work: 'archive'; readonly clientUrls: readonly string[] }
   | { readonly work: 'upload'; readonly file: string; readonly name: string }
   | {
       readonly work: 'restore';
       readonly programs: { readonly etcd: string; readonly etcdutl: string };
       readonly version: EtcdVersion;
-      readonly place: string;
+      readonly workDirectory: string;
       readonly peerUrl: string;
-      /** Undefined: the newest backup, without the changes since. */
+      /** The revision to restore. If undefined, the newest backup is restored without later changes. */
       readonly revision: number | undefined;
     }
 );
 
-/** Written once an archive has begun. */
-export const FOLLOWS = 'follows\n';
+/** Written to stdout when the archive starts to follow the cluster. */
+export const ARCHIVE_STARTED = 'follows\n';
 
-/** As the spec has it where nobody says otherwise. */
+/** The default value in the spec. */
 const MAX_LAG_MS = 10_000;
 const NEVER = new AbortController().signal;
 const KEY = { bytes: Buffer.alloc(32, 'secret'), id: 'be9c4be9c4be9c40', earlier: [] };
 
-async function backUp(store: BackupStore, clientUrls: readonly string[], isPacked: boolean): Promise<void> {
+async function backUp(
+  store: BackupStore,
+  clientUrls: readonly string[],
+  isCompressedAndEncrypted: boolean,
+): Promise<void> {
   const apis = openBackupApis();
   await takeBackup(
     {
       ...apis,
       store,
-      key: isPacked ? KEY : undefined,
-      compression: isPacked ? 'zstd' : 'none',
+      key: isCompressedAndEncrypted ? KEY : undefined,
+      compression: isCompressedAndEncrypted ? 'zstd' : 'none',
       nameOf: snapshotNameOf,
       onProgress: () => {},
       onMember: () => {},
@@ -70,7 +78,7 @@ async function archive(store: BackupStore, clientUrls: readonly string[]): Promi
       compression: 'zstd',
       maxLagMs: MAX_LAG_MS,
       clientUrls: async () => clientUrls,
-      onNews: ({ kind }) => void (kind === 'follows' ? process.stdout.write(FOLLOWS) : 0),
+      onNews: ({ kind }) => void (kind === 'follows' ? process.stdout.write(ARCHIVE_STARTED) : 0),
     },
     { ...MEASURED_CLUSTER, uid: null, generation: 1, schedule: 'bench' },
     stop.signal,
@@ -78,8 +86,8 @@ async function archive(store: BackupStore, clientUrls: readonly string[]): Promi
   apis.close();
 }
 
-async function restore(store: BackupStore, order: Extract<Order, { work: 'restore' }>): Promise<void> {
-  const { programs, place, revision, version, peerUrl } = order;
+async function restore(store: BackupStore, config: Extract<JobConfig, { work: 'restore' }>): Promise<void> {
+  const { programs, workDirectory, revision, version, peerUrl } = config;
   const { etcd, etcdutl } = programs;
   await buildPicked(
     { store, key: undefined, etcdutl, hasher: etcdutl, etcd: spawnedEtcd(etcd) },
@@ -90,31 +98,31 @@ async function restore(store: BackupStore, order: Extract<Order, { work: 'restor
     },
     {
       version,
-      dataDirectory: `${place}/data`,
+      dataDirectory: `${workDirectory}/data`,
       memberName: 'm0',
       peerUrl,
       token: 'restored',
       bumpsRevision: true,
     },
-    `${place}/work`,
+    `${workDirectory}/work`,
     NEVER,
   );
 }
 
-/** Does it, and writes how much memory this process had at most, in kB. */
-export async function run(order: Order): Promise<void> {
-  const store = await openStore(order.store);
-  if (order.work === 'back-up') {
-    await backUp(store, order.clientUrls, order.isPacked);
-  } else if (order.work === 'archive') {
-    await archive(store, order.clientUrls);
-  } else if (order.work === 'upload') {
-    await store.write(order.name, createReadStream(order.file), NEVER);
+/** Runs the job, then prints the peak resident memory of this process in KiB. */
+export async function run(config: JobConfig): Promise<void> {
+  const store = await openStore(config.store);
+  if (config.work === 'back-up') {
+    await backUp(store, config.clientUrls, config.isCompressedAndEncrypted);
+  } else if (config.work === 'archive') {
+    await archive(store, config.clientUrls);
+  } else if (config.work === 'upload') {
+    await store.write(config.name, createReadStream(config.file), NEVER);
   } else {
-    await restore(store, order);
+    await restore(store, config);
   }
   await store.close();
-  // What getrusage(2) says begins with the memory of whoever has started this process.
-  const peak = kibibytesIn(readFileSync('/proc/self/status', 'utf8'), 'VmHWM');
+  // The peak that getrusage(2) reports starts at the memory usage of the parent process, so read /proc instead.
+  const peak = parseKibibytes(readFileSync('/proc/self/status', 'utf8'), 'VmHWM');
   process.stdout.write(`${peak}\n`);
 }

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { parseAllDocuments } from 'yaml';
 
-/** How a Deployment starts the operator's Node. */
-export type DeployedNode = {
+/** The Node flags and environment variables of the operator's Deployment. */
+export type NodeOptions = {
   readonly flags: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
 };
@@ -33,17 +33,17 @@ const deploymentSchema = v.object({
   }),
 });
 
-/** What is for Node itself and the C library below it, not for the program. */
+/** Matches the variables that configure Node and the C library, as opposed to the operator. */
 const FOR_NODE = /^(MALLOC|UV|NODE)_/;
 
-/** V8's limit in a container, as a share of the container's: 259 MiB of 512 MiB were seen with Node 24. */
+/** V8's heap limit as a fraction of the container's memory limit. With Node 24, it was 259 MiB of 512 MiB. */
 const HEAP_SHARE = 0.5;
 
 /**
- * As `manifests/install.yaml` has it. Nothing limits a process on this machine, and V8 collects the later the more
- * room it has, so it is told what it would find in its container.
+ * Reads the options from `manifests/install.yaml`. Outside a container there is no memory limit, and V8 collects
+ * garbage later if it has more memory, so this function adds the heap limit that V8 would have in the container.
  */
-export function deployedNode(): DeployedNode {
+export function readDeployedNodeOptions(): NodeOptions {
   for (const document of parseAllDocuments(readFileSync(INSTALL, 'utf8'))) {
     const parsed = v.safeParse(deploymentSchema, document.toJSON());
     if (parsed.success) {

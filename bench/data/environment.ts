@@ -1,4 +1,4 @@
-/** Three real members with data, and a real S3 server, all on this machine. */
+/** Starts a three-member etcd cluster with data, and an S3 server, on this machine. */
 import { randomBytes } from 'node:crypto';
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,20 +12,20 @@ import { installedEtcd } from '../../test/support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../../test/support/loopback-address.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import type { BenchContext } from '../harness/runner.ts';
-import { bundleSubject } from './run-subject.ts';
+import { bundleJobProgram } from './run-job.ts';
 
 const MEMBERS = 3;
 const VALUE_BYTES = 100_000;
 const WRITES_AT_ONCE = 16;
-/** The most that etcd recommends. */
+/** The largest quota that etcd recommends. */
 const QUOTA_BYTES = 8 * 1_024 ** 3;
 
-export type DataStage = {
+export type DataEnvironment = {
   readonly folder: string;
   readonly store: S3Settings;
   readonly clients: Clients;
   readonly clientUrls: readonly string[];
-  /** An address with all its ports, for members that are started besides. */
+  /** Returns a loopback address whose ports are reserved for this benchmark, for starting additional members. */
   readonly address: (ordinal: number) => string;
   readonly version: EtcdVersion;
   readonly programs: { readonly etcd: string; readonly etcdctl: string; readonly etcdutl: string };
@@ -33,15 +33,15 @@ export type DataStage = {
   readonly program: string;
 };
 
-/** For etcd processes. Aborting their signal would kill them while clients still write, so cleanup stops them instead. */
+/** The signal for etcd processes. An abort would kill them while clients still write, so cleanup stops them. */
 export const NEVER_ABORTED = new AbortController().signal;
 
 /** Starts the S3 server and the members, and writes `megabytes` of data with fsync disabled. */
-export async function setStage(
+export async function setUpEnvironment(
   version: EtcdVersion,
   megabytes: number,
   { signal, cleanup }: BenchContext,
-): Promise<DataStage> {
+): Promise<DataEnvironment> {
   const etcd = await installedEtcd(formatEtcdVersion(version), signal);
   const programs = { etcd, etcdctl: join(dirname(etcd), 'etcdctl'), etcdutl: join(dirname(etcd), 'etcdutl') };
   const folder = cleanup.use(mkdtempDisposableSync(join(tmpdir(), 'quorate-bench-data-'))).path;
@@ -49,7 +49,7 @@ export async function setStage(
   const addresses = cleanup.use(await claimLoopbackAddresses());
   const clients = cleanup.adopt(openClients(), (opened) => opened.close());
   const ordinals = ordinalsBelow(MEMBERS);
-  const startAll = (isFast: boolean): Promise<readonly EtcdProcess[]> =>
+  const startAll = (skipsFsync: boolean): Promise<readonly EtcdProcess[]> =>
     Promise.all(
       ordinals.map((ordinal) =>
         startEtcd({
@@ -62,7 +62,7 @@ export async function setStage(
             'initial-cluster': ordinals.map((each) => `m${each}=http://${addresses.of(each)}:2380`).join(','),
             'initial-cluster-token': 'bench',
             'quota-backend-bytes': QUOTA_BYTES,
-            'unsafe-no-fsync': isFast,
+            'unsafe-no-fsync': skipsFsync,
           },
         }).then((member) => cleanup.use(member)),
       ),
@@ -72,11 +72,11 @@ export async function setStage(
   await fill(clients, clientUrls[0] ?? '', megabytes, signal);
   await Promise.all(members.map((member) => member.stop()));
   await startAll(false);
-  const program = await bundleSubject(folder);
+  const program = await bundleJobProgram(folder);
   return { folder, store, clients, clientUrls, address: addresses.of, version, programs, program };
 }
 
-/** Half of each value compresses, as keys and objects of Kubernetes do. */
+/** Writes values that are half random and half compressible, to resemble Kubernetes data. */
 async function fill(clients: Clients, url: string, megabytes: number, signal: AbortSignal): Promise<void> {
   const client = clients.of(url);
   const text = Buffer.alloc(VALUE_BYTES / 2, 'apiVersion: v1 kind: Secret ');
