@@ -1,23 +1,23 @@
-/** Asking the agents of a local cluster over HTTP. */
+/** An HTTP client for the agents of a local cluster. */
 import { type AgentStatus, parseAgentStatus } from '../../model/agent-status.ts';
 import type { HttpAnswer, HttpClient } from '../../runtime/http-client.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { PORTS } from './cluster-layout.ts';
 
-/** What an agent says of itself, or why it says nothing. */
+/** The result of a status request: the agent's status, or the reason why there is none. */
 export type AgentWord =
   | { readonly kind: 'answers'; readonly status: AgentStatus }
-  /** Only to a long poll: nothing changed meanwhile. */
+  /** A long poll ended without a change. */
   | { readonly kind: 'unchanged' }
   | { readonly kind: 'silent'; readonly why: string };
 
-/** Waits, for at most `waitSeconds`, until the status is no longer the one whose `etag` is `since`. */
+/** Makes the request wait, for at most `waitSeconds`, until the `etag` of the status differs from `since`. */
 export type LongPoll = { readonly since: string; readonly waitSeconds: number };
 
-/** A status is kept ready by the agent and answered at once, however busy the machine is. */
+/** The agent caches its status, so it responds immediately even on a busy machine. */
 const STATUS_TIMEOUT_MS = 2_000;
 
-/** The status of the agent at `address`; never throws. */
+/** Fetches the status of the agent at `address`. Never throws. */
 export async function askAgentStatus(
   http: HttpClient,
   address: string,
@@ -30,12 +30,12 @@ export async function askAgentStatus(
     url.search = new URLSearchParams({ since: longPoll.since, wait: `${longPoll.waitSeconds}s` }).toString();
     timeoutMs += longPoll.waitSeconds * 1000;
   }
-  return wordOf(await http.send({ url: url.href, headers: UNKEPT, timeoutMs }, signal));
+  return toStatusResult(await http.send({ url: url.href, headers: NO_KEEP_ALIVE, timeoutMs }, signal));
 }
 
 /**
- * `GET /leave` on the agent at `address`: the preStop hook of the etcd container. As with the kubelet the
- * status code is not judged, nothing is retried and no failure keeps the Pod from ending (Kubernetes 1.34,
+ * Calls `GET /leave` on the agent at `address`, which is the preStop hook of the etcd container. Like the kubelet, it
+ * ignores the status code and does not retry, and a failure does not stop the Pod from terminating (Kubernetes 1.34,
  * pkg/kubelet/lifecycle/handlers.go).
  */
 export function callPreStop(
@@ -44,11 +44,11 @@ export function callPreStop(
   limits: { readonly timeoutMs: number; readonly signal: AbortSignal },
 ): Promise<HttpAnswer> {
   const url = agentUrl(address, '/leave').href;
-  return http.send({ url, headers: UNKEPT, timeoutMs: limits.timeoutMs }, limits.signal);
+  return http.send({ url, headers: NO_KEEP_ALIVE, timeoutMs: limits.timeoutMs }, limits.signal);
 }
 
-/** A fresh connection for each call, as the kubelet's: a kept one may lead to an agent that died. */
-const UNKEPT = { connection: 'close' };
+/** Like the kubelet, use a new connection for each call. A pooled connection could lead to an agent that has died. */
+const NO_KEEP_ALIVE = { connection: 'close' };
 
 function agentUrl(address: string, path: string): URL {
   return new URL(`http://${urlHostOf(address)}:${PORTS.agent}${path}`);
@@ -56,26 +56,26 @@ function agentUrl(address: string, path: string): URL {
 
 const NOT_MODIFIED = 304;
 
-function wordOf(answer: HttpAnswer): AgentWord {
+function toStatusResult(answer: HttpAnswer): AgentWord {
   switch (answer.kind) {
     case 'answered':
-      return answer.status === NOT_MODIFIED ? { kind: 'unchanged' } : statusIn(answer.body);
+      return answer.status === NOT_MODIFIED ? { kind: 'unchanged' } : parseStatusBody(answer.body);
     case 'refused':
-      return { kind: 'silent', why: 'nobody listens on its port' };
+      return { kind: 'silent', why: 'connection refused' };
     default:
       return { kind: 'silent', why: answer.why };
   }
 }
 
-function statusIn(body: string): AgentWord {
+function parseStatusBody(body: string): AgentWord {
   let json: unknown;
   try {
     json = JSON.parse(body);
   } catch {
-    return { kind: 'silent', why: 'its status is not JSON' };
+    return { kind: 'silent', why: 'the status response is not JSON' };
   }
   const status = parseAgentStatus(json);
   return 'invalid' in status
-    ? { kind: 'silent', why: `its status does not parse: ${status.invalid}` }
+    ? { kind: 'silent', why: `the status response is invalid: ${status.invalid}` }
     : { kind: 'answers', status };
 }

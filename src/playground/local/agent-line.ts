@@ -1,11 +1,11 @@
 import * as v from 'valibot';
 
-/** One line of an agent's log: what pino wrote, keys as the agent chose them. */
+/** One line of an agent's log, as the JSON object that pino wrote. */
 export type AgentLine = Readonly<Record<string, unknown>>;
 
 const lineSchema = v.pipe(v.string(), v.parseJson(), v.record(v.string(), v.unknown()));
 
-/** The record in `line`; undefined for anything that is not a JSON object, such as a stack trace. */
+/** Parses a log line. Returns undefined if the line is not a JSON object, for example a line of a stack trace. */
 export function parseAgentLine(line: string): AgentLine | undefined {
   if (!line.startsWith('{')) {
     return undefined;

@@ -1,6 +1,6 @@
 import type { ApiState } from './api-state.ts';
 
-/** What happened to the API's objects between two states. */
+/** A change to the API objects between two states. */
 export type ApiEvent =
   | { readonly kind: 'scaled'; readonly replicas: number; readonly replicasBefore: number }
   | { readonly kind: 'pod-created'; readonly ordinal: number; readonly podUid: string }
@@ -12,7 +12,7 @@ export type ApiEvent =
     }
   | { readonly kind: 'pod-gone'; readonly ordinal: number; readonly podUid: string };
 
-/** The events that lead from `before` to `after`. */
+/** Returns the events that lead from `before` to `after`. */
 export function apiEventsBetween(before: ApiState, after: ApiState): readonly ApiEvent[] {
   const events: ApiEvent[] = [];
   if (after.statefulSet.replicas !== before.statefulSet.replicas) {

@@ -1,23 +1,23 @@
 import type { ApiState } from './api-state.ts';
 
-/** A way in which the API fails the agents; set and lifted at any time. */
+/** A fault to inject into the fake API server. It can be set and cleared at any time. */
 export type ApiFault =
   | { readonly kind: 'none' }
-  /** Every connection is reset without an answer, as when the API server is gone. */
+  /** Every connection is reset without a response, as if the API server were down. */
   | { readonly kind: 'unreachable' }
-  /** Every request is answered by this status and a Status object; nothing is read or written. */
+  /** Every request gets this status code and a Status object. Nothing is read or written. */
   | { readonly kind: 'status'; readonly code: number }
-  /** Every request waits this long before it is carried out. */
+  /** Every request is delayed by this time before it is processed. */
   | { readonly kind: 'slow'; readonly delayMs: number }
-  /** Writes are carried out, then the connection is reset: the writer cannot know. Reads are answered. */
+  /** Writes are applied, but the connection is reset before the client gets the response. Reads succeed. */
   | { readonly kind: 'lose-acks' }
-  /** Writes are refused as by a missing right or an admission policy; reads are answered. */
+  /** Writes are denied, as if by RBAC or an admission policy. Reads succeed. */
   | { readonly kind: 'forbid-writes' }
-  /** Reads are answered from the state as it was when the fault was set; writes meet the true state. */
+  /** Reads return the state from when the fault was set. Writes apply to the current state. */
   | { readonly kind: 'stale-reads' };
 
-/** A fault together with what it needs to remember. */
+/** An active fault, and the state at the time it was set. */
 export type ArmedFault = { readonly fault: ApiFault; readonly snapshot: ApiState };
 
-/** No delay may be longer: the supervisor has to be able to stop. */
+/** The limit on an injected delay, so that the supervisor can always stop. */
 export const FAULT_DELAY_MS_MAX = 60_000;

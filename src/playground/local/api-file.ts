@@ -1,26 +1,31 @@
 import * as v from 'valibot';
 import type { ApiState } from './api-state.ts';
 
-const whole = v.pipe(v.number(), v.integer(), v.minValue(0));
+const nonNegativeInteger = v.pipe(v.number(), v.integer(), v.minValue(0));
 
-const baseEntries = { name: v.string(), uid: v.string(), resourceVersion: whole, createdAt: v.string() };
+const baseEntries = {
+  name: v.string(),
+  uid: v.string(),
+  resourceVersion: nonNegativeInteger,
+  createdAt: v.string(),
+};
 
 const apiStateSchema = v.object({
   namespace: v.string(),
-  resourceVersion: whole,
-  // Clusters from before it was noted want what their StatefulSet has.
-  wantedSize: v.optional(v.nullable(whole), null),
+  resourceVersion: nonNegativeInteger,
+  // Older files lack this field. Their desired size is the replica count of the StatefulSet.
+  wantedSize: v.optional(v.nullable(nonNegativeInteger), null),
   statefulSet: v.object({
     ...baseEntries,
-    generation: whole,
-    replicas: whole,
+    generation: nonNegativeInteger,
+    replicas: nonNegativeInteger,
     deletionTimestamp: v.nullable(v.string()),
   }),
   configMaps: v.array(v.object({ ...baseEntries, data: v.record(v.string(), v.string()) })),
   pods: v.array(
     v.object({
       ...baseEntries,
-      ordinal: whole,
+      ordinal: nonNegativeInteger,
       deletion: v.nullable(v.object({ timestamp: v.string(), graceSeconds: v.number() })),
       phase: v.picklist(['Pending', 'Running']),
       podIp: v.nullable(v.string()),
@@ -29,7 +34,7 @@ const apiStateSchema = v.object({
   ),
 });
 
-/** The state written in `text`, or one clause that says what is wrong with it. */
+/** Parses the contents of `api.json`. If they are invalid, returns the reason as a clause. */
 export function parseApiState(text: string): ApiState | { readonly invalid: string } {
   let json: unknown;
   try {
@@ -41,7 +46,7 @@ export function parseApiState(text: string): ApiState | { readonly invalid: stri
   return parsed.success ? parsed.output : { invalid: v.summarize(parsed.issues) };
 }
 
-/** The text that `parseApiState` reads. */
+/** Serializes the state in the format that `parseApiState` reads. */
 export function formatApiState(state: ApiState): string {
   return `${JSON.stringify(state, null, 2)}\n`;
 }

@@ -1,12 +1,12 @@
 /**
- * The state as Kubernetes JSON. Only what the agent's three calls and people with curl look at is
- * rendered; names and shapes are those of Kubernetes 1.34 (apps/v1, v1, autoscaling/v1).
+ * Renders the state as Kubernetes JSON. It includes only the fields that are needed for the agent's three API calls and
+ * for inspection with curl. Names and shapes follow Kubernetes 1.34 (apps/v1, v1, autoscaling/v1).
  */
 import type { ApiState, ConfigMap, Pod } from './api-state.ts';
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
-/** The StatefulSet; its status counts Pods as they are now. */
+/** Renders the StatefulSet. Its status counts the Pods that currently exist. */
 export function statefulSetJson(state: ApiState): Json {
   const { statefulSet } = state;
   return {
@@ -28,7 +28,7 @@ export function statefulSetJson(state: ApiState): Json {
   };
 }
 
-/** The scale subresource. */
+/** Renders the scale subresource. */
 export function scaleJson(state: ApiState): Json {
   const { statefulSet } = state;
   return {
@@ -45,7 +45,6 @@ export function scaleJson(state: ApiState): Json {
   };
 }
 
-/** A ConfigMap. */
 export function configMapJson(state: ApiState, configMap: ConfigMap): Json {
   return {
     kind: 'ConfigMap',
@@ -55,12 +54,11 @@ export function configMapJson(state: ApiState, configMap: ConfigMap): Json {
   };
 }
 
-/** A Pod. */
 export function podJson(state: ApiState, pod: Pod): Json {
   return { kind: 'Pod', apiVersion: 'v1', ...podBody(state, pod) };
 }
 
-/** All Pods, lowest ordinal first; the list's resourceVersion is the state's. */
+/** Renders all Pods, sorted by ordinal. The list has the resourceVersion of the state. */
 export function podListJson(state: ApiState): Json {
   const pods = [...state.pods].sort((a, b) => a.ordinal - b.ordinal);
   return {
@@ -71,7 +69,7 @@ export function podListJson(state: ApiState): Json {
   };
 }
 
-/** A refusal in the API server's words (meta/v1 Status). */
+/** Renders an error response (meta/v1 Status). */
 export function statusJson(code: number, reason: string, message: string): Json {
   return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code };
 }
@@ -111,7 +109,7 @@ function containersOf({ etcdEnd }: Pod): Body {
   return { containerStatuses: [{ name: 'etcd', lastState: { terminated: { exitCode, reason, message } } }] };
 }
 
-/** All Pods of a local cluster run on one node: this machine. */
+/** All Pods of a local cluster run on one node, the local machine. */
 const NODE_NAME = 'localhost';
 
 function metadataOf(

@@ -1,6 +1,6 @@
 /**
- * What the API answers, and what a request makes of the state: pure. The rules of refusing are those of
- * the API server (apiserver/pkg/registry/generic/registry/store.go, Kubernetes 1.34).
+ * Pure functions that compute the response to an API request and the resulting state. Requests are rejected by the same
+ * rules as in the real API server (apiserver/pkg/registry/generic/registry/store.go, Kubernetes 1.34).
  */
 import * as v from 'valibot';
 import { ORDINAL_MAX } from '../../model/naming.ts';
@@ -16,7 +16,7 @@ import {
 import { type ApiRoute, routeOf } from './api-routes.ts';
 import { type ApiState, type ConfigMap, putConfigMap, scaleStatefulSet } from './api-state.ts';
 
-/** One request as it came in; `path` without the query, `body` whole. */
+/** A received request. `path` excludes the query string, and `body` is the complete body. */
 export type ApiRequest = {
   readonly method: string;
   readonly path: string;
@@ -24,20 +24,20 @@ export type ApiRequest = {
   readonly body: string;
 };
 
-/** What is answered, and the state afterwards; the same state when nothing was written. */
+/** The response and the resulting state, which is the same object if nothing was written. */
 export type ApiAnswer = { readonly code: number; readonly json: Json; readonly state: ApiState };
 
-/** The largest body that is read: the API server's own limit of 3 MiB. */
+/** The maximum size of a request body: 3 MiB, as in the real API server. */
 export const API_BODY_BYTES_MAX = 3 * 1024 * 1024;
 
-/** Answers one request out of `state`. */
+/** Handles one request against `state`. */
 export function answerApiRequest(state: ApiState, request: ApiRequest, nowMs: number): ApiAnswer {
   const route = routeOf(request.method, request.path);
   switch (route.kind) {
     case 'unknown':
-      return refusal(state, 404, 'NotFound', 'the server could not find the requested resource');
+      return errorResponse(state, 404, 'NotFound', 'the server could not find the requested resource');
     case 'not-allowed':
-      return refusal(
+      return errorResponse(
         state,
         405,
         'MethodNotAllowed',
@@ -50,7 +50,7 @@ export function answerApiRequest(state: ApiState, request: ApiRequest, nowMs: nu
   }
 }
 
-/** A body beyond the limit, in the API server's words. */
+/** Returns the API server's error for a body that exceeds the limit. */
 export function tooLargeJson(): Json {
   return statusJson(413, 'RequestEntityTooLarge', `Request entity too large: limit is ${API_BODY_BYTES_MAX}`);
 }
@@ -104,11 +104,11 @@ function updateConfigMap(state: ApiState, name: string, request: ApiRequest, now
   }
   const body = parseBody(configMapSchema, request.body);
   if (!body.ok) {
-    return refusal(state, 400, 'BadRequest', body.why);
+    return errorResponse(state, 400, 'BadRequest', body.why);
   }
   const { metadata, data } = body.value;
   if (metadata.name !== '' && metadata.name !== name) {
-    return refusal(
+    return errorResponse(
       state,
       400,
       'BadRequest',
@@ -119,9 +119,9 @@ function updateConfigMap(state: ApiState, name: string, request: ApiRequest, now
   if (before === undefined) {
     return notFound(state, 'configmaps', name);
   }
-  const lost = preconditionLost('configmaps', before, metadata);
-  if (lost !== undefined) {
-    return refusal(state, 409, 'Conflict', lost);
+  const conflict = checkPreconditions('configmaps', before, metadata);
+  if (conflict !== undefined) {
+    return errorResponse(state, 409, 'Conflict', conflict);
   }
   const next = putConfigMap(state, { name, uid: before.uid, data: data ?? {} }, nowMs);
   return ok(next, configMapJson(next, configMapNamed(next, name) ?? before));
@@ -135,22 +135,22 @@ const scalePatchSchema = v.object({
   spec: v.optional(v.object({ replicas: v.optional(v.pipe(v.number(), v.integer())) }), {}),
 });
 
-/** A merge patch; of a Scale only `spec.replicas` can be changed. */
+/** Applies a merge patch to the Scale. Only `spec.replicas` can be changed. */
 function patchScale(state: ApiState, request: ApiRequest): ApiAnswer {
   if (!PATCH_TYPES.has(request.contentType)) {
     return unsupportedMediaType(state, request.contentType);
   }
   const body = parseBody(scalePatchSchema, request.body);
   if (!body.ok) {
-    return refusal(state, 400, 'BadRequest', body.why);
+    return errorResponse(state, 400, 'BadRequest', body.why);
   }
-  const lost = preconditionLost('statefulsets.apps', state.statefulSet, body.value.metadata);
-  if (lost !== undefined) {
-    return refusal(state, 409, 'Conflict', lost);
+  const conflict = checkPreconditions('statefulsets.apps', state.statefulSet, body.value.metadata);
+  if (conflict !== undefined) {
+    return errorResponse(state, 409, 'Conflict', conflict);
   }
   const replicas = body.value.spec.replicas ?? state.statefulSet.replicas;
   if (replicas < 0 || replicas > ORDINAL_MAX + 1) {
-    return refusal(
+    return errorResponse(
       state,
       422,
       'Invalid',
@@ -167,16 +167,17 @@ const PATCH_TYPES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Compare-and-swap: a resourceVersion or UID that is given must be the object's. Without a
- * resourceVersion an update is unconditional, which ConfigMaps and scales allow.
+ * Checks the compare-and-swap preconditions, and returns an error message if the request has a resourceVersion or UID
+ * that differs from the object's. An update without a resourceVersion is unconditional, which is allowed for ConfigMaps
+ * and Scales.
  */
-function preconditionLost(
+function checkPreconditions(
   resource: string,
   object: { readonly name: string; readonly uid: string; readonly resourceVersion: number },
-  given: { readonly uid?: string; readonly resourceVersion?: string },
+  preconditions: { readonly uid?: string; readonly resourceVersion?: string },
 ): string | undefined {
   const operation = `Operation cannot be fulfilled on ${resource} "${object.name}"`;
-  const { uid = '', resourceVersion = '' } = given;
+  const { uid = '', resourceVersion = '' } = preconditions;
   if (uid !== '' && uid !== object.uid) {
     return `${operation}: Precondition failed: UID in precondition: ${uid}, UID in object meta: ${object.uid}`;
   }
@@ -214,11 +215,11 @@ function ok(state: ApiState, json: Json): ApiAnswer {
 
 function notFound(state: ApiState, kind: Route['kind'], name: string): ApiAnswer {
   const resource = kind === 'statefulsets' || kind === 'scale' ? 'statefulsets.apps' : kind;
-  return refusal(state, 404, 'NotFound', `${resource} "${name}" not found`);
+  return errorResponse(state, 404, 'NotFound', `${resource} "${name}" not found`);
 }
 
 function unsupportedMediaType(state: ApiState, contentType: string): ApiAnswer {
-  return refusal(
+  return errorResponse(
     state,
     415,
     'UnsupportedMediaType',
@@ -226,6 +227,6 @@ function unsupportedMediaType(state: ApiState, contentType: string): ApiAnswer {
   );
 }
 
-function refusal(state: ApiState, code: number, reason: string, message: string): ApiAnswer {
+function errorResponse(state: ApiState, code: number, reason: string, message: string): ApiAnswer {
   return { code, json: statusJson(code, reason, message), state };
 }

@@ -1,4 +1,4 @@
-/** What a request asks for: only what the agent and our own commands use. */
+/** The target of a request. Only the routes that the agent and quorate's commands use are supported. */
 export type ApiRoute =
   | { readonly kind: 'unknown' }
   | { readonly kind: 'not-allowed' }
@@ -15,10 +15,10 @@ export type ApiRoute =
       readonly name: string;
       readonly verb: 'get' | 'update';
     }
-  /** An empty name asks for the list. */
+  /** An empty name requests the list of Pods. */
   | { readonly kind: 'pods'; readonly namespace: string; readonly name: string; readonly verb: 'get' };
 
-/** The route of a request; `path` without its query. */
+/** Returns the route of a request. `path` excludes the query string. */
 export function routeOf(method: string, path: string): ApiRoute {
   const apps = /^\/apis\/apps\/v1\/namespaces\/([a-z0-9-]+)\/statefulsets\/([a-z0-9.-]+)(\/scale)?$/.exec(
     path,

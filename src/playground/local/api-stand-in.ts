@@ -1,6 +1,6 @@
 /**
- * The stand-in for the Kubernetes API server: plain HTTP on loopback, for the agents of one local cluster.
- * The rules are in api-requests.ts; here are sockets, bounds and faults.
+ * A fake Kubernetes API server for the agents of one local cluster, served over plain HTTP on a loopback address. This
+ * file handles sockets, limits and fault injection. The request handling is in api-requests.ts.
  */
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -15,25 +15,24 @@ import { listenOn } from './listen-on.ts';
 import { readBody } from './read-body.ts';
 
 export type ApiStandIn = {
-  /** Such as `http://127.80.7.2:16443`. */
+  /** For example, `http://127.80.7.2:16443`. */
   readonly url: string;
   readonly setFault: (fault: ApiFault) => void;
-  /** Ends all connections; safe to call twice. */
+  /** Closes all connections. It is safe to call twice. */
   readonly close: () => Promise<void>;
 };
 
-/** Agents and people with curl; far more than nine agents need at once. */
-const ROOM = { connections: 256 } as const;
+/** Far more connections than nine agents and a user with curl need at the same time. */
+const LIMITS = { connections: 256 } as const;
 
 /**
  * Serves `store` on `address` and `port`.
- *
  * @throws LocalClusterError `ADDRESS_IN_USE`
  */
 export async function startApiStandIn(options: {
   readonly store: ApiStore;
   readonly address: string;
-  /** 0 picks a free one. */
+  /** 0 picks a free port. */
   readonly port: number;
   readonly fault?: ApiFault;
   readonly now?: () => number;
@@ -44,10 +43,10 @@ export async function startApiStandIn(options: {
   let armed: ArmedFault = { fault: options.fault ?? { kind: 'none' }, snapshot: store.read() };
   const listener: RequestListener = (request, response) => {
     const context: Context = { store, armed, now, stopped: stopping.signal };
-    // The client hung up, or we are stopping: there is nobody left to answer.
+    // The client disconnected or the server is stopping, so no response can be sent.
     serve(request, response, context).catch(() => response.destroy());
   };
-  const server = createBoundedServer(ROOM, listener, options.patience);
+  const server = createBoundedServer(LIMITS, listener, options.patience);
   const port = await listenOn(server, { host: options.address, port: options.port });
   return {
     url: `http://${urlHostOf(options.address)}:${port}`,
@@ -79,11 +78,15 @@ async function serve(request: IncomingMessage, response: ServerResponse, context
   }
   const body = await readBody(request, API_BODY_BYTES_MAX);
   if (fault.kind === 'status') {
-    send(response, fault.code, statusJson(fault.code, 'ServiceUnavailable', 'the API is told to fail'));
+    send(
+      response,
+      fault.code,
+      statusJson(fault.code, 'ServiceUnavailable', 'injected fault: the API server fails all requests'),
+    );
     return;
   }
   if (fault.kind === 'forbid-writes' && request.method !== 'GET') {
-    send(response, 403, statusJson(403, 'Forbidden', 'the agent is told to have no right to write'));
+    send(response, 403, statusJson(403, 'Forbidden', 'injected fault: the agent is not permitted to write'));
     return;
   }
   if (fault.kind === 'slow') {
@@ -93,7 +96,7 @@ async function serve(request: IncomingMessage, response: ServerResponse, context
     send(response, 413, tooLargeJson());
     return;
   }
-  const answer = carryOut(request, body, context);
+  const answer = executeRequest(request, body, context);
   if (fault.kind === 'lose-acks' && request.method !== 'GET') {
     request.socket.destroy();
     return;
@@ -101,7 +104,7 @@ async function serve(request: IncomingMessage, response: ServerResponse, context
   send(response, answer.code, answer.json);
 }
 
-function carryOut(
+function executeRequest(
   request: IncomingMessage,
   body: string,
   context: Context,
@@ -127,7 +130,7 @@ function carryOut(
     store.update(() => answer.state);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    return { code: 500, json: statusJson(500, 'InternalError', `the write was not stored: ${why}`) };
+    return { code: 500, json: statusJson(500, 'InternalError', `failed to store the write: ${why}`) };
   }
   return answer;
 }
@@ -140,7 +143,7 @@ function send(response: ServerResponse, code: number, json: Json): void {
 
 function closeServer(server: Server): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
-  // An error here says only that it was closed already.
+  // The only possible error is that the server was already closed.
   server.close(() => resolve());
   server.closeAllConnections();
   return promise;

@@ -1,7 +1,7 @@
 /**
- * What the stand-in for the Kubernetes API remembers: one StatefulSet, its ConfigMaps and its Pods. Pure
- * functions from state to state; one counter gives every change a larger resourceVersion, as etcd's
- * revision does in a real API server.
+ * The state of the fake Kubernetes API server: one StatefulSet, its ConfigMaps and its Pods. All functions are pure and
+ * return the next state. A single counter gives every change a higher resourceVersion, as etcd's revision does in a
+ * real API server.
  */
 import type { ContainerEnd } from '../../model/container-end.ts';
 
@@ -9,14 +9,14 @@ type ObjectBase = {
   readonly name: string;
   readonly uid: string;
   readonly resourceVersion: number;
-  /** RFC 3339, UTC, whole seconds, as the API server writes instants. */
+  /** An RFC 3339 timestamp in UTC with whole seconds, as the API server writes it. */
   readonly createdAt: string;
 };
 
 export type StatefulSet = ObjectBase & {
   readonly generation: number;
   readonly replicas: number;
-  /** Null while it is not being deleted. */
+  /** Null unless the StatefulSet is being deleted. */
   readonly deletionTimestamp: string | null;
 };
 
@@ -24,28 +24,28 @@ export type ConfigMap = ObjectBase & { readonly data: Readonly<Record<string, st
 
 export type Pod = ObjectBase & {
   readonly ordinal: number;
-  /** Null while it is not being deleted. */
+  /** Null unless the Pod is being deleted. */
   readonly deletion: { readonly timestamp: string; readonly graceSeconds: number } | null;
   readonly phase: 'Pending' | 'Running';
-  /** Null until the kubelet has taken the Pod up. */
+  /** Null until the kubelet has started the Pod. */
   readonly podIp: string | null;
-  /** How its last etcd ended; absent before one has. */
+  /** The last termination state of the etcd container. Absent if etcd has not exited yet. */
   readonly etcdEnd?: ContainerEnd;
 };
 
 export type ApiState = {
   readonly namespace: string;
-  /** The largest resourceVersion given out so far. */
+  /** The highest resourceVersion assigned so far. */
   readonly resourceVersion: number;
-  /** The size that a person wants, as an EtcdCluster says it; null where they set the StatefulSet's own. */
+  /** The desired size, like `spec.size` of an EtcdCluster. Null if the StatefulSet was scaled directly. */
   readonly wantedSize: number | null;
   readonly statefulSet: StatefulSet;
   readonly configMaps: readonly ConfigMap[];
   readonly pods: readonly Pod[];
 };
 
-/** What a new cluster starts from: a StatefulSet without Pods yet, and nothing else. */
-export function createApiState(birth: {
+/** Creates the initial state of a new cluster: a StatefulSet without Pods or ConfigMaps. */
+export function createApiState(initial: {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
@@ -53,63 +53,63 @@ export function createApiState(birth: {
   readonly nowMs: number;
 }): ApiState {
   const statefulSet: StatefulSet = {
-    name: birth.name,
-    uid: birth.uid,
+    name: initial.name,
+    uid: initial.uid,
     resourceVersion: 1,
-    createdAt: rfc3339Of(birth.nowMs),
+    createdAt: rfc3339Of(initial.nowMs),
     generation: 1,
-    replicas: birth.replicas,
+    replicas: initial.replicas,
     deletionTimestamp: null,
   };
-  const { namespace } = birth;
+  const { namespace } = initial;
   return { namespace, resourceVersion: 1, wantedSize: null, statefulSet, configMaps: [], pods: [] };
 }
 
-/** The size that the cluster is to have in the end. */
+/** Returns the size that the cluster should eventually have. */
 export function wantedSizeOf({ wantedSize, statefulSet }: ApiState): number {
   return wantedSize ?? statefulSet.replicas;
 }
 
-/** Notes the size that a person wants; the StatefulSet follows by `stepToSize`. */
+/** Records the desired size. The StatefulSet is scaled toward it later, with `setReplicas`. */
 export function wantSize(state: ApiState, wantedSize: number): ApiState {
-  return wantedSizeOf(state) === wantedSize ? state : changed(state, () => ({ wantedSize }));
+  return wantedSizeOf(state) === wantedSize ? state : applyChange(state, () => ({ wantedSize }));
 }
 
-/** Begins with `replicas` Pods on the way to the size that is wanted, before any is made. */
+/** Sets the replica count before any Pod is created, and preserves the desired size. */
 export function beginWith(state: ApiState, replicas: number): ApiState {
   return stepToSize({ ...state, wantedSize: wantedSizeOf(state) }, replicas);
 }
 
-/** Sets the StatefulSet's size at once, as `kubectl scale statefulset` does: it is what is wanted then. */
+/** Scales the StatefulSet immediately, like `kubectl scale statefulset`. This also becomes the desired size. */
 export function scaleStatefulSet(state: ApiState, replicas: number): ApiState {
   return stepToSize(state.wantedSize === null ? state : { ...state, wantedSize: null }, replicas);
 }
 
 /**
- * Sets the StatefulSet's size on the way to the one that is wanted. Equal states mean that nothing changed and no
- * resourceVersion was used up.
+ * Sets the replica count of the StatefulSet as a step toward the desired size. If the count is unchanged, returns the
+ * same state and uses no resourceVersion.
  */
 export function stepToSize(state: ApiState, replicas: number): ApiState {
   if (state.statefulSet.replicas === replicas) {
     return state;
   }
   const generation = state.statefulSet.generation + 1;
-  return changed(state, (resourceVersion) => ({
+  return applyChange(state, (resourceVersion) => ({
     statefulSet: { ...state.statefulSet, replicas, generation, resourceVersion },
   }));
 }
 
-/** Marks the StatefulSet as being deleted; its Pods go with it (foreground deletion). */
+/** Marks the StatefulSet as being deleted. Its Pods are deleted with it (foreground deletion). */
 export function deleteStatefulSet(state: ApiState, nowMs: number): ApiState {
   if (state.statefulSet.deletionTimestamp !== null) {
     return state;
   }
-  return changed(state, (resourceVersion) => ({
+  return applyChange(state, (resourceVersion) => ({
     statefulSet: { ...state.statefulSet, deletionTimestamp: rfc3339Of(nowMs), resourceVersion },
   }));
 }
 
-/** Creates the ConfigMap, or replaces all of its data. An update that changes nothing is none. */
+/** Creates the ConfigMap or replaces all of its data. Returns the same state if the data is unchanged. */
 export function putConfigMap(
   state: ApiState,
   configMap: { readonly name: string; readonly data: ConfigMap['data']; readonly uid: string },
@@ -120,20 +120,20 @@ export function putConfigMap(
     return state;
   }
   const others = state.configMaps.filter((each) => each !== before);
-  return changed(state, (resourceVersion) => {
+  return applyChange(state, (resourceVersion) => {
     const base = before ?? { name: configMap.name, uid: configMap.uid, createdAt: rfc3339Of(nowMs) };
     return { configMaps: [...others, { ...base, data: configMap.data, resourceVersion }] };
   });
 }
 
-/** Removes the ConfigMap; nothing changes when there is none. */
+/** Removes the ConfigMap if it exists. */
 export function removeConfigMap(state: ApiState, name: string): ApiState {
   return state.configMaps.some((each) => each.name === name)
-    ? changed(state, () => ({ configMaps: state.configMaps.filter((each) => each.name !== name) }))
+    ? applyChange(state, () => ({ configMaps: state.configMaps.filter((each) => each.name !== name) }))
     : state;
 }
 
-/** Creates a Pod, Pending and without an address; nothing changes when its ordinal has one already. */
+/** Creates a Pending Pod without an IP address, unless a Pod with that ordinal already exists. */
 export function addPod(
   state: ApiState,
   pod: { readonly name: string; readonly ordinal: number; readonly uid: string },
@@ -142,16 +142,23 @@ export function addPod(
   if (state.pods.some((each) => each.ordinal === pod.ordinal)) {
     return state;
   }
-  return changed(state, (resourceVersion) => {
+  return applyChange(state, (resourceVersion) => {
     const createdAt = rfc3339Of(nowMs);
-    const born: Pod = { ...pod, resourceVersion, createdAt, deletion: null, phase: 'Pending', podIp: null };
-    return { pods: [...state.pods, born] };
+    const created: Pod = {
+      ...pod,
+      resourceVersion,
+      createdAt,
+      deletion: null,
+      phase: 'Pending',
+      podIp: null,
+    };
+    return { pods: [...state.pods, created] };
   });
 }
 
 /**
- * Marks the Pod as being deleted. As in Kubernetes the timestamp is the instant by which the Pod is to be
- * gone; the object stays until its processes are. A Pod already being deleted keeps its date.
+ * Marks the Pod as being deleted. As in Kubernetes, the timestamp is the end of the grace period, and the object
+ * remains until its processes have exited. A Pod that is already being deleted keeps its timestamp.
  */
 export function markPodDeleted(state: ApiState, uid: string, graceSeconds: number, nowMs: number): ApiState {
   const timestamp = rfc3339Of(nowMs + graceSeconds * 1000);
@@ -160,26 +167,26 @@ export function markPodDeleted(state: ApiState, uid: string, graceSeconds: numbe
   );
 }
 
-/** What the kubelet reports of the Pod. */
+/** Records the phase and IP address that the kubelet reports for the Pod. */
 export function reportPod(state: ApiState, uid: string, phase: Pod['phase'], podIp: string): ApiState {
   return changePod(state, uid, (pod) =>
     pod.phase === phase && pod.podIp === podIp ? undefined : { phase, podIp },
   );
 }
 
-/** What the kubelet reports of the end of the Pod's etcd. */
+/** Records the termination state that the kubelet reports for the Pod's etcd container. */
 export function reportEtcdEnd(state: ApiState, uid: string, etcdEnd: ContainerEnd): ApiState {
   return changePod(state, uid, () => ({ etcdEnd }));
 }
 
-/** Removes the Pod with this UID; a Pod of the same name with another UID stays. */
+/** Removes the Pod with this UID. A Pod with the same name and a different UID is not affected. */
 export function removePod(state: ApiState, uid: string): ApiState {
   return state.pods.some((pod) => pod.uid === uid)
-    ? changed(state, () => ({ pods: state.pods.filter((pod) => pod.uid !== uid) }))
+    ? applyChange(state, () => ({ pods: state.pods.filter((pod) => pod.uid !== uid) }))
     : state;
 }
 
-/** The instant as the API server writes it. */
+/** Formats a time as the API server does. */
 function rfc3339Of(epochMs: number): string {
   return `${new Date(epochMs).toISOString().slice(0, 'YYYY-MM-DDThh:mm:ss'.length)}Z`;
 }
@@ -190,12 +197,12 @@ function changePod(state: ApiState, uid: string, change: (pod: Pod) => Partial<P
   if (pod === undefined || entries === undefined) {
     return state;
   }
-  return changed(state, (resourceVersion) => ({
+  return applyChange(state, (resourceVersion) => ({
     pods: state.pods.map((each) => (each === pod ? { ...pod, ...entries, resourceVersion } : each)),
   }));
 }
 
-function changed(state: ApiState, change: (resourceVersion: number) => Partial<ApiState>): ApiState {
+function applyChange(state: ApiState, change: (resourceVersion: number) => Partial<ApiState>): ApiState {
   const resourceVersion = state.resourceVersion + 1;
   return { ...state, ...change(resourceVersion), resourceVersion };
 }

@@ -1,20 +1,20 @@
 import type { ApiState } from './api-state.ts';
 
-/** The one current state. Whoever acts on it reads it afresh; subscribers are told only that it moved. */
+/** Holds the current state. Controllers read it again on every pass, and subscribe only to learn that it changed. */
 export type ApiStore = {
   readonly read: () => ApiState;
   /**
-   * Replaces the state by `change(state)`: written to disk first, then announced. An equal state is no
-   * change. Throws what `persist` throws; the state is then as it was.
+   * Replaces the state with `change(state)`, persists it, and then notifies the subscribers. Does nothing if `change`
+   * returns the same state. If `persist` throws, the error propagates and the state is unchanged.
    */
   readonly update: (change: (state: ApiState) => ApiState) => void;
-  /** Calls `listener` after each change, in order of subscription; returns how to unsubscribe. */
+  /** Calls `listener` after each change, in subscription order. Returns a function that unsubscribes. */
   readonly subscribe: (listener: StateListener) => () => void;
 };
 
 type StateListener = (after: ApiState, before: ApiState) => void;
 
-/** A store that begins with `initial` and hands every new state to `persist` before it counts. */
+/** Creates a store that starts with `initial` and passes every new state to `persist` before it takes effect. */
 export function createApiStore(initial: ApiState, persist: (state: ApiState) => void): ApiStore {
   const listeners = new Set<StateListener>();
   let current = initial;

@@ -1,4 +1,4 @@
-/** Finds addresses nobody uses, so that several clusters can run on one machine at once. */
+/** Finds a block of unused addresses, so that several clusters can run on one machine at the same time. */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { ORDINAL_MAX } from '../../model/naming.ts';
@@ -6,13 +6,12 @@ import { type AddressBlock, blockToTry, MEMBER_PORTS, podAddressOf } from './clu
 import { listenOn } from './listen-on.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 
-/** More clusters than this do not run on one machine; rather a port is taken on all of its addresses. */
+/** One machine does not run this many clusters. If all attempts fail, a port is probably in use on all addresses. */
 const BLOCK_TRIES_MAX = 24;
 
 /**
- * Tries one block after another until `occupy` succeeds on one; gives what `occupy` gave.
- *
- * @throws what `occupy` last threw, when all tries met addresses in use, or at once any other error
+ * Tries address blocks in turn until `occupy` succeeds, and returns the block and the result of `occupy`.
+ * @throws the last error of `occupy` if all blocks were in use; any other error immediately
  */
 export async function claimBlock<T>(
   seed: number,
@@ -32,9 +31,8 @@ export async function claimBlock<T>(
 }
 
 /**
- * Makes sure that every port any member may ever use in `block` can be listened on.
- *
- * @throws LocalClusterError `ADDRESS_IN_USE`, naming the first that cannot
+ * Checks that every port that a member could use in `block` is free.
+ * @throws LocalClusterError `ADDRESS_IN_USE`, which names the first unavailable port
  */
 export async function checkMemberPorts(block: AddressBlock): Promise<void> {
   for (let ordinal = 0; ordinal <= ORDINAL_MAX; ordinal++) {

@@ -1,4 +1,4 @@
-/** What can be done to a running local cluster; each refusal is a LocalClusterError. */
+/** The operations on a running local cluster. An operation that is rejected throws a LocalClusterError. */
 import { FORM_WITHOUT_KEY } from '../../model/formation-record.ts';
 import {
   type ApiState,
@@ -18,44 +18,39 @@ import { checkSize } from './open-state.ts';
 
 export type ClusterActions = {
   /**
-   * Sets the StatefulSet's size; at once, the members follow by themselves.
-   *
+   * Scales the StatefulSet immediately. The members then join or leave automatically.
    * @throws LocalClusterError `SIZE_INVALID`
    */
   readonly scale: (replicas: number) => void;
   /**
-   * Wants another size, as who edits an EtcdCluster does: the StatefulSet follows in steps that keep a quorum.
-   *
+   * Sets the desired size, like an edit of an EtcdCluster. The StatefulSet is scaled in steps that preserve quorum.
    * @throws LocalClusterError `SIZE_INVALID`
    */
   readonly resize: (size: number) => void;
   /**
-   * Deletes the Pod of `ordinal`, as kubectl does, and resolves once it is gone; the set makes a new one
-   * when it wants one. `force` removes the object at once and kills both processes.
-   *
-   * @throws LocalClusterError `ORDINAL_INVALID`, `CLUSTER_NOT_RUNNING` when the cluster is stopped meanwhile
+   * Deletes the Pod of `ordinal`, like kubectl, and resolves when the Pod is gone. The StatefulSet re-creates the Pod
+   * if it is still desired. `force` removes the object immediately and kills both processes.
+   * @throws LocalClusterError `ORDINAL_INVALID`, or `CLUSTER_NOT_RUNNING` if the cluster is stopped in the meantime
    */
   readonly deletePod: (ordinal: number, options?: { readonly force?: boolean }) => Promise<void>;
   /**
-   * Sends a signal to the process of one container, as an outsider would; gives its pid.
-   *
-   * @throws LocalClusterError `ORDINAL_INVALID`, or `CONTAINER_NOT_RUNNING` between two starts
+   * Sends a signal to the process of a container, bypassing the kubelet, and returns its PID.
+   * @throws LocalClusterError `ORDINAL_INVALID`, or `CONTAINER_NOT_RUNNING` if the container is waiting to restart
    */
   readonly killContainer: (ordinal: number, container: ContainerName, signal: NodeJS.Signals) => number;
   /**
-   * Loses the disk of `ordinal`: the Pod is deleted by force, its volume emptied, and only then may a new
-   * Pod start there. Resolves once the volume is empty. Works for a volume without a Pod as well.
-   *
-   * @throws LocalClusterError `SIZE_INVALID` for an ordinal no cluster can have; the system's error
+   * Simulates the loss of the disk of `ordinal`: force-deletes the Pod and empties its volume before a new Pod can
+   * start. Resolves when the volume is empty. It also works for a volume that has no Pod.
+   * @throws LocalClusterError `SIZE_INVALID` if the ordinal is out of range; any file system error
    */
   readonly wipeVolume: (ordinal: number) => Promise<void>;
-  /** Notes beside the formation record whose word the cluster may be formed without. */
+  /** Records in the formation ConfigMap that the cluster may form without waiting for these members. */
   readonly formWithout: (ordinals: readonly number[]) => void;
-  /** Deletes the StatefulSet in the foreground: all Pods go, none comes back. */
+  /** Deletes the StatefulSet in the foreground. All Pods are deleted and are not re-created. */
   readonly deleteStatefulSet: () => void;
 };
 
-/** The actions on the cluster whose state is `store` and whose processes `kubelet` runs. */
+/** Returns the operations on the cluster whose state is in `store` and whose processes `kubelet` runs. */
 export function clusterActions(
   store: ApiStore,
   kubelet: Kubelet,
@@ -72,7 +67,7 @@ export function clusterActions(
     },
     deletePod: async (ordinal, options = {}) => {
       const { uid } = podAt(store, ordinal);
-      const gone = untilGone(store, uid, context.stopped);
+      const gone = waitForPodDeletion(store, uid, context.stopped);
       store.update((state) =>
         options.force === true
           ? removePod(state, uid)
@@ -91,12 +86,12 @@ export function clusterActions(
       }
       await emptied;
     },
-    formWithout: (ordinals) => store.update((state) => noteFormWithout(state, ordinals, context.now())),
+    formWithout: (ordinals) => store.update((state) => recordFormWithout(state, ordinals, context.now())),
     deleteStatefulSet: () => store.update((state) => deleteStatefulSet(state, context.now())),
   };
 }
 
-function noteFormWithout(state: ApiState, ordinals: readonly number[], nowMs: number): ApiState {
+function recordFormWithout(state: ApiState, ordinals: readonly number[], nowMs: number): ApiState {
   const cluster = state.statefulSet.name;
   const formation = state.configMaps.find(({ name }) => name === formationNameOf(cluster));
   const names = ordinals.map((ordinal) => `${cluster}-${ordinal}`).join(' ');
@@ -116,7 +111,7 @@ function signalContainer(
   if (pid === null || runner?.signal(container, signal) !== true) {
     throw new LocalClusterError(
       'CONTAINER_NOT_RUNNING',
-      `the ${container} of ${pod.name} is not running now; \`quorate status\` shows when it is`,
+      `the ${container} container of ${pod.name} is not running; check \`quorate status\` and try again when it is`,
     );
   }
   return pid;
@@ -126,19 +121,21 @@ function podAt(store: ApiStore, ordinal: number): Pod {
   const { pods } = store.read();
   const pod = pods.find((each) => each.ordinal === ordinal);
   if (pod === undefined) {
-    const there = pods.map((each) => each.ordinal).sort((a, b) => a - b);
+    const existing = pods.map((each) => each.ordinal).sort((a, b) => a - b);
     throw new LocalClusterError(
       'ORDINAL_INVALID',
-      `there is no member ${ordinal}; ${there.length === 0 ? 'the cluster has none now' : `there are ${there.join(', ')}`}`,
+      `member ${ordinal} does not exist; ${existing.length === 0 ? 'the cluster currently has no members' : `existing members: ${existing.join(', ')}`}`,
     );
   }
   return pod;
 }
 
-function untilGone(store: ApiStore, podUid: string, stopped: AbortSignal): Promise<void> {
+function waitForPodDeletion(store: ApiStore, podUid: string, stopped: AbortSignal): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const onStopped = (): void =>
-    reject(new LocalClusterError('CLUSTER_NOT_RUNNING', 'the cluster was stopped before the Pod was gone'));
+    reject(
+      new LocalClusterError('CLUSTER_NOT_RUNNING', 'the cluster was stopped before the Pod was deleted'),
+    );
   const unsubscribe = store.subscribe(({ pods }) => {
     if (!pods.some((pod) => pod.uid === podUid)) {
       resolve();

@@ -3,7 +3,7 @@ import type { ApiEvent } from './api-events.ts';
 import type { ContainerName } from './cluster-layout.ts';
 import type { Exit } from './container.ts';
 
-/** What happened to the containers of a Pod. */
+/** An event about the containers of a Pod. */
 export type PodEvent = { readonly ordinal: number; readonly podUid: string } & (
   | {
       readonly kind: 'container-started';
@@ -11,28 +11,28 @@ export type PodEvent = { readonly ordinal: number; readonly podUid: string } & (
       readonly pid: number;
       readonly restarts: number;
     }
-  /** `pid` is null when the process could not even be started. */
+  /** `pid` is null if the process failed to start. */
   | {
       readonly kind: 'container-exited';
       readonly container: ContainerName;
       readonly pid: number | null;
       readonly exit: Exit;
     }
-  /** The back-off of a container that ended too often: CrashLoopBackOff. */
+  /** The container exited repeatedly and is waiting to restart (CrashLoopBackOff). */
   | { readonly kind: 'container-waiting'; readonly container: ContainerName; readonly delayMs: number }
   | { readonly kind: 'pre-stop-called' }
   | { readonly kind: 'pre-stop-returned'; readonly answer: HttpAnswer }
 );
 
-/** Something that happened in a local cluster. */
+/** An event in a local cluster, without its timestamp. */
 export type ClusterHappening =
   | ApiEvent
   | PodEvent
-  /** The supervisor found and ended what a killed predecessor had left running. */
+  /** The supervisor killed processes that a previous supervisor left running when it was killed. */
   | { readonly kind: 'orphans-ended'; readonly count: number }
   | { readonly kind: 'volume-emptied'; readonly ordinal: number }
-  /** The supervisor itself failed at something and will try again. */
+  /** An operation of the supervisor failed and will be retried. */
   | { readonly kind: 'trouble'; readonly message: string };
 
-/** What happened and when, in milliseconds since the epoch, for the timeline. */
+/** An event with its timestamp in milliseconds since the epoch. */
 export type ClusterEvent = ClusterHappening & { readonly atMs: number };

@@ -6,17 +6,17 @@ import type { ClusterEvent, ClusterHappening } from './cluster-event.ts';
 type Listener = (event: ClusterEvent) => void;
 
 export type ClusterEvents = {
-  readonly emit: (happening: ClusterHappening) => void;
+  readonly emit: (data: ClusterHappening) => void;
   readonly emitTrouble: (error: unknown) => void;
-  /** Returns how to unsubscribe. */
+  /** Returns a function that unsubscribes. */
   readonly subscribe: (listener: Listener) => () => void;
 };
 
-/** The events of one cluster: those of its API, which are read off `store`, and those emitted here. */
+/** Creates the event stream of a cluster. It carries the API changes in `store` and the events passed to `emit`. */
 export function publishEvents(store: ApiStore, first?: Listener): ClusterEvents {
   const listeners = new Set<Listener>(first === undefined ? [] : [first]);
-  const emit = (happening: ClusterHappening): void => {
-    const event = { ...happening, atMs: Date.now() };
+  const emit = (data: ClusterHappening): void => {
+    const event = { ...data, atMs: Date.now() };
     for (const listener of listeners) {
       listener(event);
     }

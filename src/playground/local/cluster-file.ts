@@ -1,4 +1,4 @@
-/** The file `cluster.json`: what a local cluster is, for as long as its state folder lives. */
+/** The file `cluster.json`, which identifies a local cluster for the lifetime of its state directory. */
 import { readFileSync } from 'node:fs';
 import * as v from 'valibot';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
@@ -6,16 +6,16 @@ import { type AddressBlock, addressBlockOf } from './cluster-layout.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 
 export type ClusterFile = {
-  /** Name of the StatefulSet. */
+  /** The name of the StatefulSet. */
   readonly name: string;
   readonly namespace: string;
-  /** Members are listed under addresses of this block, so it never changes. */
+  /** The block never changes, because the etcd member list contains its addresses. */
   readonly block: AddressBlock;
-  /** Such as `3.6.16`. */
+  /** For example, `3.6.16`. */
   readonly etcdVersion: string;
 };
 
-/** Makes a reader of future releases see what it has before it. */
+/** The version of the file format, so that future releases can recognize it. */
 const FORMAT = 1;
 
 const fileSchema = v.object({
@@ -25,14 +25,13 @@ const fileSchema = v.object({
   block: v.pipe(
     v.string(),
     v.transform(addressBlockOf),
-    v.custom<AddressBlock>((block) => block !== undefined, 'no block of loopback addresses'),
+    v.custom<AddressBlock>((block) => block !== undefined, 'not a block of loopback addresses'),
   ),
   etcdVersion: v.pipe(v.string(), v.minLength(1)),
 });
 
 /**
- * Reads the cluster of a state folder; undefined when the folder holds none.
- *
+ * Reads `cluster.json`. Returns undefined if the state directory contains no cluster.
  * @throws LocalClusterError `STATE_UNREADABLE`
  */
 export function readClusterFile(path: string): ClusterFile | undefined {
@@ -48,14 +47,13 @@ export function readClusterFile(path: string): ClusterFile | undefined {
   return file;
 }
 
-/** The text that `readClusterFile` reads. */
+/** Serializes the file in the format that `readClusterFile` reads. */
 export function formatClusterFile(file: ClusterFile): string {
   return `${JSON.stringify({ format: FORMAT, ...file }, null, 2)}\n`;
 }
 
 /**
- * The text of a file of the state folder; undefined only when it is known not to exist.
- *
+ * Reads a file in the state directory. Returns undefined only if the file is known not to exist.
  * @throws LocalClusterError `STATE_UNREADABLE`
  */
 export function readStateFile(path: string): string | undefined {
@@ -69,12 +67,12 @@ export function readStateFile(path: string): string | undefined {
   }
 }
 
-/** The error for a file of the state folder that cannot be used. */
+/** Returns the error for an unreadable or invalid file in the state directory. */
 export function unreadable(path: string, why: string, cause?: unknown): LocalClusterError {
   const oneLine = why.replaceAll(/\s+/g, ' ').trim();
   return new LocalClusterError(
     'STATE_UNREADABLE',
-    `${path} cannot be read (${oneLine}); repair it, or begin anew in another state folder`,
+    `${path} cannot be read (${oneLine}); repair the file, or create a new cluster in another state directory`,
     cause,
   );
 }

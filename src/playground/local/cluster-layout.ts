@@ -1,13 +1,13 @@
 /**
- * Where a local cluster keeps its things, and which addresses and ports it uses. Pure.
+ * The files, addresses and ports of a local cluster. All functions are pure.
  *
- *     FOLDER/cluster.json         what the cluster is (see cluster-file.ts)
- *            api.json             what the Kubernetes API would remember
- *            supervisor.json      who runs it now
- *            control.sock         how commands reach the supervisor
- *            volumes/ORDINAL/     one member's volume, kept when the Pod goes (Retain)
- *            run/ORDINAL/etcd.yaml  the gate; emptied for each new Pod, as an emptyDir is
- *            log/ORDINAL/         agent.log and etcd.log
+ *     FOLDER/cluster.json           the identity of the cluster (see cluster-file.ts)
+ *            api.json               the state of the fake Kubernetes API server
+ *            supervisor.json        the lock file, which identifies the running supervisor
+ *            control.sock           the socket on which the supervisor receives commands
+ *            volumes/ORDINAL/       a member's volume, kept when its Pod is deleted (Retain)
+ *            run/ORDINAL/etcd.yaml  the gate; the directory is emptied for each new Pod, like an emptyDir
+ *            log/ORDINAL/           agent.log and etcd.log
  */
 import { join } from 'node:path';
 import type { ClusterNames } from '../../model/naming.ts';
@@ -18,8 +18,8 @@ export const CONTAINERS = ['agent', 'etcd'] as const;
 export type ContainerName = (typeof CONTAINERS)[number];
 
 /**
- * Ports, the same in every cluster since each has addresses of its own. All lie below 32768, where
- * Linux begins to give ports to outgoing connections.
+ * Every cluster uses the same ports, because each cluster has its own addresses. All ports are below 32768, where the
+ * ephemeral port range of Linux begins.
  */
 export const PORTS = {
   client: 2379,
@@ -31,7 +31,7 @@ export const PORTS = {
   dns: 15353,
 } as const;
 
-/** The ports that every member listens on, at its own address. */
+/** The ports that every member listens on at its own address. */
 export const MEMBER_PORTS = [PORTS.client, PORTS.peer, PORTS.metrics, PORTS.agent] as const;
 
 export type ClusterPaths = {
@@ -51,7 +51,7 @@ export type ClusterPaths = {
   readonly logOf: (ordinal: number, container: ContainerName) => string;
 };
 
-/** The paths of the cluster in `folder`, which is absolute. */
+/** Returns the paths of the cluster in `folder`, which must be absolute. */
 export function pathsOf(folder: string): ClusterPaths {
   const volumes = join(folder, 'volumes');
   const runs = join(folder, 'run');
@@ -74,41 +74,41 @@ export function pathsOf(folder: string): ClusterPaths {
   };
 }
 
-/** What a cluster's addresses begin with: three bytes, such as `127.80.7`, or four groups, such as `fd71:7:0:1`. */
+/** The prefix of a cluster's addresses: three IPv4 bytes (`127.80.7`) or four IPv6 groups (`fd71:7:0:1`). */
 export type AddressBlock = string & { readonly brand: 'AddressBlock' };
 
 const BLOCK = /^127\.(6[4-9]|[7-9][0-9]|1[0-8][0-9]|19[01])\.(0|[1-9][0-9]?|1[0-9]{2}|2[0-4][0-9]|25[0-5])$/;
 
-/** The first half of an address that only its own site knows (RFC 4193). */
-const SIX_BLOCK = /^fd[0-9a-f]{2}(:[0-9a-f]{1,4}){3}$/;
+/** The first 64 bits of an IPv6 unique local address (RFC 4193). */
+const IPV6_BLOCK = /^fd[0-9a-f]{2}(:[0-9a-f]{1,4}){3}$/;
 
-/** The block written in `text`: one that this program gives out, or one of IPv6. */
+/** Parses an IPv6 block, or an IPv4 block in the range that quorate allocates. Returns undefined for other text. */
 export function addressBlockOf(text: string): AddressBlock | undefined {
-  return BLOCK.test(text) || SIX_BLOCK.test(text) ? (text as AddressBlock) : undefined;
+  return BLOCK.test(text) || IPV6_BLOCK.test(text) ? (text as AddressBlock) : undefined;
 }
 
 const SECOND_BYTE_FIRST = 64;
 const BLOCKS_TOTAL = 128 * 256;
-/** Odd, hence coprime to the number of blocks: the sequence meets every block once. */
+/** The stride is odd and therefore coprime to the number of blocks, so the sequence visits every block once. */
 const BLOCK_STRIDE = 12_289;
 
 /**
- * The block to try as attempt 0, 1, … for `seed` (an unsigned 32-bit integer). Equal seeds try equal
- * blocks in equal order; 127.0.x.y, where others live, is never among them.
+ * Returns the block to try in attempt 0, 1, … for `seed`, an unsigned 32-bit integer. The same seed always gives the
+ * same sequence. The sequence never includes 127.0.x.y, which other programs use.
  */
 export function blockToTry(seed: number, attempt: number): AddressBlock {
-  // Knuth's multiplicative hash: neighbouring seeds begin far from each other.
+  // Knuth's multiplicative hash, so that adjacent seeds start far apart.
   const start = Math.imul(seed, 2_654_435_761) >>> 17;
   const index = (start + attempt * BLOCK_STRIDE) % BLOCKS_TOTAL;
   return `127.${SECOND_BYTE_FIRST + Math.floor(index / 256)}.${index % 256}` as AddressBlock;
 }
 
-/** Where the stand-ins for the Kubernetes API and for CoreDNS listen. */
+/** Returns the address of the fake Kubernetes API server and the DNS server. */
 export function serviceAddressOf(block: AddressBlock): string {
   return addressIn(block, '2');
 }
 
-/** Pod address of `ordinal`: `127.A.B.10` for 0, `127.A.B.11` for 1, … */
+/** Returns the Pod address of `ordinal`: `127.A.B.10` for 0, `127.A.B.11` for 1, and so on. */
 export function podAddressOf(block: AddressBlock, ordinal: number): string {
   return addressIn(block, `1${ordinal}`);
 }
@@ -117,7 +117,7 @@ function addressIn(block: AddressBlock, host: string): string {
   return block.includes(':') ? `${block}::${host}` : `${block}.${host}`;
 }
 
-/** The names of a local cluster: what it would be called on Kubernetes, but with loopback hosts. */
+/** Returns the names of a local cluster. They are the same as on Kubernetes, but the hosts are loopback addresses. */
 export function namesOf(cluster: string, namespace: string, block: AddressBlock): ClusterNames {
   const members = addressIn(block, '1{ordinal}');
   return {
@@ -133,7 +133,7 @@ export function namesOf(cluster: string, namespace: string, block: AddressBlock)
   };
 }
 
-/** Name of the formation ConfigMap. */
+/** Returns the name of the formation ConfigMap. */
 export function formationNameOf(cluster: string): string {
   return `${cluster}-formation`;
 }

@@ -1,4 +1,4 @@
-/** What Kubernetes gives to the Pods of a cluster: its API and its DNS, at addresses of the cluster's own. */
+/** The services that Kubernetes provides to Pods, the API and DNS, served at the cluster's own address. */
 import type { ClusterNames } from '../../model/naming.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { ApiFault } from './api-fault.ts';
@@ -18,13 +18,12 @@ export type ClusterServices = {
   readonly close: () => Promise<void>;
 };
 
-/** Faults that hold from the first moment on. */
+/** Faults that are active from startup. */
 export type InitialFaults = { readonly apiFault?: ApiFault; readonly dnsFault?: DnsFault };
 
 /**
- * Starts both in `block`, once all ports of the members there are known to be free.
- *
- * @throws LocalClusterError `ADDRESS_IN_USE`; nothing listens then
+ * Starts the API server and the DNS server in `block`, and checks that all member ports in the block are free.
+ * @throws LocalClusterError `ADDRESS_IN_USE`, in which case both servers are stopped
  */
 export async function startClusterServices(
   store: ApiStore,
@@ -52,7 +51,7 @@ export async function startClusterServices(
   return { names, api, dns, close: () => running.disposeAsync() };
 }
 
-/** The names of the headless Service's ports, as the manifests have them. */
+/** The named ports of the headless Service, as in the manifests. */
 const SERVICE_PORTS = [
   { name: 'peer', port: PORTS.peer },
   { name: 'client', port: PORTS.client },
@@ -72,7 +71,7 @@ async function startDns(store: ApiStore, names: ClusterNames, address: string): 
   }
 }
 
-/** The Service publishes unready addresses, so a Pod is in DNS from its address on until it is gone. */
+/** Returns a record for each Pod that has an address, because the Service publishes not-ready addresses. */
 function podRecords(store: ApiStore, names: ClusterNames): readonly PodRecord[] {
   const { service, namespace } = names;
   return store

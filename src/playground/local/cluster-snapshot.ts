@@ -1,4 +1,4 @@
-/** A local cluster as it is at one moment, for `quorate status`, the live picture and tests. */
+/** The state of a local cluster at one point in time, for `quorate status`, the demo's dashboard and tests. */
 import * as v from 'valibot';
 import { type AgentStatus, parseAgentStatus } from '../../model/agent-status.ts';
 import type { PeerContact } from '../../model/voters-report.ts';
@@ -11,13 +11,13 @@ export type ClusterSnapshot = {
   readonly folder: string;
   readonly etcdVersion: string;
   readonly apiUrl: string;
-  /** The wanted size. */
+  /** The desired size. */
   readonly replicas: number;
-  /** Why there are not as many Pods as are wanted, in a sentence. */
+  /** A sentence that explains why the number of Pods differs from the desired size. */
   readonly held?: string;
-  /** Said when the supervisor has died and its processes run on: nobody restarts them, nor answers their agents' calls. */
+  /** Set if the supervisor has died and left its processes running. They are not restarted and have no API server. */
   readonly isUnsupervised?: true;
-  /** Lowest ordinal first. */
+  /** Sorted by ordinal. */
   readonly members: readonly MemberSnapshot[];
 };
 
@@ -29,7 +29,7 @@ export type MemberSnapshot = {
   readonly peerUrl: string;
   readonly clientUrl: string;
   readonly agentUrl: string;
-  /** The Pod is being deleted. */
+  /** Whether the Pod is being deleted. */
   readonly isDeleting: boolean;
   readonly agent: ContainerView;
   readonly etcd: ContainerView;
@@ -38,9 +38,9 @@ export type MemberSnapshot = {
   readonly dataFolder: string;
   readonly agentLog: string;
   readonly etcdLog: string;
-  /** What the agent says of itself, or why it says nothing. */
+  /** The agent's status, or the reason why there is none. */
   readonly word: Exclude<AgentWord, { readonly kind: 'unchanged' }>;
-  /** How etcd's peer port behaves, dialled only where the agent is silent. */
+  /** The result of connecting to etcd's peer port, which is only tried if the agent does not respond. */
   readonly peerPort?: PeerContact['kind'];
 };
 
@@ -85,7 +85,7 @@ const memberSchema = v.object({
   peerPort: v.exactOptional(v.picklist(['answers', 'refuses', 'silent', 'unresolved', 'misdirected'])),
 });
 
-/** Reads a snapshot that came as JSON from another process. */
+/** Validates a snapshot that was received as JSON from another process. */
 export const clusterSnapshotSchema: v.GenericSchema<unknown, ClusterSnapshot> = v.object({
   name: v.string(),
   namespace: v.string(),

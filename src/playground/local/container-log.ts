@@ -1,4 +1,4 @@
-/** What a container wrote, in a file of bounded size, as a kubelet keeps it. */
+/** The output of a container, stored in a file with a size limit, like the kubelet's container logs. */
 import {
   appendFileSync,
   copyFileSync,
@@ -11,28 +11,28 @@ import {
 import { dirname } from 'node:path';
 
 export type ContainerLog = {
-  /** Never throws: a log that cannot be written (a full disk) must not stop what it is about. */
+  /** Never throws, because a log that cannot be written (a full disk) must not stop the container. */
   readonly write: (chunk: Buffer | string) => void;
   /**
-   * A descriptor for a process that writes here itself, and so writes on when the supervisor has died; whoever asks
-   * closes it. Undefined when the file cannot be opened.
+   * Opens a file descriptor that a process can write to directly, so that logging continues if the supervisor dies. The
+   * caller closes the descriptor. Returns undefined if the file cannot be opened.
    */
   readonly open: () => number | undefined;
-  /** Sets what is there aside once it is too much; to be called now and then while others write. */
+  /** Rotates the log if it exceeds the limit. Call this periodically while a process writes to the file directly. */
   readonly trim: () => void;
-  /** How many bytes there are now. */
+  /** Returns the current size in bytes. */
   readonly size: () => number;
-  /** The end, of at most `bytesMax`, of what was written since there were `size` bytes. */
+  /** Returns at most the last `bytesMax` bytes that were written since the log had `size` bytes. */
   readonly wordsSince: (size: number, bytesMax: number) => string;
 };
 
-/** The kubelet's `containerLogMaxSize`. One file older than the current one is kept, as `PATH.1`. */
+/** The kubelet's `containerLogMaxSize`. One rotated file is kept, as `PATH.1`. */
 export const LOG_BYTES_MAX = 10 * 1024 * 1024;
 
-/** Appends to the file at `path`, which is set aside once it has more than `bytesMax` bytes. */
+/** Opens the log at `path` for appending. The log is rotated when it exceeds `bytesMax` bytes. */
 export function openContainerLog(path: string, bytesMax: number = LOG_BYTES_MAX): ContainerLog {
   attempt(() => mkdirSync(dirname(path), { recursive: true }));
-  // Copied and emptied, not renamed: whoever has the file open goes on at its new end.
+  // Copy and truncate instead of renaming, so that a process that has the file open keeps writing to it.
   const trim = (): void =>
     attempt(() => {
       if (sizeOf(path) > bytesMax) {
@@ -51,19 +51,19 @@ export function openContainerLog(path: string, bytesMax: number = LOG_BYTES_MAX)
     wordsSince: (size, bytesMax) =>
       attempt(() => {
         const log = readFileSync(path);
-        // One that was emptied meanwhile is all new.
+        // If the log was rotated in the meantime, all of its content is new.
         const isEmptied = log.length < size;
         return log.subarray(Math.max(isEmptied ? 0 : size, log.length - bytesMax)).toString();
       }) ?? '',
   };
 }
 
-/** On a full disk, or when the folder was taken away, lines are lost and the container runs on. */
+/** Runs `action` and ignores errors. If the disk is full or the directory was removed, only log lines are lost. */
 function attempt<T>(action: () => T): T | undefined {
   try {
     return action();
   } catch {
-    // Nothing else to do: this is where troubles would be written down.
+    // The error cannot be reported, because the log itself has failed.
     return undefined;
   }
 }

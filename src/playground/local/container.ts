@@ -1,10 +1,9 @@
 /**
- * One container of a Pod: a process that is started again whenever it ends, as the kubelet does under
- * restartPolicy Always.
+ * One container of a Pod: a process that is restarted whenever it exits, as the kubelet does with restartPolicy Always.
  *
- *     created ──start──▶ running ──exit──▶ waiting ──back-off over──▶ running …
+ *     created ──start──▶ running ──exit──▶ waiting ──backoff over──▶ running …
  *                           │                 │
- *                           └──stop or kill───┴──▶ ended, for good
+ *                           └──stop or kill───┴──▶ ended (final)
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync } from 'node:fs';
@@ -18,14 +17,14 @@ export type ContainerCommand = {
   readonly cwd: string;
 };
 
-/** How a process ended; both null when it could not be started at all. */
+/** How a process exited. Both fields are null if it failed to start. */
 export type Exit = { readonly code: number | null; readonly signal: NodeJS.Signals | null };
 
 export type ContainerView = {
   readonly state: 'created' | 'running' | 'waiting' | 'ended';
-  /** Null unless running. */
+  /** Null unless the container is running. */
   readonly pid: number | null;
-  /** When the process was last started, in milliseconds since the epoch; null before the first time. */
+  /** When the process was last started, in milliseconds since the epoch. Null before the first start. */
   readonly startedAtMs: number | null;
   readonly restarts: number;
   readonly lastExit: Exit | null;
@@ -35,21 +34,23 @@ type ContainerOptions = {
   readonly command: ContainerCommand;
   readonly backOff: BackOffRule;
   readonly log: ContainerLog;
-  /** Reads along what the process writes to stdout. It must bear that its reader dies, which ends most programs. */
+  /**
+   * Receives the process's stdout through a pipe. The process must tolerate a broken pipe, which most programs do not.
+   */
   readonly onStdout?: (chunk: Buffer) => void;
-  /** Called before each start, to make what the process must find. */
+  /** Called before each start to create the files that the process needs. */
   readonly prepare: () => void;
   readonly onStarted: (pid: number, restarts: number) => void;
   readonly onExited: (pid: number | null, exit: Exit) => void;
   readonly onWaiting: (delayMs: number) => void;
-  /** Called when a process has ended, with the end of what it wrote. */
-  readonly onClosed?: (exit: Exit, words: string) => void;
+  /** Called after the process has exited, with the tail of its output. */
+  readonly onClosed?: (exit: Exit, logTail: string) => void;
 };
 
-/** What a kubelet keeps of a container's last words (`MaxContainerTerminationMessageLogLength`). */
-const WORDS_BYTES_MAX = 2_048;
+/** The kubelet's limit on a termination message (`MaxContainerTerminationMessageLogLength`). */
+const TERMINATION_MESSAGE_BYTES_MAX = 2_048;
 
-/** How often the log is looked at; it may exceed its bound by what is written in between. */
+/** How often the log is checked for rotation. The log can exceed its limit between two checks. */
 const TRIM_LOG_MS = 10_000;
 
 export class Container {
@@ -79,19 +80,19 @@ export class Container {
     };
   }
 
-  /** Starts the process for the first time; does nothing once the container has been told to end. */
+  /** Starts the process for the first time. Does nothing if the container has already been asked to stop. */
   start(): void {
     if (this.#state === 'created' && this.#mayRestart) {
       this.#spawn();
     }
   }
 
-  /** Sends `signal` to the process, as an outsider would; false when none runs. */
+  /** Sends `signal` to the process without affecting restarts. Returns false if no process is running. */
   signal(signal: NodeJS.Signals): boolean {
     return this.#state === 'running' && this.#child?.kill(signal) === true;
   }
 
-  /** From now on the process is not started again; one that runs runs on. */
+  /** Prevents further restarts. A running process keeps running. */
   forbidRestart(): void {
     this.#mayRestart = false;
     clearTimeout(this.#timer);
@@ -100,16 +101,16 @@ export class Container {
     }
   }
 
-  /** SIGTERM, SIGKILL after `graceMs`; resolves once the process is gone for good. */
+  /** Sends SIGTERM, and SIGKILL after `graceMs`. Resolves when the process has exited; it is not restarted. */
   async stop(graceMs: number): Promise<void> {
     this.forbidRestart();
     this.signal('SIGTERM');
-    const lingering = setTimeout(() => this.signal('SIGKILL'), graceMs);
+    const killTimer = setTimeout(() => this.signal('SIGKILL'), graceMs);
     await this.#ended.promise;
-    clearTimeout(lingering);
+    clearTimeout(killTimer);
   }
 
-  /** SIGKILL at once; resolves once the process is gone for good. */
+  /** Sends SIGKILL immediately. Resolves when the process has exited; it is not restarted. */
   kill(): Promise<void> {
     this.forbidRestart();
     this.signal('SIGKILL');
@@ -127,11 +128,11 @@ export class Container {
     try {
       prepare();
     } catch (error) {
-      log.write(`cannot prepare the start: ${String(error)}\n`);
+      log.write(`failed to prepare the container: ${String(error)}\n`);
     }
     const before = log.size();
     const output = log.open() ?? 'ignore';
-    // A session of its own: Ctrl-C in the terminal reaches the supervisor alone, which then ends all in order.
+    // Use a separate session, so that Ctrl-C reaches only the supervisor, which then shuts down gracefully.
     const child: ChildProcess = spawn(command.file, command.args, {
       cwd: command.cwd,
       env: command.env,
@@ -143,17 +144,17 @@ export class Container {
     }
     this.#child = child;
     this.#trimming = setInterval(log.trim, TRIM_LOG_MS).unref();
-    // No streams when this process has no file descriptor left (EMFILE); 'error' follows.
+    // The streams are missing if this process is out of file descriptors (EMFILE). An 'error' event follows.
     child.stdout?.on('data', (chunk: Buffer) => {
       log.write(chunk);
       onStdout?.(chunk);
     });
     child.once('close', (code, signal) =>
-      onClosed?.({ code, signal }, log.wordsSince(before, WORDS_BYTES_MAX)),
+      onClosed?.({ code, signal }, log.wordsSince(before, TERMINATION_MESSAGE_BYTES_MAX)),
     );
     child.once('exit', (code, signal) => this.#onExit(child.pid, { code, signal }));
     child.on('error', (error) => {
-      log.write(`cannot start ${command.file}: ${error.message}\n`);
+      log.write(`failed to start ${command.file}: ${error.message}\n`);
       if (child.pid === undefined) {
         this.#onExit(undefined, { code: null, signal: null });
       }
@@ -167,7 +168,7 @@ export class Container {
     this.#child = undefined;
     clearInterval(this.#trimming);
     this.#lastExit = exit;
-    sweepGroup(pid);
+    killProcessGroup(pid);
     this.#state = 'waiting';
     this.#options.onExited(pid ?? null, exit);
     if (!this.#mayRestart) {
@@ -178,7 +179,7 @@ export class Container {
     if (delayMs > 0) {
       this.#options.onWaiting(delayMs);
     }
-    // Through a timer even when it is due at once: a program that cannot be started must not recurse.
+    // Use a timer even if there is no delay, so that a program that fails to start does not cause recursion.
     this.#timer = setTimeout(() => this.#spawn(), delayMs);
   }
 
@@ -188,14 +189,14 @@ export class Container {
   }
 }
 
-/** When the first process of a container ends, the kernel ends the others in it; so do we. */
-function sweepGroup(pid: number | undefined): void {
+/** Kills the rest of the process group, as the kernel does when the first process of a container exits. */
+function killProcessGroup(pid: number | undefined): void {
   if (pid === undefined) {
     return;
   }
   try {
     process.kill(-pid, 'SIGKILL');
   } catch {
-    // ESRCH: it had started no other, as usual.
+    // ESRCH: the process had no children, which is the usual case.
   }
 }

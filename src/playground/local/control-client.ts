@@ -1,4 +1,4 @@
-/** The other end of control-server.ts: how `quorate scale`, `kill`, `wipe`, `status` and `down` speak. */
+/** The client for control-server.ts, used by `quorate scale`, `kill`, `wipe`, `status` and `down`. */
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import * as v from 'valibot';
@@ -11,50 +11,47 @@ import { LocalClusterError } from './local-cluster-error.ts';
 import { findOrphans } from './orphans.ts';
 import { readBody } from './read-body.ts';
 
-/** Emptying a large volume, or nine etcds that end one grace period late. */
+/** Long enough to empty a large volume, or to stop nine etcd processes that use up a grace period. */
 const COMMAND_TIMEOUT_MS = 60_000;
 
 /**
- * Has the supervisor of the cluster in `folder` carry out one command; resolves to what it answers, once
- * the command is done.
- *
- * @throws LocalClusterError the supervisor's own, `CLUSTER_NOT_RUNNING` when there is none, `SUPERVISOR_GONE`
- *   when what it ran goes on without it, or `CONTROL_FAILED` when it does not answer
+ * Sends a command to the supervisor of the cluster in `folder`, and resolves to the response when the command is done.
+ * @throws LocalClusterError the error that the supervisor returned; `CLUSTER_NOT_RUNNING` if there is no supervisor;
+ * `SUPERVISOR_GONE` if it died and left processes running; `CONTROL_FAILED` if it does not respond
  */
 export async function sendCommand(
   folder: string,
   command: ControlRequest,
   signal: AbortSignal,
 ): Promise<unknown> {
-  const answer = await exchange(folder, JSON.stringify(command), within(signal, COMMAND_TIMEOUT_MS));
+  const answer = await postCommand(folder, JSON.stringify(command), within(signal, COMMAND_TIMEOUT_MS));
   const json = v.safeParse(v.pipe(v.string(), v.parseJson()), answer.body);
   if (!json.success) {
-    throw failed(folder, 'its answer is not JSON');
+    throw controlFailedError(folder, 'the response is not JSON');
   }
   if (answer.status === 200) {
     return json.output;
   }
-  const refusal = v.safeParse(controlRefusalSchema, json.output);
-  throw refusal.success
-    ? new LocalClusterError(refusal.output.code, refusal.output.message)
-    : failed(folder, `it answers ${answer.status}`);
+  const rejection = v.safeParse(controlRefusalSchema, json.output);
+  throw rejection.success
+    ? new LocalClusterError(rejection.output.code, rejection.output.message)
+    : controlFailedError(folder, `HTTP status ${answer.status}`);
 }
 
 /**
- * The state of the cluster in `folder`.
- *
- * @throws LocalClusterError as `sendCommand`
+ * Fetches the state of the cluster in `folder`.
+ * @throws LocalClusterError the same errors as `sendCommand`
  */
 export async function fetchSnapshot(folder: string, signal: AbortSignal): Promise<ClusterSnapshot> {
   const json = await sendCommand(folder, { command: 'status' }, signal);
   const parsed = v.safeParse(clusterSnapshotSchema, json);
   if (!parsed.success) {
-    throw failed(folder, `its status does not parse: ${v.summarize(parsed.issues)}`);
+    throw controlFailedError(folder, `the status response is invalid: ${v.summarize(parsed.issues)}`);
   }
   return parsed.output;
 }
 
-async function exchange(
+async function postCommand(
   folder: string,
   body: string,
   signal: AbortSignal,
@@ -75,12 +72,12 @@ async function exchange(
     }
     return { status: response.statusCode ?? 0, body: await readBody(response, CONTROL_ANSWER_BYTES_MAX) };
   } catch (error) {
-    throw explain(folder, error);
+    throw toConnectionError(folder, error);
   }
 }
 
-/** Nothing listens: no socket, one left by a killed supervisor, or a folder that cannot hold one. */
-const NOBODY_CODES: ReadonlySet<string> = new Set([
+/** Errors that mean that no supervisor is listening: the socket is missing or stale, or its path is invalid. */
+const NOT_LISTENING_CODES: ReadonlySet<string> = new Set([
   'ENOENT',
   'ECONNREFUSED',
   'ENOTDIR',
@@ -89,28 +86,28 @@ const NOBODY_CODES: ReadonlySet<string> = new Set([
   'ENAMETOOLONG',
 ]);
 
-function explain(folder: string, error: unknown): LocalClusterError {
-  if (!NOBODY_CODES.has(errorCode(error) ?? '')) {
-    return failed(folder, errorText(error), error);
+function toConnectionError(folder: string, error: unknown): LocalClusterError {
+  if (!NOT_LISTENING_CODES.has(errorCode(error) ?? '')) {
+    return controlFailedError(folder, errorText(error), error);
   }
   const orphans = findOrphans(folder).length;
   return orphans > 0
     ? new LocalClusterError(
         'SUPERVISOR_GONE',
-        `the supervisor of the cluster in ${folder} has died, and ${orphans} of its processes run on; \`quorate up\` starts the cluster anew with all its data, \`quorate down\` ends them`,
+        `the supervisor of the cluster in ${folder} has died, and ${orphans} of its processes are still running; run \`quorate up\` to restart the cluster with all its data, or \`quorate down\` to stop the processes`,
         error,
       )
     : new LocalClusterError(
         'CLUSTER_NOT_RUNNING',
-        `no cluster is running in ${folder}; start one with \`quorate up\`, or give the state folder of the one you mean`,
+        `no cluster is running in ${folder}; start one with \`quorate up\`, or select another state directory with --state`,
         error,
       );
 }
 
-function failed(folder: string, why: string, cause?: unknown): LocalClusterError {
+function controlFailedError(folder: string, why: string, cause?: unknown): LocalClusterError {
   return new LocalClusterError(
     'CONTROL_FAILED',
-    `the supervisor of ${folder} does not serve the command (${why}); try again, or end it with its process ID from supervisor.json`,
+    `the request to the supervisor of the cluster in ${folder} failed (${why}); try again, or kill the supervisor (its process ID is in supervisor.json)`,
     cause,
   );
 }

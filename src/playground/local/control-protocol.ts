@@ -1,9 +1,9 @@
-/** What commands say to a running supervisor, over its socket: one JSON object each way. */
+/** The protocol between commands and a running supervisor: one JSON request and one JSON response over a socket. */
 import * as v from 'valibot';
 import { CONTAINERS } from './cluster-layout.ts';
 import { LOCAL_CLUSTER_CODES } from './local-cluster-error.ts';
 
-/** Signals that may be sent to a member's process. */
+/** The signals that can be sent to a member's process. */
 export const KILL_SIGNALS = [
   'SIGKILL',
   'SIGTERM',
@@ -33,11 +33,11 @@ export const controlRequestSchema = v.variant('command', [
 
 export type ControlRequest = v.InferOutput<typeof controlRequestSchema>;
 
-/** A refusal: the code and sentence of a LocalClusterError. */
+/** An error response: the code and message of a LocalClusterError. */
 export const controlRefusalSchema = v.object({ code: v.picklist(LOCAL_CLUSTER_CODES), message: v.string() });
 
-/** A request has a few dozen bytes. */
+/** A typical request is a few dozen bytes. */
 export const CONTROL_REQUEST_BYTES_MAX = 16 * 1024;
 
-/** The status of nine members has some tens of KiB. */
+/** The status of nine members is a few tens of KiB. */
 export const CONTROL_ANSWER_BYTES_MAX = 4 * 1024 * 1024;

@@ -1,4 +1,4 @@
-/** How commands reach the supervisor: HTTP on a unix socket in the state folder, for its owner alone. */
+/** The supervisor's control server: HTTP on a Unix socket in the state directory, accessible only to its owner. */
 import { chmodSync, rmSync } from 'node:fs';
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import * as v from 'valibot';
@@ -10,42 +10,41 @@ import { type LocalClusterCode, LocalClusterError } from './local-cluster-error.
 import { readBody } from './read-body.ts';
 
 type ControlServer = {
-  /** Takes no more commands; answers to those under way still go out. */
+  /** Stops accepting commands. Commands in progress still get their responses. */
   readonly close: () => void;
 };
 
-/** Carries out one command; what it resolves to is sent as JSON. */
+/** Executes one command. The result is sent as JSON. */
 type ControlHandler = (request: ControlRequest) => Promise<unknown>;
 
-/** A person and a few scripts. */
-const ROOM = { connections: 32 } as const;
+/** Enough for a user and a few scripts. */
+const LIMITS = { connections: 32 } as const;
 
-/** The longest path of a unix socket on Linux: `sun_path` of 108 bytes with its closing zero. */
+/** The maximum length of a Unix socket path on Linux: `sun_path` has 108 bytes, including the terminating zero. */
 const SOCKET_PATH_BYTES_MAX = 107;
 
 /**
- * Serves commands at `path`. A socket file left by a killed supervisor is replaced, so the caller must
- * hold the lock of the state folder.
- *
+ * Serves commands at `path`. This replaces a socket file that a killed supervisor left behind, so the caller must hold
+ * the lock on the state directory.
  * @throws LocalClusterError `STATE_PATH_TOO_LONG`, `ADDRESS_IN_USE`
  */
 export async function startControlServer(
   path: string,
   handle: ControlHandler,
-  patience?: Patience,
+  timeouts?: Patience,
 ): Promise<ControlServer> {
   if (Buffer.byteLength(path) > SOCKET_PATH_BYTES_MAX) {
     throw new LocalClusterError(
       'STATE_PATH_TOO_LONG',
-      `${path} is too long for a socket (${SOCKET_PATH_BYTES_MAX} bytes at most); use a state folder with a shorter path`,
+      `${path} is too long for a Unix socket (the limit is ${SOCKET_PATH_BYTES_MAX} bytes); use a state directory with a shorter path`,
     );
   }
   rmSync(path, { force: true });
   const listener: RequestListener = (request, response) => {
-    // The command's process ended before its answer was ready.
+    // The client exited before the response was ready.
     serve(request, response, handle).catch(() => response.destroy());
   };
-  const server = createBoundedServer(ROOM, listener, patience);
+  const server = createBoundedServer(LIMITS, listener, timeouts);
   await listenOn(server, { path });
   chmodSync(path, 0o600);
   return { close: () => server.close() };
@@ -59,7 +58,7 @@ async function serve(
   const body = await readBody(request, CONTROL_REQUEST_BYTES_MAX);
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), controlRequestSchema), body);
   if (!parsed.success) {
-    send(response, 400, refusal('CONTROL_FAILED', `not a command: ${v.summarize(parsed.issues)}`));
+    send(response, 400, errorBody('CONTROL_FAILED', `invalid command: ${v.summarize(parsed.issues)}`));
     return;
   }
   try {
@@ -67,13 +66,13 @@ async function serve(
   } catch (error) {
     const json =
       error instanceof LocalClusterError
-        ? refusal(error.code, error.message)
-        : refusal('CONTROL_FAILED', errorText(error));
+        ? errorBody(error.code, error.message)
+        : errorBody('CONTROL_FAILED', errorText(error));
     send(response, 409, json);
   }
 }
 
-function refusal(code: LocalClusterCode, message: string): unknown {
+function errorBody(code: LocalClusterCode, message: string): unknown {
   return { code, message };
 }
 

@@ -12,18 +12,18 @@ import { type LocalZone, type ZoneRecord, zoneNames, zoneRecords } from './dns-z
 
 export type DnsTransport = 'udp' | 'tcp';
 
-/** What goes wrong on purpose, for tests and demonstrations. */
+/** A fault to inject into the DNS server, for tests and demonstrations. */
 export type DnsFault = { readonly kind: 'none' | 'silent' | 'servfail' | 'truncate-all' };
 
-/** A longer query is none: one name of at most 255 bytes, and options. */
+/** A valid query is never longer than this: it has one name of at most 255 bytes, plus options. */
 export const QUERY_BYTES_MAX = 1232;
 
 const HEADER_BYTES = 12;
-/** Without EDNS (RFC 1035 §4.2.1). */
+/** The limit without EDNS (RFC 1035 §4.2.1). */
 const UDP_BYTES_MAX = 512;
-/** With EDNS, however much the client offers: what crosses every network whole (DNS flag day 2020). */
+/** The limit with EDNS, even if the client offers more. It avoids fragmentation (DNS flag day 2020). */
 const EDNS_BYTES_MAX = 1232;
-/** The length before a message over TCP has 16 bits. */
+/** The length prefix of a TCP message has 16 bits. */
 const TCP_BYTES_MAX = 65_535;
 
 const RESPONSE_BIT = 0x8000;
@@ -35,15 +35,15 @@ const SERVFAIL = 2;
 const NXDOMAIN = 3;
 const NOTIMP = 4;
 const REFUSED = 5;
-/** BADVERS is 16: these upper bits go into the OPT record, the lower ones are NOERROR's (RFC 6891 §6.1.3). */
+/** BADVERS is 16. Its upper bits go into the OPT record, and its lower bits equal NOERROR (RFC 6891 §6.1.3). */
 const BADVERS_UPPER_BITS = 1;
 
 /**
- * The response to `query`, as the kubernetes plugin of CoreDNS 1 gives it; undefined when there shall be
- * none: to what is no query at all, and under the fault `silent`. Never throws.
+ * Returns the response to `query`, as the kubernetes plugin of CoreDNS 1 would. Returns undefined if the packet is not
+ * a query, or if the `silent` fault is set. Never throws.
  *
- * One difference: a name exists when it or a name below it has records (RFC 8020), where CoreDNS says
- * NXDOMAIN to names in between such as `_tcp.SERVICE…`.
+ * There is one difference from CoreDNS. Here a name exists if it or any name below it has records (RFC 8020), whereas
+ * CoreDNS returns NXDOMAIN for intermediate names such as `_tcp.SERVICE…`.
  */
 export function answerQuery(
   query: Buffer,
@@ -56,20 +56,20 @@ export function answerQuery(
   }
   const flags = query.readUInt16BE(2);
   if ((flags & RESPONSE_BIT) !== 0) {
-    return undefined; // answering answers could go on for ever between two servers
+    return undefined; // Responding to a response could start an endless loop between two servers.
   }
-  const asked = (flags & OPCODE_BITS) === 0 ? readQuery(query) : NOTIMP;
-  if (typeof asked === 'number') {
-    return encode({ type: 'response', id: query.readUInt16BE(0), flags: (flags & OPCODE_BITS) | asked });
+  const parsed = (flags & OPCODE_BITS) === 0 ? readQuery(query) : NOTIMP;
+  if (typeof parsed === 'number') {
+    return encode({ type: 'response', id: query.readUInt16BE(0), flags: (flags & OPCODE_BITS) | parsed });
   }
-  return encodeFitting(asked, resultOf(asked, zone, fault), transport, fault);
+  return encodeWithinLimit(parsed, resultOf(parsed, zone, fault), transport, fault);
 }
 
-type Asked = {
+type ParsedQuery = {
   readonly id: number;
   readonly isRecursionDesired: boolean;
   readonly question: Question;
-  /** Undefined without EDNS. */
+  /** Undefined if the query does not use EDNS. */
   readonly edns: { readonly version: number; readonly payloadBytes: number } | undefined;
 };
 
@@ -81,9 +81,10 @@ type Result = {
   readonly additionals: readonly ZoneRecord[];
 };
 
-/** What `query` asks, or the error code it deserves. */
-function readQuery(query: Buffer): Asked | number {
-  const packet = query.length <= QUERY_BYTES_MAX && query.readUInt16BE(4) === 1 ? decoded(query) : undefined;
+/** Parses `query`, or returns the error code for an invalid query. */
+function readQuery(query: Buffer): ParsedQuery | number {
+  const packet =
+    query.length <= QUERY_BYTES_MAX && query.readUInt16BE(4) === 1 ? tryDecode(query) : undefined;
   const question = packet?.questions?.[0];
   if (packet === undefined || question === undefined || !isVerbatim(question, query)) {
     return FORMERR;
@@ -96,7 +97,7 @@ function readQuery(query: Buffer): Asked | number {
   return { id: query.readUInt16BE(0), isRecursionDesired: packet.flag_rd, question, edns };
 }
 
-function decoded(query: Buffer): DecodedPacket | undefined {
+function tryDecode(query: Buffer): DecodedPacket | undefined {
   try {
     return decode(query);
   } catch {
@@ -104,37 +105,37 @@ function decoded(query: Buffer): DecodedPacket | undefined {
   }
 }
 
-/** Whether `question` encodes to the bytes it came from: a label may hold a dot, or be no UTF-8. */
+/** Returns whether `question` encodes back to its original bytes. A label with a dot or invalid UTF-8 does not. */
 function isVerbatim(question: Question, query: Buffer): boolean {
   const again = encode({ questions: [question] }).subarray(HEADER_BYTES);
   return again.equals(query.subarray(HEADER_BYTES, HEADER_BYTES + again.length));
 }
 
-function resultOf(asked: Asked, zone: LocalZone, fault: DnsFault): Result {
-  const name = asked.question.name.toLowerCase();
+function resultOf(parsed: ParsedQuery, zone: LocalZone, fault: DnsFault): Result {
+  const name = parsed.question.name.toLowerCase();
   const apex = zoneNames(zone).find((candidate) => isWithin(name, candidate));
-  if (fault.kind === 'servfail' || (asked.edns?.version ?? 0) > 0) {
-    return failed(fault.kind === 'servfail' ? SERVFAIL : NOERROR);
+  if (fault.kind === 'servfail' || (parsed.edns?.version ?? 0) > 0) {
+    return errorResult(fault.kind === 'servfail' ? SERVFAIL : NOERROR);
   }
-  if (apex === undefined || asked.question.class !== 'IN') {
-    return failed(REFUSED);
+  if (apex === undefined || parsed.question.class !== 'IN') {
+    return errorResult(REFUSED);
   }
   const records = zoneRecords(zone);
-  const answers = records.filter((record) => record.name === name && record.type === asked.question.type);
-  const isThere = records.some((record) => isWithin(record.name, name));
+  const answers = records.filter((record) => record.name === name && record.type === parsed.question.type);
+  const exists = records.some((record) => isWithin(record.name, name));
   return {
-    rcode: isThere ? NOERROR : NXDOMAIN,
+    rcode: exists ? NOERROR : NXDOMAIN,
     isAuthoritative: true,
-    // The owner is spelled as it was asked for, as CoreDNS does.
-    answers: answers.map((record) => ({ ...record, name: asked.question.name })),
-    // The SOA says how long an absence may be remembered (RFC 2308 §3).
+    // Like CoreDNS, spell the owner name as it was in the query.
+    answers: answers.map((record) => ({ ...record, name: parsed.question.name })),
+    // The SOA record sets how long a negative answer may be cached (RFC 2308 §3).
     authorities:
       answers.length > 0 ? [] : records.filter((record) => record.type === 'SOA' && record.name === apex),
     additionals: addressesOfTargets(answers, records),
   };
 }
 
-function failed(rcode: number): Result {
+function errorResult(rcode: number): Result {
   return { rcode, isAuthoritative: false, answers: [], authorities: [], additionals: [] };
 }
 
@@ -151,44 +152,54 @@ function isWithin(name: string, ancestor: string): boolean {
   return name === ancestor || name.endsWith(`.${ancestor}`);
 }
 
-/** Whole if it fits, else without any record and marked as truncated, as part of a set must not be used. */
-function encodeFitting(asked: Asked, result: Result, transport: DnsTransport, fault: DnsFault): Buffer {
-  const whole = encodeResponse(asked, result, false);
-  const isCut =
-    whole.length > bytesMax(asked, transport) || (transport === 'udp' && fault.kind === 'truncate-all');
-  return isCut ? encodeResponse(asked, { ...failed(result.rcode), isAuthoritative: true }, true) : whole;
+/**
+ * Encodes the response. If it is too large, it is marked as truncated and has no records, because a partial record set
+ * must not be used.
+ */
+function encodeWithinLimit(
+  parsed: ParsedQuery,
+  result: Result,
+  transport: DnsTransport,
+  fault: DnsFault,
+): Buffer {
+  const complete = encodeResponse(parsed, result, false);
+  const isTruncated =
+    complete.length > bytesMax(parsed, transport) || (transport === 'udp' && fault.kind === 'truncate-all');
+  return isTruncated
+    ? encodeResponse(parsed, { ...errorResult(result.rcode), isAuthoritative: true }, true)
+    : complete;
 }
 
-function bytesMax(asked: Asked, transport: DnsTransport): number {
+function bytesMax(parsed: ParsedQuery, transport: DnsTransport): number {
   if (transport === 'tcp') {
     return TCP_BYTES_MAX;
   }
-  return Math.min(EDNS_BYTES_MAX, Math.max(UDP_BYTES_MAX, asked.edns?.payloadBytes ?? UDP_BYTES_MAX));
+  return Math.min(EDNS_BYTES_MAX, Math.max(UDP_BYTES_MAX, parsed.edns?.payloadBytes ?? UDP_BYTES_MAX));
 }
 
-function encodeResponse(asked: Asked, result: Result, isCut: boolean): Buffer {
+function encodeResponse(parsed: ParsedQuery, result: Result, isTruncated: boolean): Buffer {
   const flags =
     result.rcode |
     (result.isAuthoritative ? AUTHORITATIVE_ANSWER : 0) |
-    (asked.isRecursionDesired ? RECURSION_DESIRED : 0) |
-    (isCut ? TRUNCATED_RESPONSE : 0);
+    (parsed.isRecursionDesired ? RECURSION_DESIRED : 0) |
+    (isTruncated ? TRUNCATED_RESPONSE : 0);
   return encode({
     type: 'response',
-    id: asked.id,
+    id: parsed.id,
     flags,
-    questions: [asked.question],
+    questions: [parsed.question],
     answers: [...result.answers],
     authorities: [...result.authorities],
-    additionals: [...result.additionals, ...optionsOf(asked)],
+    additionals: [...result.additionals, ...optionsOf(parsed)],
   });
 }
 
-/** Our OPT record, if the client sent one. */
-function optionsOf(asked: Asked): readonly Answer[] {
-  if (asked.edns === undefined) {
+/** Returns the server's OPT record if the client sent one. */
+function optionsOf(parsed: ParsedQuery): readonly Answer[] {
+  if (parsed.edns === undefined) {
     return [];
   }
-  const extendedRcode = asked.edns.version > 0 ? BADVERS_UPPER_BITS : 0;
+  const extendedRcode = parsed.edns.version > 0 ? BADVERS_UPPER_BITS : 0;
   return [
     {
       type: 'OPT',

@@ -1,6 +1,6 @@
 /**
- * An authoritative DNS server for the local cluster, in place of CoreDNS. What it says is decided by
- * `dns-answer.ts`; here are its sockets.
+ * An authoritative DNS server that replaces CoreDNS in a local cluster. This file handles the sockets, and
+ * `dns-answer.ts` builds the responses.
  */
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -9,26 +9,26 @@ import { withLength } from '../../adapters/dns/exchange.ts';
 import { answerQuery, type DnsFault, type DnsTransport, QUERY_BYTES_MAX } from './dns-answer.ts';
 import type { PodRecord, ServicePort } from './dns-zone.ts';
 
-/** As CoreDNS's kubernetes plugin by default. */
+/** The default TTL of the CoreDNS kubernetes plugin. */
 const DNS_TTL_SECONDS = 5;
 
-/** Nine agents that ask for all their peers at once would not reach it. */
+/** More than nine agents need to resolve all their peers at the same time. */
 const CONNECTIONS_MAX = 128;
-/** A client that has a question asks it at once. */
+/** A client normally sends its query as soon as it connects. */
 const DNS_IDLE_TIMEOUT_MS = 2000;
-/** With port 0: how often a port that is free for TCP may turn out to be taken for UDP. */
+/** With port 0, how many ports to try to find one that is free for both TCP and UDP. */
 const PORT_TRIES_MAX = 20;
 const LENGTH_BYTES = 2;
 
 type DnsServerOptions = {
-  /** Read anew for every query. */
+  /** Called for every query. */
   readonly records: () => readonly PodRecord[];
-  /** Such as `cluster.local`. */
+  /** For example, `cluster.local`. */
   readonly domain: string;
   readonly address: string;
-  /** 0 for any free one. */
+  /** 0 picks a free port. */
   readonly port: number;
-  /** The Services' named ports, for SRV. */
+  /** The named ports of the Services, for SRV records. */
   readonly ports: readonly ServicePort[];
   readonly ttlSeconds?: number;
   readonly idleTimeoutMs?: number;
@@ -37,13 +37,13 @@ type DnsServerOptions = {
 export type DnsServer = {
   readonly address: string;
   readonly port: number;
-  /** From the next query on. */
+  /** Takes effect with the next query. */
   setFault(fault: DnsFault): void;
-  /** Ends all connections; resolves when both sockets are closed. */
+  /** Closes all connections, and resolves when both sockets are closed. */
   close(): Promise<void>;
 };
 
-/** Serves UDP and TCP on one port. Rejects when that port cannot be had. */
+/** Serves DNS over UDP and TCP on one port. Rejects if the port is unavailable. */
 export async function startDnsServer(options: DnsServerOptions): Promise<DnsServer> {
   let fault: DnsFault = { kind: 'none' };
   const answer = (query: Buffer, transport: DnsTransport): Buffer | undefined => {
@@ -119,10 +119,10 @@ function serveUdp(udp: UdpSocket, respond: Respond): void {
   udp.on('error', ignoreLoss);
 }
 
-/** A datagram, or a connection not accepted for want of files, is lost; who asked will ask again. */
+/** Ignores a lost datagram, or a connection that failed for lack of file descriptors. The client will retry. */
 function ignoreLoss(): void {}
 
-/** The open connections, kept up to date. */
+/** Serves DNS over TCP, and returns the live set of open connections. */
 function serveTcp(tcp: Server, idleTimeoutMs: number, respond: Respond): ReadonlySet<Socket> {
   const connections = new Set<Socket>();
   tcp.maxConnections = CONNECTIONS_MAX;
@@ -131,7 +131,7 @@ function serveTcp(tcp: Server, idleTimeoutMs: number, respond: Respond): Readonl
     connections.add(socket);
     socket.on('close', () => connections.delete(socket));
     socket.on('error', () => socket.destroy());
-    // From answer to answer, whatever moves meanwhile: a byte now and then is no question.
+    // Only a complete query resets this timer, so a client cannot keep the connection open by trickling bytes.
     const idle = setTimeout(() => socket.destroy(), idleTimeoutMs);
     socket.on('close', () => clearTimeout(idle));
     serveConnection(socket, (query) => {
@@ -142,12 +142,12 @@ function serveTcp(tcp: Server, idleTimeoutMs: number, respond: Respond): Readonl
   return connections;
 }
 
-/** Answers the queries of one connection in turn, and ends it at the first that is none. */
+/** Answers the queries on a connection in order, and closes the connection at the first invalid message. */
 function serveConnection(socket: Socket, respond: Respond): void {
   let received: Buffer = Buffer.alloc(0);
   const serve = (): void => {
     let query = firstQuery(received);
-    // A client that asks on without reading is not served on, until it reads or is idle too long.
+    // If the client does not read its responses, stop serving it until it reads them or times out.
     while (query !== undefined && query.length > 0 && !socket.writableNeedDrain) {
       received = received.subarray(LENGTH_BYTES + query.length);
       const response = respond(query);
@@ -171,7 +171,7 @@ function serveConnection(socket: Socket, respond: Respond): void {
   });
 }
 
-/** The query at the beginning, once it is whole (RFC 1035 §4.2.2). */
+/** Returns the first query in the buffer, if it has been received completely (RFC 1035 §4.2.2). */
 function firstQuery(received: Buffer): Buffer | undefined {
   const end = LENGTH_BYTES + lengthOf(received);
   return received.length >= end && end <= LENGTH_BYTES + QUERY_BYTES_MAX

@@ -2,22 +2,22 @@ import { isIP, isIPv4 } from 'node:net';
 import type { SoaAnswer, SrvAnswer, StringAnswer, TxtAnswer } from 'dns-packet';
 import { canonicalAddress } from '../../runtime/ip-address.ts';
 
-/** An address of a Pod behind a headless Service that publishes unready addresses. */
+/** An address of a Pod behind a headless Service that publishes not-ready addresses. */
 export type PodRecord = {
-  /** The Pod's host name, which in a StatefulSet is its name. */
+  /** The Pod's hostname, which in a StatefulSet is the Pod's name. */
   readonly name: string;
-  /** A Pod without one yet is not published; one with both families has a record for each. */
+  /** A Pod without an address is not published. A dual-stack Pod has one record for each address. */
   readonly address: string;
   readonly service: string;
   readonly namespace: string;
 };
 
-/** A named TCP port, the same for every Service. */
+/** A named TCP port. All Services have the same ports. */
 export type ServicePort = { readonly name: string; readonly port: number };
 
-/** All that the server knows at one moment. */
+/** The data that the server answers from. */
 export type LocalZone = {
-  /** Such as `cluster.local`. */
+  /** For example, `cluster.local`. */
   readonly domain: string;
   readonly pods: readonly PodRecord[];
   readonly ports: readonly ServicePort[];
@@ -27,15 +27,15 @@ export type LocalZone = {
 export type ZoneRecord = StringAnswer | SrvAnswer | TxtAnswer | SoaAnswer;
 
 const REVERSE_ZONE = 'in-addr.arpa';
-const REVERSE_ZONE_OF_SIX = 'ip6.arpa';
+const IPV6_REVERSE_ZONE = 'ip6.arpa';
 
 /** Kubernetes DNS specification 1.1.0, §2.2. */
 const SCHEMA_VERSION = '1.1.0';
 const SCHEMA_TTL_SECONDS = 28_800;
 
 /**
- * Every record of the zones, as the kubernetes plugin of CoreDNS 1 has them for headless Services:
- * Kubernetes DNS specification 1.1.0, §2.4. Names are in lower case.
+ * Returns all records of the zones, as the kubernetes plugin of CoreDNS 1 serves them for headless Services (Kubernetes
+ * DNS specification 1.1.0, §2.4). Names are in lowercase.
  */
 export function zoneRecords(zone: LocalZone): readonly ZoneRecord[] {
   const pods = zone.pods.filter((pod) => isIP(pod.address) !== 0);
@@ -50,12 +50,12 @@ export function zoneRecords(zone: LocalZone): readonly ZoneRecord[] {
   ]);
 }
 
-/** The names this server has authority for, and for all below them. */
+/** Returns the names of the zones for which this server is authoritative. */
 export function zoneNames(zone: LocalZone): readonly string[] {
-  return [domainOf(zone), REVERSE_ZONE, REVERSE_ZONE_OF_SIX];
+  return [domainOf(zone), REVERSE_ZONE, IPV6_REVERSE_ZONE];
 }
 
-/** A or AAAA, and PTR (§2.4.1, §2.4.3). */
+/** Returns the A or AAAA records and the PTR record of a Pod (§2.4.1, §2.4.3). */
 function addressRecords(pod: PodRecord, zone: LocalZone): readonly ZoneRecord[] {
   const ttl = zone.ttlSeconds;
   const name = podNameOf(pod, zone);
@@ -67,7 +67,10 @@ function addressRecords(pod: PodRecord, zone: LocalZone): readonly ZoneRecord[] 
   ];
 }
 
-/** The bytes of `address`, or its hexadecimal digits under IPv6, the last first (RFC 1035 §3.5, RFC 3596 §2.5). */
+/**
+ * Returns the name for a reverse lookup of `address`: its bytes (IPv4) or hexadecimal digits (IPv6) in reverse order
+ * (RFC 1035 §3.5, RFC 3596 §2.5).
+ */
 function reverseNameOf(address: string): string {
   if (isIPv4(address)) {
     return `${address.split('.').reverse().join('.')}.${REVERSE_ZONE}`;
@@ -77,10 +80,10 @@ function reverseNameOf(address: string): string {
     .map((half) => half.split(':').filter((group) => group !== ''));
   const zeros = Array.from({ length: 8 - before.length - after.length }, () => '0');
   const digits = [...before, ...zeros, ...after].map((group) => group.padStart(4, '0')).join('');
-  return `${[...digits].reverse().join('.')}.${REVERSE_ZONE_OF_SIX}`;
+  return `${[...digits].reverse().join('.')}.${IPV6_REVERSE_ZONE}`;
 }
 
-/** SRV (§2.4.2); CoreDNS answers it for the bare names of Service and Pod as well, with all ports. */
+/** Returns the SRV records (§2.4.2). Like CoreDNS, it also lists all ports under the plain Service and Pod names. */
 function serviceRecords(service: string, pods: readonly PodRecord[], zone: LocalZone): readonly ZoneRecord[] {
   const targets = [...new Set(pods.map((pod) => podNameOf(pod, zone)))];
   const endpoints = targets.flatMap((target) => zone.ports.map(({ port }) => ({ target, port })));
@@ -108,7 +111,7 @@ function srvRecords(
   endpoints: readonly { readonly target: string; readonly port: number }[],
   zone: LocalZone,
 ): readonly ZoneRecord[] {
-  // As CoreDNS divides it: 100 among all, at least 1.
+  // Like CoreDNS, divide 100 among all endpoints, with a minimum of 1.
   const weight = Math.max(1, Math.floor(100 / endpoints.length));
   return endpoints.map((endpoint) => ({
     type: 'SRV',
@@ -118,7 +121,9 @@ function srvRecords(
   }));
 }
 
-/** SOA with CoreDNS's figures; resolvers keep an absence for `minimum` seconds (RFC 2308 §5). */
+/**
+ * Returns an SOA record with CoreDNS's values. Resolvers cache a negative answer for `minimum` seconds (RFC 2308 §5).
+ */
 function authorityRecord(name: string, ttl: number): ZoneRecord {
   const times = { refresh: 7200, retry: 1800, expire: 86_400, minimum: ttl };
   const data = { mname: `ns.dns.${name}`, rname: `hostmaster.${name}`, serial: 1, ...times };
@@ -137,7 +142,7 @@ function domainOf(zone: LocalZone): string {
   return zone.domain.toLowerCase();
 }
 
-/** A set of records has no duplicates (RFC 2181 §5). */
+/** Removes duplicates, which a record set must not contain (RFC 2181 §5). */
 function withoutDuplicates(records: readonly ZoneRecord[]): readonly ZoneRecord[] {
   return [...new Map(records.map((record) => [JSON.stringify(record), record])).values()];
 }

@@ -1,11 +1,12 @@
 import { constants } from 'node:os';
 
-/** Ctrl-C, `kill`, and the terminal's end. */
+/** Sent by Ctrl-C, by `kill`, and when the terminal is closed. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * On the first signal stops in order and exits with 128 + its number, as shells expect; a second one exits
- * at once, and what still runs is killed on the way out. Returns how to undo this.
+ * Installs signal handlers. The first signal calls `stop` and then exits with 128 plus the signal number, as shells
+ * expect. A second signal exits immediately, which kills any remaining child processes. Returns a function that removes
+ * the handlers.
  */
 export function exitOnSignals(stop: () => Promise<void>): () => void {
   let isStopping = false;

@@ -1,4 +1,7 @@
-/** Reads and swaps a local cluster's formation ConfigMap: through the API if a supervisor runs, and in the file if not. */
+/**
+ * Reads and updates (compare-and-swap) the formation ConfigMap of a local cluster. Updates go through the API if a
+ * supervisor is running, and directly to the file otherwise.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ConfigMapData } from '../../model/restore/stored-state.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
@@ -19,10 +22,13 @@ export type FormationAccess = {
 const API_MS_MAX = 5_000;
 const RETRY_MS = 50;
 
-/** @throws LocalClusterError as `openExisting` */
+/**
+ * Returns access to the formation ConfigMap of the cluster in `folder`.
+ * @throws LocalClusterError the same errors as `openExisting`
+ */
 export function formationAccess(folder: string): FormationAccess {
   const paths = pathsOf(folder);
-  // The supervisor writes each change to the file before it answers, so the file is always current.
+  // The supervisor writes each change to the file before it responds, so the file is always current.
   const open = () => {
     const { file, api } = openExisting(paths);
     const configMap = api.configMaps.find(({ name }) => name === formationNameOf(file.name));

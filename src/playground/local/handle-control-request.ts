@@ -3,8 +3,8 @@ import type { ClusterActions } from './cluster-actions.ts';
 import type { ClusterSnapshot } from './cluster-snapshot.ts';
 import type { ControlRequest } from './control-protocol.ts';
 
-/** What a command may make a cluster do. */
-type Controlled = Pick<
+/** The operations that are available to commands. */
+type ControlTarget = Pick<
   ClusterActions,
   'resize' | 'deletePod' | 'killContainer' | 'wipeVolume' | 'formWithout'
 > & {
@@ -12,8 +12,11 @@ type Controlled = Pick<
   readonly stop: () => Promise<void>;
 };
 
-/** Carries out one command on `cluster`; resolves, once it is done, to what the command is told. */
-export async function handleControlRequest(cluster: Controlled, request: ControlRequest): Promise<unknown> {
+/** Executes one command on `cluster`, and resolves to the response when the command is done. */
+export async function handleControlRequest(
+  cluster: ControlTarget,
+  request: ControlRequest,
+): Promise<unknown> {
   switch (request.command) {
     case 'status':
       return cluster.snapshot();

@@ -1,6 +1,6 @@
 /**
- * The kubelet of the one node of a local cluster: keeps processes in line with the Pods of the API.
- * Level-triggered: it compares what should run with what runs, at the start and after every change.
+ * The fake kubelet of a local cluster's only node. It reconciles processes with the Pods in the API. It is
+ * level-triggered: at startup and after every change, it compares what should be running with what is running.
  */
 import { mkdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -14,18 +14,18 @@ import type { PodTemplate } from './pod-commands.ts';
 import { type PodDeps, PodRunner } from './pod-runner.ts';
 
 type KubeletDeps = PodDeps & {
-  /** Told when something could not be done; the next change tries again. */
+  /** Called when an operation fails. The operation is retried after the next change. */
   readonly onError: (error: unknown) => void;
   readonly onVolumeEmptied: (ordinal: number) => void;
 };
 
 /**
- * How long an etcd may take to end when the whole cluster is shut down. Short, because the leader would
- * wait 7 s for followers that end as well; killed, it loses nothing either.
+ * The grace period for etcd when the entire cluster is shut down. It is short because the leader would otherwise wait 7
+ * s for followers that are also exiting. Killing etcd loses no data.
  */
 const SHUT_DOWN_GRACE_MS = 1_000;
 
-/** A Pod that was ending anyway, perhaps in a long hook, gets no more than the others do. */
+/** The limit for the entire shutdown. It also applies to a Pod that is already terminating, perhaps in a long hook. */
 const SHUT_DOWN_MS_MAX = 4_000;
 
 export class Kubelet {
@@ -36,7 +36,7 @@ export class Kubelet {
   #unsubscribe: () => void = () => undefined;
   readonly #runners = new Map<number, PodRunner>();
   readonly #wipes = new Map<number, PromiseWithResolvers<void>>();
-  /** Ordinals whose volume is being emptied right now: nothing may start there. */
+  /** The ordinals whose volumes are being emptied. No Pod may start on them. */
   readonly #wiping = new Set<number>();
   readonly #killAll = (): void => {
     for (const runner of this.#runners.values()) {
@@ -51,7 +51,7 @@ export class Kubelet {
     this.#loop = levelTriggered(() => this.#sync(), deps.onError);
   }
 
-  /** What Pods are made of. Those that are there keep what they were made of (OnDelete). */
+  /** The template for new Pods. Existing Pods are not updated (OnDelete). */
   get template(): PodTemplate {
     return this.#template;
   }
@@ -62,27 +62,26 @@ export class Kubelet {
 
   start(): void {
     this.#unsubscribe = this.#store.subscribe(this.#loop.wake);
-    // Whatever way this process ends, short of SIGKILL, it takes its children along.
+    // Kill the child processes whenever this process exits, unless it gets SIGKILL.
     process.once('exit', this.#killAll);
     this.#loop.wake();
   }
 
-  /** The Pod that runs, or is ending, at `ordinal`. */
+  /** Returns the runner of the running or terminating Pod at `ordinal`. */
   runnerOf(ordinal: number): PodRunner | undefined {
     return this.#runners.get(ordinal);
   }
 
-  /** How the container of a Pod does; undefined while the Pod has none. */
+  /** Returns the state of a Pod's container, or undefined if the Pod has no containers yet. */
   containerOf(podUid: string, name: ContainerName): ContainerView | undefined {
     const runners = [...this.#runners.values()];
     return runners.find((runner) => runner.podUid === podUid)?.containerOf(name);
   }
 
   /**
-   * Empties the volume of `ordinal` as soon as no process uses it; nothing starts there in between. Call
-   * it before the Pod is deleted, so that the next Pod cannot be faster.
-   *
-   * @throws the system's error when the folder cannot be emptied
+   * Empties the volume of `ordinal` as soon as no process uses it, and starts no Pod there in the meantime. Call this
+   * before deleting the Pod, so that the replacement Pod cannot start first.
+   * @throws the file system error if the directory cannot be emptied
    */
   wipeVolume(ordinal: number): Promise<void> {
     const wipe = this.#wipes.get(ordinal) ?? Promise.withResolvers<void>();
@@ -91,7 +90,7 @@ export class Kubelet {
     return wipe.promise;
   }
 
-  /** Ends all processes, as when the node is shut down: no Pod is deleted, no hook called. */
+  /** Stops all processes, as in a node shutdown. No Pod is deleted and no hook is called. */
   async stop(): Promise<void> {
     this.#loop.stop();
     this.#unsubscribe();
@@ -105,7 +104,10 @@ export class Kubelet {
     process.removeListener('exit', this.#killAll);
     for (const wipe of this.#wipes.values()) {
       wipe.reject(
-        new LocalClusterError('CLUSTER_NOT_RUNNING', 'the cluster was stopped before the volume was free'),
+        new LocalClusterError(
+          'CLUSTER_NOT_RUNNING',
+          'the cluster was stopped before the volume could be wiped',
+        ),
       );
     }
   }
@@ -113,7 +115,7 @@ export class Kubelet {
   #sync(): void {
     const { pods } = this.#store.read();
     for (const runner of this.#runners.values()) {
-      this.#endIfUnwanted(
+      this.#terminateIfDeleted(
         runner,
         pods.find((pod) => pod.uid === runner.podUid),
       );
@@ -131,8 +133,10 @@ export class Kubelet {
     }
   }
 
-  /** A Pod whose object is gone was deleted by force: it loses its processes without ceremony. */
-  #endIfUnwanted(runner: PodRunner, pod: Pod | undefined): void {
+  /**
+   * Terminates a Pod that is being deleted. If the Pod object is gone, it was force-deleted, so kills its processes.
+   */
+  #terminateIfDeleted(runner: PodRunner, pod: Pod | undefined): void {
     if (pod === undefined) {
       runner.kill();
     } else if (pod.deletion !== null) {
@@ -143,7 +147,7 @@ export class Kubelet {
   #start(pod: Pod): void {
     const { ordinal, uid: podUid } = pod;
     const podIp = podAddressOf(this.#template.block, ordinal);
-    // The address is known as soon as the Pod has a network, before any container runs.
+    // A Pod gets its address when its network is set up, before any container runs.
     this.#store.update((state) => reportPod(state, podUid, pod.phase, podIp));
     const report = (change: (state: ApiState) => ApiState): void =>
       this.#attempt(() => this.#store.update(change));

@@ -1,11 +1,12 @@
-/** After a failed pass, such as on a full disk, the next one comes after this time if not sooner. */
+/** After a pass fails, for example on a full disk, the next pass starts within this time. */
 const RETRY_MS = 1_000;
 
 export type LevelTriggered = { readonly wake: () => void; readonly stop: () => void };
 
 /**
- * Runs `pass` soon after `wake`, once for however many wakes came before it began. Passes never nest: a
- * wake during a pass makes for one more afterwards. A pass that throws is reported and tried again.
+ * Creates a loop that runs `pass` soon after `wake` is called. Calls to `wake` before a pass begins are coalesced.
+ * Passes never nest: a call during a pass schedules one more pass. If a pass throws, the error is reported and the pass
+ * is retried.
  */
 export function levelTriggered(pass: () => void, onError: (error: unknown) => void): LevelTriggered {
   let state: 'idle' | 'due' | 'stopped' = 'idle';

@@ -1,9 +1,9 @@
 import { StringDecoder } from 'node:string_decoder';
 
-/** A line beyond this length is passed on in pieces: nobody's log may fill our memory. */
+/** A longer line is passed on in pieces, so that a log cannot exhaust memory. */
 export const LINE_CHARS_MAX = 256 * 1024;
 
-/** Cuts a stream of bytes into lines without their ends; a last line without an end is kept back. */
+/** Splits a byte stream into lines, without the newlines. An unterminated last line stays in the buffer. */
 export function splitLines(onLine: (line: string) => void): (chunk: Buffer) => void {
   const decoder = new StringDecoder('utf8');
   let rest = '';

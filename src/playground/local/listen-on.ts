@@ -5,9 +5,8 @@ import { urlHostOf } from '../../runtime/ip-address.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 
 /**
- * Starts to listen; gives the port, 0 for a unix socket.
- *
- * @throws LocalClusterError `ADDRESS_IN_USE` when somebody else listens there, or the address cannot be had
+ * Starts listening and returns the port, or 0 for a Unix socket.
+ * @throws LocalClusterError `ADDRESS_IN_USE` if another program listens there, or if the address is unavailable
  */
 export async function listenOn(server: Server, where: ListenOptions): Promise<number> {
   try {
@@ -21,11 +20,11 @@ export async function listenOn(server: Server, where: ListenOptions): Promise<nu
   return typeof address === 'object' && address !== null ? address.port : 0;
 }
 
-/** The error for a `place`, an address with its port or a path, that cannot be listened on. */
+/** Returns the error for a failure to listen on `place`, which is an address with a port, or a socket path. */
 export function addressInUse(place: string, cause: unknown): LocalClusterError {
   const message =
     errorCode(cause) === 'EADDRINUSE'
-      ? `${place} is in use by another program; end it (\`ss -lntup\` names it) or use another state folder`
+      ? `${place} is in use by another program; stop that program (find it with \`ss -lntup\`), or use another state directory`
       : `cannot listen on ${place} (${errorText(cause)}); ${remedyFor(place)}`;
   return new LocalClusterError('ADDRESS_IN_USE', message, cause);
 }
@@ -33,6 +32,6 @@ export function addressInUse(place: string, cause: unknown): LocalClusterError {
 function remedyFor(place: string): string {
   const [, block] = /^\[(fd.*)::/.exec(place) ?? [];
   return block === undefined
-    ? 'it must be a loopback address of this machine'
-    : `lead its network to this machine: sudo ip -6 route add local ${block}::/64 dev lo; sudo sysctl net.ipv6.ip_nonlocal_bind=1`;
+    ? 'the address must be a loopback address of this machine'
+    : `route the network to this machine: sudo ip -6 route add local ${block}::/64 dev lo; sudo sysctl net.ipv6.ip_nonlocal_bind=1`;
 }

@@ -1,4 +1,4 @@
-/** What can go wrong with a local cluster before or beside etcd; each code is explained in docs/errors.md. */
+/** The error codes of a local cluster, apart from etcd's own errors. docs/errors.md explains each code. */
 export const LOCAL_CLUSTER_CODES = [
   'ADDRESS_IN_USE',
   'CLUSTER_RUNNING',
@@ -20,7 +20,7 @@ export const LOCAL_CLUSTER_CODES = [
 
 export type LocalClusterCode = (typeof LOCAL_CLUSTER_CODES)[number];
 
-/** One sentence for people: what was seen, with the value, and what to do about it. */
+/** An error whose message is one sentence for the user: what failed, with the offending value, and what to do. */
 export class LocalClusterError extends Error {
   override readonly name = 'LocalClusterError';
   readonly code: LocalClusterCode;

@@ -18,15 +18,15 @@ type MemberVolume = {
   readonly clusterId: EtcdId;
 };
 
-/** What the members do: they may run the old data, are stopped, are starting, or all serve. */
-type Members = 'old' | 'stopped' | 'starting' | 'serving';
+/** The state of the members: possibly running with the old data, stopped, starting, or all serving. */
+type MembersState = 'old' | 'stopped' | 'starting' | 'serving';
 
 const READ_MS_MAX = 60_000;
 
 export async function localClusterFacts(
   folder: string,
   stored: StoredState,
-  members: Members,
+  members: MembersState,
 ): Promise<ClusterFacts> {
   const { file, api } = openExisting(pathsOf(folder));
   const { formation, restores } = stored;
@@ -39,7 +39,7 @@ export async function localClusterFacts(
   const survivors = active?.cutover === undefined ? await survivorsOn(own, members === 'stopped') : [];
   return {
     name: file.name,
-    // A tour stops its members by scaling to 0, and a cluster that is down has no size of its own.
+    // The demo stops its members by scaling to 0, so the desired size alone can be too small.
     size: Math.max(wantedSizeOf(api), 1, ...volumes.map(({ ordinal }) => ordinal + 1)),
     isEphemeral: false,
     members: volumes.map(({ name, clusterId }) => ({
@@ -59,18 +59,21 @@ export async function localClusterFacts(
   };
 }
 
-/** @throws LocalClusterError `QUORUM_LEFT` or `SURVIVOR_MISSING` if a recovery would be needless or impossible */
+/**
+ * Checks that a recovery is both necessary and possible.
+ * @throws LocalClusterError `QUORUM_LEFT` or `SURVIVOR_MISSING`
+ */
 export function assertRecoverable({ survivors, quorumSize }: ClusterFacts, size: number): void {
   if (size > 0 && survivors.length >= quorumSize) {
     throw new LocalClusterError(
       'QUORUM_LEFT',
-      `${survivors.length} of ${size} members have their data, and they are a quorum: \`quorate up\` brings the cluster back without losing anything`,
+      `no recovery is needed: ${survivors.length} of ${size} members still have their data, which is a quorum; run \`quorate up\` to bring the cluster back without data loss`,
     );
   }
   if (chooseSurvivor(NEWEST, survivors) === undefined) {
     throw new LocalClusterError(
       'SURVIVOR_MISSING',
-      `no member has data that can be read (${survivors.map(survivorText).join('; ') || 'all disks are empty'}); restore a backup with \`quorate restore\``,
+      `cannot recover: no member has readable data (${survivors.map(survivorText).join('; ') || 'all disks are empty'}); restore a backup with \`quorate restore\``,
     );
   }
 }

@@ -1,9 +1,9 @@
 /**
- * A whole etcd cluster on one machine: real agents and real etcds, each pair started and restarted as a
- * kubelet would, around stand-ins for what Kubernetes gives them.
+ * A complete etcd cluster on one machine. Real agent and etcd processes are started and restarted as a kubelet would do
+ * it, and use fakes of the Kubernetes services.
  *
  *                     ┌──────────────── this process ────────────────┐
- *     quorate … ────▶ │ control server      API stand-in ◀── agents  │
+ *     quorate … ────▶ │ control server      fake API ◀────── agents  │
  *                     │       └───▶ API state ◀──┘ └──▶ DNS ◀─ agents│
  *                     │ StatefulSet ───┘ │                           │
  *                     │  controller      └──▶ kubelet ──▶ agent + etcd, for each Pod
@@ -35,72 +35,70 @@ import { runStatefulSetController } from './stateful-set-controller.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 
 export type LocalClusterOptions = OpenOptions & {
-  /** Whether the state stays when the cluster is stopped. One that was there before always stays. */
+  /** Whether to keep the state when the cluster is stopped. The state of a pre-existing cluster is always kept. */
   readonly keep: boolean;
   /** See `PodTemplate`. */
   readonly agentEntry: readonly string[];
   readonly agentEnv?: Readonly<Record<string, string>>;
   readonly etcdOptions?: Readonly<Record<string, unknown>>;
-  /** terminationGracePeriodSeconds of the Pods; Kubernetes' default when not given. */
+  /** The terminationGracePeriodSeconds of the Pods. Defaults to the Kubernetes default. */
   readonly graceSeconds?: number;
-  /** The kubelet's own unless given. */
+  /** Defaults to the kubelet's restart backoff. */
   readonly backOff?: BackOffRule;
-  /** Neither may throw. */
+  /** This callback and `onAgentLine` must not throw. */
   readonly onEvent?: (event: ClusterEvent) => void;
   readonly onAgentLine?: (ordinal: number, line: AgentLine) => void;
 };
 
 type LocalClusterDeps = {
-  /** Path of the etcd binary of a version such as `3.6.16`; rejects when there is none. */
+  /** Returns the path of the etcd binary for a version such as `3.6.16`. Rejects if there is no such binary. */
   readonly findEtcd: (version: string, signal: AbortSignal) => Promise<string>;
-  /** What children inherit, such as PATH. */
+  /** The environment that child processes inherit, such as PATH. */
   readonly environment: Readonly<Record<string, string | undefined>>;
 };
 
 export type LocalCluster = ClusterActions & {
-  /** What is the same for all Pods: names, addresses, paths, versions. */
+  /** The settings that all Pods share: names, addresses, paths and versions. */
   readonly template: PodTemplate;
-  /** The wanted size now. */
+  /** Returns the current desired size. */
   readonly replicas: () => number;
   readonly snapshot: () => Promise<ClusterSnapshot>;
-  /** What each Pod's agent says of itself now, lowest ordinal first. */
+  /** Fetches the status of every Pod's agent, sorted by ordinal. */
   readonly statuses: (
     signal: AbortSignal,
   ) => Promise<readonly { readonly ordinal: number; readonly word: AgentWord }[]>;
-  /** What one agent says, at once or, with `longPoll`, when it says something new. */
+  /** Fetches the status of one agent. With `longPoll`, waits until the status changes. */
   readonly agentStatus: (ordinal: number, signal: AbortSignal, longPoll?: LongPoll) => Promise<AgentWord>;
   /**
-   * Gives the Pods that are made from now on another etcd, and the cluster when it is next opened. Whether etcd
-   * can follow from one version to the other is not looked at.
-   *
-   * @throws LocalClusterError `ETCD_UNSUPPORTED`, `STATE_UNWRITABLE`; what `findEtcd` rejects with
+   * Sets the etcd version for new Pods, and for the next time the cluster is opened. This does not check whether etcd
+   * supports the upgrade or downgrade.
+   * @throws LocalClusterError `ETCD_UNSUPPORTED`, `STATE_UNWRITABLE`; any error of `findEtcd`
    */
   readonly setEtcdVersion: (version: string, signal: AbortSignal) => Promise<void>;
   readonly setApiFault: (fault: ApiFault) => void;
   readonly setDnsFault: (fault: DnsFault) => void;
-  /** Calls `listener`, which may not throw, for each event from now on; returns how to stop that. */
+  /** Calls `listener`, which must not throw, for each future event. Returns a function that unsubscribes. */
   readonly onEvent: (listener: (event: ClusterEvent) => void) => () => void;
-  /** Ends all processes, frees all addresses and, unless kept, removes the state; safe to call twice. */
+  /** Stops all processes, releases all addresses and, unless `keep` is set, removes the state. Safe to call twice. */
   readonly stop: () => Promise<void>;
-  /** Resolves once stopped, by whomever. */
+  /** Resolves when the cluster has stopped, regardless of what stopped it. */
   readonly stopped: Promise<void>;
 };
 
-/** What can be done with a cluster of this process alone. */
+/** A local cluster that this process supervises, which also supports restores. */
 export type SupervisedCluster = LocalCluster & {
   /** See `restoreData`. */
   readonly restoreData: (deps: RestoreDataDeps, signal: AbortSignal) => Promise<void>;
 };
 
-/** terminationGracePeriodSeconds where a Pod does not say (core/v1, Kubernetes 1.34). */
+/** The default terminationGracePeriodSeconds of a Pod (core/v1, Kubernetes 1.34). */
 const GRACE_SECONDS_DEFAULT = 30;
 
 /**
- * Starts the cluster of a state folder, or makes one there. Resolves once its processes are being started;
- * how far the members have come is in their statuses.
- *
- * @throws LocalClusterError those of `openCluster` and `startControlServer`; what `findEtcd` rejects with.
- *   Nothing runs then.
+ * Starts the cluster in a state directory, and creates the cluster if necessary. Resolves as soon as the processes are
+ * being started. The agent statuses show the progress of the members.
+ * @throws LocalClusterError the errors of `openCluster` and `startControlServer`; any error of `findEtcd`. Nothing is
+ * left running after an error.
  */
 export async function startLocalCluster(
   options: LocalClusterOptions,
@@ -110,14 +108,14 @@ export async function startLocalCluster(
   const opened = new AsyncDisposableStack();
   try {
     const parts = await assemble(options, deps, signal, opened);
-    const cluster = facadeOf(parts, deps, opened);
+    const cluster = createFacade(parts, deps, opened);
     const control = await startControlServer(parts.template.paths.controlSocket, (request) =>
       handleControlRequest(cluster, request),
     );
     opened.defer(() => control.close());
-    await parts.sizes.start(parts.ground.isNew);
+    await parts.sizes.start(parts.base.isNew);
     parts.kubelet.start();
-    const controller = runStatefulSetController(parts.ground.store, {
+    const controller = runStatefulSetController(parts.base.store, {
       newUid: randomUUID,
       now: Date.now,
       graceSeconds: parts.template.graceSeconds,
@@ -131,9 +129,9 @@ export async function startLocalCluster(
   }
 }
 
-/** All that a running cluster is made of; nothing of it moves before the kubelet is started. */
+/** The components of a running cluster. They are all idle until the kubelet is started. */
 type Parts = {
-  readonly ground: OpenedCluster;
+  readonly base: OpenedCluster;
   readonly template: PodTemplate;
   readonly http: HttpClient;
   readonly events: ClusterEvents;
@@ -147,18 +145,18 @@ async function assemble(
   signal: AbortSignal,
   opened: AsyncDisposableStack,
 ): Promise<Parts> {
-  const ground = await openCluster(options, signal);
-  opened.defer(() => (options.keep || !ground.isNew ? undefined : removeState(ground.paths)));
-  opened.defer(() => ground.close());
-  const etcdPath = await deps.findEtcd(ground.file.etcdVersion, signal);
-  const template = templateOf(ground, options, deps, etcdPath);
+  const base = await openCluster(options, signal);
+  opened.defer(() => (options.keep || !base.isNew ? undefined : removeState(base.paths)));
+  opened.defer(() => base.close());
+  const etcdPath = await deps.findEtcd(base.file.etcdVersion, signal);
+  const template = templateOf(base, options, deps, etcdPath);
   const http = createHttpClient();
   opened.defer(() => http.close());
-  const events = publishEvents(ground.store, options.onEvent);
-  if (ground.orphansEnded > 0) {
-    events.emit({ kind: 'orphans-ended', count: ground.orphansEnded });
+  const events = publishEvents(base.store, options.onEvent);
+  if (base.orphansEnded > 0) {
+    events.emit({ kind: 'orphans-ended', count: base.orphansEnded });
   }
-  const kubelet = new Kubelet(ground.store, template, {
+  const kubelet = new Kubelet(base.store, template, {
     backOff: options.backOff ?? KUBELET_BACK_OFF,
     callPreStop: (address, limits) => callPreStop(http, address, limits),
     onAgentLine: options.onAgentLine ?? (() => undefined),
@@ -168,41 +166,41 @@ async function assemble(
   });
   opened.defer(() => kubelet.stop());
   const sizes = new SizeKeeper({
-    ...ground,
+    ...base,
     names: template.names,
     askAgent: (ordinal, asked) => askAgentStatus(http, podAddressOf(template.block, ordinal), asked),
     onError: events.emitTrouble,
   });
   opened.defer(() => sizes.stop());
-  return { ground, template, http, events, kubelet, sizes };
+  return { base, template, http, events, kubelet, sizes };
 }
 
 function templateOf(
-  ground: OpenedCluster,
+  base: OpenedCluster,
   options: LocalClusterOptions,
   deps: LocalClusterDeps,
   etcdPath: string,
 ): PodTemplate {
   return {
-    names: ground.services.names,
-    clusterUid: ground.store.read().statefulSet.uid,
-    block: ground.file.block,
-    paths: ground.paths,
-    etcdVersion: ground.file.etcdVersion,
+    names: base.services.names,
+    clusterUid: base.store.read().statefulSet.uid,
+    block: base.file.block,
+    paths: base.paths,
+    etcdVersion: base.file.etcdVersion,
     etcdPath,
     agentEntry: options.agentEntry,
     agentEnv: options.agentEnv ?? {},
     etcdOptions: options.etcdOptions ?? {},
-    apiUrl: ground.services.api.url,
+    apiUrl: base.services.api.url,
     graceSeconds: options.graceSeconds ?? GRACE_SECONDS_DEFAULT,
-    supervisorMark: ground.supervisorMark,
+    supervisorMark: base.supervisorMark,
     environment: deps.environment,
   };
 }
 
-function facadeOf(parts: Parts, deps: LocalClusterDeps, opened: AsyncDisposableStack): SupervisedCluster {
-  const { ground, template, http, events, kubelet, sizes } = parts;
-  const { store, services } = ground;
+function createFacade(parts: Parts, deps: LocalClusterDeps, opened: AsyncDisposableStack): SupervisedCluster {
+  const { base, template, http, events, kubelet, sizes } = parts;
+  const { store, services } = base;
   const stopping = new AbortController();
   const stopped = Promise.withResolvers<void>();
   const agentStatus: LocalCluster['agentStatus'] = (ordinal, signal, longPoll) =>
@@ -228,12 +226,12 @@ function facadeOf(parts: Parts, deps: LocalClusterDeps, opened: AsyncDisposableS
     agentStatus,
     statuses: (signal) =>
       Promise.all(
-        ordinalsOf(ground).map(async (ordinal) => ({ ordinal, word: await agentStatus(ordinal, signal) })),
+        ordinalsOf(base).map(async (ordinal) => ({ ordinal, word: await agentStatus(ordinal, signal) })),
       ),
     setEtcdVersion: async (etcdVersion, signal) => {
       checkEtcdVersion(etcdVersion);
       const etcdPath = await deps.findEtcd(etcdVersion, signal);
-      ground.noteEtcdVersion(etcdVersion);
+      base.noteEtcdVersion(etcdVersion);
       kubelet.template = { ...kubelet.template, etcdVersion, etcdPath };
     },
     restoreData: (how, signal) => restoreData(template.paths.folder, how, signal),
@@ -251,8 +249,8 @@ function facadeOf(parts: Parts, deps: LocalClusterDeps, opened: AsyncDisposableS
   };
 }
 
-function ordinalsOf(ground: OpenedCluster): readonly number[] {
-  return ground.store
+function ordinalsOf(base: OpenedCluster): readonly number[] {
+  return base.store
     .read()
     .pods.map((pod) => pod.ordinal)
     .sort((a, b) => a - b);

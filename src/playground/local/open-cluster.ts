@@ -1,4 +1,4 @@
-/** Everything a cluster stands on before its first process starts: folder, lock, state, addresses. */
+/** Sets up what a cluster needs before its first process starts: the directory, lock, state and addresses. */
 import { randomInt } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import { errorText } from '../../runtime/error-text.ts';
@@ -19,32 +19,31 @@ import { writeFileWhole } from './write-file-whole.ts';
 export type OpenOptions = ClusterWish &
   InitialFaults & {
     readonly folder: string;
-    /** Makes the first choice of addresses of a new cluster repeatable; an unsigned 32-bit integer. */
+    /** An unsigned 32-bit integer that makes the address selection for a new cluster reproducible. */
     readonly seed?: number;
   };
 
 export type OpenedCluster = {
   readonly paths: ClusterPaths;
   readonly file: ClusterFile;
-  /** Whether the folder held no cluster before. */
+  /** Whether the directory contained no cluster before. */
   readonly isNew: boolean;
   readonly store: ApiStore;
   readonly services: ClusterServices;
-  /** To be put into the environment of every child. */
+  /** The value of `SUPERVISOR_MARK` for the environment of every child process. */
   readonly supervisorMark: string;
-  /** Notes another version of etcd for the next time the cluster is opened. */
+  /** Saves a new etcd version for the next time the cluster is opened. */
   readonly noteEtcdVersion: (etcdVersion: string) => void;
-  /** How many processes of a killed predecessor were ended. */
+  /** The number of orphaned processes of a previous supervisor that were killed. */
   readonly orphansEnded: number;
-  /** Frees addresses and lock. */
+  /** Releases the addresses and the lock. */
   readonly close: () => Promise<void>;
 };
 
 /**
- * Opens the state folder, made when it is missing, as its one supervisor.
- *
- * @throws LocalClusterError `CLUSTER_RUNNING`, `ADDRESS_IN_USE`, `STATE_UNWRITABLE` and those of `openState`;
- *   nothing is held then
+ * Opens the state directory as its only supervisor, and creates the directory if necessary.
+ * @throws LocalClusterError `CLUSTER_RUNNING`, `ADDRESS_IN_USE`, `STATE_UNWRITABLE` and the errors of `openState`. All
+ * resources are released after an error.
  */
 export async function openCluster(options: OpenOptions, signal: AbortSignal): Promise<OpenedCluster> {
   await using opened = new AsyncDisposableStack();
@@ -54,10 +53,10 @@ export async function openCluster(options: OpenOptions, signal: AbortSignal): Pr
   const orphansEnded = await endOrphans(paths.folder, signal);
   const state = openState(paths, options, Date.now());
   const store = createApiStore(state.api, (api) => saveApiState(paths, api));
-  const { block, services } = await settle(state, store, options);
+  const { block, services } = await startServicesInBlock(state, store, options);
   opened.defer(() => services.close());
   const file = { ...state.file, block };
-  // In this order: a cluster.json promises that the rest is there.
+  // Write cluster.json last, because its presence implies that the other files exist.
   saveApiState(paths, store.read());
   save(paths.clusterFile, formatClusterFile(file));
   const running = opened.move();
@@ -74,8 +73,11 @@ export async function openCluster(options: OpenOptions, signal: AbortSignal): Pr
   };
 }
 
-/** A cluster keeps its addresses for life, since they are in its member list; a new one is told, or looks for some. */
-async function settle(
+/**
+ * Starts the services in the cluster's address block. An existing cluster keeps its block, because the member list
+ * contains the addresses. A new cluster uses the block in `options`, or searches for a free one.
+ */
+async function startServicesInBlock(
   state: OpenedState,
   store: ApiStore,
   options: OpenOptions,
@@ -96,7 +98,7 @@ function realFolder(folder: string): string {
     makeFolder(folder, 0o700);
     return realpathSync(folder);
   } catch (error) {
-    throw unwritable(folder, error);
+    throw unwritableStateError(folder, error);
   }
 }
 
@@ -108,14 +110,14 @@ function save(path: string, text: string): void {
   try {
     writeFileWhole(path, text);
   } catch (error) {
-    throw unwritable(path, error);
+    throw unwritableStateError(path, error);
   }
 }
 
-function unwritable(path: string, cause: unknown): LocalClusterError {
+function unwritableStateError(path: string, cause: unknown): LocalClusterError {
   return new LocalClusterError(
     'STATE_UNWRITABLE',
-    `${path} cannot be written (${errorText(cause)}); free space or choose a state folder you may write to`,
+    `${path} cannot be written (${errorText(cause)}); free up disk space, or use a state directory that you can write to`,
     cause,
   );
 }

@@ -1,4 +1,4 @@
-/** The state folder at the start: what is in it is continued, what is not there is made. */
+/** Loads the cluster in a state directory at startup, or initializes a new cluster if there is none. */
 import { randomUUID } from 'node:crypto';
 import {
   DEFAULT_ETCD_VERSION,
@@ -16,17 +16,17 @@ import { type ClusterFile, readClusterFile, readStateFile, unreadable } from './
 import { type AddressBlock, type ClusterPaths, formationNameOf } from './cluster-layout.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 
-/** What a person may wish for; an existing cluster keeps what nothing is said about. */
+/** The settings that a user can request. An existing cluster keeps its values for the settings that are omitted. */
 export type ClusterWish = {
   readonly name?: string;
-  /** Members wanted. */
+  /** The desired number of members. */
   readonly size?: number;
   readonly etcdVersion?: string;
-  /** Where it listens, in place of the first loopback addresses that are free. */
+  /** The addresses to listen on. Defaults to the first free block of loopback addresses. */
   readonly block?: AddressBlock;
 };
 
-/** `file` lacks its addresses as long as the cluster is new. */
+/** For a new cluster, `file` has no address block yet. */
 export type OpenedState =
   | { readonly isNew: true; readonly file: Omit<ClusterFile, 'block'>; readonly api: ApiState }
   | { readonly isNew: false; readonly file: ClusterFile; readonly api: ApiState };
@@ -36,62 +36,58 @@ const DEFAULT_SIZE = 3;
 const NAMESPACE = 'default';
 
 /**
- * Reads the cluster in the folder of `paths`, or thinks up a new one; writes nothing.
- *
+ * Reads the cluster at `paths`, or returns the initial state of a new cluster. Writes nothing.
  * @throws LocalClusterError `STATE_UNREADABLE`, `STATE_MISMATCH`, `SIZE_INVALID`, `ETCD_UNSUPPORTED`
  */
-export function openState(paths: ClusterPaths, wish: ClusterWish, nowMs: number): OpenedState {
-  if (wish.size !== undefined) {
-    checkSize(wish.size);
+export function openState(paths: ClusterPaths, settings: ClusterWish, nowMs: number): OpenedState {
+  if (settings.size !== undefined) {
+    checkSize(settings.size);
   }
   const file = readClusterFile(paths.clusterFile);
   if (file === undefined) {
-    return newState(wish, nowMs);
+    return newState(settings, nowMs);
   }
-  refuseChange(paths.folder, 'name', file.name, wish.name);
-  refuseChange(paths.folder, 'etcd version', file.etcdVersion, wish.etcdVersion);
-  refuseChange(paths.folder, 'network', file.block, wish.block);
+  rejectMismatch(paths.folder, 'name', file.name, settings.name);
+  rejectMismatch(paths.folder, 'etcd version', file.etcdVersion, settings.etcdVersion);
+  rejectMismatch(paths.folder, 'network', file.block, settings.block);
   const text = readStateFile(paths.apiFile);
   const api = parseApiState(text ?? '');
   if ('invalid' in api) {
     throw unreadable(paths.apiFile, text === undefined ? 'it is missing' : api.invalid);
   }
-  return { isNew: false, file, api: wish.size === undefined ? api : wantSize(api, wish.size) };
+  return { isNew: false, file, api: settings.size === undefined ? api : wantSize(api, settings.size) };
 }
 
 /**
- * Reads the cluster in the folder of `paths`.
- *
- * @throws LocalClusterError `CLUSTER_NOT_RUNNING` where there is none, or as `openState`
+ * Reads the existing cluster at `paths`.
+ * @throws LocalClusterError `CLUSTER_NOT_RUNNING` if there is no cluster, or the errors of `openState`
  */
 export function openExisting(paths: ClusterPaths): Extract<OpenedState, { isNew: false }> {
   const state = openState(paths, {}, Date.now());
   if (state.isNew) {
     throw new LocalClusterError(
       'CLUSTER_NOT_RUNNING',
-      `there is no cluster in ${paths.folder}; make one with \`quorate up\`, or give the state folder of the one you mean`,
+      `there is no cluster in ${paths.folder}; create one with \`quorate up\`, or select another state directory with --state`,
     );
   }
   return state;
 }
 
 /**
- * Refuses a number of members that no cluster can have.
- *
+ * Checks that `size` is a valid number of members.
  * @throws LocalClusterError `SIZE_INVALID`
  */
 export function checkSize(size: number): void {
   if (!Number.isInteger(size) || size < 0 || size > ORDINAL_MAX + 1) {
     throw new LocalClusterError(
       'SIZE_INVALID',
-      `${size} members are not possible; give a whole number from 0 to ${ORDINAL_MAX + 1}`,
+      `invalid cluster size ${size}; specify an integer from 0 to ${ORDINAL_MAX + 1}`,
     );
   }
 }
 
 /**
- * The release of etcd that `text` names.
- *
+ * Parses an etcd version and checks that it is supported.
  * @throws LocalClusterError `ETCD_UNSUPPORTED`
  */
 export function checkEtcdVersion(text: string): EtcdVersion {
@@ -100,25 +96,25 @@ export function checkEtcdVersion(text: string): EtcdVersion {
     const minors = SUPPORTED_MINORS.map((minor) => `3.${minor}`).join(', ');
     throw new LocalClusterError(
       'ETCD_UNSUPPORTED',
-      `etcd ${text} is not supported; give a release of ${minors}, such as ${DEFAULT_ETCD_VERSION}`,
+      `etcd ${text} is not supported; use a release of ${minors}, such as ${DEFAULT_ETCD_VERSION}`,
     );
   }
   return version;
 }
 
-function newState(wish: ClusterWish, nowMs: number): OpenedState {
-  const name = wish.name ?? DEFAULT_NAME;
-  const etcdVersion = wish.etcdVersion ?? DEFAULT_ETCD_VERSION;
+function newState(settings: ClusterWish, nowMs: number): OpenedState {
+  const name = settings.name ?? DEFAULT_NAME;
+  const etcdVersion = settings.etcdVersion ?? DEFAULT_ETCD_VERSION;
   const version = checkEtcdVersion(etcdVersion);
   const uid = randomUUID();
   const empty = createApiState({
     namespace: NAMESPACE,
     name,
     uid,
-    replicas: wish.size ?? DEFAULT_SIZE,
+    replicas: settings.size ?? DEFAULT_SIZE,
     nowMs,
   });
-  // Who creates the cluster says, on purpose and once, that nothing was ever formed.
+  // The creator of a cluster records explicitly, and only once, that the cluster has never been formed.
   const record = formatFormationRecord({
     phase: 'Unformed',
     clusterUid: uid,
@@ -133,11 +129,11 @@ function newState(wish: ClusterWish, nowMs: number): OpenedState {
   };
 }
 
-function refuseChange(folder: string, what: string, has: string, wanted: string | undefined): void {
-  if (wanted !== undefined && wanted !== has) {
+function rejectMismatch(folder: string, what: string, actual: string, requested: string | undefined): void {
+  if (requested !== undefined && requested !== actual) {
     throw new LocalClusterError(
       'STATE_MISMATCH',
-      `the cluster in ${folder} has the ${what} ${has}, not ${wanted}; leave that option out, or use another state folder`,
+      `the ${what} of the cluster in ${folder} is ${actual}, not ${requested}; omit that option, or use another state directory`,
     );
   }
 }

@@ -1,6 +1,6 @@
 /**
- * How many Pods a local cluster gets on its way to the size that is wanted: what the operator decides in Kubernetes.
- * A Pod ends whatever its member could do, so that each step leaves a quorum of those that are listed.
+ * Decides how many Pods a local cluster has while it scales to the desired size, as the operator does on Kubernetes. A
+ * deleted Pod terminates even if its member fails to leave, so each step must leave a quorum of the listed voters.
  */
 import type { AgentStatus } from '../../model/agent-status.ts';
 import { quorumOf } from '../../model/member.ts';
@@ -8,67 +8,77 @@ import { type ClusterNames, memberNameOf, ordinalOfPeerUrl } from '../../model/n
 
 export type SizeFacts = {
   readonly names: ClusterNames;
-  /** What a person wants. */
-  readonly wanted: number;
-  /** What the StatefulSet has. */
+  /** The desired size. */
+  readonly desired: number;
+  /** The current replica count of the StatefulSet. */
   readonly replicas: number;
-  /** Ordinals that have a Pod, be it one that is ending. */
+  /** The ordinals that have a Pod, including terminating Pods. */
   readonly pods: readonly number[];
-  /** What agents say that answer, by ordinal. */
+  /** The statuses of the agents that responded, by ordinal. */
   readonly statuses: ReadonlyMap<number, AgentStatus>;
-  /** As many Pods as take up every volume that holds data of a member. */
+  /** The smallest size that gives a Pod to every volume with member data. */
   readonly sizeOnVolumes: number;
-  /** Whether the formation record says that there is no cluster yet, which nobody can leave. */
+  /** Whether the formation record is Unformed, in which case there are no members to remove. */
   readonly isUnformed: boolean;
 };
 
-/** `held`: why it is not what is wanted yet, in a sentence. */
+/** `held` is a sentence that explains why `replicas` is not yet the desired size. */
 type SizeStep = { readonly replicas: number; readonly held?: string };
 
-/** With how many Pods a cluster starts that had none: all members resume, before any may leave. */
-export function sizeToBeginWith(wanted: number, sizeOnVolumes: number): number {
-  return wanted === 0 ? 0 : Math.max(wanted, sizeOnVolumes);
+/** Returns the number of Pods for a cluster that has none yet. All members must resume before any can leave. */
+export function sizeToBeginWith(desired: number, sizeOnVolumes: number): number {
+  return desired === 0 ? 0 : Math.max(desired, sizeOnVolumes);
 }
 
 export function planSize(facts: SizeFacts): SizeStep {
-  const { wanted, replicas, sizeOnVolumes, isUnformed } = facts;
-  if (wanted > 0 && wanted < replicas && !isUnformed) {
+  const { desired, replicas, sizeOnVolumes, isUnformed } = facts;
+  if (desired > 0 && desired < replicas && !isUnformed) {
     return planShrink(facts);
   }
-  return { replicas: replicas === 0 ? sizeToBeginWith(wanted, sizeOnVolumes) : wanted };
+  return { replicas: replicas === 0 ? sizeToBeginWith(desired, sizeOnVolumes) : desired };
 }
 
 function planShrink(facts: SizeFacts): SizeStep {
-  const { names, wanted, replicas, pods } = facts;
-  const why = `Going from ${replicas} to ${wanted}`;
+  const { names, desired, replicas, pods } = facts;
+  const prefix = `Scaling down from ${replicas} to ${desired}`;
   const voters = votersIn(facts);
   const leftover = [...new Set([...pods, ...voters])].filter((ordinal) => ordinal >= replicas);
   if (leftover.length > 0) {
-    return { replicas, held: `${why} once ${nameAll(names, leftover)} has left.` };
+    return { replicas, held: `${prefix}: waiting for ${formatMemberNames(names, leftover)} to leave.` };
   }
-  const sickBelow = (size: number): readonly number[] =>
+  const unhealthyBelow = (size: number): readonly number[] =>
     ordinalsBelow(size).filter((ordinal) => !isHealthyVoter(facts.statuses.get(ordinal)));
-  const sick = sickBelow(wanted);
-  if (sick.length > 0) {
-    return { replicas, held: `${why} once ${nameAll(names, sick)}, which stays, is a healthy voter.` };
+  const unhealthy = unhealthyBelow(desired);
+  if (unhealthy.length > 0) {
+    return {
+      replicas,
+      held: `${prefix}: waiting for the remaining members to be healthy voters (not yet healthy: ${formatMemberNames(names, unhealthy)}).`,
+    };
   }
   const needed = voters.length <= 2 ? 0 : quorumOf(voters.length);
   const isEnough = (size: number): boolean => voters.filter((ordinal) => ordinal < size).length >= needed;
-  const next = ordinalsBelow(replicas).slice(wanted).find(isEnough) ?? replicas;
-  if (next === wanted) {
-    return { replicas: wanted };
+  const next = ordinalsBelow(replicas).slice(desired).find(isEnough) ?? replicas;
+  if (next === desired) {
+    return { replicas: desired };
   }
-  if (next < replicas && sickBelow(next).length === 0) {
-    return { replicas: next, held: `${why} by way of ${next}: those that stay are to be a quorum.` };
+  if (next < replicas && unhealthyBelow(next).length === 0) {
+    return {
+      replicas: next,
+      held: `${prefix} in steps, first to ${next}, so that the remaining members always have quorum.`,
+    };
   }
-  // That step would keep one that is sick: all go at once, while there is a quorum for them to leave by.
-  const healthy = replicas - sickBelow(replicas).length;
+  // The intermediate size would include an unhealthy member. Scale down in one step if there is a quorum to remove the
+  // members.
+  const healthy = replicas - unhealthyBelow(replicas).length;
   return healthy >= needed
-    ? { replicas: wanted }
-    : { replicas, held: `${why} once ${nameAll(names, sickBelow(replicas))} is a healthy voter.` };
+    ? { replicas: desired }
+    : {
+        replicas,
+        held: `${prefix}: waiting for a quorum of healthy voters (not yet healthy: ${formatMemberNames(names, unhealthyBelow(replicas))}).`,
+      };
 }
 
-/** Whoever is listed as one by anybody; what never started may be one, too. */
+/** Returns the ordinals that any agent lists as a voter. A member that has never started may also be a voter. */
 function votersIn({ names, statuses }: SizeFacts): readonly number[] {
   const listed = [...statuses.values()].flatMap(({ members }) => members);
   const voters = listed.filter(({ role }) => role !== 'Learner');
@@ -88,6 +98,6 @@ function ordinalsBelow(size: number): readonly number[] {
   return Array.from({ length: size }, (_, ordinal) => ordinal);
 }
 
-function nameAll(names: ClusterNames, ordinals: readonly number[]): string {
+function formatMemberNames(names: ClusterNames, ordinals: readonly number[]): string {
   return ordinals.map((ordinal) => memberNameOf(names, ordinal)).join(', ');
 }

@@ -1,4 +1,4 @@
-/** What the two containers of a Pod run, and with which environment: pure. */
+/** Pure functions that build the command line and environment of a Pod's two containers. */
 
 import { type ClusterNames, memberNameOf } from '../../model/naming.ts';
 import { FRUGAL_ENVIRONMENT, frugalNodeFlagsFor } from '../../runtime/frugal-process.ts';
@@ -13,38 +13,38 @@ import {
 import type { ContainerCommand } from './container.ts';
 import { SUPERVISOR_MARK } from './orphans.ts';
 
-/** What is the same for all Pods of a cluster. */
+/** The settings that all Pods of a cluster share. */
 export type PodTemplate = {
   readonly names: ClusterNames;
-  /** metadata.uid of the StatefulSet. */
+  /** The metadata.uid of the StatefulSet. */
   readonly clusterUid: string;
   readonly block: AddressBlock;
   readonly paths: ClusterPaths;
-  /** Such as `3.6.16`. */
+  /** For example, `3.6.16`. */
   readonly etcdVersion: string;
-  /** Path of the etcd binary. */
+  /** The path of the etcd binary. */
   readonly etcdPath: string;
-  /** What Node runs as the agent, such as `['dist/bin/quorate.cjs']`; `agent` is appended. */
+  /** The Node arguments that run quorate, such as `['dist/bin/quorate.cjs']`. `agent` is appended. */
   readonly agentEntry: readonly string[];
-  /** Added to the agent's environment last, so it overrides. */
+  /** Variables that are added to the agent's environment last, and so override the others. */
   readonly agentEnv: Readonly<Record<string, string>>;
-  /** Further options of etcd, rendered by the agent. */
+  /** Additional etcd options, which the agent writes to etcd's configuration. */
   readonly etcdOptions: Readonly<Record<string, unknown>>;
   readonly apiUrl: string;
   readonly graceSeconds: number;
   /** See orphans.ts. */
   readonly supervisorMark: string;
-  /** What children inherit, such as PATH; usually `process.env`. */
+  /** The environment that child processes inherit, such as PATH. Usually `process.env`. */
   readonly environment: Readonly<Record<string, string | undefined>>;
 };
 
-/** Tells an agent which Pod it is in, and others whose agent a process is. */
+/** Passes the Pod UID to the agent. Other processes also read it to find out which Pod an agent belongs to. */
 export const POD_UID_VARIABLE = 'QUORATE_POD_UID';
 
-/** Nobody can create a file there, not even root: an etcd without a data directory fails, visibly. */
+/** Not even root can create files here, so an etcd without a configured data directory fails visibly. */
 const READ_ONLY_FOLDER = '/proc';
 
-/** The agent of one Pod; see the agent's configuration for the variables. */
+/** Returns the command for a Pod's agent. The agent's configuration documents the variables. */
 export function agentCommand(template: PodTemplate, ordinal: number, podUid: string): ContainerCommand {
   const { names, block, paths } = template;
   return {
@@ -82,7 +82,9 @@ export function agentCommand(template: PodTemplate, ordinal: number, podUid: str
   };
 }
 
-/** The etcd of one Pod: all it is told is where to ask for its configuration. */
+/**
+ * Returns the command for a Pod's etcd. Its only argument is the path of the gate, which supplies its configuration.
+ */
 export function etcdCommand(template: PodTemplate, ordinal: number): ContainerCommand {
   return {
     file: template.etcdPath,
@@ -92,7 +94,7 @@ export function etcdCommand(template: PodTemplate, ordinal: number): ContainerCo
   };
 }
 
-/** A container inherits no settings of its own program from whoever runs the cluster. */
+/** Removes the variables that start with `prefix`, so that a container does not inherit the user's settings for it. */
 function without(prefix: string, environment: PodTemplate['environment']): PodTemplate['environment'] {
   return Object.fromEntries(Object.entries(environment).filter(([name]) => !name.startsWith(prefix)));
 }

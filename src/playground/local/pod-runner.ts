@@ -1,7 +1,7 @@
 /**
- * Runs one Pod: the agent as a native sidecar, then etcd; and ends it in the kubelet's order (Kubernetes
- * 1.34, kuberuntime_container.go `killContainer`), each step within what is left of the grace period but
- * never less than two seconds:
+ * Runs one Pod: first the agent as a native sidecar, then etcd. It terminates the Pod in the same order as the kubelet
+ * (Kubernetes 1.34, kuberuntime_container.go `killContainer`). Each step gets the rest of the grace period, but at
+ * least two seconds:
  *
  *     preStop of etcd ─▶ SIGTERM etcd ─▶ SIGKILL etcd ─▶ SIGTERM agent ─▶ SIGKILL agent
  */
@@ -19,7 +19,7 @@ import { makeGate } from './make-gate.ts';
 import { agentCommand, etcdCommand, type PodTemplate } from './pod-commands.ts';
 import type { BackOffRule } from './restart-back-off.ts';
 
-/** What running a Pod needs beside its template. */
+/** The dependencies of a Pod, in addition to its template. */
 export type PodDeps = {
   readonly backOff: BackOffRule;
   readonly callPreStop: (
@@ -43,7 +43,7 @@ export class PodRunner {
   readonly #etcd: Container;
   readonly #killed = new AbortController();
   readonly #ended = Promise.withResolvers<void>();
-  #isEnding = false;
+  #isTerminating = false;
 
   constructor(
     template: PodTemplate,
@@ -58,17 +58,17 @@ export class PodRunner {
     this.#deps = deps;
     this.#onEtcdEnd = onEtcdEnd;
     this.#etcd = this.#makeContainer('etcd', onRunning);
-    // A native sidecar without a startup probe counts as started once its process is; then comes etcd's turn.
+    // A native sidecar without a startup probe counts as started as soon as its process runs. etcd starts next.
     this.#agent = this.#makeContainer('agent', () => this.#etcd.start());
   }
 
-  /** Resolves once no process of this Pod is left, for good. */
+  /** Resolves when all processes of this Pod have exited and will not be restarted. */
   get ended(): Promise<void> {
     return this.#ended.promise;
   }
 
   start(): void {
-    // An emptyDir lives as long as its Pod: a new Pod begins with an empty one.
+    // An emptyDir has the lifetime of its Pod, so a new Pod starts with an empty directory.
     rmSync(this.#template.paths.runFolderOf(this.ordinal), { recursive: true, force: true });
     this.#agent.start();
   }
@@ -77,14 +77,14 @@ export class PodRunner {
     return this.#container(name).view();
   }
 
-  /** Sends a signal to a container's process, as an outsider would; false when none runs. */
+  /** Sends a signal to a container's process without affecting restarts. Returns false if it is not running. */
   signal(name: ContainerName, signal: NodeJS.Signals): boolean {
     return this.#container(name).signal(signal);
   }
 
-  /** Ends the Pod in order, hook first; does nothing when it is ending already. */
+  /** Terminates the Pod gracefully, starting with the preStop hook. Does nothing if the Pod is already terminating. */
   terminate(graceSeconds: number): void {
-    this.#endBy(async () => {
+    this.#terminateWith(async () => {
       const deadlineMs = performance.now() + graceSeconds * 1000;
       const leftMs = (): number => Math.max(GRACE_MS_MIN, deadlineMs - performance.now());
       await this.#callPreStop(graceSeconds * 1000);
@@ -94,29 +94,32 @@ export class PodRunner {
   }
 
   /**
-   * Ends both processes in order without the hook: the node goes down, the Pod stays wanted. Only etcd has
-   * anything to bring to an end.
+   * Stops both processes gracefully without the hook, as in a node shutdown, where the Pod is not deleted. Only etcd
+   * has work to finish.
    */
   shutDown(etcdGraceMs: number): void {
-    this.#endBy(async () => {
+    this.#terminateWith(async () => {
       await this.#etcd.stop(etcdGraceMs);
       await this.#agent.stop(GRACE_MS_MIN);
     });
   }
 
-  /** SIGKILL to both at once, whatever else is under way. */
+  /** Sends SIGKILL to both processes immediately, even during a graceful termination. */
   kill(): void {
     this.#killed.abort();
     const gone = Promise.all([this.#agent.kill(), this.#etcd.kill()]);
-    this.#endBy(async () => {
+    this.#terminateWith(async () => {
       await gone;
     });
   }
 
-  /** In a Pod that is ending the kubelet starts no container again, sidecars included. */
-  #endBy(sequence: () => Promise<void>): void {
-    if (!this.#isEnding) {
-      this.#isEnding = true;
+  /**
+   * Runs a termination sequence once. Like the kubelet, it restarts no container of a terminating Pod, including
+   * sidecars.
+   */
+  #terminateWith(sequence: () => Promise<void>): void {
+    if (!this.#isTerminating) {
+      this.#isTerminating = true;
       this.#agent.forbidRestart();
       this.#etcd.forbidRestart();
       void sequence().then(this.#ended.resolve);
@@ -125,7 +128,7 @@ export class PodRunner {
 
   async #callPreStop(timeoutMs: number): Promise<void> {
     const pod = { ordinal: this.ordinal, podUid: this.podUid };
-    // The hook belongs to a running container; one that waits in its back-off has nothing to stop.
+    // The hook only runs for a running container, not for a container in restart backoff.
     if (this.#etcd.view().state !== 'running') {
       return;
     }
@@ -164,11 +167,13 @@ export class PodRunner {
       },
       onExited: (pid, exit) => onEvent({ ...pod, kind: 'container-exited', pid, exit }),
       onWaiting: (delayMs) => onEvent({ ...pod, kind: 'container-waiting', delayMs }),
-      ...(container === 'etcd' ? { onClosed: (exit, words) => this.#onEtcdEnd(endOf(exit, words)) } : {}),
+      ...(container === 'etcd'
+        ? { onClosed: (exit, words) => this.#onEtcdEnd(terminationStateOf(exit, words)) }
+        : {}),
     });
   }
 
-  /** A container always finds its mount points, whatever was done to what is behind them. */
+  /** Creates the mount points, which a container always has even if the directories were deleted. */
   #mountVolumes(): void {
     const { paths } = this.#template;
     mkdirSync(paths.volumeOf(this.ordinal), { recursive: true, mode: 0o700 });
@@ -177,8 +182,8 @@ export class PodRunner {
   }
 }
 
-/** As a kubelet tells it: whoever dies of a signal ends with 128 and its number. */
-function endOf({ code, signal }: Exit, words: string): ContainerEnd {
+/** Returns the termination state as the kubelet reports it. After a signal, the exit code is 128 plus its number. */
+function terminationStateOf({ code, signal }: Exit, words: string): ContainerEnd {
   const exitCode = code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
   return { exitCode, reason: exitCode === 0 ? 'Completed' : 'Error', words };
 }

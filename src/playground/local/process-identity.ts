@@ -1,6 +1,6 @@
 /**
- * Which process a pid means. A pid is given again to another process in time, so it is believed only
- * together with the moment its process started (field 22 of /proc/PID/stat, proc(5)).
+ * Identifies a process. PIDs are reused, so the identity also includes the start time of the process (field 22 of
+ * /proc/PID/stat, proc(5)).
  */
 import { readdirSync, readFileSync } from 'node:fs';
 
@@ -10,28 +10,29 @@ export type ProcessIdentity = {
   readonly startTicks: number;
 };
 
-/** The live process of `pid`; undefined when there is none, or only a zombie waiting to be reaped. */
+/** Returns the identity of the live process `pid`, or undefined if it does not exist or is a zombie. */
 export function identityOf(pid: number): ProcessIdentity | undefined {
   const stat = readProc(pid, 'stat');
-  // The second field is the command in brackets and may hold blanks and brackets itself.
+  // The second field is the command in parentheses, and can itself contain spaces and parentheses.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const fieldAt = (field: number): string => fields[field - FIELDS_BEFORE] ?? '';
   const state = fieldAt(STATE_FIELD);
   const startTicks = Number(fieldAt(START_TIME_FIELD));
-  // The first thread of a process that was killed is a zombie at once; the last one closes its ports.
+  // The main thread of a killed process becomes a zombie immediately, but its ports stay open until the last thread
+  // exits.
   const isZombie = state === 'Z' && Number(fieldAt(THREADS_FIELD)) <= 1;
   const isGone = stat === '' || isZombie || state === 'X' || !Number.isSafeInteger(startTicks);
   return isGone ? undefined : { pid, startTicks };
 }
 
-/** Whether exactly this process still runs. */
+/** Returns whether this exact process is still running. */
 export function isAlive(identity: ProcessIdentity): boolean {
   return identityOf(identity.pid)?.startTicks === identity.startTicks;
 }
 
 /**
- * All live processes that were started with `name` in their environment, with its value. Those of other
- * users cannot be read and are left out.
+ * Returns all live processes that were started with the environment variable `name`, and its value in each. Processes
+ * of other users are omitted, because their environment cannot be read.
  */
 export function processesWithVariable(
   name: string,
@@ -48,7 +49,7 @@ export function processesWithVariable(
   });
 }
 
-/** What the process of `pid` was started with, its program first; empty when there is none. */
+/** Returns the command line of process `pid`, starting with the program. It is empty if there is no such process. */
 export function argumentsOf(pid: number): readonly string[] {
   return readProc(pid, 'cmdline').split('\0').slice(0, -1);
 }
@@ -56,7 +57,7 @@ export function argumentsOf(pid: number): readonly string[] {
 const STATE_FIELD = 3;
 const THREADS_FIELD = 20;
 const START_TIME_FIELD = 22;
-/** The fields are counted from 1, and the first two are cut off. */
+/** The number of the first parsed field. Fields are numbered from 1, and the first two are skipped. */
 const FIELDS_BEFORE = 3;
 
 function allPids(): readonly number[] {
@@ -69,7 +70,7 @@ function readProc(pid: number, file: 'stat' | 'environ' | 'cmdline'): string {
   try {
     return readFileSync(`/proc/${pid}/${file}`, 'utf8');
   } catch {
-    // Ended meanwhile, or another user's.
+    // The process has exited, or belongs to another user.
     return '';
   }
 }

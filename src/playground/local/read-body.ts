@@ -1,10 +1,9 @@
 import type { IncomingMessage } from 'node:http';
 
 /**
- * The whole body as text, or `too-large` once it is found to be beyond `bytesMax`; the rest is then read
- * and dropped, so that the refusal reaches a client that is still sending.
- *
- * @throws when the client hangs up in the middle
+ * Reads the complete body as text, or returns `too-large` if it exceeds `bytesMax`. The excess is read and discarded,
+ * so that a client that is still sending receives the error response.
+ * @throws if the client disconnects before the end of the body
  */
 export async function readBody(request: IncomingMessage, bytesMax: number): Promise<string | 'too-large'> {
   const chunks: Buffer[] = [];
@@ -22,5 +21,5 @@ export async function readBody(request: IncomingMessage, bytesMax: number): Prom
   return bytes > bytesMax ? 'too-large' : Buffer.concat(chunks).toString('utf8');
 }
 
-/** How many times the limit is read and dropped before the connection is simply cut. */
+/** The connection is closed after this multiple of the limit has been read and discarded. */
 const DRAIN_FACTOR = 4;

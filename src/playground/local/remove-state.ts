@@ -3,25 +3,25 @@ import { errorCode } from '../../runtime/error-text.ts';
 import type { ClusterPaths } from './cluster-layout.ts';
 
 /**
- * Removes a cluster's state, volumes included; the folder itself only when nothing else is in it, since it
- * may be any folder a person has named.
+ * Removes a cluster's state, including its volumes. The directory itself is removed only if it is then empty, because
+ * the user can choose any directory.
  */
 export async function removeState(paths: ClusterPaths): Promise<void> {
-  // The file that says that a cluster is here goes first: half a cluster is none.
+  // Remove cluster.json first, so that a partly removed cluster is not mistaken for a valid one.
   for (const path of [paths.clusterFile, paths.apiFile, paths.volumes, paths.runs, paths.logs]) {
     await rm(path, { recursive: true, force: true });
   }
   try {
     await rmdir(paths.folder);
   } catch (error) {
-    if (!KEPT_CODES.has(errorCode(error) ?? '')) {
+    if (!IGNORED_CODES.has(errorCode(error) ?? '')) {
       throw error;
     }
   }
 }
 
-/** Somebody's files are in it, it is gone already, or its parent is not ours to change. */
-const KEPT_CODES: ReadonlySet<string> = new Set([
+/** The directory contains other files, is already gone, or cannot be removed from its parent. */
+const IGNORED_CODES: ReadonlySet<string> = new Set([
   'ENOTEMPTY',
   'EEXIST',
   'ENOENT',

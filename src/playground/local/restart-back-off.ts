@@ -1,10 +1,11 @@
 /**
- * When a container that exited is started again, pure; as the kubelet does it (Kubernetes 1.36:
- * pkg/kubelet/kubelet.go `initialCrashLoopBackOff`, `MaxContainerBackOff` and the 600 s rule,
- * kuberuntime_manager.go `doBackOff`, client-go util/flowcontrol/backoff.go). The first restart comes at
- * once; each further one waits twice as long as the one before, counted from the exit and up to a limit;
- * without jitter; whatever the exit code; for each container of each Pod UID on its own. All is forgiven
- * ten minutes after the last restart, whether the container still runs by then or waits.
+ * Pure functions that compute the restart backoff of a container as the kubelet does (Kubernetes 1.36:
+ * pkg/kubelet/kubelet.go `initialCrashLoopBackOff`, `MaxContainerBackOff` and the 600 s rule, kuberuntime_manager.go
+ * `doBackOff`, client-go util/flowcontrol/backoff.go).
+ *
+ * The first restart is immediate. After that the delay, which counts from the exit, doubles with each restart up to a
+ * limit. It has no jitter, ignores the exit code, and is tracked separately for each container of each Pod UID. The
+ * backoff resets ten minutes after the last restart, whether the container is running or waiting by then.
  */
 export type BackOffRule = {
   readonly firstMs: number;
@@ -18,15 +19,15 @@ export const KUBELET_BACK_OFF: BackOffRule = {
   forgivenAfterMs: 600_000,
 };
 
-/** What is remembered of a container's restarts; undefined before the first one. */
+/** The backoff state of a container. It is undefined before the first restart. */
 export type BackOff = {
-  /** How long the next restart has to wait after the exit. */
+  /** The delay between the next exit and the restart. */
   readonly waitMs: number;
-  /** When the container was last restarted, in milliseconds of a monotonic clock. */
+  /** When the container was last restarted, in milliseconds on a monotonic clock. */
   readonly restartedAtMs: number;
 };
 
-/** How long after its exit at `exitedAtMs` the container stays down. */
+/** Returns the delay before a container that exited at `exitedAtMs` is restarted. */
 export function restartDelayMs(
   backOff: BackOff | undefined,
   exitedAtMs: number,
@@ -35,17 +36,17 @@ export function restartDelayMs(
   if (backOff === undefined) {
     return 0;
   }
-  const untilForgivenMs = backOff.restartedAtMs + rule.forgivenAfterMs - exitedAtMs;
-  return Math.max(0, Math.min(backOff.waitMs, untilForgivenMs));
+  const untilResetMs = backOff.restartedAtMs + rule.forgivenAfterMs - exitedAtMs;
+  return Math.max(0, Math.min(backOff.waitMs, untilResetMs));
 }
 
-/** What is remembered once the container is restarted at `nowMs`. */
+/** Returns the backoff state after the container is restarted at `nowMs`. */
 export function afterRestart(
   backOff: BackOff | undefined,
   nowMs: number,
   rule: BackOffRule = KUBELET_BACK_OFF,
 ): BackOff {
-  const isForgiven = backOff === undefined || nowMs - backOff.restartedAtMs >= rule.forgivenAfterMs;
-  const waitMs = isForgiven ? rule.firstMs : Math.min(backOff.waitMs * 2, rule.maxMs);
+  const isReset = backOff === undefined || nowMs - backOff.restartedAtMs >= rule.forgivenAfterMs;
+  const waitMs = isReset ? rule.firstMs : Math.min(backOff.waitMs * 2, rule.maxMs);
   return { waitMs, restartedAtMs: nowMs };
 }

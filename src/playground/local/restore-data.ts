@@ -1,6 +1,6 @@
 /**
- * Restores or recovers a local cluster. This process plays the operator and the Job: it runs the same state machine,
- * builds the data, and serves it to the agent of the seed.
+ * Restores or recovers a local cluster. This process acts as both the operator and the restore Job: it runs the same
+ * state machine, builds the data, and serves the data to the seed's agent.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -28,7 +28,7 @@ import { localClusterFacts } from './local-cluster-facts.ts';
 import { openExisting } from './open-state.ts';
 import { identityOf, isAlive } from './process-identity.ts';
 
-/** Where the data of the new generation is to be built, and for which member. */
+/** Where to build the data of the new generation, and for which member. */
 export type NewData = {
   readonly dataDirectory: string;
   readonly memberName: string;
@@ -38,18 +38,18 @@ export type NewData = {
 };
 
 export type RestoreDataDeps = {
-  /** `Survivor` recovers from the member with the newest log, and passes its ordinal to `build`. */
+  /** `Survivor` recovers from the member with the newest raft log, and passes its ordinal to `build`. */
   readonly kind: 'Replace' | 'Survivor';
   /** Builds the data directory and returns the revision of its source, or rejects and leaves no directory. */
-  readonly build: (wish: NewData, survivor: number) => Promise<bigint>;
+  readonly build: (target: NewData, survivor: number) => Promise<bigint>;
   /** Stops all members. */
   readonly stop: () => Promise<void>;
-  /** Starts the members, and resolves when all of them serve. */
+  /** Starts the members, and resolves when all of them are serving. */
   readonly start: () => Promise<void>;
 };
 
 const POLL_MS = 50;
-/** The loop must go on after an interruption, to roll the restore back. */
+/** A signal that never fires. The loop must continue after an interruption to roll the restore back. */
 const NEVER = new AbortController().signal;
 
 /**
@@ -77,7 +77,7 @@ export async function rollBackAbandonedRestore(folder: string): Promise<void> {
   }
 }
 
-/** The name of a local restore identifies the process that runs it. */
+/** Returns whether the process that ran the active restore has exited. A local restore is named after its process. */
 function isAbandoned({ restores }: StoredState): boolean {
   const name = restores?.active?.name;
   return name !== undefined && !isAlive(JSON.parse(name));
@@ -193,7 +193,7 @@ class LocalRestore implements AsyncDisposable {
     }
   }
 
-  /** All members are stopped together, and started together once the record offers them the data. */
+  /** Stops all members together, and starts them together when the restore record points them to the new data. */
   async #driveMembers(facts: RestoreFacts, { state }: Transaction): Promise<void> {
     if (this.#members === 'old' && (state === 'Seeding' || membersToStop(facts).length > 0)) {
       await this.#deps.stop();

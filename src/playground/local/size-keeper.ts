@@ -1,7 +1,4 @@
-/**
- * Brings the StatefulSet of a local cluster to the size that a person wants, one safe step at a time: what the
- * operator does in Kubernetes.
- */
+/** Scales the StatefulSet of a local cluster to the desired size in safe steps, as the operator does on Kubernetes. */
 import { parseFormationRecord } from '../../model/formation-record.ts';
 import type { ClusterNames } from '../../model/naming.ts';
 import { pause } from '../../runtime/abort.ts';
@@ -12,35 +9,35 @@ import { type ClusterPaths, formationNameOf } from './cluster-layout.ts';
 import { planSize, sizeToBeginWith } from './plan-size.ts';
 import { sizeOnVolumes } from './size-on-volumes.ts';
 
-type SizeKeeperDeps = {
+type SizeReconcilerDeps = {
   readonly store: ApiStore;
   readonly names: ClusterNames;
   readonly paths: ClusterPaths;
   readonly askAgent: (ordinal: number, signal: AbortSignal) => Promise<AgentWord>;
-  /** Told when a step could not be taken; it is tried again. */
+  /** Called when a step fails. The step is retried. */
   readonly onError: (error: unknown) => void;
 };
 
-/** Agents look at settled members once a second; this is what comes on top. */
-const LOOK_MS = 100;
+/** Agents poll settled members once per second, and this interval adds to that delay. */
+const POLL_MS = 100;
 
 export class SizeKeeper {
-  readonly #deps: SizeKeeperDeps;
+  readonly #deps: SizeReconcilerDeps;
   readonly #stopping = new AbortController();
   #unsubscribe: () => void = () => undefined;
   #isRunning = false;
   #held: string | undefined;
 
-  constructor(deps: SizeKeeperDeps) {
+  constructor(deps: SizeReconcilerDeps) {
     this.#deps = deps;
   }
 
-  /** Why there are not as many Pods as are wanted, in a sentence; undefined where there are. */
+  /** A sentence that explains why the number of Pods differs from the desired size. Undefined if they are equal. */
   get held(): string | undefined {
     return this.#held;
   }
 
-  /** To be called before any Pod is made: a cluster that was there before may need more of them than are wanted. */
+  /** Starts reconciling. Call this before any Pod is created: an existing cluster may need more Pods than desired. */
   async start(isNew: boolean): Promise<void> {
     const { store, paths } = this.#deps;
     if (!isNew) {
@@ -57,26 +54,26 @@ export class SizeKeeper {
   }
 
   #wake(): void {
-    if (!this.#isRunning && !this.#isThere()) {
+    if (!this.#isRunning && !this.#hasDesiredSize()) {
       this.#isRunning = true;
       void this.#run();
     }
   }
 
-  #isThere(): boolean {
+  #hasDesiredSize(): boolean {
     const state = this.#deps.store.read();
     return wantedSizeOf(state) === state.statefulSet.replicas;
   }
 
   async #run(): Promise<void> {
     const { signal } = this.#stopping;
-    while (!this.#isThere() && !signal.aborted) {
+    while (!this.#hasDesiredSize() && !signal.aborted) {
       try {
         await this.#takeStep(signal);
       } catch (error) {
         this.#deps.onError(error);
       }
-      await pause(LOOK_MS, signal);
+      await pause(POLL_MS, signal);
     }
     this.#held = undefined;
     this.#isRunning = false;
@@ -85,7 +82,7 @@ export class SizeKeeper {
   async #takeStep(signal: AbortSignal): Promise<void> {
     const { store, names, paths, askAgent } = this.#deps;
     const { statefulSet, pods } = store.read();
-    const words = await Promise.all(
+    const results = await Promise.all(
       pods.map(async ({ ordinal }) => ({ ordinal, word: await askAgent(ordinal, signal) })),
     );
     const onVolumes = statefulSet.replicas === 0 ? await sizeOnVolumes(paths, signal) : 0;
@@ -95,11 +92,11 @@ export class SizeKeeper {
     }
     const step = planSize({
       names,
-      wanted: wantedSizeOf(now),
+      desired: wantedSizeOf(now),
       replicas: statefulSet.replicas,
       pods: now.pods.map(({ ordinal }) => ordinal),
       statuses: new Map(
-        words.flatMap(({ ordinal, word }) => (word.kind === 'answers' ? [[ordinal, word.status]] : [])),
+        results.flatMap(({ ordinal, word }) => (word.kind === 'answers' ? [[ordinal, word.status]] : [])),
       ),
       sizeOnVolumes: onVolumes,
       isUnformed: isUnformed(now),

@@ -8,8 +8,8 @@ import type { ClusterPaths } from './cluster-layout.ts';
 type Volumes = Pick<ClusterPaths, 'volumeOf' | 'dataOf'>;
 
 /**
- * As many Pods as take up every volume that holds data of a member, but for members that are known to have left. Where
- * fewer start, those that are missing may be what a quorum needs.
+ * Returns the smallest size that gives a Pod to every volume with member data, except for members that are known to
+ * have left. With fewer Pods, the cluster might not reach quorum.
  */
 export async function sizeOnVolumes(volumes: Volumes, signal: AbortSignal): Promise<number> {
   for (let ordinal = ORDINAL_MAX; ordinal >= 0; ordinal--) {
@@ -24,15 +24,15 @@ async function mayHoldMember(volumes: Volumes, ordinal: number, signal: AbortSig
   try {
     const wal = await readWal(volumes.dataOf(ordinal), signal);
     return wal.kind === 'present'
-      ? wal.memberId !== (await removedAt(volumes, ordinal))
+      ? wal.memberId !== (await readRemovedMemberId(volumes, ordinal))
       : wal.kind !== 'none';
   } catch {
-    // What cannot be read is not proven to be nothing; its Pod will tell why.
+    // An unreadable volume may still contain data. Its Pod will report the error.
     return true;
   }
 }
 
-async function removedAt({ volumeOf }: Volumes, ordinal: number): Promise<string | undefined> {
+async function readRemovedMemberId({ volumeOf }: Volumes, ordinal: number): Promise<string | undefined> {
   const marker = parseMarker(await readFile(join(volumeOf(ordinal), MARKER_FILE), 'utf8'));
   return 'invalid' in marker ? undefined : marker.removedMember;
 }

@@ -1,7 +1,7 @@
 /**
- * The StatefulSet controller of Kubernetes 1.34 for one set with podManagementPolicy Parallel and OnDelete:
- * all missing Pods are made and all surplus Pods deleted at once, without waiting for one another. It
- * never touches volumes (persistentVolumeClaimRetentionPolicy Retain).
+ * Imitates the StatefulSet controller of Kubernetes 1.34 for one StatefulSet with podManagementPolicy Parallel and the
+ * OnDelete strategy. It creates all missing Pods and deletes all surplus Pods at the same time. It never changes
+ * volumes (persistentVolumeClaimRetentionPolicy Retain).
  */
 import { type ApiState, addPod, markPodDeleted } from './api-state.ts';
 import type { ApiStore } from './api-store.ts';
@@ -12,27 +12,27 @@ type PodAction =
   | { readonly kind: 'delete'; readonly ordinal: number; readonly podUid: string };
 
 /**
- * What the set wants done, pure. A deleted Pod is replaced only once its object is gone: never two Pods of
- * one ordinal. A set that is being deleted makes no Pod, and the garbage collector deletes those it has.
+ * Returns the Pods to create and delete. A deleted Pod is replaced only after its object is gone, so an ordinal never
+ * has two Pods. A StatefulSet that is being deleted creates no Pods, and the garbage collector deletes its Pods.
  */
 export function planPods(state: ApiState): readonly PodAction[] {
   const { replicas, deletionTimestamp } = state.statefulSet;
-  const wanted = deletionTimestamp === null ? replicas : 0;
+  const desired = deletionTimestamp === null ? replicas : 0;
   const taken = new Set(state.pods.map((pod) => pod.ordinal));
   const missing: PodAction[] = [];
-  for (let ordinal = 0; ordinal < wanted; ordinal++) {
+  for (let ordinal = 0; ordinal < desired; ordinal++) {
     if (!taken.has(ordinal)) {
       missing.push({ kind: 'create', ordinal });
     }
   }
   const surplus = state.pods
-    .filter((pod) => pod.ordinal >= wanted && pod.deletion === null)
+    .filter((pod) => pod.ordinal >= desired && pod.deletion === null)
     .sort((a, b) => b.ordinal - a.ordinal)
     .map((pod): PodAction => ({ kind: 'delete', ordinal: pod.ordinal, podUid: pod.uid }));
   return [...missing, ...surplus];
 }
 
-/** Carries out one action of the plan, pure. */
+/** Returns the state after one action of the plan. */
 export function applyPodAction(state: ApiState, action: PodAction, context: PodContext): ApiState {
   switch (action.kind) {
     case 'create': {
@@ -51,8 +51,7 @@ type PodContext = {
 };
 
 /**
- * Keeps the Pods of `store` as planned until stopped: looks once at the start and again after every
- * change, however many changes came at once.
+ * Reconciles the Pods in `store` until it is stopped. It runs one pass at startup and one after each batch of changes.
  */
 export function runStatefulSetController(
   store: ApiStore,
@@ -60,7 +59,7 @@ export function runStatefulSetController(
     readonly newUid: () => string;
     readonly now: () => number;
     readonly graceSeconds: number;
-    /** Told when a change could not be stored; the next change of the state tries again. */
+    /** Called when a change cannot be stored. It is retried after the next state change. */
     readonly onError: (error: unknown) => void;
   },
 ): { readonly stop: () => void } {

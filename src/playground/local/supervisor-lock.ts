@@ -1,4 +1,4 @@
-/** One supervisor for one state folder: the file `supervisor.json` names the process that runs it. */
+/** Ensures that a state directory has only one supervisor. The file `supervisor.json` identifies its process. */
 import { linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as v from 'valibot';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
@@ -7,17 +7,16 @@ import { identityOf, isAlive, type ProcessIdentity } from './process-identity.ts
 
 const lockSchema = v.object({ pid: v.number(), startTicks: v.number() });
 
-/** The supervisor that runs now according to `lockFile`; undefined when none does. */
+/** Returns the supervisor that `lockFile` identifies, or undefined if no supervisor is running. */
 export function runningSupervisor(lockFile: string): ProcessIdentity | undefined {
-  const text = readIfThere(lockFile);
+  const text = readOrEmpty(lockFile);
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), lockSchema), text);
   return parsed.success && isAlive(parsed.output) ? parsed.output : undefined;
 }
 
 /**
- * Makes this process the supervisor of `folder`; gives its identity. A lock whose process is gone, or that
- * cannot be read, is taken over.
- *
+ * Makes this process the supervisor of `folder`, and returns its identity. It takes over a lock that is unreadable or
+ * whose process has exited.
  * @throws LocalClusterError `CLUSTER_RUNNING`
  */
 export function takeSupervisorLock(lockFile: string, folder: string): ProcessIdentity {
@@ -25,38 +24,37 @@ export function takeSupervisorLock(lockFile: string, folder: string): ProcessIde
   if (self === undefined) {
     throw new LocalClusterError(
       'STATE_UNREADABLE',
-      '/proc does not show this process; a local cluster needs Linux with /proc mounted',
+      'cannot find this process in /proc; a local cluster requires Linux with /proc mounted',
     );
   }
   const text = `${JSON.stringify(self)}\n`;
-  if (createWhole(lockFile, text)) {
+  if (createAtomically(lockFile, text)) {
     return self;
   }
   const other = runningSupervisor(lockFile);
   if (other === undefined) {
     rmSync(lockFile, { force: true });
-    if (createWhole(lockFile, text)) {
+    if (createAtomically(lockFile, text)) {
       return self;
     }
   }
-  const who = (other ?? runningSupervisor(lockFile))?.pid ?? 'unknown';
+  const pid = (other ?? runningSupervisor(lockFile))?.pid ?? 'unknown';
   throw new LocalClusterError(
     'CLUSTER_RUNNING',
-    `a cluster is already running in ${folder} (process ${who}); use \`quorate down\` first, or another state folder`,
+    `a cluster is already running in ${folder} (process ${pid}); run \`quorate down\` first, or use another state directory`,
   );
 }
 
-/** Gives the lock back. */
 export function releaseSupervisorLock(lockFile: string): void {
   rmSync(lockFile, { force: true });
 }
 
-/** Makes the file with its whole text at once, unless it exists; whether it did. */
-function createWhole(path: string, text: string): boolean {
-  const aside = `${path}.${process.pid}`;
+/** Creates the file and its content atomically. Returns false if the file already exists. */
+function createAtomically(path: string, text: string): boolean {
+  const temporary = `${path}.${process.pid}`;
   try {
-    writeFileSync(aside, text, { mode: 0o600 });
-    linkSync(aside, path);
+    writeFileSync(temporary, text, { mode: 0o600 });
+    linkSync(temporary, path);
     return true;
   } catch (error) {
     if (errorCode(error) === 'EEXIST') {
@@ -64,11 +62,11 @@ function createWhole(path: string, text: string): boolean {
     }
     throw new LocalClusterError('STATE_UNWRITABLE', `cannot write ${path} (${errorText(error)})`, error);
   } finally {
-    rmSync(aside, { force: true });
+    rmSync(temporary, { force: true });
   }
 }
 
-function readIfThere(path: string): string {
+function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {

@@ -9,15 +9,15 @@ import type { ClusterSnapshot, MemberSnapshot } from './cluster-snapshot.ts';
 import type { ContainerView } from './container.ts';
 import type { PodTemplate } from './pod-commands.ts';
 
-/** What a snapshot needs to know of the cluster beside its state. */
+/** The information that a snapshot needs in addition to the API state. */
 type SnapshotSource = Pick<PodTemplate, 'names' | 'paths' | 'block' | 'etcdVersion' | 'apiUrl'> & {
   /** See `ClusterSnapshot`. */
   readonly held?: string | undefined;
-  /** The process of one container of a Pod; undefined before there is one. */
+  /** Returns the state of a Pod's container, or undefined if the container has not been created yet. */
   readonly containerOf: (pod: Pod, name: ContainerName) => ContainerView | undefined;
 };
 
-/** Asks all agents at once, so a silent one delays the picture once and not the others. */
+/** Takes a snapshot. It queries all agents in parallel, so that the timeouts of unresponsive agents do not add up. */
 export async function takeSnapshot(
   state: ApiState,
   source: SnapshotSource,
@@ -28,7 +28,7 @@ export async function takeSnapshot(
   const members = await Promise.all(
     pods.map(async (pod) => ({
       ...memberSnapshot(pod, source),
-      ...(await askMember(pod.ordinal, source, http, signal)),
+      ...(await queryMember(pod.ordinal, source, http, signal)),
     })),
   );
   return {
@@ -43,8 +43,11 @@ export async function takeSnapshot(
   };
 }
 
-/** An etcd whose agent is silent may serve or wait at the gate, which its own port tells apart. */
-async function askMember(
+/**
+ * Fetches the agent's status. If the agent does not respond, probes etcd's peer port to find out whether etcd is
+ * serving or waiting at the gate.
+ */
+async function queryMember(
   ordinal: number,
   { names, block }: SnapshotSource,
   http: HttpClient,
@@ -55,11 +58,11 @@ async function askMember(
     return { word };
   }
   const { kind: peerPort } = await createPeerHttp(http).contact(peerUrlOf(names, ordinal), signal);
-  const why = word.kind === 'silent' ? word.why : 'it answered only that nothing changed';
+  const why = word.kind === 'silent' ? word.why : 'the response was 304 Not Modified';
   return { word: { kind: 'silent', why }, peerPort };
 }
 
-const NOT_YET: ContainerView = {
+const NOT_STARTED: ContainerView = {
   state: 'created',
   pid: null,
   startedAtMs: null,
@@ -80,8 +83,8 @@ function memberSnapshot(pod: Pod, source: SnapshotSource): Omit<MemberSnapshot, 
     clientUrl: clientUrlOf(names, ordinal),
     agentUrl: `http://${urlHostOf(address)}:${PORTS.agent}`,
     isDeleting: pod.deletion !== null,
-    agent: containerOf(pod, 'agent') ?? NOT_YET,
-    etcd: containerOf(pod, 'etcd') ?? NOT_YET,
+    agent: containerOf(pod, 'agent') ?? NOT_STARTED,
+    etcd: containerOf(pod, 'etcd') ?? NOT_STARTED,
     volume: paths.volumeOf(ordinal),
     dataFolder: paths.dataOf(ordinal),
     agentLog: paths.logOf(ordinal, 'agent'),

@@ -1,4 +1,7 @@
-/** A cluster whose supervisor was killed: its agents and etcds run on, and clients may well be served. */
+/**
+ * Inspects a cluster whose supervisor was killed. Its agent and etcd processes keep running, and may still serve
+ * clients.
+ */
 import { createHttpClient } from '../../runtime/http-client.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Pod } from './api-state.ts';
@@ -12,8 +15,8 @@ import { argumentsOf, processesWithVariable } from './process-identity.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 
 /**
- * The cluster in `folder`, which is absolute, as its own files and processes tell it; undefined when there is none.
- *
+ * Takes a snapshot of the cluster in `folder`, an absolute path, from its files and processes. Returns undefined if
+ * there is no cluster.
  * @throws LocalClusterError `STATE_UNREADABLE`
  */
 export async function lookAtUnsupervised(
@@ -45,9 +48,9 @@ export async function lookAtUnsupervised(
 }
 
 type Orphans = {
-  /** Process IDs of agents, by the UID of their Pod. */
+  /** The PIDs of the agents, by Pod UID. */
   readonly agents: ReadonlyMap<string, number>;
-  /** Process IDs of etcds, by the argument that names their gate. */
+  /** The PIDs of the etcd processes, by their `--config-file` argument. */
   readonly etcds: ReadonlyMap<string, number>;
 };
 
@@ -62,7 +65,7 @@ function orphansOf(folder: string): Orphans {
   };
 }
 
-/** Since when it runs and how often it was restarted only its supervisor knew. */
+/** Returns the state of a container. Its start time and restart count were lost with the supervisor. */
 function viewOf(pid: number | undefined): ContainerView {
   const unknown = { startedAtMs: null, restarts: 0, lastExit: null };
   return pid === undefined

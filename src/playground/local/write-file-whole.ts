@@ -1,18 +1,17 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 
 /**
- * Replaces the file at `path` by `text`, or leaves it as it was: never half of it. Synchronous, so that
- * what is acknowledged afterwards has been written.
- *
- * @throws the system's error, such as ENOSPC or EACCES
+ * Replaces the file at `path` with `text` atomically. The write is synchronous, so it is complete before the caller
+ * acknowledges the change.
+ * @throws the file system error, such as ENOSPC or EACCES
  */
 export function writeFileWhole(path: string, text: string): void {
-  const aside = `${path}.new`;
+  const temporary = `${path}.new`;
   try {
-    writeFileSync(aside, text, { mode: 0o600 });
-    renameSync(aside, path);
+    writeFileSync(temporary, text, { mode: 0o600 });
+    renameSync(temporary, path);
   } catch (error) {
-    rmSync(aside, { force: true });
+    rmSync(temporary, { force: true });
     throw error;
   }
 }

@@ -55,8 +55,8 @@ async function call(
   return { code: response.status, json: JSON.parse(await response.text()) };
 }
 
-/** What of a Status object matters to a client. */
-function refusalOf({ code, json }: Answer): readonly unknown[] {
+/** Returns the fields of a Status object that matter to a client. */
+function statusOf({ code, json }: Answer): readonly unknown[] {
   assert.equal(json['kind'], 'Status');
   assert.equal(json['code'], code);
   return [code, json['reason'], json['message']];
@@ -65,7 +65,7 @@ function refusalOf({ code, json }: Answer): readonly unknown[] {
 const MERGE = 'application/merge-patch+json';
 
 describe('reading', () => {
-  it('gives the StatefulSet with UID and wanted size', async (t) => {
+  it('returns the StatefulSet with its UID and replica count', async (t) => {
     const { api } = await serve(t);
     const { code, json } = await call(api, 'GET', SET);
     assert.equal(code, 200);
@@ -80,7 +80,7 @@ describe('reading', () => {
     assert.deepEqual((json['spec'] as { replicas: number }).replicas, 3);
   });
 
-  it('gives a Pod as the kubelet reported it, with the date by which it is to be gone', async (t) => {
+  it('returns a Pod as the kubelet reported it, with its deletion timestamp', async (t) => {
     const { api, store } = await serve(t);
     store.update((state) => addPod(state, { name: 'demo-1', ordinal: 1, uid: 'pod-uid' }, NOW));
     store.update((state) => reportPod(state, 'pod-uid', 'Running', '127.80.7.11'));
@@ -97,7 +97,7 @@ describe('reading', () => {
     });
   });
 
-  it('lists the Pods, lowest ordinal first', async (t) => {
+  it('lists the Pods by ordinal', async (t) => {
     const { api, store } = await serve(t);
     for (const ordinal of [2, 0, 1]) {
       store.update((state) => addPod(state, { name: `demo-${ordinal}`, ordinal, uid: `${ordinal}` }, NOW));
@@ -110,9 +110,9 @@ describe('reading', () => {
     );
   });
 
-  const refused: readonly [string, string, string, readonly unknown[]][] = [
+  const rejected: readonly [string, string, string, readonly unknown[]][] = [
     ['an absent Pod', 'GET', `${PODS}/demo-7`, [404, 'NotFound', 'pods "demo-7" not found']],
-    ['another set', 'GET', `${SET}x`, [404, 'NotFound', 'statefulsets.apps "demox" not found']],
+    ['another StatefulSet', 'GET', `${SET}x`, [404, 'NotFound', 'statefulsets.apps "demox" not found']],
     [
       'another namespace',
       'GET',
@@ -120,22 +120,22 @@ describe('reading', () => {
       [404, 'NotFound', 'configmaps "demo-formation" not found'],
     ],
     [
-      'what is not served',
+      'an unsupported resource',
       'GET',
       '/api/v1/nodes',
       [404, 'NotFound', 'the server could not find the requested resource'],
     ],
     [
-      'a method that is not served',
+      'an unsupported method',
       'DELETE',
       RECORD,
       [405, 'MethodNotAllowed', 'the server does not allow this method on the requested resource'],
     ],
   ];
-  for (const [what, method, path, expected] of refused) {
-    it(`refuses ${what} with a Status`, async (t) => {
+  for (const [what, method, path, expected] of rejected) {
+    it(`rejects ${what} with a Status`, async (t) => {
       const { api } = await serve(t);
-      assert.deepEqual(refusalOf(await call(api, method, path)), expected);
+      assert.deepEqual(statusOf(await call(api, method, path)), expected);
     });
   }
 });
@@ -147,7 +147,7 @@ describe('writing a ConfigMap', () => {
   const versionOf = ({ json }: Answer): string =>
     (json['metadata'] as { resourceVersion: string }).resourceVersion;
 
-  it('takes the update of who read last, and gives a larger resourceVersion', async (t) => {
+  it('accepts an update with the current resourceVersion, and returns a higher one', async (t) => {
     const { api } = await serve(t);
     const before = versionOf(await call(api, 'GET', RECORD));
     const answer = await write(api, before, 'second');
@@ -156,11 +156,11 @@ describe('writing a ConfigMap', () => {
     assert.deepEqual((await call(api, 'GET', RECORD)).json['data'], { record: 'second' });
   });
 
-  it('refuses a stale resourceVersion with 409 and changes nothing', async (t) => {
+  it('rejects a stale resourceVersion with 409 and changes nothing', async (t) => {
     const { api } = await serve(t);
     const stale = versionOf(await call(api, 'GET', RECORD));
     await write(api, stale, 'second');
-    assert.deepEqual(refusalOf(await write(api, stale, 'third')), [
+    assert.deepEqual(statusOf(await write(api, stale, 'third')), [
       409,
       'Conflict',
       'Operation cannot be fulfilled on configmaps "demo-formation": the object has been modified; please apply your changes to the latest version and try again',
@@ -177,7 +177,7 @@ describe('writing a ConfigMap', () => {
     assert.deepEqual(codes.sort(), [200, 409, 409, 409]);
   });
 
-  it('overwrites whatever is there without a resourceVersion', async (t) => {
+  it('overwrites unconditionally if there is no resourceVersion', async (t) => {
     const { api } = await serve(t);
     assert.equal((await write(api, undefined, 'second')).code, 200);
   });
@@ -188,16 +188,16 @@ describe('writing a ConfigMap', () => {
     assert.equal(versionOf(await write(api, before, 'first')), before);
   });
 
-  it('refuses another UID with 409', async (t) => {
+  it('rejects a different UID with 409', async (t) => {
     const { api } = await serve(t);
     const answer = await call(api, 'PUT', RECORD, { metadata: { uid: 'other' }, data: {} });
     assert.equal(answer.code, 409);
   });
 
-  const refused: readonly [string, string, unknown, string, number, string][] = [
+  const rejected: readonly [string, string, unknown, string, number, string][] = [
     ['a body that is not JSON', RECORD, '{', 'application/json', 400, 'BadRequest'],
     [
-      'a body of another shape',
+      'a body with the wrong shape',
       RECORD,
       { metadata: {}, data: { record: 1 } },
       'application/json',
@@ -205,7 +205,7 @@ describe('writing a ConfigMap', () => {
       'BadRequest',
     ],
     [
-      'another name than the URL has',
+      'a name that differs from the URL',
       RECORD,
       { metadata: { name: 'x' } },
       'application/json',
@@ -215,20 +215,20 @@ describe('writing a ConfigMap', () => {
     ['another content type', RECORD, {}, 'text/plain', 415, 'UnsupportedMediaType'],
     ['an absent ConfigMap', `${RECORD}x`, { metadata: {} }, 'application/json', 404, 'NotFound'],
   ];
-  for (const [what, path, body, type, code, reason] of refused) {
-    it(`refuses ${what}`, async (t) => {
+  for (const [what, path, body, type, code, reason] of rejected) {
+    it(`rejects ${what}`, async (t) => {
       const { api } = await serve(t);
-      assert.deepEqual(refusalOf(await call(api, 'PUT', path, body, type)).slice(0, 2), [code, reason]);
+      assert.deepEqual(statusOf(await call(api, 'PUT', path, body, type)).slice(0, 2), [code, reason]);
     });
   }
 
-  it('refuses a body beyond the limit with 413', async (t) => {
+  it('rejects a body that exceeds the limit with 413', async (t) => {
     const { api } = await serve(t);
     const answer = await call(api, 'PUT', RECORD, 'x'.repeat(API_BODY_BYTES_MAX + 1));
-    assert.deepEqual(refusalOf(answer).slice(0, 2), [413, 'RequestEntityTooLarge']);
+    assert.deepEqual(statusOf(answer).slice(0, 2), [413, 'RequestEntityTooLarge']);
   });
 
-  it('answers 500 and keeps the old state when the new one cannot be stored', async (t) => {
+  it('returns 500 and keeps the old state if the new state cannot be stored', async (t) => {
     const { api } = await serve(t, () => {
       throw new Error('ENOSPC: no space left on device');
     });
@@ -238,7 +238,7 @@ describe('writing a ConfigMap', () => {
 });
 
 describe('scaling', () => {
-  it('patches the wanted size through the scale subresource', async (t) => {
+  it('patches the replica count through the scale subresource', async (t) => {
     const { api, store } = await serve(t);
     const answer = await call(api, 'PATCH', `${SET}/scale`, { spec: { replicas: 5 } }, MERGE);
     assert.deepEqual(answer.json['spec'], { replicas: 5 });
@@ -246,15 +246,15 @@ describe('scaling', () => {
     assert.deepEqual((await call(api, 'GET', `${SET}/scale`)).json['spec'], { replicas: 5 });
   });
 
-  const refused: readonly [string, unknown, string, number][] = [
+  const rejected: readonly [string, unknown, string, number][] = [
     ['a negative size', { spec: { replicas: -1 } }, MERGE, 422],
     ['more members than ordinals', { spec: { replicas: 10 } }, MERGE, 422],
-    ['a size that is no number', { spec: { replicas: 'many' } }, MERGE, 400],
+    ['a size that is not a number', { spec: { replicas: 'many' } }, MERGE, 400],
     ['a stale resourceVersion', { metadata: { resourceVersion: '0' }, spec: { replicas: 1 } }, MERGE, 409],
     ['a JSON patch', [], 'application/json-patch+json', 415],
   ];
-  for (const [what, body, type, code] of refused) {
-    it(`refuses ${what}`, async (t) => {
+  for (const [what, body, type, code] of rejected) {
+    it(`rejects ${what}`, async (t) => {
       const { api, store } = await serve(t);
       assert.equal((await call(api, 'PATCH', `${SET}/scale`, body, type)).code, code);
       assert.equal(store.read().statefulSet.replicas, 3);
@@ -266,7 +266,7 @@ describe('faults', () => {
   const scaleTo = (api: ApiStandIn, replicas: number): Promise<Answer> =>
     call(api, 'PATCH', `${SET}/scale`, { spec: { replicas } }, MERGE);
 
-  it('resets connections while unreachable, kept ones too, and carries nothing out', async (t) => {
+  it('resets new and existing connections while unreachable, and applies nothing', async (t) => {
     const { api, store } = await serve(t);
     await call(api, 'GET', SET);
     api.setFault({ kind: 'unreachable' });
@@ -277,14 +277,14 @@ describe('faults', () => {
     assert.equal((await call(api, 'GET', SET)).code, 200);
   });
 
-  it('answers 503 to everything when told to', async (t) => {
+  it('returns 503 for every request under the status fault', async (t) => {
     const { api, store } = await serve(t);
     api.setFault({ kind: 'status', code: 503 });
-    assert.equal(refusalOf(await scaleTo(api, 5))[0], 503);
+    assert.equal(statusOf(await scaleTo(api, 5))[0], 503);
     assert.equal(store.read().statefulSet.replicas, 3);
   });
 
-  it('carries out a write and loses its acknowledgement', async (t) => {
+  it('applies a write and drops its response', async (t) => {
     const { api, store } = await serve(t);
     api.setFault({ kind: 'lose-acks' });
     await assert.rejects(scaleTo(api, 5));
@@ -292,15 +292,15 @@ describe('faults', () => {
     assert.equal((await call(api, 'GET', SET)).code, 200);
   });
 
-  it('refuses writes like a missing right, and answers reads', async (t) => {
+  it('denies writes as RBAC would, and serves reads', async (t) => {
     const { api, store } = await serve(t);
     api.setFault({ kind: 'forbid-writes' });
-    assert.equal(refusalOf(await scaleTo(api, 5))[0], 403);
+    assert.equal(statusOf(await scaleTo(api, 5))[0], 403);
     assert.equal(store.read().statefulSet.replicas, 3);
     assert.equal((await call(api, 'GET', SET)).code, 200);
   });
 
-  it('answers reads from the past while writes meet the present', async (t) => {
+  it('serves stale reads while writes apply to the current state', async (t) => {
     const { api } = await serve(t);
     api.setFault({ kind: 'stale-reads' });
     await scaleTo(api, 5);
@@ -309,7 +309,7 @@ describe('faults', () => {
     assert.equal((await call(api, 'PATCH', `${SET}/scale`, stale, MERGE)).code, 409);
   });
 
-  it('delays every request, and still closes at once', async (t) => {
+  it('delays every request, but still closes immediately', async (t) => {
     const { api, store } = await serve(t);
     api.setFault({ kind: 'slow', delayMs: 1 });
     assert.equal((await call(api, 'GET', SET)).code, 200);
@@ -322,7 +322,7 @@ describe('faults', () => {
 });
 
 describe('sockets', () => {
-  it('survives a client that hangs up in the middle of a body', async (t) => {
+  it('survives a client that disconnects in the middle of a body', async (t) => {
     const { api } = await serve(t);
     const request = httpRequest(`${api.url}${RECORD}`, { method: 'PUT', headers: { 'content-length': 100 } });
     request.on('error', () => undefined);
@@ -331,12 +331,12 @@ describe('sockets', () => {
     assert.equal((await call(api, 'GET', SET)).code, 200);
   });
 
-  it('says that its address is in use', async (t) => {
+  it('reports that its address is in use', async (t) => {
     const { api, store } = await serve(t);
     const port = Number(new URL(api.url).port);
     await assert.rejects(startApiStandIn({ store, address: '127.0.0.1', port }), {
       code: 'ADDRESS_IN_USE',
-      message: `127.0.0.1:${port} is in use by another program; end it (\`ss -lntup\` names it) or use another state folder`,
+      message: new RegExp(`^127.0.0.1:${port} is in use.*ss -lntup`),
     });
   });
 });

@@ -20,7 +20,7 @@ const NOW = Date.UTC(2026, 0, 1);
 
 const EMPTY = createApiState({ namespace: 'default', name: 'demo', uid: 'set', replicas: 3, nowMs: NOW });
 
-/** One change of any kind, on few objects, so that changes meet each other. */
+/** A random change of any kind. It uses few objects, so that changes interact. */
 const change: fc.Arbitrary<(state: ApiState) => ApiState> = fc
   .tuple(fc.nat({ max: 7 }), fc.nat({ max: 2 }))
   .map(([kind, ordinal]) => (state) => {
@@ -49,7 +49,7 @@ const change: fc.Arbitrary<(state: ApiState) => ApiState> = fc
 const changes = fc.array(change, { maxLength: 40 });
 
 describe('the state of the API', () => {
-  it('counts every change, and no other, with a larger resourceVersion', () => {
+  it('increments the resourceVersion for every change, and only for changes', () => {
     fc.assert(
       fc.property(changes, (all) => {
         let state = EMPTY;
@@ -66,7 +66,7 @@ describe('the state of the API', () => {
     );
   });
 
-  it('never holds two Pods of one ordinal', () => {
+  it('never has two Pods with the same ordinal', () => {
     fc.assert(
       fc.property(changes, (all) => {
         const state = all.reduce((before, each) => each(before), EMPTY);
@@ -75,7 +75,7 @@ describe('the state of the API', () => {
     );
   });
 
-  it('is read from its file as it was written', () => {
+  it('survives a round trip through its file format', () => {
     fc.assert(
       fc.property(changes, (all) => {
         const state = all.reduce((before, each) => each(before), EMPTY);
@@ -84,7 +84,7 @@ describe('the state of the API', () => {
     );
   });
 
-  it('is not read from anything else', () => {
+  it('cannot be parsed from arbitrary text', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json()), (text) => assert.ok('invalid' in parseApiState(text))),
     );
@@ -92,20 +92,20 @@ describe('the state of the API', () => {
 });
 
 describe('apiEventsBetween', () => {
-  it('tells the life of a Pod', () => {
-    const born = addPod(EMPTY, { name: 'demo-0', ordinal: 0, uid: 'a' }, NOW);
-    const doomed = markPodDeleted(born, 'a', 30, NOW);
-    const gone = removePod(doomed, 'a');
-    const tell = (before: ApiState, after: ApiState): readonly string[] =>
+  it('reports the lifecycle of a Pod', () => {
+    const created = addPod(EMPTY, { name: 'demo-0', ordinal: 0, uid: 'a' }, NOW);
+    const deleting = markPodDeleted(created, 'a', 30, NOW);
+    const gone = removePod(deleting, 'a');
+    const kindsBetween = (before: ApiState, after: ApiState): readonly string[] =>
       apiEventsBetween(before, after).map((event) => event.kind);
-    assert.deepEqual(tell(EMPTY, born), ['pod-created']);
-    assert.deepEqual(tell(born, doomed), ['pod-deleting']);
-    assert.deepEqual(tell(doomed, gone), ['pod-gone']);
-    assert.deepEqual(tell(EMPTY, doomed), ['pod-created', 'pod-deleting']);
-    assert.deepEqual(tell(born, reportPod(born, 'a', 'Running', '127.80.0.10')), []);
+    assert.deepEqual(kindsBetween(EMPTY, created), ['pod-created']);
+    assert.deepEqual(kindsBetween(created, deleting), ['pod-deleting']);
+    assert.deepEqual(kindsBetween(deleting, gone), ['pod-gone']);
+    assert.deepEqual(kindsBetween(EMPTY, deleting), ['pod-created', 'pod-deleting']);
+    assert.deepEqual(kindsBetween(created, reportPod(created, 'a', 'Running', '127.80.0.10')), []);
   });
 
-  it('tells a change of size with both sizes', () => {
+  it('reports a size change with the old and new size', () => {
     assert.deepEqual(apiEventsBetween(EMPTY, scaleStatefulSet(EMPTY, 5)), [
       { kind: 'scaled', replicas: 5, replicasBefore: 3 },
     ]);

@@ -16,7 +16,7 @@ import fc from '../../support/fast-check.ts';
 const seeds = fc.nat({ max: 2 ** 32 - 1 });
 
 describe('addresses of local clusters', () => {
-  it('are equal for equal seeds, and differ from try to try', () => {
+  it('are the same for the same seed, and differ between attempts', () => {
     fc.assert(
       fc.property(seeds, (seed) => {
         const blocks = Array.from({ length: 100 }, (_, attempt) => blockToTry(seed, attempt));
@@ -26,7 +26,7 @@ describe('addresses of local clusters', () => {
     );
   });
 
-  it('are written so that they are read again', () => {
+  it('can be parsed back, and invalid blocks are rejected', () => {
     fc.assert(
       fc.property(seeds, (seed) => assert.equal(addressBlockOf(blockToTry(seed, 0)), blockToTry(seed, 0))),
     );
@@ -49,7 +49,7 @@ describe('addresses of local clusters', () => {
   });
 
   for (const block of [blockToTry(1, 0), addressBlockOf('fd71:0:0:1') ?? assert.fail()]) {
-    it(`are those that the host template gives, apart for all ordinals and services (${block})`, () => {
+    it(`match the host template, and are unique across ordinals and services (${block})`, () => {
       const names = namesOf('demo', 'default', block);
       const ordinals = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => ordinal);
       assert.deepEqual(
@@ -65,7 +65,7 @@ describe('addresses of local clusters', () => {
     });
   }
 
-  it('use no port that Linux gives to outgoing connections', () => {
+  it('use no port in the ephemeral range of Linux', () => {
     assert.ok([...MEMBER_PORTS, PORTS.api, PORTS.dns].every((port) => port < 32_768));
   });
 });

@@ -6,7 +6,7 @@ import { openContainerLog } from '../../../src/playground/local/container-log.ts
 import { temporaryFolder } from '../../support/local-cluster-kit.ts';
 
 describe('the log of a container', () => {
-  it('is set aside when it has grown too large, and one older file is kept', (t) => {
+  it('is rotated when it exceeds its limit, and one rotated file is kept', (t) => {
     const path = join(temporaryFolder(t), '0', 'etcd.log');
     const log = openContainerLog(path, 10);
     for (const text of ['first line\n', 'second line\n', 'third\n', 'fourth\n']) {
@@ -16,7 +16,7 @@ describe('the log of a container', () => {
     assert.equal(readFileSync(`${path}.1`, 'utf8'), 'second line\n');
   });
 
-  it('is set aside under a process that writes to it itself, which goes on in the emptied file', (t) => {
+  it('is rotated while a process writes to it directly, and the process continues in the truncated file', (t) => {
     const path = join(temporaryFolder(t), 'etcd.log');
     const log = openContainerLog(path, 10);
     const descriptor = log.open() ?? assert.fail('it cannot be opened');
@@ -29,7 +29,7 @@ describe('the log of a container', () => {
     assert.equal(readFileSync(`${path}.1`, 'utf8'), 'a long first line\n');
   });
 
-  it('gives the last words of who wrote last, and none of those before', (t) => {
+  it("returns the tail of the latest process's output, and nothing from earlier processes", (t) => {
     const log = openContainerLog(join(temporaryFolder(t), 'etcd.log'), 20);
     log.write('of the first\n');
     const size = log.size();
@@ -41,16 +41,16 @@ describe('the log of a container', () => {
     assert.equal(log.wordsSince(size, 100), 'new\n');
   });
 
-  it('goes on after what is there', (t) => {
+  it('appends to existing content', (t) => {
     const path = join(temporaryFolder(t), 'etcd.log');
     writeFileSync(path, 'before\n');
     openContainerLog(path).write(Buffer.from('after\n'));
     assert.equal(readFileSync(path, 'utf8'), 'before\nafter\n');
   });
 
-  it('loses lines rather than stop what it is about, and goes on when it can', (t) => {
+  it('drops lines instead of failing, and resumes when it can', (t) => {
     const path = join(temporaryFolder(t), 'log', 'etcd.log');
-    writeFileSync(dirname(path), 'a file where the folder belongs');
+    writeFileSync(dirname(path), 'a file instead of the directory');
     const log = openContainerLog(path);
     log.write('lost\n');
     rmSync(dirname(path));

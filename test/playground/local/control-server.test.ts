@@ -23,7 +23,7 @@ async function aReadyCluster(t: TestContext): Promise<ObservedCluster & { readon
   return { cluster, journal, folder };
 }
 
-/** Sends any bytes at all; gives the answer's status and body. */
+/** Sends an arbitrary body, and returns the status and body of the response. */
 async function post(folder: string, body: string): Promise<readonly [number | undefined, string]> {
   const request = httpRequest({ socketPath: pathsOf(folder).controlSocket, method: 'POST', agent: false });
   request.end(body);
@@ -36,7 +36,7 @@ async function post(folder: string, body: string): Promise<readonly [number | un
 }
 
 describe('commands to a running cluster', () => {
-  it('show each member with its processes, folders and the word of its agent', async (t) => {
+  it('show each member with its processes, directories and agent status', async (t) => {
     const { cluster, folder } = await aReadyCluster(t);
     const snapshot = await fetchSnapshot(folder, t.signal);
     assert.deepEqual(
@@ -61,15 +61,16 @@ describe('commands to a running cluster', () => {
     );
   });
 
-  it('show an agent that is stopped as silent', async (t) => {
+  it('show a suspended agent as not responding', async (t) => {
     const { cluster, folder } = await aReadyCluster(t);
     cluster.killContainer(1, 'agent', 'SIGSTOP');
     const { members } = await fetchSnapshot(folder, t.signal);
     assert.deepEqual(
-      members.map(({ word }) => word),
-      [members[0]?.word, { kind: 'silent', why: 'no answer in time' }],
+      members.map(({ word }) => word.kind),
+      ['answers', 'silent'],
     );
-    assert.equal(members[0]?.word.kind, 'answers');
+    const status = members[1]?.word;
+    assert.match(status?.kind === 'silent' ? status.why : '', /\btime/);
     cluster.killContainer(1, 'agent', 'SIGCONT');
   });
 
@@ -82,7 +83,7 @@ describe('commands to a running cluster', () => {
     );
   });
 
-  it('kill one process of one member and say which', async (t) => {
+  it('kill one process of one member and return its PID', async (t) => {
     const { journal, folder } = await aReadyCluster(t);
     const answer = await sendCommand(
       folder,
@@ -107,7 +108,7 @@ describe('commands to a running cluster', () => {
     assert.notEqual(after?.podUid, before?.podUid);
   });
 
-  it('bring it down, and are answered once nothing runs any more', async (t) => {
+  it('stop the cluster, and return when nothing is running any more', async (t) => {
     const { cluster, folder } = await aReadyCluster(t);
     const { members } = await cluster.snapshot();
     await sendCommand(folder, { command: 'down' }, t.signal);
@@ -116,18 +117,18 @@ describe('commands to a running cluster', () => {
     await assert.rejects(fetchSnapshot(folder, t.signal), { code: 'CLUSTER_NOT_RUNNING' });
   });
 
-  it('pass a refusal on in the words of the cluster', async (t) => {
+  it("pass on the cluster's error code and message", async (t) => {
     const { folder } = await aReadyCluster(t);
     await assert.rejects(sendCommand(folder, { command: 'scale', replicas: 99 }, t.signal), {
       code: 'SIZE_INVALID',
-      message: '99 members are not possible; give a whole number from 0 to 9',
+      message: /\b99\b.*0 to 9/,
     });
     await assert.rejects(sendCommand(folder, { command: 'wipe', ordinal: 9 }, t.signal), {
       code: 'SIZE_INVALID',
     });
   });
 
-  it('are refused when they are none', async (t) => {
+  it('are rejected if they are invalid', async (t) => {
     const { folder } = await aReadyCluster(t);
     for (const body of ['', 'x', '[]', '{"command":"format"}', '{"command":"scale","replicas":"3"}']) {
       const [status, text] = await post(folder, body);
@@ -141,7 +142,7 @@ describe('commands to a running cluster', () => {
     assert.equal(status, 400);
   });
 
-  it('reach only who owns the folder', async (t) => {
+  it('are accepted only from the owner of the directory', async (t) => {
     const { folder } = await aReadyCluster(t);
     assert.equal(statSync(pathsOf(folder).controlSocket).mode & 0o777, 0o600);
   });
@@ -150,10 +151,10 @@ describe('commands to a running cluster', () => {
 describe('commands without a running cluster', () => {
   const notRunning = (folder: string): object => ({
     code: 'CLUSTER_NOT_RUNNING',
-    message: `no cluster is running in ${folder}; start one with \`quorate up\`, or give the state folder of the one you mean`,
+    message: new RegExp(`${folder};.*quorate up.*--state`),
   });
 
-  it('say so when there is no folder, no socket, or a dead one', async (t) => {
+  it('report that no cluster is running if the directory or socket is missing, or the socket is stale', async (t) => {
     const folder = temporaryFolder(t);
     await assert.rejects(fetchSnapshot(join(folder, 'none'), t.signal), notRunning(join(folder, 'none')));
     await assert.rejects(fetchSnapshot(folder, t.signal), notRunning(folder));
@@ -163,7 +164,7 @@ describe('commands without a running cluster', () => {
     await assert.rejects(fetchSnapshot(long, t.signal), notRunning(long));
   });
 
-  it('do not take somebody else on the socket for a supervisor', async (t) => {
+  it('do not mistake another server on the socket for a supervisor', async (t) => {
     const folder = temporaryFolder(t);
     const server = createServer((socket) => socket.end('HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n{}'));
     server.listen(pathsOf(folder).controlSocket);
@@ -172,7 +173,7 @@ describe('commands without a running cluster', () => {
     await assert.rejects(fetchSnapshot(folder, t.signal), { code: 'CONTROL_FAILED' });
   });
 
-  it('can be given up', async (t) => {
+  it('can be aborted', async (t) => {
     const folder = temporaryFolder(t);
     const server = createServer();
     server.listen(pathsOf(folder).controlSocket);

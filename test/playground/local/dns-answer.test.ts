@@ -14,7 +14,7 @@ import {
 } from '../../support/ask-zone.ts';
 import fc from '../../support/fast-check.ts';
 
-it('refuses names outside its zones, and other classes than IN', () => {
+it('returns REFUSED for names outside its zones, and for classes other than IN', () => {
   for (const name of ['example.com', 'local', '.', 'notcluster.local', 'xin-addr.arpa']) {
     const response = askZone({ type: 'A', name });
     assert.equal(rcodeOf(response), 'REFUSED', name);
@@ -23,7 +23,7 @@ it('refuses names outside its zones, and other classes than IN', () => {
   assert.equal(rcodeOf(askZone({ type: 'A', name: POD, class: 'CH' })), 'REFUSED');
 });
 
-it('hands back id, question and the wish for recursion', () => {
+it('echoes the ID, the question and the recursion desired flag', () => {
   const response = askZone({ type: 'A', name: POD });
   assert.equal(response.id, 4711);
   assert.deepEqual(response.questions, [{ type: 'A', name: POD, class: 'IN' }]);
@@ -31,7 +31,7 @@ it('hands back id, question and the wish for recursion', () => {
 });
 
 describe('EDNS', () => {
-  it('is answered with EDNS, and only then', () => {
+  it('is used in the response only if the query uses it', () => {
     assert.equal(
       askZone({ type: 'A', name: POD }, aLocalZone(), { additionals: [opt()] }).additionals?.[0]?.type,
       'OPT',
@@ -59,27 +59,27 @@ describe('an answer too long for UDP', () => {
     })),
   });
 
-  it('is truncated beyond 512 bytes, and whole over TCP', () => {
-    const cut = askZone({ type: 'A', name: SERVICE }, many);
-    assert.ok(cut.flag_tc);
-    assert.deepEqual(briefOf(cut), []);
-    const whole = askZone({ type: 'A', name: SERVICE }, many, {}, 'tcp');
-    assert.ok(!whole.flag_tc);
-    assert.equal(whole.answers?.length, 10);
+  it('is truncated beyond 512 bytes, and complete over TCP', () => {
+    const truncated = askZone({ type: 'A', name: SERVICE }, many);
+    assert.ok(truncated.flag_tc);
+    assert.deepEqual(briefOf(truncated), []);
+    const complete = askZone({ type: 'A', name: SERVICE }, many, {}, 'tcp');
+    assert.ok(!complete.flag_tc);
+    assert.equal(complete.answers?.length, 10);
   });
 
-  it('is whole when the client has room for it, up to 1232 bytes', () => {
-    const roomy = { additionals: [opt(4096)] };
-    assert.equal(askZone({ type: 'A', name: SERVICE }, many, roomy).answers?.length, 10);
+  it('is complete if the client advertises a large enough payload, up to 1232 bytes', () => {
+    const largePayload = { additionals: [opt(4096)] };
+    assert.equal(askZone({ type: 'A', name: SERVICE }, many, largePayload).answers?.length, 10);
     assert.ok(askZone({ type: 'A', name: SERVICE }, many, { additionals: [opt(100)] }).flag_tc);
-    assert.ok(askZone({ type: 'SRV', name: SERVICE }, many, roomy).flag_tc);
+    assert.ok(askZone({ type: 'SRV', name: SERVICE }, many, largePayload).flag_tc);
   });
 });
 
 describe('faults', () => {
   const query = aQuery({ type: 'A', name: POD });
 
-  it('silence every query', () => {
+  it('drop every query', () => {
     for (const transport of ['udp', 'tcp'] as const) {
       assert.equal(answerQuery(query, aLocalZone(), transport, { kind: 'silent' }), undefined);
     }
@@ -97,7 +97,7 @@ describe('faults', () => {
   });
 });
 
-describe('what is no proper query', () => {
+describe('an invalid query', () => {
   const query = aQuery({ type: 'A', name: POD });
   const answerTo = (change: (bytes: Buffer) => void) => {
     const bytes = Buffer.from(query);
@@ -114,14 +114,14 @@ describe('what is no proper query', () => {
     assert.equal(answerQuery(query.subarray(0, 11), aLocalZone(), 'udp', NO_FAULT), undefined);
   });
 
-  it('is NOTIMP when it is another operation', () => {
+  it('is NOTIMP if it has another opcode', () => {
     assert.equal(
       answerTo((bytes) => bytes.writeUInt8(5 << 3, 2)),
       'NOTIMP',
     );
   });
 
-  it('is FORMERR without exactly one question that can be read, and handed back as it is', () => {
+  it('is FORMERR unless it has exactly one question that can be parsed and echoed unchanged', () => {
     assert.equal(
       answerTo((bytes) => bytes.writeUInt16BE(0, 4)),
       'FORMERR',
@@ -146,7 +146,7 @@ describe('what is no proper query', () => {
     assert.equal(rcodeOf(decode(answerQuery(long, aLocalZone(), 'tcp', NO_FAULT) ?? long)), 'FORMERR');
   });
 
-  it('never throws, whatever it is', () => {
+  it('never causes an exception', () => {
     const header = Buffer.from([0x12, 0x67, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0]);
     const garbage = fc.oneof(
       fc.uint8Array({ maxLength: 300 }),

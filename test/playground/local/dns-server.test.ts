@@ -29,7 +29,7 @@ describe('c-ares, the resolver that comes with Node,', () => {
     ]);
   });
 
-  it('finds the addresses of a Pod with both families, over IPv6', {
+  it('finds the addresses of a dual-stack Pod over IPv6', {
     skip: NO_SIX_ON_LOOPBACK,
   }, async (t) => {
     const server = await start({
@@ -44,13 +44,13 @@ describe('c-ares, the resolver that comes with Node,', () => {
     assert.deepEqual(await resolver.reverse('fd71::10'), [name]);
   });
 
-  it('takes an answer too long for UDP over TCP', async (t) => {
+  it('falls back to TCP for an answer that is too long for UDP', async (t) => {
     const pods = Array.from({ length: 120 }, (_, ordinal) => aPod(ordinal));
     const resolver = cAres(await aServer(t, () => pods));
     assert.equal((await resolver.resolve4(SERVICE)).length, 120);
   });
 
-  it('tells absent names, absent data and failures apart', async (t) => {
+  it('distinguishes missing names, missing data and failures', async (t) => {
     const server = await aServer(t);
     const resolver = cAres(server);
     await assert.rejects(resolver.resolve4(`demo-2.${SERVICE}`), { code: 'ENOTFOUND' });
@@ -64,7 +64,7 @@ describe('c-ares, the resolver that comes with Node,', () => {
 });
 
 describe('the server', () => {
-  it('reads the records anew for every query', async (t) => {
+  it('reads the records again for every query', async (t) => {
     let pods = [aPod(0)];
     const resolver = cAres(await aServer(t, () => pods));
     assert.equal((await resolver.resolve4(SERVICE)).length, 1);
@@ -74,7 +74,7 @@ describe('the server', () => {
     await assert.rejects(resolver.resolve4(SERVICE), { code: 'ENOTFOUND' });
   });
 
-  it('serves on the very port it was given, and frees it when it is closed', async (t) => {
+  it('serves on the requested port, and frees it when it is closed', async (t) => {
     await using addresses = await claimLoopbackAddresses();
     const first = await start({ address: addresses.of(0), port: 15_353 });
     await assert.rejects(start({ address: addresses.of(0), port: 15_353 }), { code: 'EADDRINUSE' });
@@ -84,7 +84,7 @@ describe('the server', () => {
     assert.equal(second.port, 15_353);
   });
 
-  it('gives the TCP port back when the UDP port is taken', async (t) => {
+  it('releases the TCP port if the UDP port is in use', async (t) => {
     await using addresses = await claimLoopbackAddresses();
     const options = { address: addresses.of(0), port: 15_353 };
     const taken = createSocket('udp4').bind(options);
@@ -95,7 +95,7 @@ describe('the server', () => {
     t.after(() => server.close());
   });
 
-  it('answers several queries over one connection, in whatever pieces they come', async (t) => {
+  it('answers several queries on one connection, however they are fragmented', async (t) => {
     const socket = await connected(t, await aServer(t));
     const [first, second] = [1, 2].map((id) => withLength(aQuery(id)));
     assert.ok(first !== undefined && second !== undefined);
@@ -127,7 +127,7 @@ describe('the server', () => {
     assert.deepEqual(ids, [...queries.keys()]);
   });
 
-  it('ends a connection over which no query comes', async (t) => {
+  it('closes a connection that sends an invalid message', async (t) => {
     const server = await aServer(t);
     for (const garbage of [Buffer.alloc(2), Buffer.from([0xff, 0xff])]) {
       const socket = await connected(t, server);
@@ -136,14 +136,14 @@ describe('the server', () => {
     }
   });
 
-  it('ends a connection that is idle', async (t) => {
+  it('closes an idle connection', async (t) => {
     const server = await start({ idleTimeoutMs: 20 });
     t.after(() => server.close());
     const socket = await connected(t, server);
     await once(socket.resume(), 'close');
   });
 
-  it('ends a connection over which a query comes a byte now and then', async (t) => {
+  it('closes a connection that sends a query one slow byte at a time', async (t) => {
     const server = await start({ idleTimeoutMs: 60 });
     t.after(() => server.close());
     const socket = await connected(t, server);
@@ -153,7 +153,7 @@ describe('the server', () => {
     assert.equal(await text(socket).catch(() => ''), '');
   });
 
-  it('ends a connection whose client asks on and on and takes no answer', async (t) => {
+  it('closes a connection whose client keeps sending queries but reads no responses', async (t) => {
     const pods = Array.from({ length: 120 }, (_, ordinal) => aPod(ordinal));
     const server = await start({ idleTimeoutMs: 200, records: () => pods });
     t.after(() => server.close());
@@ -167,7 +167,7 @@ describe('the server', () => {
     await closed;
   });
 
-  it('has room for 128 connections, and for the next one when one of them ends', async (t) => {
+  it('accepts 128 connections, and another when one of them closes', async (t) => {
     const server = await aServer(t);
     const many = await Promise.all(Array.from({ length: 128 }, () => connected(t, server)));
     const refused = await connected(t, server);
@@ -177,7 +177,7 @@ describe('the server', () => {
     const ask = async (): Promise<number | undefined> => {
       const socket = await connected(t, server);
       socket.write(withLength(aQuery(2)));
-      // Until the server has noticed that there is room again.
+      // Retry until the server has noticed the closed connection.
       return (await nextId(socket)) ?? ask();
     };
     assert.equal(await ask(), 2);
@@ -198,7 +198,7 @@ describe('the server', () => {
     assert.equal(decode(response).id, 7);
   });
 
-  it('ends open connections when it is closed', async (t) => {
+  it('closes open connections when it is closed', async (t) => {
     const server = await start({});
     const socket = await connected(t, server);
     socket.write(withLength(aQuery(1)));
@@ -251,7 +251,7 @@ async function connected(t: TestContext, server: DnsServer): Promise<Socket> {
   return socket;
 }
 
-/** The id of the next response; the server writes each of them whole. Undefined once it has ended the connection. */
+/** Returns the ID of the next response, which the server writes in one piece, or undefined if the connection closes. */
 async function nextId(socket: Socket): Promise<number | undefined> {
   const bytes = await Promise.race([once(socket, 'data'), once(socket, 'close')]).then(([given]) => given);
   return Buffer.isBuffer(bytes) ? decode(bytes.subarray(2)).id : undefined;

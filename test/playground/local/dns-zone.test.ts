@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { aLocalZone, askZone, briefOf, POD, rcodeOf, SERVICE } from '../../support/ask-zone.ts';
 
 describe('A', () => {
-  it('of a Pod is its address, for the TTL of CoreDNS', () => {
+  it('of a Pod is its address, with the TTL of CoreDNS', () => {
     const response = askZone({ type: 'A', name: POD });
     assert.deepEqual(briefOf(response), [`${POD} 5 A 127.80.9.10`]);
     assert.ok(response.flag_aa);
@@ -17,19 +17,19 @@ describe('A', () => {
     ]);
   });
 
-  it('is found in any case, and named as it was asked for', () => {
+  it('is matched case-insensitively, and spelled as in the query', () => {
     const name = POD.toUpperCase();
     assert.deepEqual(briefOf(askZone({ type: 'A', name })), [`${name} 5 A 127.80.9.10`]);
   });
 
-  it('is not there for a Pod without an address', () => {
+  it('does not exist for a Pod without an address', () => {
     const zone = aLocalZone({
       pods: [{ name: 'demo-0', address: '', service: 'demo-peer', namespace: 'default' }],
     });
     assert.equal(rcodeOf(askZone({ type: 'A', name: POD }, zone)), 'NXDOMAIN');
   });
 
-  it('has two Pods apart that share an address', () => {
+  it('is deduplicated for two Pods that share an address, which keep separate PTR records', () => {
     const pods = ['demo-0', 'demo-1'].map((name) => ({
       name,
       address: '127.80.9.10',
@@ -60,13 +60,13 @@ describe('SRV', () => {
     );
   });
 
-  it('of the Service is every port of every Pod, and of a Pod every port of it', () => {
+  it('of the Service lists every port of every Pod, and of a Pod lists its own ports', () => {
     const answersOf = (name: string) => askZone({ type: 'SRV', name }, aLocalZone(), {}, 'tcp').answers;
     assert.equal(answersOf(SERVICE)?.length, 4);
     assert.equal(answersOf(POD)?.length, 2);
   });
 
-  it('does not know a port that the Service has not', () => {
+  it('does not exist for a port that the Service lacks', () => {
     assert.equal(rcodeOf(askZone({ type: 'SRV', name: `_none._tcp.${SERVICE}` })), 'NXDOMAIN');
     assert.equal(rcodeOf(askZone({ type: 'SRV', name: `_peer._udp.${SERVICE}` })), 'NXDOMAIN');
   });
@@ -78,7 +78,7 @@ describe('PTR', () => {
     assert.deepEqual(briefOf(askZone({ type: 'PTR', name })), [`${name} 5 PTR ${POD}`]);
   });
 
-  it('is not there for other addresses', () => {
+  it('does not exist for other addresses', () => {
     const response = askZone({ type: 'PTR', name: '99.9.80.127.in-addr.arpa' });
     assert.equal(rcodeOf(response), 'NXDOMAIN');
     assert.equal(response.authorities?.[0]?.name, 'in-addr.arpa');
@@ -86,7 +86,7 @@ describe('PTR', () => {
 });
 
 describe('a name that does not exist', () => {
-  it('is NXDOMAIN, and the SOA says for how long', () => {
+  it('is NXDOMAIN, with the negative TTL in the SOA', () => {
     for (const name of [`demo-2.${SERVICE}`, 'other.default.svc.cluster.local', 'foo.cluster.local']) {
       const response = askZone({ type: 'A', name });
       assert.equal(rcodeOf(response), 'NXDOMAIN');
@@ -100,7 +100,7 @@ describe('a name that does not exist', () => {
     }
   });
 
-  it('is that of a Service without Pods', () => {
+  it('includes the name of a Service without Pods', () => {
     assert.equal(rcodeOf(askZone({ type: 'A', name: SERVICE }, aLocalZone({ pods: [] }))), 'NXDOMAIN');
   });
 });
@@ -127,7 +127,7 @@ describe('a name that has other records, or names below it', () => {
   });
 });
 
-it('tells the version of the schema', () => {
+it('reports the schema version', () => {
   const [record] = askZone({ type: 'TXT', name: 'dns-version.cluster.local' }).answers ?? [];
   assert.equal(record?.type === 'TXT' && String(record.data), '1.1.0');
 });

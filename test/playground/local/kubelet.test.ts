@@ -16,8 +16,8 @@ function starts(journal: Journal, container: string, ordinal = 0): readonly Star
   );
 }
 
-/** The events of one ordinal as words, such as `etcd exited SIGTERM`. */
-function story(journal: Journal, ordinal = 0): readonly string[] {
+/** Returns the events of one ordinal as short strings, such as `etcd exited SIGTERM`. */
+function eventsOf(journal: Journal, ordinal = 0): readonly string[] {
   return journal.events.flatMap((event) => {
     if (!('ordinal' in event) || event.ordinal !== ordinal) {
       return [];
@@ -38,10 +38,10 @@ function story(journal: Journal, ordinal = 0): readonly string[] {
 const isUp = (journal: Journal, times = 1): boolean => hasSaid(journal, 0, 'gate answered', times);
 
 describe('starting a Pod', () => {
-  it('starts the agent, then etcd at the gate the agent answers', async (t) => {
+  it('starts the agent, and then etcd, which gets its configuration from the agent through the gate', async (t) => {
     const { cluster, journal } = await aLocalCluster(t);
     await journal.until(() => isUp(journal));
-    assert.deepEqual(story(journal), ['pod-created', 'agent started', 'etcd started']);
+    assert.deepEqual(eventsOf(journal), ['pod-created', 'agent started', 'etcd started']);
     const [member] = (await cluster.snapshot()).members;
     assert.equal(member?.name, 'demo-0');
     assert.equal(member?.agent.pid, starts(journal, 'agent')[0]?.pid);
@@ -49,7 +49,7 @@ describe('starting a Pod', () => {
     assert.ok(statSync(cluster.template.paths.gateOf(0)).isFIFO());
   });
 
-  it('runs both in sessions of their own, so that Ctrl-C reaches only the supervisor', async (t) => {
+  it('runs both in separate sessions, so that Ctrl-C reaches only the supervisor', async (t) => {
     const { journal } = await aLocalCluster(t);
     await journal.until(() => isUp(journal));
     for (const container of ['agent', 'etcd']) {
@@ -59,7 +59,7 @@ describe('starting a Pod', () => {
     }
   });
 
-  it('hands the agent the UID of its Pod and its address', async (t) => {
+  it('passes the Pod UID and address to the agent', async (t) => {
     const { cluster, journal } = await aLocalCluster(t);
     await journal.until(() => hasSaid(journal, 0, 'agent started'));
     const [member] = (await cluster.snapshot()).members;
@@ -68,17 +68,17 @@ describe('starting a Pod', () => {
     assert.equal(word?.kind === 'answers' ? word.status.peerUrl : '', member?.peerUrl);
   });
 
-  it('keeps what the containers write in bounded files', async (t) => {
+  it("writes the containers' output to log files", async (t) => {
     const { cluster, journal } = await aLocalCluster(t);
     await journal.until(() => isUp(journal));
     assert.match(readFileSync(cluster.template.paths.logOf(0, 'agent'), 'utf8'), /agent started/);
   });
 
-  it('backs off an etcd that cannot be started, and keeps the agent', async (t) => {
+  it('backs off if etcd cannot be started, and keeps the agent running', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { etcdPath: '/nowhere/etcd' });
-    await journal.until(() => story(journal).includes('container-waiting'));
+    await journal.until(() => eventsOf(journal).includes('container-waiting'));
     assert.deepEqual(
-      story(journal).filter((word) => word.startsWith('etcd')),
+      eventsOf(journal).filter((word) => word.startsWith('etcd')),
       ['etcd exited null', 'etcd exited null'],
     );
     const [member] = (await cluster.snapshot()).members;
@@ -99,7 +99,7 @@ describe('restarting containers', () => {
     assert.equal(member?.etcd.restarts, 0);
   });
 
-  it('restarts an etcd killed from outside, which asks the same agent again', async (t) => {
+  it('restarts an etcd that was killed externally, which then contacts the same agent', async (t) => {
     const { cluster, journal } = await aLocalCluster(t);
     await journal.until(() => isUp(journal));
     process.kill(starts(journal, 'etcd')[0]?.pid ?? 0, 'SIGKILL');
@@ -110,7 +110,7 @@ describe('restarting containers', () => {
     assert.equal(member?.agent.restarts, 0);
   });
 
-  it('restarts a program that ends with 0 too, at once and then after growing delays', async (t) => {
+  it('also restarts a program that exits with 0, first immediately and then with growing delays', async (t) => {
     const { journal } = await aLocalCluster(t, {
       etcdPath: script(t, '#!/bin/sh\nexit 0\n'),
       backOff: { firstMs: 10, maxMs: 40, forgivenAfterMs: 600_000 },
@@ -122,7 +122,7 @@ describe('restarting containers', () => {
     assert.equal(starts(journal, 'etcd')[1]?.restarts, 1);
   });
 
-  it('finds its mount points again after somebody deleted them', async (t) => {
+  it('re-creates the mount points after they were deleted', async (t) => {
     const { cluster, journal } = await aLocalCluster(t);
     await journal.until(() => isUp(journal));
     rmSync(cluster.template.paths.volumeOf(0), { recursive: true });
@@ -133,12 +133,12 @@ describe('restarting containers', () => {
 });
 
 describe('deleting a Pod', () => {
-  it('calls the hook, ends etcd, then the agent, and makes a new Pod with a new UID', async (t) => {
+  it('calls the hook, stops etcd and then the agent, and creates a Pod with a new UID', async (t) => {
     const { cluster, journal } = await aLocalCluster(t);
     await journal.until(() => isUp(journal));
     await cluster.deletePod(0);
     await journal.until(() => isUp(journal, 2));
-    assert.deepEqual(story(journal), [
+    assert.deepEqual(eventsOf(journal), [
       'pod-created',
       'agent started',
       'etcd started',
@@ -156,7 +156,7 @@ describe('deleting a Pod', () => {
     assert.equal(uids.size, 2);
   });
 
-  it('ends the Pod though the agent is not there for the hook, which is not repeated', async (t) => {
+  it('terminates the Pod even if the agent is down, and does not retry the hook', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, {
       backOff: { firstMs: 60_000, maxMs: 60_000, forgivenAfterMs: 600_000 },
     });
@@ -164,28 +164,28 @@ describe('deleting a Pod', () => {
     for (const times of [1, 2]) {
       cluster.killContainer(0, 'agent', 'SIGKILL');
       await journal.until(
-        () => story(journal).filter((word) => word === 'agent exited SIGKILL').length === times,
+        () => eventsOf(journal).filter((word) => word === 'agent exited SIGKILL').length === times,
       );
       await journal.until(() => times === 2 || hasSaid(journal, 0, 'agent started', 2));
     }
     await cluster.deletePod(0);
     assert.deepEqual(
-      story(journal).filter((word) => word.startsWith('pre-stop')),
+      eventsOf(journal).filter((word) => word.startsWith('pre-stop')),
       ['pre-stop-called', 'pre-stop refused'],
     );
   });
 
-  it('calls no hook when etcd is down, and does not start it again', async (t) => {
+  it('calls no hook if etcd is down, and does not restart etcd', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { etcdPath: '/nowhere/etcd' });
     await journal.until(
-      () => story(journal).includes('container-waiting') && hasSaid(journal, 0, 'agent started'),
+      () => eventsOf(journal).includes('container-waiting') && hasSaid(journal, 0, 'agent started'),
     );
     cluster.scale(0);
-    await journal.until(() => story(journal).includes('pod-gone'));
+    await journal.until(() => eventsOf(journal).includes('pod-gone'));
     assert.equal(hasSaid(journal, 0, 'asked'), false);
   });
 
-  it('kills what outlives the grace period: a hook, an etcd, an agent', async (t) => {
+  it('kills a hook, an etcd or an agent that outlives the grace period', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, {
       etcdPath: script(
         t,
@@ -196,8 +196,8 @@ describe('deleting a Pod', () => {
     });
     await journal.until(() => isUp(journal));
     cluster.scale(0);
-    await journal.until(() => story(journal).includes('pod-gone'));
-    assert.deepEqual(story(journal).slice(-5), [
+    await journal.until(() => eventsOf(journal).includes('pod-gone'));
+    assert.deepEqual(eventsOf(journal).slice(-5), [
       'pre-stop-called',
       'pre-stop unknown',
       'etcd exited SIGKILL',
@@ -206,7 +206,7 @@ describe('deleting a Pod', () => {
     ]);
   });
 
-  it('kills both at once and without the hook when forced, even in the middle of an ordinary deletion', async (t) => {
+  it('kills both immediately and without the hook if forced, even during a graceful deletion', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { agentEnv: { FAKE_LEAVE: 'hang' } });
     await journal.until(() => isUp(journal));
     const gone = cluster.deletePod(0);
@@ -214,14 +214,14 @@ describe('deleting a Pod', () => {
     await cluster.deletePod(0, { force: true });
     await gone;
     await journal.until(() => isUp(journal, 2));
-    const words = story(journal);
-    assert.ok(words.includes('etcd exited SIGKILL') && words.includes('agent exited SIGKILL'));
-    assert.ok(words.indexOf('agent exited SIGKILL') < words.lastIndexOf('agent started'));
+    const events = eventsOf(journal);
+    assert.ok(events.includes('etcd exited SIGKILL') && events.includes('agent exited SIGKILL'));
+    assert.ok(events.indexOf('agent exited SIGKILL') < events.lastIndexOf('agent started'));
   });
 });
 
 describe('volumes', () => {
-  it('outlive their Pods, while the gate is made anew for each', async (t) => {
+  it('outlive their Pods, whereas the gate directory is re-created for each Pod', async (t) => {
     const { cluster, journal } = await aLocalCluster(t);
     await journal.until(() => isUp(journal));
     const { paths } = cluster.template;
@@ -246,8 +246,8 @@ describe('volumes', () => {
       [['data'], []],
     );
     await journal.until(() => starts(journal, 'etcd', 1).length === 2);
-    const words = story(journal, 1);
-    assert.ok(words.indexOf('volume-emptied') < words.lastIndexOf('agent started'));
+    const events = eventsOf(journal, 1);
+    assert.ok(events.indexOf('volume-emptied') < events.lastIndexOf('agent started'));
     assert.equal(starts(journal, 'agent').length, 1);
   });
 
@@ -255,20 +255,20 @@ describe('volumes', () => {
     const { cluster, journal } = await aLocalCluster(t);
     await journal.until(() => isUp(journal));
     cluster.scale(0);
-    await journal.until(() => story(journal).includes('pod-gone'));
+    await journal.until(() => eventsOf(journal).includes('pod-gone'));
     writeFileSync(join(cluster.template.paths.volumeOf(0), 'data'), '');
     await cluster.wipeVolume(0);
     assert.deepEqual(readdirSync(cluster.template.paths.volumeOf(0)), []);
   });
 });
 
-describe('what is refused', () => {
-  it('names the members there are', async (t) => {
+describe('a rejected operation', () => {
+  it('lists the existing members', async (t) => {
     const { cluster, journal } = await aLocalCluster(t);
     await journal.until(() => isUp(journal));
     assert.throws(() => cluster.killContainer(4, 'etcd', 'SIGKILL'), {
       code: 'ORDINAL_INVALID',
-      message: 'there is no member 4; there are 0',
+      message: /^member 4 .*members: 0$/,
     });
     await assert.rejects(cluster.deletePod(4), { code: 'ORDINAL_INVALID' });
     await assert.rejects(cluster.wipeVolume(9), { code: 'SIZE_INVALID' });
@@ -276,16 +276,16 @@ describe('what is refused', () => {
     assert.throws(() => cluster.scale(1.5), { code: 'SIZE_INVALID' });
   });
 
-  it('says that a container is down', async (t) => {
+  it('reports that a container is not running', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { etcdPath: '/nowhere/etcd' });
-    await journal.until(() => story(journal).includes('container-waiting'));
+    await journal.until(() => eventsOf(journal).includes('container-waiting'));
     assert.throws(() => cluster.killContainer(0, 'etcd', 'SIGKILL'), { code: 'CONTAINER_NOT_RUNNING' });
   });
 });
 
-describe('a container that ends', () => {
-  it('takes along what it had started', async (t) => {
-    // The pipe is open once both ends are, and ends when the child does; the second start makes none.
+describe('a container that exits', () => {
+  it('has its child processes killed', async (t) => {
+    // The pipe opens when both ends are open, and closes when the child exits. The second start creates no child.
     const etcdPath = script(
       t,
       '#!/bin/sh\ngate=$(echo "$1" | cut -d= -f2)\nif mkfifo "$gate.pipe"; then\nsleep 600 >"$gate.pipe" &\necho "$!" >"$gate.child"\nfi\ncat "$gate"\nwait\n',

@@ -14,7 +14,7 @@ function linesOf(chunks: readonly Buffer[]): readonly string[] {
 }
 
 describe('splitLines', () => {
-  it('finds the same lines wherever the stream is cut, even inside a character', () => {
+  it('returns the same lines wherever the stream is split, even inside a character', () => {
     fc.assert(
       fc.property(
         fc.array(fc.string({ unit: 'grapheme' }).filter((line) => !line.includes('\n'))),
@@ -41,14 +41,14 @@ describe('splitLines', () => {
 });
 
 describe('parseAgentLine', () => {
-  it('reads what pino writes', () => {
+  it('parses the output of pino', () => {
     assert.deepEqual(parseAgentLine('{"level":30,"membershipCall":"MemberAdd"}'), {
       level: 30,
       membershipCall: 'MemberAdd',
     });
   });
 
-  it('takes nothing else for a record', () => {
+  it('ignores lines that are not JSON objects', () => {
     for (const line of ['', 'Error: x', '    at main.ts:1', '[1]', '{', '{"a":', '"x"']) {
       assert.equal(parseAgentLine(line), undefined);
     }

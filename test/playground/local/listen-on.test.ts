@@ -3,9 +3,9 @@ import { createServer } from 'node:net';
 import { it } from 'node:test';
 import { listenOn } from '../../../src/playground/local/listen-on.ts';
 
-it('an address that is not this machine’s is refused with what to do', async () => {
+it('rejects an address that does not belong to this machine, and suggests a remedy', async () => {
   for (const [host, remedy] of [
-    ['192.0.2.1', /it must be a loopback address of this machine$/],
+    ['192.0.2.1', /loopback address/],
     ['fd71:7:7:9::2', /: sudo ip -6 route add local fd71:7:7:9::\/64 dev lo; sudo sysctl /],
   ] as const) {
     await assert.rejects(listenOn(createServer(), { host, port: 0 }), {

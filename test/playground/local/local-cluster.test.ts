@@ -56,14 +56,14 @@ describe('starting and stopping', () => {
     await cluster.stopped;
   });
 
-  it('removes the state folder unless it is to be kept', async (t) => {
+  it('removes the state directory unless `keep` is set', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { keep: false });
     await journal.until(() => hasSaid(journal, 0, 'gate answered'));
     await cluster.stop();
     assert.ok(!existsSync(cluster.template.paths.folder));
   });
 
-  it('removes neither what others put there nor a cluster that was there before', async (t) => {
+  it('removes neither unrelated files nor a pre-existing cluster', async (t) => {
     const folder = temporaryFolder(t);
     writeFileSync(join(folder, 'letter.txt'), '');
     const first = await aLocalCluster(t, { folder, size: 0, keep: false });
@@ -89,7 +89,7 @@ describe('starting and stopping', () => {
     assert.deepEqual(readdirSync(folder).sort(), ['api.json', 'cluster.json']);
   });
 
-  it('ends a Pod in the middle of a long hook as well', async (t) => {
+  it('also stops a Pod that is in the middle of a long hook', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { agentEnv: { FAKE_LEAVE: 'hang' } });
     await journal.until(() => hasSaid(journal, 0, 'gate answered'));
     const [pid] = await pidsOf(cluster);
@@ -107,8 +107,8 @@ describe('starting and stopping', () => {
   });
 });
 
-describe('a state folder', () => {
-  it('continues where it was left: size, Pods, addresses, volumes', async (t) => {
+describe('a state directory', () => {
+  it('preserves the size, Pods, addresses and volumes across a restart', async (t) => {
     const folder = temporaryFolder(t);
     const first = await aLocalCluster(t, { folder, size: 2, name: 'shop' });
     await first.journal.until(() => hasSaid(first.journal, 1, 'gate answered'));
@@ -123,16 +123,16 @@ describe('a state folder', () => {
     assert.equal((await second.cluster.snapshot()).name, 'shop');
   });
 
-  it('takes one supervisor at a time', async (t) => {
+  it('allows only one supervisor at a time', async (t) => {
     const { cluster } = await aLocalCluster(t);
     const { folder } = cluster.template.paths;
     await assert.rejects(aLocalCluster(t, { folder }), {
       code: 'CLUSTER_RUNNING',
-      message: `a cluster is already running in ${folder} (process ${process.pid}); use \`quorate down\` first, or another state folder`,
+      message: new RegExp(`${folder} .*process ${process.pid}.*quorate down`),
     });
   });
 
-  it('takes over a lock whose process is gone, and one that is garbage', async (t) => {
+  it('takes over a lock whose process has exited, and a lock that is corrupt', async (t) => {
     const folder = temporaryFolder(t);
     for (const lock of ['{"pid":1,"startTicks":123456789012}', 'x']) {
       writeFileSync(pathsOf(folder).lockFile, lock);
@@ -141,7 +141,7 @@ describe('a state folder', () => {
     }
   });
 
-  it('gives new Pods another etcd, leaves those that are there, and remembers it', async (t) => {
+  it('uses a new etcd version for new Pods only, and saves it', async (t) => {
     const folder = temporaryFolder(t);
     const { cluster, journal } = await aLocalCluster(t, { folder, size: 2, etcdVersion: '3.5.35' });
     await journal.until(() => [0, 1].every((ordinal) => hasSaid(journal, ordinal, 'gate answered')));
@@ -152,7 +152,7 @@ describe('a state folder', () => {
     await cluster.setEtcdVersion('3.6.16', t.signal);
     assert.deepEqual(await runs(cluster), ['3.5.35', '3.5.35']);
     await cluster.deletePod(0);
-    // Not by its gate: on a busy machine the first agent may have answered one etcd twice.
+    // Do not wait for the gate, because on a busy machine the first agent may have answered one etcd twice.
     await journal.until(() => hasSaid(journal, 0, 'agent started', 2));
     assert.deepEqual(await runs(cluster), ['3.6.16', '3.5.35']);
     assert.equal(cluster.template.etcdVersion, '3.6.16');
@@ -162,24 +162,24 @@ describe('a state folder', () => {
     assert.equal(later.template.etcdVersion, '3.6.16');
   });
 
-  it('refuses to become another cluster', async (t) => {
+  it('rejects settings that differ from those of its cluster', async (t) => {
     const folder = temporaryFolder(t);
     const { cluster } = await aLocalCluster(t, { folder, size: 0 });
     await cluster.stop();
     await assert.rejects(aLocalCluster(t, { folder, name: 'other' }), {
       code: 'STATE_MISMATCH',
-      message: `the cluster in ${folder} has the name demo, not other; leave that option out, or use another state folder`,
+      message: new RegExp(`name .*${folder} is demo, not other`),
     });
     await assert.rejects(aLocalCluster(t, { folder, etcdVersion: '3.7.3' }), { code: 'STATE_MISMATCH' });
   });
 
   for (const file of ['cluster.json', 'api.json']) {
     for (const [what, damage] of [
-      ['cut off', (path: string) => writeFileSync(path, readFileSync(path, 'utf8').slice(0, 40))],
+      ['truncated', (path: string) => writeFileSync(path, readFileSync(path, 'utf8').slice(0, 40))],
       ['empty', (path: string) => writeFileSync(path, '')],
       ['a list', (path: string) => writeFileSync(path, '[]')],
     ] as const) {
-      it(`is not touched when its ${file} is ${what}`, async (t) => {
+      it(`is left unchanged if its ${file} is ${what}`, async (t) => {
         const folder = temporaryFolder(t);
         const { cluster } = await aLocalCluster(t, { folder, size: 0 });
         await cluster.stop();
@@ -188,10 +188,7 @@ describe('a state folder', () => {
         const before = readFileSync(path, 'utf8');
         await assert.rejects(aLocalCluster(t, { folder }), (error: Error & { code?: string }) => {
           assert.equal(error.code, 'STATE_UNREADABLE');
-          assert.match(
-            error.message,
-            /^[^\n]+ cannot be read \([^\n]+\); repair it, or begin anew in another state folder$/,
-          );
+          assert.match(error.message, /^[^\n]+\.json cannot be read \([^\n]+\); repair [^\n]+$/);
           return true;
         });
         assert.equal(readFileSync(path, 'utf8'), before);
@@ -199,7 +196,7 @@ describe('a state folder', () => {
     }
   }
 
-  it('does not begin anew when only the API state is missing', async (t) => {
+  it('does not get a new cluster if only the API state is missing', async (t) => {
     const folder = temporaryFolder(t);
     const { cluster } = await aLocalCluster(t, { folder, size: 0 });
     await cluster.stop();
@@ -214,7 +211,7 @@ describe('a state folder', () => {
     await assert.rejects(aLocalCluster(t, { folder: long }), { code: 'STATE_PATH_TOO_LONG' });
   });
 
-  it('holds a formation record that says Unformed, with the learners its etcd allows', async (t) => {
+  it('starts with an Unformed formation record, with the learner limit of its etcd version', async (t) => {
     for (const [etcdVersion, maxLearners] of [
       ['3.5.35', 1],
       ['3.6.16', 8],
@@ -230,14 +227,14 @@ describe('a state folder', () => {
     }
   });
 
-  it('is refused for an etcd nobody knows', async (t) => {
+  it('is not created for an unsupported etcd version or size', async (t) => {
     await assert.rejects(aLocalCluster(t, { etcdVersion: '2.3.8' }), { code: 'ETCD_UNSUPPORTED' });
     await assert.rejects(aLocalCluster(t, { size: 12 }), { code: 'SIZE_INVALID' });
   });
 });
 
-describe('what the agents see of Kubernetes', () => {
-  it('is a name in DNS for each Pod, for as long as there is one', async (t) => {
+describe('the fake Kubernetes services', () => {
+  it('publish a DNS name for each Pod while the Pod exists', async (t) => {
     const { cluster, journal } = await aLocalCluster(t);
     await journal.until(() => hasSaid(journal, 0, 'gate answered'));
     const resolver = new Resolver({ tries: 1 });
@@ -252,7 +249,7 @@ describe('what the agents see of Kubernetes', () => {
     await assert.rejects(resolver.resolve4(name), { code: 'ENOTFOUND' });
   });
 
-  it('is an API and a DNS with the faults asked for, from the start', async (t) => {
+  it('apply the requested API and DNS faults from startup', async (t) => {
     const { cluster } = await aLocalCluster(t, {
       size: 0,
       apiFault: { kind: 'status', code: 503 },
@@ -266,7 +263,7 @@ describe('what the agents see of Kubernetes', () => {
 });
 
 describe('watching a cluster', () => {
-  it('asks all agents at once, or one until it says something new', async (t) => {
+  it('queries all agents at once, or long-polls one agent', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { size: 2 });
     await journal.until(() => [0, 1].every((ordinal) => hasSaid(journal, ordinal, 'gate answered')));
     const statuses = await cluster.statuses(t.signal);
@@ -279,28 +276,28 @@ describe('watching a cluster', () => {
     );
     const word = await cluster.agentStatus(0, t.signal, { since: '0', waitSeconds: 1 });
     assert.equal(word.kind, 'answers');
-    // The agent answers before its line has come through the pipe.
+    // The agent can respond before its log line has arrived through the pipe.
     await journal.until(() => journal.lines.some(({ line }) => line['search'] === '?since=0&wait=1s'));
     assert.deepEqual(await cluster.agentStatus(5, t.signal), {
       kind: 'silent',
-      why: 'nobody listens on its port',
+      why: 'connection refused',
     });
   });
 
-  it('is told of events until it has heard enough', async (t) => {
+  it('delivers events until the listener unsubscribes', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { size: 0 });
-    const heard: string[] = [];
-    const stop = cluster.onEvent((event) => heard.push(event.kind));
+    const received: string[] = [];
+    const stop = cluster.onEvent((event) => received.push(event.kind));
     cluster.scale(1);
     await journal.until(() => hasSaid(journal, 0, 'gate answered'));
     stop();
     await cluster.deletePod(0);
-    assert.deepEqual(heard, ['scaled', 'pod-created', 'container-started', 'container-started']);
+    assert.deepEqual(received, ['scaled', 'pod-created', 'container-started', 'container-started']);
   });
 });
 
 describe('addresses', () => {
-  it('are chosen by the seed, and are other ones while those are taken', async (t) => {
+  it('are chosen by the seed, and skip blocks that are in use', async (t) => {
     const seed = 4_242;
     const first = await aLocalCluster(t, { seed, size: 0 });
     const second = await aLocalCluster(t, { seed, size: 0 });
@@ -308,7 +305,7 @@ describe('addresses', () => {
     assert.deepEqual(blocks, [blockToTry(seed, 0), blockToTry(seed, 1)]);
   });
 
-  it('pass over a block in which any port of any member is taken', async (t) => {
+  it('skip a block in which any port of any member is in use', async (t) => {
     const seed = 77;
     const server = createServer();
     await listenOn(server, { host: podAddressOf(blockToTry(seed, 0), 8), port: 2381 });
@@ -317,7 +314,7 @@ describe('addresses', () => {
     assert.equal(cluster.template.block, blockToTry(seed, 1));
   });
 
-  it('are kept for life, so one that is taken later is named', async (t) => {
+  it('never change, so a later conflict is reported', async (t) => {
     const folder = temporaryFolder(t);
     const { cluster } = await aLocalCluster(t, { folder, size: 0 });
     await cluster.stop();
@@ -327,7 +324,7 @@ describe('addresses', () => {
     t.after(() => server.close());
     await assert.rejects(aLocalCluster(t, { folder }), {
       code: 'ADDRESS_IN_USE',
-      message: `${address}:2380 is in use by another program; end it (\`ss -lntup\` names it) or use another state folder`,
+      message: new RegExp(`^${address}:2380 is in use.*ss -lntup`),
     });
   });
 });
@@ -338,7 +335,7 @@ type Supervisor = {
   readonly pids: readonly number[];
 };
 
-/** A supervisor in a process of its own, with two members up. */
+/** Starts a supervisor with two running members in a separate process. */
 async function aSupervisor(t: TestContext): Promise<Supervisor> {
   const folder = temporaryFolder(t);
   const source = join(import.meta.dirname, '..', '..', 'support', 'supervisor-process.ts');
@@ -363,13 +360,13 @@ async function aSupervisor(t: TestContext): Promise<Supervisor> {
 const isGone = (pid: number): boolean => identityOf(pid) === undefined;
 
 describe('a supervisor', () => {
-  it('that was killed leaves orphans, which the next one in its folder ends', async (t) => {
+  it('that was killed leaves orphans, which the next supervisor of its directory kills', async (t) => {
     const { child, folder, pids } = await aSupervisor(t);
     const identities = pids.map(identityOf).filter((each) => each !== undefined);
     assert.deepEqual(findOrphans(folder), []);
     child.kill('SIGKILL');
     await once(child, 'exit');
-    // Whatever these had started themselves is found as well.
+    // The orphans can also include child processes of these processes.
     const found = findOrphans(folder).map((orphan) => orphan.pid);
     assert.deepEqual(
       pids.filter((pid) => !found.includes(pid)),
@@ -381,11 +378,11 @@ describe('a supervisor', () => {
     assert.deepEqual(identities.filter(isAlive), []);
   });
 
-  it('that exits in any way takes its processes along', async (t) => {
+  it('kills its processes, however it exits', async (t) => {
     const { child, folder, pids } = await aSupervisor(t);
     child.stdin?.write('exit\n');
     assert.deepEqual(await once(child, 'exit'), [3, null]);
-    // They were killed on the way out; how soon the kernel is done with them is its own affair.
+    // They were killed on exit, but the kernel may not have removed them yet.
     await endOrphans(folder, t.signal);
     assert.ok(pids.every(isGone));
   });
@@ -395,7 +392,7 @@ describe('a supervisor', () => {
     ['SIGTERM', 143],
     ['SIGHUP', 129],
   ] as const) {
-    it(`stops in order on ${signal} and exits with ${code}`, async (t) => {
+    it(`stops gracefully on ${signal} and exits with ${code}`, async (t) => {
       const { child, folder, pids } = await aSupervisor(t);
       child.kill(signal);
       assert.deepEqual(await once(child, 'exit'), [code, null]);

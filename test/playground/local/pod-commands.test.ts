@@ -22,8 +22,8 @@ const TEMPLATE: PodTemplate = {
   environment: { PATH: '/bin', QUORATE_API_TOKEN_FILE: '/token', ETCD_NAME: 'mine' },
 };
 
-describe('what a Pod runs', () => {
-  it('is an agent that is told all of its contract', () => {
+describe('the commands of a Pod', () => {
+  it('pass all required variables to the agent', () => {
     const { args, env } = agentCommand(TEMPLATE, 3, 'uid');
     assert.deepEqual(args.slice(-2), ['/quorate.cjs', 'agent']);
     assert.deepEqual(env, {
@@ -57,7 +57,7 @@ describe('what a Pod runs', () => {
     });
   });
 
-  it('is an etcd that is told only where its gate is, and nothing by the person who runs it', () => {
+  it("pass only the path of the gate to etcd, and none of the user's ETCD_ variables", () => {
     assert.deepEqual(etcdCommand(TEMPLATE, 3), {
       file: '/bin/etcd',
       args: ['--config-file=/state/run/3/etcd.yaml'],

@@ -15,12 +15,17 @@ async function etcdPath(signal: AbortSignal): Promise<string> {
     installDeps(process.env, () => undefined),
     signal,
   );
-  assert.ok(!isInstallProblem(found), 'quorate etcd install has to come first');
+  assert.ok(!isInstallProblem(found), 'run `quorate etcd install` first');
   return found.etcd;
 }
 
-/** Calls etcd's JSON gateway as soon as it answers. */
-async function ask(clientUrl: string, path: string, body: object, signal: AbortSignal): Promise<unknown> {
+/** Calls etcd's JSON gateway, and retries until it responds. */
+async function callGateway(
+  clientUrl: string,
+  path: string,
+  body: object,
+  signal: AbortSignal,
+): Promise<unknown> {
   for (;;) {
     try {
       const response = await fetch(`${clientUrl}${path}`, {
@@ -32,7 +37,7 @@ async function ask(clientUrl: string, path: string, body: object, signal: AbortS
         return response.json();
       }
     } catch {
-      // It does not listen yet.
+      // etcd is not listening yet.
     }
     signal.throwIfAborted();
     await pause(20, signal);
@@ -46,9 +51,9 @@ describe('a real etcd in a Pod', () => {
     const clientUrl = member?.clientUrl ?? '';
     const key = Buffer.from('key').toString('base64');
     const value = Buffer.from('value').toString('base64');
-    await ask(clientUrl, '/v3/kv/put', { key, value }, t.signal);
+    await callGateway(clientUrl, '/v3/kv/put', { key, value }, t.signal);
     await cluster.deletePod(0);
-    const answer = await ask(clientUrl, '/v3/kv/range', { key }, t.signal);
+    const answer = await callGateway(clientUrl, '/v3/kv/range', { key }, t.signal);
     assert.deepEqual((answer as { kvs: readonly { value: string }[] }).kvs[0]?.value, value);
   });
 });

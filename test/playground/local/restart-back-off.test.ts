@@ -6,7 +6,7 @@ import {
   restartDelayMs,
 } from '../../../src/playground/local/restart-back-off.ts';
 
-/** Seconds each restart waits, for a container that runs for so many seconds each time. */
+/** Returns the delay in seconds before each restart of a container whose runs last `runSeconds`. */
 function waits(runSeconds: readonly number[]): readonly number[] {
   let backOff: BackOff | undefined;
   let nowMs = 5_000_000;
@@ -19,18 +19,18 @@ function waits(runSeconds: readonly number[]): readonly number[] {
   });
 }
 
-describe('the back-off of a container', () => {
+describe('the restart backoff of a container', () => {
   const table: readonly [string, readonly number[], readonly number[]][] = [
     [
-      'restarts at once, then after 10 s, 20 s, … and at most 5 min',
+      'restarts immediately, then after 10 s, 20 s, … and at most 5 min',
       [1, 1, 1, 1, 1, 1, 1, 1, 1],
       [0, 10, 20, 40, 80, 160, 300, 300, 300],
     ],
-    ['counts the first run, however long, as no merit', [100_000, 1, 1], [0, 10, 20]],
+    ['is not affected by the length of the first run', [100_000, 1, 1], [0, 10, 20]],
     ['is not shortened by a run shorter than ten minutes', [1, 1, 1, 500, 1], [0, 10, 20, 40, 80]],
-    ['begins anew after a run of ten minutes', [1, 1, 1, 601, 1, 1], [0, 10, 20, 0, 10, 20]],
+    ['resets after a run of ten minutes', [1, 1, 1, 601, 1, 1], [0, 10, 20, 0, 10, 20]],
     [
-      'ends ten minutes after the last restart, though the container is down by then',
+      'ends ten minutes after the last restart, even if the container is down by then',
       [1, 1, 1, 1, 1, 1, 1, 590, 1],
       [0, 10, 20, 40, 80, 160, 300, 10, 10],
     ],

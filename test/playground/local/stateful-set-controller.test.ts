@@ -18,7 +18,7 @@ import {
 
 const NOW = Date.UTC(2026, 0, 1);
 
-/** Pods are given as ordinals; a negative sign (written as text) marks one that is being deleted. */
+/** Returns a state with the Pods in `pods`, which are ordinals. A leading minus marks a Pod that is being deleted. */
 function aState(replicas: number, pods: readonly string[]): ApiState {
   let state = createApiState({ namespace: 'default', name: 'demo', uid: 'set', replicas, nowMs: NOW });
   for (const text of pods) {
@@ -35,26 +35,31 @@ function plan(state: ApiState): readonly string[] {
 
 describe('planPods', () => {
   const table: readonly [string, number, readonly string[], readonly string[]][] = [
-    ['makes all Pods of a new set at once', 3, [], ['create 0', 'create 1', 'create 2']],
-    ['does nothing when the wanted Pods are there', 3, ['0', '1', '2'], []],
-    ['makes only the missing Pods, lowest first', 5, ['1', '3'], ['create 0', 'create 2', 'create 4']],
+    ['creates all Pods of a new StatefulSet at once', 3, [], ['create 0', 'create 1', 'create 2']],
+    ['does nothing if the desired Pods exist', 3, ['0', '1', '2'], []],
+    [
+      'creates only the missing Pods, lowest ordinal first',
+      5,
+      ['1', '3'],
+      ['create 0', 'create 2', 'create 4'],
+    ],
     ['deletes surplus Pods all at once, highest first', 1, ['0', '1', '2'], ['delete 2', 'delete 1']],
     ['deletes no Pod twice', 1, ['0', '-1', '2'], ['delete 2']],
-    ['waits for a deleted Pod to be gone before it makes the next', 3, ['0', '-1', '2'], []],
-    ['keeps a deleted Pod from coming back when the set shrank', 1, ['0', '-1'], []],
-    ['makes and deletes in one plan', 2, ['0', '4'], ['create 1', 'delete 4']],
+    ['waits for a deleted Pod to be gone before it creates the replacement', 3, ['0', '-1', '2'], []],
+    ['does not replace a deleted Pod after a scale-down', 1, ['0', '-1'], []],
+    ['creates and deletes in one plan', 2, ['0', '4'], ['create 1', 'delete 4']],
     ['hibernates', 0, ['0', '1'], ['delete 1', 'delete 0']],
   ];
   for (const [name, replicas, pods, expected] of table) {
     it(name, () => assert.deepEqual(plan(aState(replicas, pods)), expected));
   }
 
-  it('deletes all Pods of a set that is being deleted, and makes none', () => {
+  it('deletes all Pods of a StatefulSet that is being deleted, and creates none', () => {
     const state = deleteStatefulSet(aState(3, ['0', '1']), NOW);
     assert.deepEqual(plan(state), ['delete 1', 'delete 0']);
   });
 
-  it('plans nothing more once its plan is carried out', () => {
+  it('plans nothing more after its plan has been applied', () => {
     let uid = 0;
     const context = { newUid: () => `new-${uid++}`, nowMs: NOW, graceSeconds: 30 };
     const before = aState(4, ['0', '2', '5']);
@@ -64,7 +69,7 @@ describe('planPods', () => {
 });
 
 describe('runStatefulSetController', () => {
-  it('replaces a Pod that is gone by one with another UID', async (t) => {
+  it('replaces a Pod that is gone with a Pod that has a new UID', async (t) => {
     let uid = 0;
     const store = createApiStore(aState(1, []), () => undefined);
     const deps = { newUid: () => `new-${uid++}`, now: () => NOW, graceSeconds: 30, onError: assert.ifError };
@@ -89,7 +94,7 @@ describe('runStatefulSetController', () => {
     assert.deepEqual(store.read().pods, []);
   });
 
-  it('tries again after a state that could not be stored', async (t) => {
+  it('retries after the state could not be stored', async (t) => {
     t.mock.timers.enable({ apis: ['setTimeout'] });
     let isFull = true;
     const errors: unknown[] = [];
