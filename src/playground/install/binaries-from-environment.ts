@@ -5,8 +5,8 @@ import type { InstallDeps } from './install-deps.ts';
 import { verifyBinaries } from './verify-binaries.ts';
 
 /**
- * The binaries that `$ETCD_BIN` names: a folder, or the etcd program itself, beside which the other two
- * are expected. Undefined when the variable is not set.
+ * Returns the binaries that `$ETCD_BIN` points to. Its value is a directory, or the path of the etcd binary with
+ * etcdctl and etcdutl in the same directory. Returns undefined if the variable is not set.
  */
 export async function binariesFromEnvironment(
   version: string,

@@ -4,31 +4,31 @@ import { ETCD_PROGRAMS, type EtcdSource, type SourceAnswer } from './etcd-binari
 import type { InstallDeps } from './install-deps.ts';
 import { verifyBinaries } from './verify-binaries.ts';
 
-/** Where the programs of `version` are kept. */
+/** Returns the cache directory for the binaries of `version`. */
 export function cachedDirectoryOf(version: string, deps: InstallDeps): string {
   return join(deps.cacheDirectory, version);
 }
 
-/** The cached binaries of `version`, each of which was run. */
+/** Returns the cached binaries of `version`, after verifying each by running it. */
 export async function binariesFromCache(
   version: string,
   deps: InstallDeps,
   signal: AbortSignal,
 ): Promise<SourceAnswer> {
   const directory = cachedDirectoryOf(version, deps);
-  const isThere = await stat(directory).then(
+  const exists = await stat(directory).then(
     () => true,
     () => false,
   );
-  return isThere
+  return exists
     ? verifyBinaries(directory, version, 'cache', deps, signal)
-    : { refused: `there is no ${directory}` };
+    : { refused: `not cached in ${directory}` };
 }
 
 /**
- * Puts the programs made in `stagedDirectory` (on the same file system) into the cache once each was run.
- * Every program is synced to disk and moved by one rename over whatever was there, so at any moment each
- * cached file is absent or whole, and two installers of one version only replace equal by equal.
+ * Verifies the binaries in `stagedDirectory` and moves them into the cache, which must be on the same file system. Each
+ * binary is synced to disk and then renamed into place. A cached file is therefore always either absent or complete,
+ * and concurrent installers of one version only overwrite it with an equivalent file.
  */
 export async function publishToCache(
   stagedDirectory: string,

@@ -7,23 +7,22 @@ import type { InstallDeps } from './install-deps.ts';
 import { makeStagingFolder } from './staging-folder.ts';
 
 /**
- * Two cores need about 100 s with the modules at hand; one slow core that also downloads some 500 MB of
- * them may need ten times that.
+ * A build takes about 100 s on two cores with cached modules. One slow core that also downloads about 500 MB of modules
+ * can take ten times as long.
  */
 const BUILD_TIMEOUT_MS = 20 * 60_000;
 
-/** Asks nobody; only a cold disk makes it slow. */
+/** `go version` does not use the network, so it is only slow on a cold disk. */
 const GO_VERSION_TIMEOUT_MS = 30_000;
 
-/** How much of go's last words is shown. */
-const COMPLAINT_CHARS_MAX = 300;
+/** The maximum length of the go error message that is shown. */
+const ERROR_CHARS_MAX = 300;
 
 const MODULES = ['server', 'etcdctl', 'etcdutl'] as const;
 
 /**
- * Builds `version` from its Go modules into the cache. A module of our own requires the three etcd modules
- * and so gets each at exactly that version; `go install PACKAGE@VERSION` refuses them because of the
- * replace directives in their go.mod files.
+ * Builds `version` from its Go modules into the cache. A temporary module requires the three etcd modules at exactly
+ * that version. `go install PACKAGE@VERSION` rejects them, because their go.mod files have replace directives.
  */
 export async function buildFromGo(
   version: string,
@@ -32,28 +31,28 @@ export async function buildFromGo(
 ): Promise<SourceAnswer> {
   const environment = { ...deps.environment, CGO_ENABLED: '0', GO111MODULE: 'on', GOWORK: 'off' };
   const go = { file: 'go', environment };
-  const absent = complaintOf(
+  const unavailable = describeFailure(
     await runCommand({ ...go, args: ['version'], timeoutMs: GO_VERSION_TIMEOUT_MS }, signal),
   );
-  if (absent !== undefined) {
-    return { refused: absent };
+  if (unavailable !== undefined) {
+    return { refused: unavailable };
   }
-  deps.report({ kind: 'step', version, source: 'go-build', text: 'building it from its Go modules' });
+  deps.report({ kind: 'step', version, source: 'go-build', text: 'building from Go modules' });
   await using staging = await makeStagingFolder(deps.cacheDirectory, version);
   const built = join(staging.path, 'built');
   await mkdir(built);
   await writeFile(join(staging.path, 'go.mod'), moduleFileOf(version));
   // -mod=mod lets go complete the go.mod file and write its go.sum.
   const args = ['build', '-mod=mod', '-trimpath', '-o', `${built}/`, ...MODULES.map(modulePathOf)];
-  const failed = complaintOf(
+  const failed = describeFailure(
     await runCommand({ ...go, args, cwd: staging.path, timeoutMs: BUILD_TIMEOUT_MS }, signal),
   );
   if (failed !== undefined) {
     return { refused: failed };
   }
-  // go names a program after its module, and etcd's own module is called "server".
+  // go names a binary after its module, and the module of etcd itself is called "server".
   await rename(join(built, 'server'), join(built, 'etcd'));
-  // Awaited here: the staging folder goes when this function returns.
+  // The await is required, because the staging directory is removed when this function returns.
   return await publishToCache(built, version, 'go-build', deps, signal);
 }
 
@@ -66,20 +65,20 @@ function moduleFileOf(version: string): string {
   return `module quorate.invalid/etcd-build\n\ngo 1.23\n\nrequire (\n${requirements})\n`;
 }
 
-function complaintOf(result: CommandResult): string | undefined {
+function describeFailure(result: CommandResult): string | undefined {
   switch (result.kind) {
     case 'not-started':
-      return result.reason === 'ENOENT' ? 'there is no go on the PATH' : `go cannot be run: ${result.reason}`;
+      return result.reason === 'ENOENT' ? 'go is not on the PATH' : `go cannot be run: ${result.reason}`;
     case 'timed-out':
-      return 'go did not end in time and was stopped';
+      return 'go timed out and was stopped';
     case 'exited':
-      return result.code === 0 ? undefined : `go failed: ${lastWordsOf(result.output)}`;
+      return result.code === 0 ? undefined : `go failed: ${lastErrorLine(result.output)}`;
   }
 }
 
-function lastWordsOf(output: string): string {
+function lastErrorLine(output: string): string {
   const lines = output
     .split('\n')
     .filter((line) => line.trim() !== '' && !/^go: (downloading|added|upgraded) /.test(line));
-  return (lines.at(-1) ?? 'it gave no reason').trim().slice(-COMPLAINT_CHARS_MAX);
+  return (lines.at(-1) ?? 'no error output').trim().slice(-ERROR_CHARS_MAX);
 }

@@ -7,16 +7,16 @@ import { ETCD_PROGRAMS, type SourceAnswer } from './etcd-binaries.ts';
 import type { InstallDeps } from './install-deps.ts';
 import { makeStagingFolder } from './staging-folder.ts';
 
-/** Archives of 3.5 to 3.7 have 20 to 35 MB. */
+/** The archives of etcd 3.5 to 3.7 are 20 to 35 MB. */
 const ARCHIVE_BYTES_MAX = 256 * 1024 * 1024;
 
-/** SHA256SUMS of a release has some twenty lines. */
+/** The SHA256SUMS file of a release has about twenty lines. */
 const CHECKSUMS_BYTES_MAX = 64 * 1024;
 
-/** Unpacking takes a second or two from a fast disk. */
+/** Unpacking takes one or two seconds on a fast disk. */
 const UNPACK_TIMEOUT_MS = 2 * 60_000;
 
-/** Go's names of the architectures that etcd publishes archives for, by Node's. */
+/** Maps Node's architecture names to Go's, for the architectures that have etcd release archives. */
 const RELEASE_ARCHITECTURES: ReadonlyMap<string, string> = new Map([
   ['x64', 'amd64'],
   ['arm64', 'arm64'],
@@ -25,8 +25,8 @@ const RELEASE_ARCHITECTURES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Downloads the official archive of `version`, compares it with the published SHA256SUMS, and unpacks its
- * three programs into the cache.
+ * Downloads the official archive of `version`, verifies it against the published SHA256SUMS, and unpacks its three
+ * binaries into the cache.
  */
 export async function downloadRelease(
   version: string,
@@ -42,20 +42,20 @@ export async function downloadRelease(
   await using staging = await makeStagingFolder(deps.cacheDirectory, version);
   const archive = join(staging.path, `${name}.tar.gz`);
   step(`downloading ${name}.tar.gz`);
-  const complaint = await fetchVerified(version, archive, `${name}.tar.gz`, deps, signal);
-  if (complaint !== undefined) {
-    return { refused: complaint };
+  const downloadError = await fetchVerified(version, archive, `${name}.tar.gz`, deps, signal);
+  if (downloadError !== undefined) {
+    return { refused: downloadError };
   }
   step(`unpacking ${name}.tar.gz`);
   const unpacked = join(staging.path, 'unpacked');
   const failure = await unpack(archive, unpacked, name, deps, signal);
-  // Awaited here: the staging folder goes when this function returns.
+  // The await is required, because the staging directory is removed when this function returns.
   return failure === undefined
     ? await publishToCache(unpacked, version, 'release', deps, signal)
     : { refused: failure };
 }
 
-/** Fetches `name` to `file`; one clause when it did not arrive or is not what was published. */
+/** Downloads `name` to `file`. Returns an error clause if the download fails or the checksum does not match. */
 async function fetchVerified(
   version: string,
   file: string,
@@ -67,19 +67,19 @@ async function fetchVerified(
   try {
     const published = checksumOf(await downloads.read('SHA256SUMS', CHECKSUMS_BYTES_MAX), name);
     if (published === undefined) {
-      return `SHA256SUMS of v${version} does not name ${name}`;
+      return `SHA256SUMS of v${version} has no entry for ${name}`;
     }
     const actual = await downloads.save(name, file, ARCHIVE_BYTES_MAX);
     return actual === published
       ? undefined
-      : `the SHA-256 of ${name} is ${actual}, but ${published} was published`;
+      : `the SHA-256 of ${name} is ${actual}, but the published checksum is ${published}`;
   } catch (error) {
     signal.throwIfAborted();
     return `the download failed: ${describeFailure(error)}`;
   }
 }
 
-/** The checksum beside `name` in the output format of sha256sum (coreutils). */
+/** Returns the checksum of `name` from text in the output format of sha256sum (coreutils). */
 function checksumOf(checksums: string, name: string): string | undefined {
   for (const line of checksums.split('\n')) {
     const match = /^(?<sum>[0-9a-f]{64}) [ *](?<file>\S+)$/.exec(line.trim());
@@ -90,7 +90,7 @@ function checksumOf(checksums: string, name: string): string | undefined {
   return undefined;
 }
 
-/** undici says "fetch failed" and keeps what happened in its cause. */
+/** Returns the underlying error message. undici reports only "fetch failed", and puts the details in `cause`. */
 function describeFailure(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   return cause instanceof Error ? cause.message : String(cause);
@@ -108,7 +108,7 @@ async function unpack(
   const result = await runCommand(
     {
       file: 'tar',
-      // -o: the programs belong to who installs them, not to the owner recorded in the archive.
+      // With -o, the binaries belong to the current user, not to the owner recorded in the archive.
       args: ['-xzof', archive, '-C', directory, '--strip-components=1', ...members],
       environment: deps.environment,
       timeoutMs: UNPACK_TIMEOUT_MS,
@@ -116,8 +116,8 @@ async function unpack(
     signal,
   );
   if (result.kind === 'not-started') {
-    return result.reason === 'ENOENT' ? 'there is no tar on the PATH' : `tar cannot be run: ${result.reason}`;
+    return result.reason === 'ENOENT' ? 'tar is not on the PATH' : `tar cannot be run: ${result.reason}`;
   }
   const isDone = result.kind === 'exited' && result.code === 0;
-  return isDone ? undefined : `tar failed on the archive: ${result.output.trim().split('\n')[0]}`;
+  return isDone ? undefined : `tar failed to unpack the archive: ${result.output.trim().split('\n')[0]}`;
 }

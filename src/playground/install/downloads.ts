@@ -2,23 +2,23 @@ import { createHash } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { EnvHttpProxyAgent, fetch } from 'undici';
 
-/** Files below one URL. Both methods throw when a file does not arrive whole, in time and within its bound. */
+/** Downloads files under one base URL. Both methods throw if a download is incomplete, too slow or too large. */
 type Downloads = AsyncDisposable & {
-  /** The file's text. */
+  /** Returns the content of the file as text. */
   read(path: string, bytesMax: number): Promise<string>;
-  /** Writes the file to `target`, which must not exist; its SHA-256 in hexadecimal. */
+  /** Writes the file to `target`, which must not exist, and returns its SHA-256 in hexadecimal. */
   save(path: string, target: string, bytesMax: number): Promise<string>;
 };
 
-/** For all files together: 30 MB within it is 0.4 Mbit/s. */
+/** The timeout for all files together. It allows 30 MB at 0.4 Mbit/s. */
 const DOWNLOAD_TIMEOUT_MS = 10 * 60_000;
 
-/** A server silent for so long will not go on. */
-const SILENCE_MS_MAX = 30_000;
+/** A server that sends nothing for this long is considered to have failed. */
+const IDLE_MS_MAX = 30_000;
 
 /**
- * Downloads from below `baseUrl`, following redirects, through the proxy that `environment` names in
- * HTTP_PROXY, HTTPS_PROXY and NO_PROXY (or their lower-case forms).
+ * Creates a downloader for files under `baseUrl`. It follows redirects, and uses the proxy settings in `environment`:
+ * HTTP_PROXY, HTTPS_PROXY and NO_PROXY, or their lowercase forms.
  */
 export function openDownloads(
   baseUrl: string,
@@ -29,15 +29,15 @@ export function openDownloads(
     httpProxy: environment['http_proxy'] ?? environment['HTTP_PROXY'] ?? '',
     httpsProxy: environment['https_proxy'] ?? environment['HTTPS_PROXY'] ?? '',
     noProxy: environment['no_proxy'] ?? environment['NO_PROXY'] ?? '',
-    connect: { timeout: SILENCE_MS_MAX },
-    headersTimeout: SILENCE_MS_MAX,
-    bodyTimeout: SILENCE_MS_MAX,
+    connect: { timeout: IDLE_MS_MAX },
+    headersTimeout: IDLE_MS_MAX,
+    bodyTimeout: IDLE_MS_MAX,
   });
-  const inTime = AbortSignal.any([signal, AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS)]);
+  const withTimeout = AbortSignal.any([signal, AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS)]);
   async function* chunksOf(path: string, bytesMax: number): AsyncGenerator<Uint8Array> {
-    const response = await fetch(`${baseUrl}/${path}`, { dispatcher, signal: inTime });
+    const response = await fetch(`${baseUrl}/${path}`, { dispatcher, signal: withTimeout });
     if (!response.ok || response.body === null) {
-      throw new Error(`${response.url} answers ${response.status}`);
+      throw new Error(`${response.url} returned HTTP ${response.status}`);
     }
     let bytes = 0;
     for await (const chunk of response.body) {

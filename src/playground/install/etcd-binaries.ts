@@ -1,39 +1,39 @@
 import { join } from 'node:path';
 
-/** Where binaries come from, in the order in which the sources are tried. */
+/** The sources of etcd binaries, in the order in which they are tried. */
 export const ETCD_SOURCES = ['ETCD_BIN', 'cache', 'go-build', 'release'] as const;
 
 export type EtcdSource = (typeof ETCD_SOURCES)[number];
 
-/** The three programs of one etcd release; none is of use without the others. */
+/** The three binaries of an etcd release. All three are required. */
 export const ETCD_PROGRAMS = ['etcd', 'etcdctl', 'etcdutl'] as const;
 
 export type EtcdProgram = (typeof ETCD_PROGRAMS)[number];
 
-/** Absolute paths of programs that have said of themselves that they are `version`. */
+/** The absolute paths of binaries that were run and reported `version`. */
 export type EtcdBinaries = {
-  /** Without a leading `v`. */
+  /** The version, without a leading `v`. */
   readonly version: string;
   readonly source: EtcdSource;
 } & Readonly<Record<EtcdProgram, string>>;
 
-/** No source had the version: what each said, in the order tried. */
+/** No source could provide the version. `tried` has the error of each source, in order. */
 export type InstallProblem = {
   readonly code: 'ETCD_NOT_INSTALLED';
   readonly version: string;
-  /** What was wanted, what was seen, what to do. */
+  /** The requested version, the errors, and what to do. */
   readonly message: string;
   readonly tried: readonly { readonly source: EtcdSource; readonly why: string }[];
 };
 
-/** One source's word: the binaries, or one clause on why it cannot serve. */
+/** The result from one source: the binaries, or a clause that explains why the source failed. */
 export type SourceAnswer = EtcdBinaries | { readonly refused: string };
 
 export function isInstallProblem(result: EtcdBinaries | InstallProblem): result is InstallProblem {
   return 'code' in result;
 }
 
-/** The binaries named as etcd names them, in `directory`. */
+/** Returns the paths of the binaries in `directory`, under their standard names. */
 export function binariesIn(directory: string, version: string, source: EtcdSource): EtcdBinaries {
   return {
     version,

@@ -14,9 +14,8 @@ import {
 import type { InstallDeps } from './install-deps.ts';
 
 /**
- * Finds `version` where it already lies: `$ETCD_BIN`, then the cache. Makes and downloads nothing.
- *
- * @throws the signal's reason when it aborts
+ * Finds an installed `version` in `$ETCD_BIN` or else in the cache. It does not build or download anything.
+ * @throws the signal's reason if it is aborted
  */
 export function findEtcd(
   version: EtcdVersion,
@@ -27,10 +26,9 @@ export function findEtcd(
 }
 
 /**
- * Finds `version`, or puts it into the cache: built from its Go modules, or else out of the official
- * archive. May take minutes; `deps.report` tells each step.
- *
- * @throws the signal's reason when it aborts; nothing half-made is left in the cache then
+ * Finds `version`, or installs it into the cache by building its Go modules or else downloading the official archive.
+ * This can take minutes, and `deps.report` is called for each step.
+ * @throws the signal's reason if it is aborted; no partial files are left in the cache
  */
 export function installEtcd(
   version: EtcdVersion,
@@ -58,7 +56,7 @@ async function tryInTurn(
   const version = formatEtcdVersion(etcdVersion);
   const tried: { readonly source: EtcdSource; readonly why: string }[] = [];
   for (const [index, source] of sources.entries()) {
-    const answer = await askSource(source, version, deps, signal);
+    const answer = await trySource(source, version, deps, signal);
     if (answer === undefined) {
       continue;
     }
@@ -72,8 +70,8 @@ async function tryInTurn(
   return problemOf(version, tried);
 }
 
-/** An error of the system (a full disk, a read-only cache) stops one source, not the search. */
-async function askSource(
+/** Tries one source. A system error, such as a full disk or a read-only cache, fails only that source. */
+async function trySource(
   source: EtcdSource,
   version: string,
   deps: InstallDeps,
@@ -92,14 +90,14 @@ async function askSource(
 }
 
 const INSTALL_REMEDY =
-  'Put Go on the PATH and let it reach its module proxy, let this machine reach github.com, ' +
-  'or name a folder with etcd, etcdctl and etcdutl of that version in ETCD_BIN.';
+  'Do one of the following: put Go on the PATH and allow access to its module proxy; allow access to github.com; ' +
+  'or set ETCD_BIN to a directory that contains etcd, etcdctl and etcdutl of that version.';
 
 function problemOf(version: string, tried: InstallProblem['tried']): InstallProblem {
-  const seen = tried.map(({ why }) => why).join('; ');
+  const errors = tried.map(({ why }) => why).join('; ');
   const remedy = tried.some(({ source }) => source === 'release')
     ? INSTALL_REMEDY
     : `Run: quorate etcd install ${version}`;
-  const message = `etcd ${version} is not to be had: ${seen}. ${remedy}`;
+  const message = `etcd ${version} is not available: ${errors}. ${remedy}`;
   return { code: 'ETCD_NOT_INSTALLED', version, message, tried };
 }

@@ -2,32 +2,32 @@ import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import type { EtcdSource } from './etcd-binaries.ts';
 
-/** What finding and installing needs of its surroundings. */
+/** The dependencies for finding and installing etcd. */
 export type InstallDeps = {
-  /** Read: ETCD_BIN, PATH, XDG_CACHE_HOME, HTTP_PROXY, HTTPS_PROXY, NO_PROXY; commands inherit all of it. */
+  /** ETCD_BIN, PATH, XDG_CACHE_HOME, HTTP_PROXY, HTTPS_PROXY and NO_PROXY are read. Commands inherit all variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Holds one folder for each installed version; created when needed. */
+  /** Contains one directory for each installed version. It is created when needed. */
   readonly cacheDirectory: string;
-  /** Where `vX/etcd-vX-linux-ARCH.tar.gz` and `vX/SHA256SUMS` lie, without a slash at its end. */
+  /** The base URL of `vX/etcd-vX-linux-ARCH.tar.gz` and `vX/SHA256SUMS`, without a trailing slash. */
   readonly releaseBaseUrl: string;
-  /** As `process.platform` and `process.arch` say. */
+  /** The values of `process.platform` and `process.arch`. */
   readonly platform: string;
   readonly arch: string;
-  /** Called at each step, in order; must not throw. */
+  /** Called for each step, in order. It must not throw. */
   readonly report: (event: InstallEvent) => void;
 };
 
-/** What happens while a version is looked for. `text` and `why` are clauses for people. */
+/** A progress event of the search for a version. `text` and `why` are clauses that are shown to the user. */
 export type InstallEvent = { readonly version: string; readonly source: EtcdSource } & (
   | { readonly kind: 'step'; readonly text: string }
-  /** This source cannot serve; `next` is tried now, null when none is left. */
+  /** This source failed. `next` is the source that is tried next, or null if none is left. */
   | { readonly kind: 'refused'; readonly why: string; readonly next: EtcdSource | null }
   | { readonly kind: 'found'; readonly directory: string }
 );
 
 const OFFICIAL_RELEASES = 'https://github.com/etcd-io/etcd/releases/download';
 
-/** The surroundings of this process; `environment` is usually `process.env`. */
+/** Returns the dependencies for this process. `environment` is usually `process.env`. */
 export function installDeps(
   environment: InstallDeps['environment'],
   report: InstallDeps['report'],
@@ -42,13 +42,13 @@ export function installDeps(
   };
 }
 
-/** `$XDG_CACHE_HOME/quorate/etcd`; a relative value is to be ignored (XDG Base Directory 0.8). */
+/** Returns `$XDG_CACHE_HOME/quorate/etcd`. A relative XDG_CACHE_HOME is ignored (XDG Base Directory 0.8). */
 function cacheDirectoryOf(environment: InstallDeps['environment']): string {
-  const wanted = environment['XDG_CACHE_HOME'];
+  const configured = environment['XDG_CACHE_HOME'];
   const home = environment['HOME'];
   const base =
-    wanted !== undefined && isAbsolute(wanted)
-      ? wanted
+    configured !== undefined && isAbsolute(configured)
+      ? configured
       : join(home === undefined || home === '' ? homedir() : home, '.cache');
   return join(base, 'quorate', 'etcd');
 }

@@ -2,16 +2,16 @@ import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
-/** A folder of one installer's own beside the cached versions, removed with everything in it. */
+/** An installer's private directory next to the cached versions. Disposing of it removes it and its contents. */
 type StagingFolder = AsyncDisposable & { readonly path: string };
 
-/** Such as `.staging-3.6.16@laptop@4711@x7Qp2a`; no version begins with a dot. */
+/** For example, `.staging-3.6.16@laptop@4711@x7Qp2a`. The leading dot distinguishes it from a version. */
 const STAGING_NAME = /^\.staging-[^@]*@(?<host>[^@]*)@(?<pid>[0-9]+)@/;
 
-/** Far above the time any installation may take, for leftovers of other machines and of reused pids. */
+/** Far longer than any installation. It catches leftovers from other machines, and from PIDs that were reused. */
 const LEFTOVER_AGE_MS = 24 * 60 * 60 * 1000;
 
-/** Makes a staging folder in `cacheDirectory`, after clearing away those of installers that died. */
+/** Creates a staging directory in `cacheDirectory`, after removing those that dead installers left behind. */
 export async function makeStagingFolder(cacheDirectory: string, version: string): Promise<StagingFolder> {
   await mkdir(cacheDirectory, { recursive: true });
   await removeLeftovers(cacheDirectory);
@@ -43,7 +43,7 @@ function isRunning(pid: number): boolean {
   }
 }
 
-/** False for one that vanished: another installer was faster. */
+/** Returns whether the directory is stale. Returns false if another installer has already removed it. */
 async function isOld(path: string): Promise<boolean> {
   return stat(path).then(
     (entry) => Date.now() - entry.mtimeMs > LEFTOVER_AGE_MS,

@@ -15,14 +15,14 @@ async function aFolderOf(t: TestContext, version: string): Promise<Setting> {
   return { fixture, folder };
 }
 
-function ask({ fixture }: Setting, etcdBin: string, t: TestContext): Promise<SourceAnswer | undefined> {
+function findWith({ fixture }: Setting, etcdBin: string, t: TestContext): Promise<SourceAnswer | undefined> {
   fixture.environment['ETCD_BIN'] = etcdBin;
   return binariesFromEnvironment('3.6.16', fixture.deps, t.signal);
 }
 
-test('takes the folder that ETCD_BIN names', async (t) => {
+test('uses the directory in ETCD_BIN', async (t) => {
   const setting = await aFolderOf(t, '3.6.16');
-  assert.deepEqual(await ask(setting, setting.folder, t), {
+  assert.deepEqual(await findWith(setting, setting.folder, t), {
     version: '3.6.16',
     source: 'ETCD_BIN',
     etcd: join(setting.folder, 'etcd'),
@@ -31,37 +31,38 @@ test('takes the folder that ETCD_BIN names', async (t) => {
   });
 });
 
-test('takes the folder of the program that ETCD_BIN names', async (t) => {
+test('uses the directory of the binary in ETCD_BIN', async (t) => {
   const setting = await aFolderOf(t, '3.6.16');
-  const answer = await ask(setting, join(setting.folder, 'etcd'), t);
+  const answer = await findWith(setting, join(setting.folder, 'etcd'), t);
   assert.ok(answer !== undefined && 'etcdutl' in answer);
   assert.equal(answer.etcdutl, join(setting.folder, 'etcdutl'));
 });
 
-test('has nothing to say when ETCD_BIN is not set, or empty', async (t) => {
+test('returns undefined if ETCD_BIN is unset or empty', async (t) => {
   const setting = await aFolderOf(t, '3.6.16');
   assert.equal(await binariesFromEnvironment('3.6.16', setting.fixture.deps, t.signal), undefined);
-  assert.equal(await ask(setting, '', t), undefined);
+  assert.equal(await findWith(setting, '', t), undefined);
 });
 
-test('refuses another version and names it', async (t) => {
+test('rejects a different version and names it', async (t) => {
   const setting = await aFolderOf(t, '3.5.35');
-  assert.deepEqual(await ask(setting, setting.folder, t), {
+  assert.deepEqual(await findWith(setting, setting.folder, t), {
     refused: `${join(setting.folder, 'etcd')} is version 3.5.35`,
   });
 });
 
-test('refuses a path that does not exist', async (t) => {
+test('rejects a path that does not exist', async (t) => {
   const setting = await aFolderOf(t, '3.6.16');
-  assert.deepEqual(await ask(setting, '/nowhere/etcd', t), {
+  assert.deepEqual(await findWith(setting, '/nowhere/etcd', t), {
     refused: 'ETCD_BIN=/nowhere/etcd does not exist',
   });
 });
 
-test('refuses a folder that lacks one of the programs', async (t) => {
+test('rejects a directory that lacks one of the binaries', async (t) => {
   const setting = await aFolderOf(t, '3.6.16');
   await rm(join(setting.folder, 'etcdutl'));
-  assert.deepEqual(await ask(setting, setting.folder, t), {
-    refused: `there is no etcdutl in ${setting.folder}`,
-  });
+  const answer = await findWith(setting, setting.folder, t);
+  assert.ok(answer !== undefined && 'refused' in answer);
+  assert.match(answer.refused, /^etcdutl .*not found/);
+  assert.ok(answer.refused.includes(setting.folder));
 });

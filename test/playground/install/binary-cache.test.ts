@@ -18,13 +18,15 @@ test('finds a cached version', async (t) => {
   assert.equal(answer.source, 'cache');
 });
 
-test('refuses what is not cached', async (t) => {
+test('reports a version that is not cached', async (t) => {
   const { deps } = await anInstallFixture(t);
-  const refused = `there is no ${join(deps.cacheDirectory, '3.6.16')}`;
-  assert.deepEqual(await binariesFromCache('3.6.16', deps, t.signal), { refused });
+  const answer = await binariesFromCache('3.6.16', deps, t.signal);
+  assert.ok('refused' in answer);
+  assert.match(answer.refused, /not cached/);
+  assert.ok(answer.refused.includes(join(deps.cacheDirectory, '3.6.16')));
 });
 
-test('refuses a cached program that does not run, lies, or is missing', async (t) => {
+test('rejects a cached binary that does not run, has the wrong version, or is missing', async (t) => {
   const { deps } = await anInstallFixture(t);
   const directory = cachedDirectoryOf('3.6.16', deps);
   const refusal = async (): Promise<string> => {
@@ -36,16 +38,16 @@ test('refuses a cached program that does not run, lies, or is missing', async (t
   await chmod(join(directory, 'etcdctl'), 0o644);
   assert.match(await refusal(), /etcdctl cannot be run: EACCES/);
   await writeScript(join(directory, 'etcdctl'), 'exit 3');
-  assert.match(await refusal(), /etcdctl does not say its version/);
+  assert.match(await refusal(), /etcdctl did not report/);
   await writeScript(join(directory, 'etcdctl'), 'echo "etcdctl version: 3.6.16"; exit 3');
-  assert.match(await refusal(), /etcdctl does not say its version/);
+  assert.match(await refusal(), /etcdctl did not report/);
   await writeScript(join(directory, 'etcdctl'), 'echo "etcdctl version: 3.6.160"');
   assert.match(await refusal(), /etcdctl is version 3\.6\.160/);
   await rm(join(directory, 'etcdctl'));
-  assert.match(await refusal(), /there is no etcdctl in/);
+  assert.match(await refusal(), /etcdctl .*not found/);
 });
 
-test('publishes over what was broken before', async (t) => {
+test('replaces a broken cache entry', async (t) => {
   const { deps, directory } = await anInstallFixture(t);
   await mkdir(cachedDirectoryOf('3.6.16', deps), { recursive: true });
   await writeFile(join(cachedDirectoryOf('3.6.16', deps), 'etcd'), 'half');
@@ -56,7 +58,7 @@ test('publishes over what was broken before', async (t) => {
   assert.match(await readFile(answer.etcd, 'utf8'), /3\.6\.16/);
 });
 
-test('publishes nothing that does not say the wanted version', async (t) => {
+test('does not cache binaries that report the wrong version', async (t) => {
   const { deps, directory } = await anInstallFixture(t);
   await writeFakeEtcd(join(directory, 'staged'), '3.6.15');
   const answer = await publishToCache(join(directory, 'staged'), '3.6.16', 'release', deps, t.signal);

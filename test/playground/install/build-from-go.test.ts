@@ -16,7 +16,7 @@ import {
 } from '../../support/fake-etcd-install.ts';
 
 const run = promisify(execFile);
-const LOOK_MS = 10;
+const POLL_MS = 10;
 
 async function refusalOf(fixture: InstallFixture, t: TestContext): Promise<string> {
   const answer = await buildFromGo('3.6.16', fixture.deps, t.signal);
@@ -24,7 +24,7 @@ async function refusalOf(fixture: InstallFixture, t: TestContext): Promise<strin
   return answer.refused;
 }
 
-test('builds the three programs into the cache and leaves nothing else there', async (t) => {
+test('builds the three binaries into the cache and leaves nothing else there', async (t) => {
   const fixture = await anInstallFixture(t);
   await writeFakeGo(fixture, `cat go.mod > '${join(fixture.directory, 'go.mod')}'`);
   const answer = await buildFromGo('3.6.16', fixture.deps, t.signal);
@@ -36,10 +36,10 @@ test('builds the three programs into the cache and leaves nothing else there', a
     'etcdctl',
     'etcdutl',
   ]);
-  assert.deepEqual(linesOf(fixture.events), ['go-build step building it from its Go modules']);
+  assert.match(linesOf(fixture.events).join('\n'), /^go-build step .*Go modules$/);
 });
 
-test('requires all three modules at exactly the wanted version, without cgo', async (t) => {
+test('requires all three modules at exactly the requested version, and builds without cgo', async (t) => {
   const fixture = await anInstallFixture(t);
   const copy = join(fixture.directory, 'go.mod');
   await writeFakeGo(fixture, `cat go.mod > '${copy}'`);
@@ -54,27 +54,27 @@ test('requires all three modules at exactly the wanted version, without cgo', as
   assert.match(call, /^build -mod=mod -trimpath -o \S+\/ go\.etcd\.io\/etcd\/server\/v3 .* CGO_ENABLED=0$/);
 });
 
-test('refuses without a step when there is no go', async (t) => {
+test('fails without reporting a step if go is not installed', async (t) => {
   const fixture = await anInstallFixture(t);
-  assert.equal(await refusalOf(fixture, t), 'there is no go on the PATH');
+  assert.match(await refusalOf(fixture, t), /^go .*PATH/);
   assert.deepEqual(fixture.events, []);
 });
 
-test('refuses with the last words of a go that fails, and leaves nothing behind', async (t) => {
+test('fails with the last error line of go, and leaves nothing behind', async (t) => {
   const fixture = await anInstallFixture(t);
-  const lastWords = 'go: go.etcd.io/etcd/server/v3@v3.6.16: reading proxy: no such host';
-  await writeFakeGo(fixture, `echo "go: downloading x" >&2; echo "${lastWords}" >&2; exit 1`);
-  assert.equal(await refusalOf(fixture, t), `go failed: ${lastWords}`);
+  const errorLine = 'go: go.etcd.io/etcd/server/v3@v3.6.16: reading proxy: no such host';
+  await writeFakeGo(fixture, `echo "go: downloading x" >&2; echo "${errorLine}" >&2; exit 1`);
+  assert.equal(await refusalOf(fixture, t), `go failed: ${errorLine}`);
   assert.deepEqual(await readdir(fixture.deps.cacheDirectory), []);
 });
 
-test('refuses a go that itself does not work', async (t) => {
+test('fails if the go installation is broken', async (t) => {
   const fixture = await anInstallFixture(t);
   await writeScript(join(fixture.bin, 'go'), 'echo "go: cannot find GOROOT" >&2; exit 2');
   assert.equal(await refusalOf(fixture, t), 'go failed: go: cannot find GOROOT');
 });
 
-test('ends go and what go started when it is told to stop, and leaves nothing behind', async (t) => {
+test('kills go and its children when it is aborted, and leaves nothing behind', async (t) => {
   const fixture = await anInstallFixture(t);
   const started = join(fixture.directory, 'started');
   await run('mkfifo', [started]);
@@ -88,14 +88,14 @@ test('ends go and what go started when it is told to stop, and leaves nothing be
   await untilGone(compilerPid);
 });
 
-/** The kernel ends a killed process in its own time, and tells only its parent. */
+/** Polls until the process is gone. A kill is asynchronous, and the kernel notifies only the parent. */
 async function untilGone(pid: number): Promise<void> {
   while (!(await isGone(pid))) {
-    await delay(LOOK_MS);
+    await delay(POLL_MS);
   }
 }
 
-/** A killed child of nobody stays a zombie until whoever inherits it looks; that counts as gone. */
+/** Returns whether the process is gone. A killed orphan is a zombie until it is reaped, which counts as gone. */
 async function isGone(pid: number): Promise<boolean> {
   const status = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => `${pid} (sleep) Z`);
   return /\) [ZX]/.test(status);

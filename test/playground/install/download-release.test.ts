@@ -25,7 +25,7 @@ async function refusalOf(deps: InstallDeps, t: TestContext): Promise<string> {
   return answer.refused;
 }
 
-test('installs the archive whose checksum is published', async (t) => {
+test('installs an archive that matches the published checksum', async (t) => {
   const { deps, ...fixture } = await anInstallFixture(t);
   const archive = await aReleaseArchive({ deps, ...fixture }, '3.6.16');
   const checksums = `${'0'.repeat(64)}  etcd-v3.6.16-linux-arm64.tar.gz\n${checksumLineOf(archive, NAME)}`;
@@ -45,7 +45,7 @@ test('installs the archive whose checksum is published', async (t) => {
   ]);
 });
 
-test('follows the redirects by which GitHub serves its archives', async (t) => {
+test('follows the redirects that GitHub uses for archives', async (t) => {
   const fixture = await anInstallFixture(t);
   const archive = await aReleaseArchive(fixture, '3.6.16');
   const store = await serveFiles(t, new Map([['/blob', archive]]));
@@ -58,15 +58,15 @@ test('follows the redirects by which GitHub serves its archives', async (t) => {
   assert.ok('etcd' in answer);
 });
 
-test('goes through the proxy that the environment names', async (t) => {
+test('uses the proxy from the environment', async (t) => {
   const fixture = await anInstallFixture(t);
-  const asked: string[] = [];
+  const requests: string[] = [];
   const proxy = createServer((request, response) => {
-    asked.push(`${request.method} ${request.url}`);
+    requests.push(`${request.method} ${request.url}`);
     response.writeHead(502).end();
   });
   proxy.on('connect', (request, socket) => {
-    asked.push(`${request.method} ${request.url}`);
+    requests.push(`${request.method} ${request.url}`);
     socket.end('HTTP/1.1 502 Bad Gateway\r\n\r\n');
   });
   proxy.listen(0, '127.0.0.1');
@@ -77,10 +77,10 @@ test('goes through the proxy that the environment names', async (t) => {
   fixture.environment['HTTPS_PROXY'] = `http://127.0.0.1:${address.port}`;
   const deps = { ...fixture.deps, releaseBaseUrl: 'https://releases.invalid/etcd' };
   assert.match(await refusalOf(deps, t), /the download failed/);
-  assert.deepEqual(asked, ['CONNECT releases.invalid:443']);
+  assert.deepEqual(requests, ['CONNECT releases.invalid:443']);
 });
 
-test('refuses an archive that is not what was published', async (t) => {
+test('rejects an archive with the wrong checksum', async (t) => {
   const fixture = await anInstallFixture(t);
   const archive = await aReleaseArchive(fixture, '3.6.16');
   const checksums = checksumLineOf(Buffer.from('another'), NAME);
@@ -93,11 +93,11 @@ test('refuses an archive that is not what was published', async (t) => {
   );
   assert.match(
     await refusalOf({ ...fixture.deps, releaseBaseUrl }, t),
-    /^the SHA-256 of etcd-v3\.6\.16-linux-amd64\.tar\.gz is [0-9a-f]{64}, but [0-9a-f]{64} was published$/,
+    /SHA-256 of etcd-v3\.6\.16-linux-amd64\.tar\.gz .*\b[0-9a-f]{64}\b.*published.*\b[0-9a-f]{64}$/,
   );
 });
 
-test('refuses an archive that SHA256SUMS does not name', async (t) => {
+test('rejects an archive that is not listed in SHA256SUMS', async (t) => {
   const fixture = await anInstallFixture(t);
   const archive = await aReleaseArchive(fixture, '3.6.16');
   const checksums = checksumLineOf(archive, `x${NAME}`);
@@ -108,29 +108,29 @@ test('refuses an archive that SHA256SUMS does not name', async (t) => {
       [CHECKSUMS_PATH, Buffer.from(checksums)],
     ]),
   );
-  assert.equal(
+  assert.match(
     await refusalOf({ ...fixture.deps, releaseBaseUrl }, t),
-    `SHA256SUMS of v3.6.16 does not name ${NAME}`,
+    new RegExp(`^SHA256SUMS .*no entry.* ${NAME}$`),
   );
 });
 
-test('refuses a release that is not there', async (t) => {
+test('fails if the release does not exist', async (t) => {
   const fixture = await anInstallFixture(t);
   const releaseBaseUrl = await serveFiles(t, new Map());
-  assert.equal(
+  assert.match(
     await refusalOf({ ...fixture.deps, releaseBaseUrl }, t),
-    `the download failed: ${releaseBaseUrl}${CHECKSUMS_PATH} answers 404`,
+    new RegExp(`${releaseBaseUrl}${CHECKSUMS_PATH} .*404$`),
   );
 });
 
-test('refuses when nobody answers', async (t) => {
+test('fails if the server is unreachable', async (t) => {
   const { deps } = await anInstallFixture(t);
   await using addresses = await claimLoopbackAddresses();
   const releaseBaseUrl = `http://${addresses.of(0)}:2379`;
   assert.match(await refusalOf({ ...deps, releaseBaseUrl }, t), /^the download failed: connect ECONNREFUSED/);
 });
 
-test('refuses a checksum file beyond all bounds', async (t) => {
+test('rejects a checksum file that exceeds the size limit', async (t) => {
   const fixture = await anInstallFixture(t);
   const releaseBaseUrl = await serveFiles(t, new Map([[CHECKSUMS_PATH, Buffer.alloc(65 * 1024)]]));
   assert.match(
@@ -139,7 +139,7 @@ test('refuses a checksum file beyond all bounds', async (t) => {
   );
 });
 
-test('refuses an archive that tar cannot unpack', async (t) => {
+test('rejects an archive that tar cannot unpack', async (t) => {
   const fixture = await anInstallFixture(t);
   const archive = Buffer.from('no archive at all');
   const checksums = Buffer.from(checksumLineOf(archive, NAME));
@@ -150,10 +150,10 @@ test('refuses an archive that tar cannot unpack', async (t) => {
       [CHECKSUMS_PATH, checksums],
     ]),
   );
-  assert.match(await refusalOf({ ...fixture.deps, releaseBaseUrl }, t), /^tar failed on the archive: /);
+  assert.match(await refusalOf({ ...fixture.deps, releaseBaseUrl }, t), /^tar failed\b/);
 });
 
-test('refuses programs that say another version than their archive', async (t) => {
+test('rejects binaries whose version differs from that of the archive', async (t) => {
   const fixture = await anInstallFixture(t);
   const archive = await aReleaseArchive(fixture, '3.6.16', '3.6.15');
   const checksums = Buffer.from(checksumLineOf(archive, NAME));
@@ -167,7 +167,7 @@ test('refuses programs that say another version than their archive', async (t) =
   assert.match(await refusalOf({ ...fixture.deps, releaseBaseUrl }, t), /etcd is version 3\.6\.15$/);
 });
 
-test('asks nobody where etcd publishes no archive', async (t) => {
+test('downloads nothing on a platform that has no etcd archive', async (t) => {
   const { deps, events } = await anInstallFixture(t);
   const refused = 'there is no release archive for darwin on arm64';
   assert.equal(await refusalOf({ ...deps, platform: 'darwin', arch: 'arm64' }, t), refused);

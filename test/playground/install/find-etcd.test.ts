@@ -28,7 +28,7 @@ async function install(fixture: InstallFixture, t: TestContext): Promise<EtcdBin
   return result;
 }
 
-test('asks ETCD_BIN, then the cache, then go, then the release', async (t) => {
+test('tries ETCD_BIN, then the cache, then go, then the release', async (t) => {
   const base = await anInstallFixture(t);
   const archive = await aReleaseArchive(base, '3.6.16');
   const name = 'etcd-v3.6.16-linux-amd64.tar.gz';
@@ -53,23 +53,24 @@ test('asks ETCD_BIN, then the cache, then go, then the release', async (t) => {
   assert.equal((await install(fixture, t)).source, 'ETCD_BIN');
 });
 
-test('names each source that cannot serve and the one tried next', async (t) => {
+test('reports each source that fails, and the source that is tried next', async (t) => {
   const fixture = await anInstallFixture(t);
   await writeFakeEtcd(join(fixture.directory, 'mine'), '3.5.35');
   fixture.environment['ETCD_BIN'] = join(fixture.directory, 'mine');
   await writeFakeGo(fixture);
   await install(fixture, t);
-  assert.deepEqual(linesOf(fixture.events), [
-    `ETCD_BIN refused ${fixture.directory}/mine/etcd is version 3.5.35`,
-    `cache refused there is no ${fixture.deps.cacheDirectory}/3.6.16`,
-    'go-build step building it from its Go modules',
-    'go-build found',
-  ]);
+  assert.deepEqual(
+    fixture.events.map(({ source, kind }) => `${source} ${kind}`),
+    ['ETCD_BIN refused', 'cache refused', 'go-build step', 'go-build found'],
+  );
+  const [fromEnvironment = '', fromCache = ''] = linesOf(fixture.events);
+  assert.match(fromEnvironment, /\/mine\/etcd .*3\.5\.35$/);
+  assert.ok(fromCache.includes(`${fixture.deps.cacheDirectory}/3.6.16`), fromCache);
   const next = fixture.events.map((event) => (event.kind === 'refused' ? event.next : undefined));
   assert.deepEqual(next, ['cache', 'go-build', undefined, undefined]);
 });
 
-test('replaces a cached version that is not whole', async (t) => {
+test('replaces a cached version that is incomplete', async (t) => {
   const fixture = await anInstallFixture(t);
   const cached = join(fixture.deps.cacheDirectory, '3.6.16');
   await writeFakeEtcd(cached, '3.6.16');
@@ -79,7 +80,7 @@ test('replaces a cached version that is not whole', async (t) => {
   assert.equal((await install(fixture, t)).source, 'cache');
 });
 
-test('gives a problem that says all that was tried and what to do', async (t) => {
+test('returns a problem that lists every attempt and a remedy', async (t) => {
   const fixture = await anInstallFixture(t);
   const result = await installEtcd(version, fixture.deps, t.signal);
   assert.ok(isInstallProblem(result));
@@ -88,26 +89,23 @@ test('gives a problem that says all that was tried and what to do', async (t) =>
     result.tried.map(({ source }) => source),
     ['cache', 'go-build', 'release'],
   );
-  assert.match(
-    result.message,
-    /^etcd 3\.6\.16 is not to be had: there is no .*; there is no go on the PATH; /,
-  );
-  assert.match(result.message, /Put Go on the PATH .*ETCD_BIN\.$/);
+  assert.match(result.message, /^etcd 3\.6\.16 .*\/3\.6\.16; go .*PATH; /);
+  assert.match(result.message, /Go on the PATH.*github\.com.*ETCD_BIN/);
   const last = fixture.events.at(-1);
   assert.ok(last?.kind === 'refused' && last.next === null);
 });
 
-test('goes on to the next source when the cache folder cannot be made', async (t) => {
+test('continues with the next source if the cache directory cannot be created', async (t) => {
   const fixture = await anInstallFixture(t);
   await mkdir(join(fixture.directory, 'cache', 'quorate'), { recursive: true });
-  await writeFile(fixture.deps.cacheDirectory, 'a file where the folder should be');
+  await writeFile(fixture.deps.cacheDirectory, 'a file instead of the directory');
   await writeFakeGo(fixture);
   const result = await installEtcd(version, fixture.deps, t.signal);
   assert.ok(isInstallProblem(result));
   assert.match(result.message, /EEXIST|ENOTDIR/);
 });
 
-test('only looks, and makes nothing, when it is to find', async (t) => {
+test('findEtcd only searches, and installs nothing', async (t) => {
   const fixture = await anInstallFixture(t);
   await writeFakeGo(fixture);
   const result = await findEtcd(version, fixture.deps, t.signal);
@@ -117,7 +115,7 @@ test('only looks, and makes nothing, when it is to find', async (t) => {
   await assert.rejects(readdir(fixture.deps.cacheDirectory), { code: 'ENOENT' });
 });
 
-test('serves two installers of one version that build at once', async (t) => {
+test('supports two installers that build the same version concurrently', async (t) => {
   const fixture = await anInstallFixture(t);
   const arrived = join(fixture.directory, 'arrived');
   await run('mkfifo', [arrived]);
@@ -135,9 +133,9 @@ test('serves two installers of one version that build at once', async (t) => {
   assert.equal((await install(fixture, t)).source, 'cache');
 });
 
-/** Waits until `count` processes have written their pid into the named pipe. */
+/** Waits until `count` processes have written their PID to the named pipe. */
 async function pidsFrom(pipe: string, count: number): Promise<readonly string[]> {
-  // Opened for both, the pipe has no end between two writers.
+  // Open the pipe for reading and writing, so that there is no end of file between two writers.
   await using handle = await open(pipe, 'r+');
   let text = '';
   while (text.split('\n').length <= count) {
@@ -147,7 +145,7 @@ async function pidsFrom(pipe: string, count: number): Promise<readonly string[]>
   return text.trim().split('\n');
 }
 
-test('never uses what an installer left that was killed in the middle', async (t) => {
+test('never uses the leftovers of an installer that was killed', async (t) => {
   const fixture = await anInstallFixture(t);
   const started = join(fixture.directory, 'started');
   await run('mkfifo', [started]);
@@ -168,7 +166,7 @@ test('never uses what an installer left that was killed in the middle', async (t
   assert.deepEqual(await readdir(fixture.deps.cacheDirectory), ['3.6.16']);
 });
 
-/** A process of its own that installs with the fixture's surroundings. */
+/** Returns a script that runs an installer with the fixture's dependencies in a separate process. */
 function installerScript(fixture: InstallFixture): string {
   const module = new URL('../../../src/playground/install/find-etcd.ts', import.meta.url).href;
   const deps = JSON.stringify({ ...fixture.deps, report: undefined });

@@ -28,7 +28,7 @@ async function namesAfterStaging(cache: string): Promise<readonly string[]> {
   return (await readdir(cache)).filter((name) => name !== basename(staging.path));
 }
 
-test('makes a folder in the cache and removes it with everything in it', async (t) => {
+test('creates a directory in the cache, and removes it with its contents', async (t) => {
   const { deps } = await anInstallFixture(t);
   {
     await using staging = await makeStagingFolder(deps.cacheDirectory, '3.6.16');
@@ -38,17 +38,17 @@ test('makes a folder in the cache and removes it with everything in it', async (
   assert.deepEqual(await readdir(deps.cacheDirectory), []);
 });
 
-test('clears away what an installer of this machine left when it died', async (t) => {
+test('removes the leftovers of a dead installer on this machine', async (t) => {
   const leftover = `.staging-3.7.3@${hostname()}@${await aPidThatEnded()}@abc123`;
   assert.deepEqual(await namesAfterStaging(await aCacheWith(t, leftover)), []);
 });
 
-test('leaves alone what an installer still works on', async (t) => {
+test('keeps the directory of a running installer', async (t) => {
   const leftover = `.staging-3.6.16@${hostname()}@${process.ppid}@abc123`;
   assert.deepEqual(await namesAfterStaging(await aCacheWith(t, leftover)), [leftover]);
 });
 
-test('leaves alone what another machine works on, until it is a day old', async (t) => {
+test('keeps the directory of an installer on another machine until it is a day old', async (t) => {
   const leftover = '.staging-3.6.16@elsewhere@1@abc123';
   const cache = await aCacheWith(t, leftover);
   assert.deepEqual(await namesAfterStaging(cache), [leftover]);
@@ -57,7 +57,7 @@ test('leaves alone what another machine works on, until it is a day old', async 
   assert.deepEqual(await namesAfterStaging(cache), []);
 });
 
-test('never touches versions and strangers', async (t) => {
+test('never removes cached versions or unrelated directories', async (t) => {
   const cache = await aCacheWith(t, '3.5.35');
   await mkdir(join(cache, '.git'));
   assert.deepEqual(await namesAfterStaging(cache), ['.git', '3.5.35']);
