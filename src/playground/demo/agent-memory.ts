@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** Resident memory of a process in bytes (VmRSS of proc(5)); undefined when it has ended. */
+/** Returns the resident memory of a process in bytes (VmRSS in proc(5)), or undefined if the process has exited. */
 export function residentBytesOf(pid: number): number | undefined {
   try {
     const kilobytes = /^VmRSS:\s+([0-9]+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];

@@ -1,6 +1,6 @@
 /**
- * The steps of a tour that give the cluster other data: a backup, a deletion, and the cluster as it was before; or a lost
- * quorum, and a new cluster of what is left.
+ * The demo steps that replace the cluster's data: back up, delete keys and restore; or lose quorum and recover from the
+ * surviving member.
  */
 import type { SupervisedCluster } from '../local/local-cluster.ts';
 import type { NewData, RestoreDataDeps } from '../local/restore-data.ts';
@@ -29,17 +29,17 @@ export type BackupStepsDeps = {
   readonly ledger: WriteLedger;
   readonly api: KeyValueApi;
   readonly history: KeyHistoryApi;
-  /** Begins to store the cluster, and all that becomes of it. */
-  readonly record: () => Recording;
-  /** Makes the data of a new cluster of a member's data directory. */
-  readonly recover: (dataDirectory: string, wish: NewData, signal: AbortSignal) => Promise<bigint>;
+  /** Starts a continuous backup of the cluster. */
+  readonly startBackup: () => Recording;
+  /** Builds the data of a new cluster from a member's data directory. */
+  readonly recover: (dataDirectory: string, target: NewData, signal: AbortSignal) => Promise<bigint>;
 };
 
-type UntilWhole = (signal: AbortSignal) => Promise<void>;
+type WaitUntilHealthy = (signal: AbortSignal) => Promise<void>;
 
 export class BackupSteps {
   readonly #deps: BackupStepsDeps;
-  #recording: Recording | undefined;
+  #backup: Recording | undefined;
   /** The last revision before keys were deleted. */
   #beforeDeletion: bigint | undefined;
 
@@ -48,106 +48,117 @@ export class BackupSteps {
   }
 
   /**
-   * Resolves to what happened, and rejects with one clause for people; `untilWhole` waits for the members in the middle
-   * of a step.
+   * Runs a step and resolves to a description of its result, or rejects with an error clause for the user.
+   * `waitUntilHealthy` waits for the members during a step.
    */
-  take(step: BackupStep, untilWhole: UntilWhole, signal: AbortSignal): Promise<string> {
+  run(step: BackupStep, waitUntilHealthy: WaitUntilHealthy, signal: AbortSignal): Promise<string> {
     switch (step.kind) {
       case 'backup':
         return this.#backUp(signal);
       case 'delete':
         return this.#deleteKeys(signal);
       case 'restore':
-        return this.#restore(step.revision, untilWhole, signal);
+        return this.#restore(step.revision, waitUntilHealthy, signal);
       case 'recover':
-        return this.#recover(untilWhole, signal);
+        return this.#recover(waitUntilHealthy, signal);
     }
   }
 
-  /** Ends what is still being stored. */
+  /** Stops the continuous backup, if it is running. */
   async stop(): Promise<void> {
-    await this.#recording?.stop();
+    await this.#backup?.stop();
   }
 
   async #backUp(signal: AbortSignal): Promise<string> {
     this.#beforeDeletion = undefined;
-    this.#recording = this.#deps.record();
-    const revision = await unlessAborted(this.#recording.begun, signal);
-    return `revision ${revision} is stored, and every change from then on`;
+    this.#backup = this.#deps.startBackup();
+    const revision = await unlessAborted(this.#backup.begun, signal);
+    return `backed up revision ${revision}; every later change is being archived`;
   }
 
-  /** Only what was acknowledged by now: the client writes on meanwhile. */
+  /** Deletes the keys of the writes that have been acknowledged so far. The client keeps writing in the meantime. */
   async #deleteKeys(signal: AbortSignal): Promise<string> {
     const { ledger, history } = this.#deps;
     const last = ledger.acknowledged.largest;
     const range = [KEY_PREFIX, keyOf(last + 1)] as const;
     const { deleted, revision } = await history.deleteKeys(this.#endpoint(), range, signal);
-    ledger.givenUp.noteDeleted(last, revision);
+    ledger.discarded.noteDeleted(last, revision);
     this.#beforeDeletion = revision - 1n;
-    return `revision ${revision} deleted ${deleted} keys, all that the client had written`;
+    return `deleted ${deleted} keys at revision ${revision} (all that the client had written)`;
   }
 
-  /** To `wanted`, or to the moment before the last deletion. */
-  async #restore(wanted: bigint | undefined, untilWhole: UntilWhole, signal: AbortSignal): Promise<string> {
+  /** Restores the revision `requested`, or by default the last revision before the latest deletion. */
+  async #restore(
+    requested: bigint | undefined,
+    waitUntilHealthy: WaitUntilHealthy,
+    signal: AbortSignal,
+  ): Promise<string> {
     const { api, watch } = this.#deps;
-    const recording = this.#recording;
-    const revision = wanted ?? this.#beforeDeletion;
-    if (recording === undefined || revision === undefined) {
-      throw new Error('nothing was stored that could be brought back; take the step backup before');
+    const backup = this.#backup;
+    const revision = requested ?? this.#beforeDeletion;
+    if (backup === undefined || revision === undefined) {
+      throw new Error('there is no backup to restore; add a backup step before this step');
     }
-    const last = await this.#lastWriteAt(revision, await recording.begun, signal);
-    const { before, after } = await this.#replaceData({ recording, revision, last }, untilWhole, signal);
-    this.#recording = undefined;
+    const last = await this.#lastWriteAt(revision, await backup.begun, signal);
+    const { before, after } = await this.#replaceData({ backup, revision, last }, waitUntilHealthy, signal);
+    this.#backup = undefined;
     this.#beforeDeletion = undefined;
     const read = await readBack(api, endpointsOf(watch.board), after, signal);
     if (read.kind === 'unreadable' || read.lost > 0) {
       const why = read.kind === 'unreadable' ? read.why : `${read.lost} of ${after.total} keys are missing`;
-      throw new Error(`revision ${revision} did not come back whole: ${why}`);
+      throw new Error(`failed to verify the restore of revision ${revision}: ${why}`);
     }
     const returned = after.filter((number) => !before.has(number)).total;
     const undone = before.filter((number) => !after.has(number)).total;
-    return `revision ${revision} is back with ${after.total} keys, ${returned} of them deleted before; ${undone} later writes are given up`;
+    return `restored revision ${revision} with ${after.total} keys, of which ${returned} had been deleted; ${undone} later writes were discarded as expected`;
   }
 
-  /** Asked of the cluster itself, which still has its history: the backup is not to judge itself. */
+  /**
+   * Returns the last write at `revision`. It queries the live cluster, so that the backup is verified independently.
+   */
   async #lastWriteAt(revision: bigint, first: bigint, signal: AbortSignal): Promise<number> {
     const { history } = this.#deps;
     const range = [KEY_PREFIX, KEY_END] as const;
     const { newest } = await history.lastKeyAt(this.#endpoint(), range, 0n, signal);
     if (revision < first || revision > newest) {
-      throw new Error(`revision ${revision} is not stored; name one from ${first} to ${newest}`);
+      throw new Error(
+        `revision ${revision} is not in the backup; specify a revision from ${first} to ${newest}`,
+      );
     }
     const { key } = await history.lastKeyAt(this.#endpoint(), range, revision, signal);
     return key === undefined ? 0 : writeIn(key);
   }
 
-  /** Gives which writes were to be there right before, and which are now. The client writes on until it cannot. */
+  /**
+   * Restores the data, and returns the writes that are expected to exist before and after the restore. The client keeps
+   * writing until the members stop.
+   */
   async #replaceData(
     {
-      recording,
+      backup,
       revision,
       last,
-    }: { readonly recording: Recording; readonly revision: bigint; readonly last: number },
-    untilWhole: UntilWhole,
+    }: { readonly backup: Recording; readonly revision: bigint; readonly last: number },
+    waitUntilHealthy: WaitUntilHealthy,
     signal: AbortSignal,
   ): Promise<{ readonly before: NumberRanges; readonly after: NumberRanges }> {
     const { ledger } = this.#deps;
     let expected = { before: ledger.expected(), after: ledger.expected() };
-    const build = (wish: NewData): Promise<bigint> =>
-      recording.dataAt(revision, wish, signal).then(() => revision);
-    await this.#swap('Replace', build, untilWhole, signal, () => {
+    const build = (target: NewData): Promise<bigint> =>
+      backup.dataAt(revision, target, signal).then(() => revision);
+    await this.#restartWithNewData('Replace', build, waitUntilHealthy, signal, () => {
       const before = ledger.expected();
-      ledger.givenUp.noteRestored(revision, last, ledger.acknowledged.largest);
+      ledger.discarded.noteRestored(revision, last, ledger.acknowledged.largest);
       expected = { before, after: ledger.expected() };
     });
     return expected;
   }
 
-  /** `beforeStart` runs while no member does. */
-  async #swap(
+  /** Stops the members, replaces their data and starts them again. `beforeStart` runs while all members are stopped. */
+  async #restartWithNewData(
     kind: RestoreDataDeps['kind'],
     build: RestoreDataDeps['build'],
-    untilWhole: UntilWhole,
+    waitUntilHealthy: WaitUntilHealthy,
     signal: AbortSignal,
     beforeStart = (): void => undefined,
   ): Promise<void> {
@@ -156,7 +167,7 @@ export class BackupSteps {
     const start = (): Promise<void> => {
       beforeStart();
       cluster.scale(size);
-      return untilWhole(signal);
+      return waitUntilHealthy(signal);
     };
     try {
       await cluster.restoreData({ kind, build, stop: () => this.#stopAll(signal), start }, signal);
@@ -166,47 +177,48 @@ export class BackupSteps {
     }
   }
 
-  /** Whatever was acknowledged, the leader had: nothing may be missing afterwards. */
-  async #recover(untilWhole: UntilWhole, signal: AbortSignal): Promise<string> {
+  /** Wipes all followers and recovers from the leader. The leader has every acknowledged write, so none may be lost. */
+  async #recover(waitUntilHealthy: WaitUntilHealthy, signal: AbortSignal): Promise<string> {
     const { cluster, watch, recover } = this.#deps;
     const members = membersOf(watch.board);
     const leader = members.find((member) => roleOf(member) === 'leader');
     if (leader === undefined) {
-      throw new Error('no member says that it leads');
+      throw new Error('no member currently reports being the leader');
     }
     const lost = members.filter((member) => member !== leader).map(({ ordinal }) => ordinal);
     await unlessAborted(Promise.all(lost.map((ordinal) => cluster.wipeVolume(ordinal))), signal);
-    const build = (wish: NewData, survivor: number): Promise<bigint> =>
-      recover(cluster.template.paths.dataOf(survivor), wish, signal);
-    await this.#swap('Survivor', build, untilWhole, signal);
-    this.#recording = undefined;
+    const build = (target: NewData, survivor: number): Promise<bigint> =>
+      recover(cluster.template.paths.dataOf(survivor), target, signal);
+    await this.#restartWithNewData('Survivor', build, waitUntilHealthy, signal);
+    this.#backup = undefined;
     this.#beforeDeletion = undefined;
-    return `${lost.length} of ${members.length} disks were lost; the new cluster has all that member ${leader.ordinal} had`;
+    return `wiped ${lost.length} of ${members.length} volumes, and recovered the cluster with all data of member ${leader.ordinal}`;
   }
 
   async #stopAll(signal: AbortSignal): Promise<void> {
     const { cluster, watch, writer } = this.#deps;
-    await this.#recording?.stop();
+    await this.#backup?.stop();
     cluster.scale(0);
     while (watch.board.size > 0) {
       signal.throwIfAborted();
-      // What they hold is set aside. Before its Pod is being deleted the kubelet would start one again.
-      killEtcds(cluster, endingIn(watch));
+      // Their data will be quarantined, so kill them. Skip Pods that are not being deleted yet, because the kubelet
+      // would restart their etcd.
+      killEtcds(cluster, terminatingOrdinals(watch));
       await watch.changed(signal);
     }
-    // Whatever the old data had acknowledged is in the books now.
+    // After this, the ledger has every write that the old cluster acknowledged.
     await writer.idle();
   }
 
   #endpoint(): string {
     const [endpoint] = endpointsOf(this.#deps.watch.board);
     if (endpoint === undefined) {
-      throw new Error('no member serves');
+      throw new Error('no member is serving');
     }
     return endpoint;
   }
 }
 
-function endingIn({ board }: MemberWatch): readonly number[] {
+function terminatingOrdinals({ board }: MemberWatch): readonly number[] {
   return membersOf(board).flatMap(({ ordinal, isDeleting }) => (isDeleting ? [ordinal] : []));
 }

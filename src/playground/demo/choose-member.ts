@@ -6,31 +6,36 @@ import type { Who } from './step.ts';
 export type MemberAddress = { readonly ordinal: number; readonly clientUrl: string };
 
 /**
- * The ordinal that `who` means now, asked of the etcds themselves; `invalid` is one clause for people. An
- * ordinal means itself, whether or not there is such a member.
+ * Resolves `selector` to an ordinal by querying etcd. An ordinal is returned unchanged, even if no such member exists.
+ * `invalid` is an error clause for the user.
  */
 export async function chooseMember(
-  who: Who,
+  selector: Who,
   among: readonly MemberAddress[],
   maintenance: MaintenanceApi,
   random: Random,
   signal: AbortSignal,
 ): Promise<number | { readonly invalid: string }> {
-  if (typeof who === 'number') {
-    return who;
+  if (typeof selector === 'number') {
+    return selector;
   }
   const leader = await findLeader(among, maintenance, signal);
   if (leader === undefined) {
-    return { invalid: 'no member says that it leads' };
+    return { invalid: 'no member currently reports being the leader' };
   }
-  if (who === 'leader') {
+  if (selector === 'leader') {
     return leader;
   }
   const followers = among.filter((member) => member.ordinal !== leader);
-  return followers[random.below(followers.length)]?.ordinal ?? { invalid: 'there is no follower' };
+  return (
+    followers[random.below(followers.length)]?.ordinal ?? { invalid: 'the cluster currently has no follower' }
+  );
 }
 
-/** Of those who say that they lead, the one of the highest term: a deposed leader may not know yet. */
+/**
+ * Returns the ordinal of the leader. If several members claim to be the leader, the highest term wins, because a
+ * deposed leader may not have noticed yet.
+ */
 export async function findLeader(
   among: readonly MemberAddress[],
   maintenance: MaintenanceApi,
@@ -44,13 +49,13 @@ export async function findLeader(
   );
   let leader: { readonly ordinal: number; readonly term: bigint } | undefined;
   for (const { ordinal, status } of answers) {
-    if (status !== undefined && leads(status) && (leader === undefined || status.raftTerm > leader.term)) {
+    if (status !== undefined && isLeader(status) && (leader === undefined || status.raftTerm > leader.term)) {
       leader = { ordinal, term: status.raftTerm };
     }
   }
   return leader?.ordinal;
 }
 
-function leads(status: EtcdStatus): boolean {
+function isLeader(status: EtcdStatus): boolean {
   return status.leaderId === status.memberId;
 }

@@ -2,17 +2,17 @@ import { hashVerdictOf } from '../../adapters/etcd/hash-verdict.ts';
 import type { HashKv, MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import { pause, within } from '../../runtime/abort.ts';
 
-/** Whether all members hold the same keys; `why` says what else was seen. */
+/** Whether all members have the same keys. If that is not confirmed, `why` has the details. */
 export type HashComparison =
   | { readonly kind: 'equal'; readonly hash: number }
   | { readonly kind: 'unequal'; readonly why: string }
   | { readonly kind: 'unknown'; readonly why: string };
 
-/** A voter that was just promoted needs moments to apply what the others have. */
+/** A newly promoted voter needs some time to apply the entries that the other members have. */
 const BEHIND_MS_MAX = 10_000;
 const RETRY_PAUSE_MS = 100;
 
-/** Compares the hashes of all keys up to `revision`, of every member in `clientUrls`. */
+/** Compares the hash of all keys up to `revision` across the members in `clientUrls`. */
 export async function compareHashes(
   maintenance: MaintenanceApi,
   clientUrls: readonly string[],
@@ -50,10 +50,10 @@ async function hashOf(
     const answer = await maintenance.hashKv(clientUrl, revision, signal);
     if (answer.kind === 'answered') {
       const { hash, compactRevision } = answer.value;
-      return { hash, compactRevision, text: `${clientUrl} has ${hash} at revision ${revision}` };
+      return { hash, compactRevision, text: `${clientUrl} has hash ${hash} at revision ${revision}` };
     }
     if (signal.aborted) {
-      return { unread: `${clientUrl} gives no hash: ${answer.why}` };
+      return { unread: `failed to get the hash from ${clientUrl}: ${answer.why}` };
     }
     await pause(RETRY_PAUSE_MS, signal);
   }

@@ -1,4 +1,4 @@
-/** Where the cluster of a demo lives: a folder of its own under the system's temporary one. */
+/** Manages the state directory of a demo cluster, which is created in the system's temporary directory. */
 import { existsSync, mkdtempSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,24 +6,23 @@ import { pathsOf } from '../local/cluster-layout.ts';
 import { endOrphans } from '../local/orphans.ts';
 import { runningSupervisor } from '../local/supervisor-lock.ts';
 
-/** Of folders that are removed when their demo ends. */
+/** The prefix of directories that are removed when the demo ends. */
 const PREFIX = 'quorate-demo-';
 
-/** Of folders that stay. */
+/** The prefix of directories that are kept (`--keep`). */
 const KEPT_PREFIX = 'quorate-kept-';
 
 /**
- * A new, empty folder in `parent`.
- *
- * @throws the system's error
+ * Creates an empty directory in `parent`.
+ * @throws the file system error
  */
 export function makeDemoFolder(parent: string, keep: boolean): string {
   return mkdtempSync(join(parent, keep ? KEPT_PREFIX : PREFIX));
 }
 
 /**
- * Ends the processes and removes the folders of demos that were killed and could not do it themselves:
- * those whose lock is still there although nobody holds it.
+ * Kills the processes and removes the directories of demos that were killed before they could clean up. Such a
+ * directory has a lock file, but no process holds the lock.
  */
 export async function sweepKilledDemos(parent: string, signal: AbortSignal): Promise<void> {
   for (const name of readdirSync(parent).filter((each) => each.startsWith(PREFIX))) {

@@ -1,4 +1,4 @@
-/** Takes in all news of a running demo and passes each to whoever keeps that kind. */
+/** Receives all events of a running demo, and forwards each to the component that tracks it. */
 import type { AgentLine } from '../local/agent-line.ts';
 import type { ClusterEvent } from '../local/cluster-event.ts';
 import type { DemoView } from './demo-view.ts';
@@ -10,7 +10,7 @@ import type { StepDeadline } from './step-deadline.ts';
 import { entryOfEvent, entryOfLine, type TimelineEntry, type Tone } from './timeline.ts';
 import { TourState } from './tour-state.ts';
 
-/** Gaps from here on are told in the timeline. */
+/** Write gaps of at least this length appear in the timeline. */
 const GAP_MS_MIN = 250;
 
 export class DemoNews {
@@ -26,12 +26,12 @@ export class DemoNews {
     steps: readonly Step[],
     cluster: string,
     view: DemoView,
-    born: { readonly atMs: number; readonly monotonicMs: number },
+    start: { readonly atMs: number; readonly monotonicMs: number },
   ) {
     this.#steps = steps;
     this.#cluster = cluster;
     this.#view = view;
-    this.state = new TourState(steps, born);
+    this.state = new TourState(steps, start);
   }
 
   noteEvent(event: ClusterEvent): void {
@@ -39,26 +39,26 @@ export class DemoNews {
     if (event.kind === 'container-waiting') {
       this.#deadline?.extend(event.delayMs);
     }
-    this.#tell(entryOfEvent(event, this.#cluster));
+    this.#addEntry(entryOfEvent(event, this.#cluster));
   }
 
   noteLine(ordinal: number, line: AgentLine): void {
     this.calls.noteLine(line);
     const entry = entryOfLine(`${this.#cluster}-${ordinal}`, line, Date.now());
     if (entry !== undefined) {
-      this.#tell(entry);
+      this.#addEntry(entry);
     }
   }
 
   noteGap(gapMs: number): void {
     if (gapMs >= GAP_MS_MIN) {
-      this.#say('client', `no write was acknowledged for ${Math.round(gapMs)} ms`, 'bad');
+      this.#addMessage('client', `no write was acknowledged for ${Math.round(gapMs)} ms`, 'bad');
     }
   }
 
   noteUnanswered(endpoint: string, why: string): void {
-    // grpc-js lists where the time went after the first comma.
-    this.#say('client', `no answer from ${endpoint}: ${why.replace(/,.*$/s, '')}`, 'plain');
+    // After the first comma, grpc-js lists timing details.
+    this.#addMessage('client', `no response from ${endpoint}: ${why.replace(/,.*$/s, '')}`, 'plain');
   }
 
   noteDeadline(deadline: StepDeadline): void {
@@ -70,31 +70,31 @@ export class DemoNews {
     const step = this.#steps[index]?.text ?? '';
     switch (progress.kind) {
       case 'settling':
-        this.#say('tour', `before ${step}: waits until etcd's connections are 5 s old`, 'plain');
+        this.#addMessage('demo', `waiting before ${step} until etcd's peer connections are 5 s old`, 'plain');
         return;
       case 'running':
-        this.#say(
-          'tour',
-          progress.ordinal === null ? `${step} begins` : `${step}: ${this.#cluster}-${progress.ordinal}`,
+        this.#addMessage(
+          'demo',
+          progress.ordinal === null ? `starting ${step}` : `${step}: ${this.#cluster}-${progress.ordinal}`,
           'step',
         );
         return;
       case 'done': {
         const { problem, result, seconds, longestWriteGapMs } = progress.report;
         if (result !== null) {
-          this.#say('tour', `${step}: ${result}`, 'good');
+          this.#addMessage('demo', `${step}: ${result}`, 'good');
         }
         const text = `${step} took ${seconds.toFixed(2)} s, longest write gap ${longestWriteGapMs} ms`;
-        this.#say('tour', problem ?? text, problem === null ? 'good' : 'bad');
+        this.#addMessage('demo', problem ?? text, problem === null ? 'good' : 'bad');
       }
     }
   }
 
-  #say(who: string, text: string, tone: Tone): void {
-    this.#tell({ atMs: Date.now(), who, text, tone });
+  #addMessage(who: string, text: string, tone: Tone): void {
+    this.#addEntry({ atMs: Date.now(), who, text, tone });
   }
 
-  #tell(entry: TimelineEntry): void {
+  #addEntry(entry: TimelineEntry): void {
     this.state.noteEntry(entry);
     this.#view.noteEntry(entry);
   }

@@ -1,4 +1,4 @@
-/** How a tour is shown while it goes on: redrawn in place on a terminal, line by line elsewhere. */
+/** Displays a running demo: as a live dashboard on a terminal, and line by line otherwise. */
 import { LiveScreen, type ScreenStream } from '../../runtime/terminal/live-screen.ts';
 import type { Paint } from '../../runtime/terminal/paint.ts';
 import { renderPicture } from './picture.ts';
@@ -7,13 +7,13 @@ import type { TimelineEntry } from './timeline.ts';
 
 export type DemoView = {
   readonly noteEntry: (entry: TimelineEntry) => void;
-  /** Shows what `picture` says from now on, until `stop`. */
-  readonly start: (picture: () => PictureState) => void;
-  /** Gives the terminal back; safe to call twice. */
+  /** Displays the state that `dashboard` returns, until `stop` is called. */
+  readonly start: (dashboard: () => PictureState) => void;
+  /** Restores the terminal. It is safe to call twice. */
   readonly stop: () => void;
 };
 
-/** Fast enough for the eye, slow enough for the machine. */
+/** Frequent enough to look smooth, without using much CPU. */
 const REDRAW_MS = 100;
 
 export function liveView(stream: ScreenStream, paint: Paint): DemoView {
@@ -22,11 +22,11 @@ export function liveView(stream: ScreenStream, paint: Paint): DemoView {
   let timer: NodeJS.Timeout | undefined;
   return {
     noteEntry: () => undefined,
-    start: (picture) => {
+    start: (dashboard) => {
       screen.open();
-      // Whatever way this process ends, its terminal is to be usable again.
+      // Restore the terminal regardless of how this process exits.
       process.once('exit', restore);
-      timer = setInterval(() => screen.draw(renderPicture(picture(), screen.space, paint)), REDRAW_MS);
+      timer = setInterval(() => screen.draw(renderPicture(dashboard(), screen.space, paint)), REDRAW_MS);
     },
     stop: () => {
       clearInterval(timer);
@@ -36,17 +36,17 @@ export function liveView(stream: ScreenStream, paint: Paint): DemoView {
   };
 }
 
-/** Seconds up to 9999.9, so that lines stay aligned for hours. */
+/** Wide enough for 9999.9 seconds, so that lines stay aligned for hours. */
 const SECONDS_COLUMNS = 6;
 
-const WHO_COLUMNS = 8;
+const SOURCE_COLUMNS = 8;
 
-/** One line for each entry, as soon as it comes. */
-export function plainView(write: (line: string) => void, bornAtMs: number): DemoView {
+/** Returns a view that prints one line for each entry as it arrives. */
+export function plainView(write: (line: string) => void, startedAtMs: number): DemoView {
   return {
     noteEntry: ({ atMs, who, text }) => {
-      const seconds = ((atMs - bornAtMs) / 1000).toFixed(1).padStart(SECONDS_COLUMNS);
-      write(`${seconds}  ${who.padEnd(WHO_COLUMNS)}  ${text}\n`);
+      const seconds = ((atMs - startedAtMs) / 1000).toFixed(1).padStart(SECONDS_COLUMNS);
+      write(`${seconds}  ${who.padEnd(SOURCE_COLUMNS)}  ${text}\n`);
     },
     start: () => undefined,
     stop: () => undefined,

@@ -1,19 +1,19 @@
-/** What a tour asks of etcd beside writing and reading: to delete keys, and what there was before. */
+/** The etcd calls that the demo needs in addition to puts and reads: deleting keys, and reading past revisions. */
 import { type Call, callOnce } from '../../adapters/etcd/etcd3-call.ts';
 import type { Etcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 
-/** From the first key up to, and without, the second. */
+/** The start key (inclusive) and the end key (exclusive). */
 type KeyRange = readonly [string, string];
 
-/** Each rejects with one clause for people. */
+/** On failure, each method rejects with an error clause for the user. */
 export type KeyHistoryApi = {
-  /** Gives how many keys were deleted, and the revision that did it. */
+  /** Deletes a range, and returns the number of deleted keys and the revision of the deletion. */
   deleteKeys(
     clientUrl: string,
     range: KeyRange,
     signal: AbortSignal,
   ): Promise<{ readonly deleted: number; readonly revision: bigint }>;
-  /** The last key there was at `revision`, 0n for now; and the revision now. */
+  /** Returns the last key that existed at `revision` (0n means now), and the current revision. */
   lastKeyAt(
     clientUrl: string,
     range: KeyRange,
@@ -22,14 +22,14 @@ export type KeyHistoryApi = {
   ): Promise<{ readonly key: string | undefined; readonly newest: bigint }>;
 };
 
-/** An election may come in between, and an hour's worth of keys takes a second to delete. */
+/** Allows for a leader election, and for the second that it takes to delete an hour's worth of keys. */
 const DEADLINE_MS = 10_000;
 
 export function createEtcd3KeyHistoryApi(clients: Etcd3Clients): KeyHistoryApi {
   return {
     deleteKeys: async (clientUrl, [from, end], signal) => {
       const request = { key: Buffer.from(from), range_end: Buffer.from(end) };
-      const { deleted, header } = await answerTo(
+      const { deleted, header } = await callOrThrow(
         clientUrl,
         (options) => clients.of(clientUrl).kv.deleteRange(request, options),
         signal,
@@ -46,7 +46,7 @@ export function createEtcd3KeyHistoryApi(clients: Etcd3Clients): KeyHistoryApi {
         sort_target: 'Key',
         keys_only: true,
       } as const;
-      const { kvs, header } = await answerTo(
+      const { kvs, header } = await callOrThrow(
         clientUrl,
         (options) => clients.of(clientUrl).kv.range(request, options),
         signal,
@@ -56,10 +56,10 @@ export function createEtcd3KeyHistoryApi(clients: Etcd3Clients): KeyHistoryApi {
   };
 }
 
-async function answerTo<T>(clientUrl: string, call: Call<T>, signal: AbortSignal): Promise<T> {
+async function callOrThrow<T>(clientUrl: string, call: Call<T>, signal: AbortSignal): Promise<T> {
   const result = await callOnce(call, DEADLINE_MS, signal);
   if (!result.ok) {
-    throw new Error(`${clientUrl} does not say that it is done: ${result.text}`);
+    throw new Error(`the request to ${clientUrl} was not acknowledged: ${result.text}`);
   }
   return result.value;
 }

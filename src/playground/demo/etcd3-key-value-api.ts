@@ -3,13 +3,13 @@ import type { Etcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 import { etcdIdOfDecimal } from '../../model/member.ts';
 import type { KeyValueApi } from './key-value-api.ts';
 
-/** Longer than any write takes on a healthy cluster, shorter than an election. */
+/** Longer than any write to a healthy cluster, but shorter than a leader election. */
 const PUT_DEADLINE_MS = 300;
 
-/** A page has some tens of KiB; a new leader may keep it waiting. */
+/** A page is a few tens of KiB, but a leader change can delay it. */
 const READ_DEADLINE_MS = 2_000;
 
-/** Keys and values over gRPC, each call made once. */
+/** Creates a key-value client that uses gRPC and does not retry. */
 export function createEtcd3KeyValueApi(clients: Etcd3Clients): KeyValueApi {
   return {
     put: async (clientUrl, key, value, signal) => {
@@ -24,7 +24,7 @@ export function createEtcd3KeyValueApi(clients: Etcd3Clients): KeyValueApi {
       }
       const clusterId = etcdIdOfDecimal(result.value.header.cluster_id);
       return clusterId === undefined
-        ? { kind: 'unknown', why: 'the answer carries a cluster ID of zero' }
+        ? { kind: 'unknown', why: 'the response has a cluster ID of zero' }
         : { kind: 'acknowledged', clusterId };
     },
     readPage: async (clientUrl, { from, end, limit, revision }, signal) => {

@@ -1,4 +1,4 @@
-/** What is checked once the last step is over: nothing lost, all members equal, one cluster. */
+/** The checks after the last step: no write is lost, all members have the same data, and they form one cluster. */
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { PeerHttp } from '../../adapters/etcd/peer-http.ts';
 import { peerUrlOf } from '../../model/naming.ts';
@@ -22,16 +22,16 @@ export type FinalCheck = {
 type FinalDeps = Pick<TourDeps, 'cluster' | 'watch' | 'members' | 'writer' | 'ledger'> & {
   readonly api: KeyValueApi;
   readonly maintenance: MaintenanceApi;
-  /** Whether a step failed: then the cluster has been waited for long enough. */
+  /** Whether a step failed. If so, the check does not wait for the cluster again. */
   readonly hasFailed: boolean;
 };
 
-/** As for a step of the tour. */
-const WHOLE_LIMIT_MS = 60_000;
+/** The same timeout as for a step. */
+const HEALTHY_TIMEOUT_MS = 60_000;
 
 /**
- * Ends the writing and looks at what is there. A cluster that hibernates is woken up with `size` members
- * first, since nobody else can be asked.
+ * Stops the writer and verifies the data. A hibernated cluster is first resumed with `size` members, because the data
+ * can only be read from running members.
  */
 export async function checkInTheEnd(deps: FinalDeps, size: number, signal: AbortSignal): Promise<FinalCheck> {
   const { cluster, watch, writer, ledger } = deps;
@@ -42,10 +42,10 @@ export async function checkInTheEnd(deps: FinalDeps, size: number, signal: Abort
   }
   if (!deps.hasFailed) {
     try {
-      await whole(deps, within(signal, WHOLE_LIMIT_MS));
+      await whole(deps, within(signal, HEALTHY_TIMEOUT_MS));
     } catch (error) {
       signal.throwIfAborted();
-      problems.push(`the cluster is not whole at the end: ${errorText(error)}`);
+      problems.push(`the cluster is not fully healthy after the last step: ${errorText(error)}`);
     }
   }
   writer.pause();
@@ -59,23 +59,25 @@ export async function checkInTheEnd(deps: FinalDeps, size: number, signal: Abort
     agentPid === null ? [] : [residentBytesOf(agentPid) ?? []].flat(),
   );
   if (read.kind === 'unreadable') {
-    problems.push(`the acknowledged writes cannot be read back: ${read.why}`);
+    problems.push(`failed to read back the acknowledged writes: ${read.why}`);
     return { givenUp: undone.total, lost: null, hashkvEqual: false, agentRssBytes, problems };
   }
   if (read.lost > 0) {
-    problems.push(`${read.lost} of ${expected.total} acknowledged writes are lost`);
+    problems.push(`${read.lost} of ${expected.total} acknowledged writes were lost`);
   }
   if (undone.total > 0) {
     const gone = await readBack(deps.api, endpoints, undone, signal);
     const left = gone.kind === 'read' ? undone.total - gone.lost : 'an unknown number';
     if (left !== 0) {
-      problems.push(`of ${undone.total} writes that were deleted or undone, ${left} can still be read`);
+      problems.push(
+        `${left} of the ${undone.total} writes that were deleted or discarded by a restore can still be read`,
+      );
     }
   }
   const hashes = await compareHashes(deps.maintenance, endpoints, read.revision, signal);
   if (hashes.kind !== 'equal') {
     problems.push(
-      `the members' data is ${hashes.kind === 'unequal' ? 'not equal' : 'not known to be equal'}: ${hashes.why}`,
+      `${hashes.kind === 'unequal' ? 'the data differs between members' : 'failed to compare the data of the members'}: ${hashes.why}`,
     );
   }
   return {
@@ -87,7 +89,7 @@ export async function checkInTheEnd(deps: FinalDeps, size: number, signal: Abort
   };
 }
 
-/** The cluster IDs that agents report and peer ports carry in their headers now. */
+/** Returns the cluster IDs that the agents currently report, and those in the response headers of the peer ports. */
 export async function clusterIdsSeen(
   { cluster, watch }: Pick<TourDeps, 'cluster' | 'watch'>,
   peers: PeerHttp,

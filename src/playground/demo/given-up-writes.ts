@@ -1,16 +1,16 @@
-/** Which writes are gone on purpose: deleted, or made after a moment that the cluster went back to. */
+/** Tracks the writes that were removed on purpose: deleted, or made after the revision that was restored. */
 export class GivenUpWrites {
   #spans: readonly Span[] = [];
 
-  /** All writes up to `last` were deleted at `revision`. */
+  /** Records that all writes up to `last` were deleted at `revision`. */
   noteDeleted(last: number, revision: bigint): void {
     this.#spans = [...this.#spans, { first: 1, last, deletedAt: revision }];
   }
 
-  /** The cluster is as it was at `revision`, when `last` was the last write; up to `newest` there had been more. */
+  /** Records a restore to `revision`, at which `last` was the last write. Later writes up to `newest` are discarded. */
   noteRestored(revision: bigint, last: number, newest: number): void {
-    const stayed = this.#spans.filter(({ deletedAt }) => deletedAt === undefined || deletedAt <= revision);
-    this.#spans = [...stayed, { first: last + 1, last: newest, deletedAt: undefined }];
+    const remaining = this.#spans.filter(({ deletedAt }) => deletedAt === undefined || deletedAt <= revision);
+    this.#spans = [...remaining, { first: last + 1, last: newest, deletedAt: undefined }];
   }
 
   has(number: number): boolean {
@@ -21,6 +21,6 @@ export class GivenUpWrites {
 type Span = {
   readonly first: number;
   readonly last: number;
-  /** Undefined for what a restore gave up: nothing brings that back. */
+  /** Undefined for writes that a restore discarded, which no later restore can bring back. */
   readonly deletedAt: bigint | undefined;
 };

@@ -1,12 +1,12 @@
-/** Writing and reading keys, as the writer of a tour does it: every call names the member it goes to. */
+/** The key-value operations of the demo's client. Every call names the member that it is sent to. */
 import type { EtcdId } from '../../model/member.ts';
 
 export type PutAnswer =
   | { readonly kind: 'acknowledged'; readonly clusterId: EtcdId }
-  /** It may or may not have been carried out. */
+  /** The write may or may not have been applied. */
   | { readonly kind: 'unknown'; readonly why: string };
 
-/** Part of a range, in the order of the keys. */
+/** Part of a range, in key order. */
 export type Page = {
   readonly entries: readonly { readonly key: string; readonly value: string }[];
   /** The store's revision when the page was read. */
@@ -19,16 +19,16 @@ export type PageAnswer =
   | { readonly kind: 'unknown'; readonly why: string };
 
 export type PageRequest = {
-  /** The first key and, exclusive, the end. */
+  /** The start key (inclusive). `end` is exclusive. */
   readonly from: string;
   readonly end: string;
   readonly limit: number;
-  /** Reads the store as it was then; 0n as it is now. */
+  /** The revision to read at. 0n means the current revision. */
   readonly revision: bigint;
 };
 
 export type KeyValueApi = {
   put(clientUrl: string, key: string, value: string, signal: AbortSignal): Promise<PutAnswer>;
-  /** Linearizable: a quorum confirms that nothing acknowledged is missing. */
+  /** Reads a page linearizably, so that a quorum confirms that no acknowledged write is missing. */
   readPage(clientUrl: string, request: PageRequest, signal: AbortSignal): Promise<PageAnswer>;
 };

@@ -1,7 +1,10 @@
 import type { LocalCluster } from '../local/local-cluster.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
 
-/** Ends the etcds of these members without ceremony, which takes one that leads up to five seconds; any may be gone already. */
+/**
+ * Kills the etcd processes of these members, because a graceful stop takes a leader up to five seconds. Processes that
+ * have already exited are ignored.
+ */
 export function killEtcds(cluster: Pick<LocalCluster, 'killContainer'>, ordinals: Iterable<number>): void {
   for (const ordinal of ordinals) {
     try {

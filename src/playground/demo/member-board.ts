@@ -1,6 +1,6 @@
 /**
- * What is known of each member right now, from the supervisor's events and from what the agents say. Pure:
- * a new board for each piece of news.
+ * The last known state of each member, built from supervisor events and agent statuses. All functions are pure, and
+ * each update returns a new map.
  */
 
 import type { AgentStatus } from '../../model/agent-status.ts';
@@ -9,88 +9,88 @@ import type { ClusterEvent } from '../local/cluster-event.ts';
 export type SeenMember = {
   readonly ordinal: number;
   readonly podUid: string;
-  /** The Pod is being deleted. */
+  /** Whether the Pod is being deleted. */
   readonly isDeleting: boolean;
-  /** Null while no such process runs. */
+  /** A PID is null if the process is not running. */
   readonly agentPid: number | null;
   readonly etcdPid: number | null;
-  /** When it was started, in milliseconds since the epoch; null before the first time. */
+  /** When etcd was last started, in milliseconds since the epoch. Null before the first start. */
   readonly etcdStartedAtMs: number | null;
-  /** Since when this etcd process has been seen to serve, in milliseconds since the epoch; null: not yet. */
+  /** When this etcd process was first seen serving, in milliseconds since the epoch. Null if it is not serving yet. */
   readonly etcdServesSinceMs: number | null;
-  /** What its agent last said; null when it never said anything. */
+  /** The agent's last reported status. Null if the agent has never responded. */
   readonly status: AgentStatus | null;
-  /** Whether the agent that runs now said it, and still answers. */
+  /** Whether `status` is from the current agent process, and that process is still responding. */
   readonly isStatusCurrent: boolean;
 };
 
-/** By ordinal, in no particular order. */
+/** The member states by ordinal, in no particular order. */
 export type MemberBoard = ReadonlyMap<number, SeenMember>;
 
-/** The board after something happened. */
-export function boardAfter(board: MemberBoard, event: ClusterEvent): MemberBoard {
+/** Returns the member states after `event`. */
+export function boardAfter(states: MemberBoard, event: ClusterEvent): MemberBoard {
   switch (event.kind) {
     case 'pod-created':
-      return withMember(board, newMember(event.ordinal, event.podUid));
+      return withMember(states, newMember(event.ordinal, event.podUid));
     case 'pod-gone':
-      return without(board, event.ordinal, event.podUid);
+      return without(states, event.ordinal, event.podUid);
     case 'pod-deleting':
-      return changed(board, event, { isDeleting: true });
+      return updateMember(states, event, { isDeleting: true });
     case 'container-started':
-      return changed(
-        board,
+      return updateMember(
+        states,
         event,
         event.container === 'agent'
           ? { agentPid: event.pid, isStatusCurrent: false }
           : { etcdPid: event.pid, etcdStartedAtMs: event.atMs, etcdServesSinceMs: null },
       );
     case 'container-exited':
-      return changed(
-        board,
+      return updateMember(
+        states,
         event,
         event.container === 'agent' ? { agentPid: null, isStatusCurrent: false } : { etcdPid: null },
       );
     default:
-      return board;
+      return states;
   }
 }
 
-/** The board after the agent of a Pod said something at `atMs`, or, with null, did not answer. */
+/** Returns the member states after a Pod's agent reported `status` at `atMs`. Null means that it did not respond. */
 export function boardWithStatus(
-  board: MemberBoard,
+  states: MemberBoard,
   pod: { readonly ordinal: number; readonly podUid: string },
   status: AgentStatus | null,
   atMs: number,
 ): MemberBoard {
   if (status === null) {
-    return changed(board, pod, { isStatusCurrent: false });
+    return updateMember(states, pod, { isStatusCurrent: false });
   }
-  const member = board.get(pod.ordinal);
+  const member = states.get(pod.ordinal);
   const isRunning =
     status.etcd.state === 'running' && isAboutThisEtcd(status, member?.etcdStartedAtMs ?? null);
   const etcdServesSinceMs = isRunning ? (member?.etcdServesSinceMs ?? atMs) : null;
-  return changed(board, pod, { status, isStatusCurrent: true, etcdServesSinceMs });
+  return updateMember(states, pod, { status, isStatusCurrent: true, etcdServesSinceMs });
 }
 
 /**
- * Whether `status` was taken after the etcd process began that runs now: agents look once a second, and a
- * restart is faster than that.
+ * Returns whether `status` was observed after the current etcd process started. Agents poll once per second, and etcd
+ * can restart faster than that.
  */
 export function isAboutThisEtcd(status: AgentStatus, etcdStartedAtMs: number | null): boolean {
   return etcdStartedAtMs === null || Date.parse(status.observedAt) >= etcdStartedAtMs;
 }
 
-/** All members of the board, lowest ordinal first. */
-export function membersOf(board: MemberBoard): readonly SeenMember[] {
-  return [...board.values()].sort((a, b) => a.ordinal - b.ordinal);
+/** Returns all members, sorted by ordinal. */
+export function membersOf(states: MemberBoard): readonly SeenMember[] {
+  return [...states.values()].sort((a, b) => a.ordinal - b.ordinal);
 }
 
 /**
- * The client URLs of the members that a Service would send clients to: those last seen serving whose Pods
- * are not being deleted. Some may have failed a moment ago.
+ * Returns the client URLs that a Service would route to: those of members that were last seen serving and whose Pods
+ * are not being deleted. Some of these members may have just failed.
  */
-export function endpointsOf(board: MemberBoard): readonly string[] {
-  return membersOf(board).flatMap(({ isDeleting, status }) => {
+export function endpointsOf(states: MemberBoard): readonly string[] {
+  return membersOf(states).flatMap(({ isDeleting, status }) => {
     const isServing =
       status?.decision.stage === 'serving' && status.etcd.state === 'running' && !status.etcd.isLearner;
     return isServing && !isDeleting ? [status.clientUrl] : [];
@@ -111,25 +111,25 @@ function newMember(ordinal: number, podUid: string): SeenMember {
   };
 }
 
-function withMember(board: MemberBoard, member: SeenMember): MemberBoard {
-  return new Map(board).set(member.ordinal, member);
+function withMember(states: MemberBoard, member: SeenMember): MemberBoard {
+  return new Map(states).set(member.ordinal, member);
 }
 
-function without(board: MemberBoard, ordinal: number, podUid: string): MemberBoard {
-  if (board.get(ordinal)?.podUid !== podUid) {
-    return board;
+function without(states: MemberBoard, ordinal: number, podUid: string): MemberBoard {
+  if (states.get(ordinal)?.podUid !== podUid) {
+    return states;
   }
-  const rest = new Map(board);
+  const rest = new Map(states);
   rest.delete(ordinal);
   return rest;
 }
 
-/** News of a Pod that has been replaced meanwhile changes nothing. */
-function changed(
-  board: MemberBoard,
+/** Updates a member. An update for a Pod that has since been replaced is ignored. */
+function updateMember(
+  states: MemberBoard,
   pod: { readonly ordinal: number; readonly podUid: string },
   change: Partial<SeenMember>,
 ): MemberBoard {
-  const member = board.get(pod.ordinal);
-  return member?.podUid === pod.podUid ? withMember(board, { ...member, ...change }) : board;
+  const member = states.get(pod.ordinal);
+  return member?.podUid === pod.podUid ? withMember(states, { ...member, ...change }) : states;
 }

@@ -1,25 +1,25 @@
 import type { AgentStatus } from '../../model/agent-status.ts';
 import { isAboutThisEtcd, type SeenMember } from './member-board.ts';
 
-/** What a member is right now, in one word for people. */
+/** A member's current role, as it is shown to the user. */
 export type MemberRole =
   | 'leader'
   | 'voter'
   | 'learner'
-  /** Its etcd runs and does not serve yet. */
+  /** etcd is running but not serving yet. */
   | 'starting'
-  /** Its etcd waits for its agent's decision. */
+  /** etcd is waiting at the gate for its agent's decision. */
   | 'at-gate'
-  /** Its Pod is being deleted. */
+  /** The Pod is being deleted. */
   | 'leaving'
-  /** Its etcd does not run. */
+  /** etcd is not running. */
   | 'down'
-  /** Its etcd runs and does not answer its agent. */
+  /** etcd is running but does not respond to its agent. */
   | 'unresponsive'
-  /** Its etcd runs, and nobody knows more. */
+  /** etcd is running, and nothing else is known. */
   | 'unknown';
 
-/** The role of `member`, by its own word. */
+/** Returns the role of a member, based on its processes and its own agent's status. */
 export function roleOf({ isDeleting, etcdPid, etcdStartedAtMs, agentPid, status }: SeenMember): MemberRole {
   if (etcdPid === null) {
     return 'down';

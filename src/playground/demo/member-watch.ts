@@ -1,4 +1,4 @@
-/** Keeps a member board up to date: the supervisor's events, and one long poll for each agent. */
+/** Keeps the member states up to date from supervisor events and one long poll per agent. */
 
 import type { AgentStatus } from '../../model/agent-status.ts';
 import { pause } from '../../runtime/abort.ts';
@@ -6,37 +6,37 @@ import type { ClusterEvent } from '../local/cluster-event.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
 import { boardAfter, boardWithStatus, type MemberBoard, type SeenMember } from './member-board.ts';
 
-/** Changes are told at once; this is how old figures that are no news, such as the raft index, may get. */
+/** Changes end a long poll immediately. This limits the age of values that do not, such as the raft index. */
 const POLL_SECONDS = 1;
 
-/** An agent needs some tenths of a second from its start to its first answer. */
-const SILENT_PAUSE_MS = 100;
+/** An agent needs a few tenths of a second after it starts before it can respond. */
+const RETRY_PAUSE_MS = 100;
 
 export class MemberWatch {
-  #board: MemberBoard = new Map();
+  #states: MemberBoard = new Map();
   #cluster: Pick<LocalCluster, 'agentStatus'> | undefined;
   readonly #polls = new Map<string, AbortController>();
   readonly #listeners = new Set<() => void>();
 
   get board(): MemberBoard {
-    return this.#board;
+    return this.#states;
   }
 
-  /** To be given every event of the cluster, from its first one on. */
+  /** Records an event. It must be called for every event of the cluster, starting with the first. */
   noteEvent(event: ClusterEvent): void {
-    this.#show(boardAfter(this.#board, event));
-    this.#follow();
+    this.#publish(boardAfter(this.#states, event));
+    this.#syncPolls();
   }
 
-  /** Takes in what the agent of a Pod says; null when it does not answer. */
+  /** Records the status of a Pod's agent. Null means that the agent did not respond. */
   noteStatus(pod: { readonly ordinal: number; readonly podUid: string }, status: AgentStatus | null): void {
-    this.#show(boardWithStatus(this.#board, pod, status, Date.now()));
+    this.#publish(boardWithStatus(this.#states, pod, status, Date.now()));
   }
 
-  /** Asks the agents of `cluster` from now on. */
+  /** Starts polling the agents of `cluster`. */
   start(cluster: Pick<LocalCluster, 'agentStatus'>): void {
     this.#cluster = cluster;
-    this.#follow();
+    this.#syncPolls();
   }
 
   stop(): void {
@@ -47,7 +47,7 @@ export class MemberWatch {
     this.#polls.clear();
   }
 
-  /** Resolves at the next change, or when `signal` fires. */
+  /** Resolves at the next change, or when `signal` is aborted. */
   changed(signal: AbortSignal): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const done = (): void => {
@@ -63,22 +63,22 @@ export class MemberWatch {
     return promise;
   }
 
-  #show(board: MemberBoard): void {
-    if (board !== this.#board) {
-      this.#board = board;
+  #publish(states: MemberBoard): void {
+    if (states !== this.#states) {
+      this.#states = states;
       for (const listener of this.#listeners) {
         listener();
       }
     }
   }
 
-  /** One poll for each Pod that is, none for one that is gone. */
-  #follow(): void {
+  /** Starts a poll for each new Pod, and stops the polls of Pods that are gone. */
+  #syncPolls(): void {
     const cluster = this.#cluster;
     if (cluster === undefined) {
       return;
     }
-    const pods = new Map([...this.#board.values()].map((member) => [member.podUid, member]));
+    const pods = new Map([...this.#states.values()].map((member) => [member.podUid, member]));
     for (const [podUid, poll] of this.#polls) {
       if (!pods.has(podUid)) {
         poll.abort();
@@ -101,7 +101,7 @@ export class MemberWatch {
   ): Promise<void> {
     let since: string | undefined;
     while (!signal.aborted) {
-      const word = await cluster.agentStatus(
+      const result = await cluster.agentStatus(
         pod.ordinal,
         signal,
         since === undefined ? undefined : { since, waitSeconds: POLL_SECONDS },
@@ -109,12 +109,12 @@ export class MemberWatch {
       if (signal.aborted) {
         return;
       }
-      // Two Pods of one ordinal have the same address: the old one may still be there when the new one is asked.
-      const status = word.kind === 'answers' && word.status.podUid === pod.podUid ? word.status : null;
+      // Pods with the same ordinal share an address, so the response can still be from the previous Pod.
+      const status = result.kind === 'answers' && result.status.podUid === pod.podUid ? result.status : null;
       since = status?.etag;
       this.noteStatus(pod, status);
       if (status === null) {
-        await pause(SILENT_PAUSE_MS, signal);
+        await pause(RETRY_PAUSE_MS, signal);
       }
     }
   }

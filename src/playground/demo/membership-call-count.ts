@@ -1,10 +1,10 @@
 import * as v from 'valibot';
 import type { AgentLine } from '../local/agent-line.ts';
 
-/** How often each of etcd's membership calls was made, by its name. */
+/** The number of etcd membership calls, by call name. */
 export type CallCounts = Readonly<Record<string, number>>;
 
-/** A call in an agent's log: the contract of the agents' log lines. */
+/** The fields that an agent logs for a membership call. They are part of the agent's log format. */
 const callSchema = v.object({
   membershipCall: v.string(),
   outcome: v.object({ kind: v.string() }),
@@ -13,7 +13,7 @@ const callSchema = v.object({
 
 type LoggedCall = { readonly call: string; readonly outcome: string; readonly durationMs: number };
 
-/** The membership call that `line` is about; undefined when it is about something else. */
+/** Returns the membership call that `line` reports, or undefined if the line is about something else. */
 export function membershipCallIn(line: AgentLine): LoggedCall | undefined {
   const parsed = v.safeParse(callSchema, line);
   return parsed.success
@@ -27,11 +27,11 @@ export function membershipCallIn(line: AgentLine): LoggedCall | undefined {
 
 type TakenCalls = {
   readonly counts: CallCounts;
-  /** When the last of them was heard of; null when there was none. */
+  /** When the last call was reported. Null if there were no calls. */
   readonly lastAtMs: number | null;
 };
 
-/** Counts the membership calls that agents log, whatever came of them. */
+/** Counts the membership calls in the agents' logs, regardless of their outcome. */
 export class MembershipCallCount {
   readonly #nowMs: () => number;
   #counts: CallCounts = {};
@@ -49,7 +49,7 @@ export class MembershipCallCount {
     }
   }
 
-  /** Those since the last time, and begins anew. */
+  /** Returns the calls since the previous `take`, and resets the counts. */
   take(): TakenCalls {
     const taken = { counts: this.#counts, lastAtMs: this.#lastAtMs };
     this.#counts = {};
@@ -58,7 +58,7 @@ export class MembershipCallCount {
   }
 }
 
-/** How many calls there are in `counts`. */
+/** Returns the total number of calls in `counts`. */
 export function totalOf(counts: CallCounts): number {
   return Object.values(counts).reduce((sum, count) => sum + count, 0);
 }

@@ -1,19 +1,22 @@
-/** A set of ascending positive whole numbers, kept as ranges: its size is that of its holes, not of its members. */
+/**
+ * A set of positive integers that are added in ascending order. It stores ranges, so its memory use depends on the
+ * number of gaps and not on the number of elements.
+ */
 export class NumberRanges {
   readonly #ranges: { first: number; last: number }[] = [];
   #total = 0;
 
-  /** How many numbers it holds. */
+  /** The number of elements. */
   get total(): number {
     return this.#total;
   }
 
-  /** The largest number it holds; 0 when it is empty. */
+  /** The largest element, or 0 if the set is empty. */
   get largest(): number {
     return this.#ranges.at(-1)?.last ?? 0;
   }
 
-  /** Adds `number`, which must be larger than all before. */
+  /** Adds `number`, which must be larger than all existing elements. */
   add(number: number): void {
     const range = this.#ranges.at(-1);
     if (range?.last === number - 1) {
@@ -24,17 +27,17 @@ export class NumberRanges {
     this.#total += 1;
   }
 
-  /** Those of its numbers that `isWanted` says yes to. */
-  filter(isWanted: (number: number) => boolean): NumberRanges {
-    const wanted = new NumberRanges();
+  /** Returns a new set with the elements that satisfy `predicate`. */
+  filter(predicate: (number: number) => boolean): NumberRanges {
+    const filtered = new NumberRanges();
     for (const { first, last } of this.#ranges) {
       for (let number = first; number <= last; number++) {
-        if (isWanted(number)) {
-          wanted.add(number);
+        if (predicate(number)) {
+          filtered.add(number);
         }
       }
     }
-    return wanted;
+    return filtered;
   }
 
   has(number: number): boolean {

@@ -1,42 +1,42 @@
 import { ORDINAL_MAX } from '../../model/naming.ts';
 import type { Step, StepAction, Who } from './step.ts';
 
-/** Longer tours are two tours; the report and the picture list every step. */
+/** The report and the dashboard list every step, so a longer demo must be split. */
 const STEPS_MAX = 200;
 
-/** An hour. */
+/** One hour. */
 const WAIT_SECONDS_MAX = 3600;
 
-/** The most members a cluster can have. */
+/** The maximum number of members in a cluster. */
 const SIZE_MAX = ORDINAL_MAX + 1;
 
-const WHO = `leader, follower or an ordinal from 0 to ${ORDINAL_MAX}`;
+const VALID_MEMBERS = `leader, follower or an ordinal from 0 to ${ORDINAL_MAX}`;
 
 /** One line per step, for `--help`. */
 export const STEP_HELP = [
-  'form              the cluster comes to be; always first',
-  `scale:N           N members, 0 to ${SIZE_MAX}; 0 hibernates`,
-  'hibernate         the same as scale:0',
-  'kill:WHO          kill -9 of an etcd',
-  'kill-agent:WHO    kill -9 of an agent',
-  'freeze:WHO        an etcd stands still for 5 s',
-  'wipe:WHO          a member loses its disk',
-  'delete-pod:WHO    a Pod is deleted, as by a drain',
-  'roll              every Pod is replaced, one after another',
-  `wait:SECONDS      nothing happens, for ${WAIT_SECONDS_MAX} s at most`,
-  'backup            a snapshot is stored, and every change from then on',
-  'delete            every key that the client has written so far is deleted',
-  'restore           the cluster gets the state right before the delete',
-  'restore:REVISION  the cluster gets the state at a revision since the backup',
-  'recover           all disks but the leader’s are lost, and a new cluster is made of it',
-  `WHO is ${WHO}.`,
+  'form               create the cluster (always the first step)',
+  `scale:N            scale to N members, from 0 to ${SIZE_MAX}; 0 hibernates the cluster`,
+  'hibernate          stop all members and keep their data (same as scale:0)',
+  "kill:MEMBER        kill a member's etcd process with SIGKILL",
+  "kill-agent:MEMBER  kill a member's agent process with SIGKILL",
+  "freeze:MEMBER      suspend a member's etcd process for 5 s",
+  "wipe:MEMBER        erase a member's volume to simulate a lost disk",
+  "delete-pod:MEMBER  delete a member's Pod, as a node drain does",
+  'roll               replace every Pod, one at a time (rolling restart)',
+  `wait:SECONDS       wait for this many seconds, up to ${WAIT_SECONDS_MAX}`,
+  'backup             take a snapshot, and archive every change from then on',
+  'delete             delete every key that the client has written so far',
+  'restore            restore the state from just before the delete step',
+  'restore:REVISION   restore the state at any revision since the backup step',
+  'recover            erase the volumes of all followers, and recover from the leader',
+  `MEMBER is ${VALID_MEMBERS}.`,
 ] as const;
 
-/** The steps in a list such as `form,scale:5,kill:leader`; `invalid` is one sentence for people. */
+/** Parses a list of steps such as `form,scale:5,kill:leader`. `invalid` is an error sentence for the user. */
 export function parseSteps(text: string): readonly Step[] | { readonly invalid: string } {
   const words = text.split(',').map((word) => word.trim());
   if (words.length > STEPS_MAX) {
-    return { invalid: `${words.length} steps are too many; give ${STEPS_MAX} at most.` };
+    return { invalid: `has ${words.length} steps, but the maximum is ${STEPS_MAX}.` };
   }
   const steps: Step[] = [];
   for (const [index, word] of words.entries()) {
@@ -59,7 +59,7 @@ function parseAction(word: string): Parsed {
 }
 
 const NAMES =
-  'form, scale:N, hibernate, kill:WHO, kill-agent:WHO, freeze:WHO, wipe:WHO, delete-pod:WHO, roll, wait:SECONDS, backup, delete, restore, restore:REVISION and recover';
+  'form, scale:N, hibernate, kill:MEMBER, kill-agent:MEMBER, freeze:MEMBER, wipe:MEMBER, delete-pod:MEMBER, roll, wait:SECONDS, backup, delete, restore, restore:REVISION and recover';
 
 function parseBare(name: string): Parsed {
   switch (name) {
@@ -75,18 +75,18 @@ function parseBare(name: string): Parsed {
     case 'hibernate':
       return { kind: 'scale', replicas: 0 };
     case '':
-      return { invalid: 'an empty step; write the steps with one comma between two' };
+      return { invalid: 'the step is empty; separate steps with a single comma' };
     case 'scale':
     case 'wait':
-      return { invalid: `say how much, such as ${name}:${name === 'scale' ? 5 : 10}` };
+      return { invalid: `the step needs a number, such as ${name}:${name === 'scale' ? 5 : 10}` };
     case 'kill':
     case 'kill-agent':
     case 'freeze':
     case 'wipe':
     case 'delete-pod':
-      return { invalid: `say whom, such as ${name}:leader` };
+      return { invalid: `the step needs a member, such as ${name}:leader` };
     default:
-      return { invalid: `there is no such step; there are ${NAMES}` };
+      return { invalid: `unknown step; valid steps are ${NAMES}` };
   }
 }
 
@@ -97,17 +97,17 @@ function parseWithValue(name: string, value: string): Parsed {
     case 'wait':
       return withNumber(value, WAIT_SECONDS_MAX, (seconds) => ({ kind: 'wait', seconds }));
     case 'kill':
-      return withWho(value, (who) => ({ kind: 'kill', container: 'etcd', who }));
+      return withMember(value, (who) => ({ kind: 'kill', container: 'etcd', who }));
     case 'kill-agent':
-      return withWho(value, (who) => ({ kind: 'kill', container: 'agent', who }));
+      return withMember(value, (who) => ({ kind: 'kill', container: 'agent', who }));
     case 'freeze':
     case 'wipe':
     case 'delete-pod':
-      return withWho(value, (who) => ({ kind: name, who }));
+      return withMember(value, (who) => ({ kind: name, who }));
     case 'restore':
       return /^[1-9][0-9]{0,17}$/.test(value)
         ? { kind: 'restore', revision: BigInt(value) }
-        : { invalid: `"${value}" must be a revision, a whole number from 1 on` };
+        : { invalid: `"${value}" must be a revision (a positive integer)` };
     case 'form':
     case 'roll':
     case 'hibernate':
@@ -116,7 +116,7 @@ function parseWithValue(name: string, value: string): Parsed {
     case 'recover':
       return { invalid: `${name} takes no value` };
     default:
-      return { invalid: `there is no such step; there are ${NAMES}` };
+      return { invalid: `unknown step; valid steps are ${NAMES}` };
   }
 }
 
@@ -124,13 +124,13 @@ function withNumber(value: string, max: number, make: (value: number) => StepAct
   const isNumber = /^(0|[1-9][0-9]{0,5})$/.test(value);
   return isNumber && Number(value) <= max
     ? make(Number(value))
-    : { invalid: `"${value}" must be a whole number from 0 to ${max}` };
+    : { invalid: `"${value}" must be an integer from 0 to ${max}` };
 }
 
-function withWho(value: string, make: (who: Who) => StepAction): Parsed {
+function withMember(value: string, make: (who: Who) => StepAction): Parsed {
   if (value === 'leader' || value === 'follower') {
     return make(value);
   }
   const isOrdinal = /^[0-9]$/.test(value) && Number(value) <= ORDINAL_MAX;
-  return isOrdinal ? make(Number(value)) : { invalid: `"${value}" must be ${WHO}` };
+  return isOrdinal ? make(Number(value)) : { invalid: `"${value}" must be ${VALID_MEMBERS}` };
 }

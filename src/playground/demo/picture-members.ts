@@ -3,28 +3,28 @@ import type { MemberRole } from './member-role.ts';
 import type { PictureMember, PictureState } from './picture-state.ts';
 import { fit, fitRight, type Line } from './text-line.ts';
 
-/** Below this, the columns that matter least are left out, so that the message keeps some room. */
+/** On a narrower terminal, the least important columns are hidden to leave space for the message. */
 const WIDE_COLUMNS = 100;
 
 type Column = {
   readonly title: string;
-  /** The last column takes what is left. */
+  /** The last column has no width, and takes the remaining space. */
   readonly width?: number;
   readonly right?: boolean;
-  /** Shown only where there is room. */
+  /** Whether the column is shown only on a wide terminal. */
   readonly isExtra?: boolean;
   readonly text: (member: PictureMember) => string;
   readonly style?: (member: PictureMember) => Style | undefined;
 };
 
-type RoleLook = {
+type RoleStyle = {
   readonly mark: string;
   readonly style: Style;
-  /** Where the role's own name is too long. */
-  readonly word?: string;
+  /** A shorter label, for a role whose name is too long for the column. */
+  readonly label?: string;
 };
 
-const ROLES: Readonly<Record<MemberRole, RoleLook>> = {
+const ROLES: Readonly<Record<MemberRole, RoleStyle>> = {
   leader: { mark: '◆', style: 'good' },
   voter: { mark: '●', style: 'good' },
   learner: { mark: '◐', style: 'busy' },
@@ -32,18 +32,21 @@ const ROLES: Readonly<Record<MemberRole, RoleLook>> = {
   'at-gate': { mark: '○', style: 'busy' },
   leaving: { mark: '◌', style: 'busy' },
   down: { mark: '✗', style: 'bad' },
-  unresponsive: { mark: '?', style: 'bad', word: 'silent' },
+  unresponsive: { mark: '?', style: 'bad', label: 'no reply' },
   unknown: { mark: '?', style: 'busy' },
 };
 
-/** A header and one line for each member. */
+/** Returns a header line and one line for each member. */
 export function memberLines(state: PictureState, columns: number): readonly Line[] {
   const { members } = state;
   if (members.length === 0) {
     return [
       [
         {
-          text: state.replicas === 0 ? ' (all members sleep; their disks stay)' : ' (no Pod yet)',
+          text:
+            state.replicas === 0
+              ? ' (hibernated: all members are stopped and their volumes are kept)'
+              : ' (no Pods yet)',
           style: 'dim',
         },
       ],
@@ -69,7 +72,7 @@ function cell({ width, right }: Column, text: string): string {
   return right === true ? fitRight(text, width) : fit(text, width);
 }
 
-/** Room for most decisions with their reasons; a width that followed them would never be still. */
+/** Wide enough for most decisions and their reasons. The width is fixed so that the table does not jitter. */
 const DECISION_COLUMNS = 25;
 
 function columnsOf(members: readonly PictureMember[]): readonly Column[] {
@@ -79,7 +82,7 @@ function columnsOf(members: readonly PictureMember[]): readonly Column[] {
     {
       title: 'role',
       width: 10,
-      text: ({ role }) => `${ROLES[role].mark} ${ROLES[role].word ?? role}`,
+      text: ({ role }) => `${ROLES[role].mark} ${ROLES[role].label ?? role}`,
       style: ({ role }) => ROLES[role].style,
     },
     { title: 'index', width: 7, right: true, text: (member) => member.raftIndex },
@@ -90,6 +93,6 @@ function columnsOf(members: readonly PictureMember[]): readonly Column[] {
       width: DECISION_COLUMNS + 1,
       text: ({ decision, reason }) => ` ${decision} ${reason}`,
     },
-    { title: ' why', text: (member) => ` ${member.message}`, style: () => 'dim' },
+    { title: ' message', text: (member) => ` ${member.message}`, style: () => 'dim' },
   ];
 }

@@ -1,4 +1,4 @@
-/** All that the live picture shows, as plain data. */
+/** The data that the demo's live dashboard shows. */
 import type { SeenMember } from './member-board.ts';
 import { type MemberRole, roleOf } from './member-role.ts';
 import type { TimelineEntry } from './timeline.ts';
@@ -11,7 +11,7 @@ export type PictureMember = {
   readonly version: string;
   readonly etcdPid: number | null;
   readonly agentPid: number | null;
-  /** Such as `wait`; empty while its agent never said anything. */
+  /** For example, `wait`. Empty if the agent has never responded. */
   readonly decision: string;
   readonly reason: string;
   readonly message: string;
@@ -20,7 +20,7 @@ export type PictureMember = {
 export type PictureStep = {
   readonly text: string;
   readonly state: 'pending' | 'settling' | 'running' | 'done' | 'failed';
-  /** How long it took, or takes until now; null before it begins. */
+  /** The duration of the step, or its elapsed time if it is still running. Null before it starts. */
   readonly seconds: number | null;
 };
 
@@ -29,19 +29,19 @@ export type PictureState = {
   readonly replicas: number;
   readonly clusterId: string | null;
   readonly elapsedMs: number;
-  /** When the tour began, in milliseconds since the epoch: where the timeline counts from. */
+  /** When the demo started, in milliseconds since the epoch. Timeline times are relative to this. */
   readonly bornAtMs: number;
   readonly members: readonly PictureMember[];
   readonly steps: readonly PictureStep[];
   readonly writes: WriteTotals & { readonly isPaused: boolean };
-  /** Oldest first. */
+  /** The oldest entry is first. */
   readonly timeline: readonly TimelineEntry[];
 };
 
-/** A member as the picture shows it. */
+/** Converts the state of a member to a dashboard row. */
 export function pictureMemberOf(name: string, member: SeenMember): PictureMember {
   const { status, agentPid, etcdPid } = member;
-  const isSilent = agentPid === null && status !== null;
+  const isAgentDown = agentPid === null && status !== null;
   return {
     name,
     role: roleOf(member),
@@ -49,8 +49,8 @@ export function pictureMemberOf(name: string, member: SeenMember): PictureMember
     version: status?.etcd.version ?? '',
     etcdPid,
     agentPid,
-    decision: isSilent ? 'its agent is down' : (status?.decision.kind ?? ''),
-    reason: isSilent ? '' : (status?.decision.reason ?? ''),
-    message: isSilent ? '' : (status?.decision.message ?? ''),
+    decision: isAgentDown ? 'agent is down' : (status?.decision.kind ?? ''),
+    reason: isAgentDown ? '' : (status?.decision.reason ?? ''),
+    message: isAgentDown ? '' : (status?.decision.message ?? ''),
   };
 }

@@ -2,10 +2,10 @@ import type { Style } from '../../runtime/terminal/paint.ts';
 import type { PictureStep } from './picture-state.ts';
 import { type Line, type Span, widthOf } from './text-line.ts';
 
-/** A long tour shows the lines around where it is. */
+/** A long demo shows only the lines around the current step. */
 const LINES_MAX = 3;
 
-/** The steps one after another, wrapped between two steps. */
+/** Lays out the steps in sequence, and wraps lines between steps. */
 export function stepLines(steps: readonly PictureStep[], columns: number): readonly Line[] {
   const lines: Span[][] = [[]];
   let current = 0;

@@ -3,48 +3,48 @@ import { fitRight, type Line } from './text-line.ts';
 
 const BARS = ' ▁▂▃▄▅▆▇█';
 
-/** A gap under way is worth showing once it is longer than any healthy write. */
+/** An ongoing gap is shown when it is longer than any write to a healthy cluster. */
 const OPEN_GAP_MS_MIN = 100;
 
-/** What the writing client sees: its rate now and lately, its gaps, its books. */
+/** Returns the client's statistics: its current and recent write rate, its write gaps, and its totals. */
 export function writeLines(writes: PictureState['writes'], columns: number): readonly Line[] {
   const rate = writes.isPaused ? ' paused' : ` ${fitRight(String(writes.writesPerSecond), 4)} writes/s  `;
-  const room = Math.max(0, columns - rate.length - 1);
+  const width = Math.max(0, columns - rate.length - 1);
   const gaps: Line = [
     { text: ' longest gap  ', style: 'dim' },
-    { text: `${grouped(writes.longestGapInStepMs)} ms` },
+    { text: `${formatNumber(writes.longestGapInStepMs)} ms` },
     { text: ' in this step  ', style: 'dim' },
-    { text: `${grouped(writes.longestGapMs)} ms` },
-    { text: ' in all', style: 'dim' },
+    { text: `${formatNumber(writes.longestGapMs)} ms` },
+    { text: ' overall', style: 'dim' },
     ...openGap(writes),
   ];
-  const books: Line = [
-    { text: ` ${grouped(writes.acknowledged)}` },
+  const totals: Line = [
+    { text: ` ${formatNumber(writes.acknowledged)}` },
     { text: ' acknowledged  ', style: 'dim' },
-    { text: grouped(writes.unanswered) },
-    { text: ' without an answer', style: 'dim' },
+    { text: formatNumber(writes.unanswered) },
+    { text: ' without a response', style: 'dim' },
   ];
-  return [[{ text: rate }, { text: sparkline(writes.history, room), style: 'good' }], gaps, books];
+  return [[{ text: rate }, { text: sparkline(writes.history, width), style: 'good' }], gaps, totals];
 }
 
 function openGap({ isPaused, openGapMs }: PictureState['writes']): Line {
   return isPaused || openGapMs < OPEN_GAP_MS_MIN
     ? []
-    : [{ text: `   none for ${grouped(openGapMs)} ms`, style: 'bad' }];
+    : [{ text: `   no write for ${formatNumber(openGapMs)} ms`, style: 'bad' }];
 }
 
-/** The latest buckets that fit, the tallest as high as a line. */
-function sparkline(history: readonly number[], room: number): string {
-  const shown = history.slice(-room);
+/** Draws the most recent buckets that fit into `width`, scaled so that the largest fills the line height. */
+function sparkline(history: readonly number[], width: number): string {
+  const shown = history.slice(-width);
   const most = Math.max(1, ...shown);
   return shown.map((count) => BARS[barOf(count, most)] ?? ' ').join('');
 }
 
-/** Whatever is more than nothing can be seen. */
+/** Returns the height of a bar. Any count above zero is visible. */
 function barOf(count: number, most: number): number {
   return count === 0 ? 0 : Math.max(1, Math.round((count / most) * (BARS.length - 1)));
 }
 
-function grouped(value: number): string {
+function formatNumber(value: number): string {
   return Math.round(value).toLocaleString('en-US');
 }

@@ -1,11 +1,11 @@
 /**
- * The live picture of a tour, as lines of text. Pure: the same state in the same space gives the same lines.
+ * Renders the demo's live dashboard as lines of text. The output depends only on the state and the terminal size.
  *
- *     what runs, and since when
- *     ── steps ──      what was done, is being done, will be done
- *     ── members ──    who is what, and the last decision of each with its reason
- *     ── client ──     writes per second, and the longest time without an acknowledgement
- *     ── timeline ──   the latest events, in whatever room is left
+ *     title            the etcd version, the cluster and the elapsed time
+ *     ── steps ──      the completed, current and pending steps
+ *     ── members ──    the role of each member, and its agent's latest decision and reason
+ *     ── client ──     writes per second, and the longest time without an acknowledgment
+ *     ── timeline ──   the latest events, in the remaining space
  */
 
 import type { Paint, Style } from '../../runtime/terminal/paint.ts';
@@ -16,10 +16,10 @@ import { writeLines } from './picture-writes.ts';
 import { fit, fitRight, type Line, paintLine, widthOf } from './text-line.ts';
 import type { TimelineEntry, Tone } from './timeline.ts';
 
-type PictureSpace = { readonly columns: number; readonly rows: number };
+type TerminalSize = { readonly columns: number; readonly rows: number };
 
-/** Exactly `rows` lines, none wider than `columns`. */
-export function renderPicture(state: PictureState, space: PictureSpace, paint: Paint): string[] {
+/** Returns exactly `rows` lines, each at most `columns` wide. */
+export function renderPicture(state: PictureState, space: TerminalSize, paint: Paint): string[] {
   const { columns, rows } = space;
   const fixed: Line[] = [
     titleLine(state, columns),
@@ -37,11 +37,11 @@ export function renderPicture(state: PictureState, space: PictureSpace, paint: P
 
 function titleLine(state: PictureState, columns: number): Line {
   const { etcdVersion, replicas, clusterId, elapsedMs } = state;
-  const wanted = replicas === 1 ? '1 member wanted' : `${replicas} members wanted`;
+  const size = replicas === 1 ? '1 member desired' : `${replicas} members desired`;
   const identity = clusterId === null ? '' : ` · cluster ${clusterId}`;
   const left: Line = [
     { text: ' quorate', style: 'title' },
-    { text: `  etcd ${etcdVersion} · ${wanted}${identity}` },
+    { text: `  etcd ${etcdVersion} · ${size}${identity}` },
   ];
   const clock = `${clockText(elapsedMs)} `;
   return [
@@ -92,7 +92,7 @@ function entryLine({ atMs, who, text, tone }: TimelineEntry, state: PictureState
   ];
 }
 
-/** `cluster` and `client` are names, too. */
+/** Returns the width of the timeline's source column, which shows member names and also `cluster` and `client`. */
 function nameColumns({ members }: PictureState): number {
   return Math.max('cluster'.length, ...members.map((member) => member.name.length));
 }

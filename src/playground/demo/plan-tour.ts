@@ -2,12 +2,12 @@ import { quorumOf } from '../../model/member.ts';
 import { ORDINAL_MAX } from '../../model/naming.ts';
 import type { MemberStep, Step } from './step.ts';
 
-/** A cluster of fewer voters loses its majority, and with it the data, when one disk is lost. */
+/** With fewer voters, losing one disk loses quorum, and with it the data. */
 const SIZE_MIN_TO_LOSE_A_DISK = 3;
 
 /**
- * The tour that is run when nobody asks for another: two members more, two kinds of damage, two fewer,
- * down to one, back, to sleep, back, and a restart of everything.
+ * Returns the default steps: add two members, kill the leader, wipe a follower, remove two members, scale down to one
+ * and back, hibernate and resume, and restart all Pods.
  */
 export function defaultSteps(size: number): readonly Step[] {
   const base = Math.max(size, SIZE_MIN_TO_LOSE_A_DISK);
@@ -31,18 +31,18 @@ function scaleTo(replicas: number): Step {
 }
 
 /**
- * Checks that every step makes sense on the cluster the steps before it leave behind, one that begins with
- * `size` members; puts `form` in front where it is missing. `invalid` is one sentence for people.
+ * Checks that each step is valid after the preceding steps, for a cluster that starts with `size` members. Prepends
+ * `form` if it is missing. `invalid` is an error sentence for the user.
  */
 export function planTour(
   steps: readonly Step[],
   size: number,
 ): readonly Step[] | { readonly invalid: string } {
-  const tour: readonly Step[] =
+  const planned: readonly Step[] =
     steps[0]?.kind === 'form' ? steps : [{ kind: 'form', text: 'form' }, ...steps];
-  let before: Sizes = { now: size, awake: size };
-  let stored: Stored = 'nothing';
-  for (const [index, step] of tour.entries()) {
+  let before: Sizes = { now: size, members: size };
+  let stored: Restorable = 'nothing';
+  for (const [index, step] of planned.entries()) {
     const problem = problemOf(step, index, before) ?? problemOfHistory(step, stored);
     if (problem !== undefined) {
       return { invalid: `step ${index + 1}, "${step.text}": ${problem}.` };
@@ -50,34 +50,34 @@ export function planTour(
     before = sizesAfter(before, step);
     stored = storedAfter(stored, step);
   }
-  return tour;
+  return planned;
 }
 
-/** The size that wakes the cluster up which `steps` leave behind, with all members it then has. */
+/** Returns the number of members after `steps`. If the cluster is then hibernated, this is the size that resumes it. */
 export function awakeSizeAfter(steps: readonly Step[], size: number): number {
-  return steps.reduce<Sizes>(sizesAfter, { now: size, awake: size }).awake;
+  return steps.reduce<Sizes>(sizesAfter, { now: size, members: size }).members;
 }
 
 type Sizes = {
   readonly now: number;
-  /** Also while the cluster hibernates: how many members it has. */
-  readonly awake: number;
+  /** The number of members, which hibernation does not change. */
+  readonly members: number;
 };
 
 function sizesAfter(before: Sizes, step: Step): Sizes {
   if (step.kind !== 'scale') {
     return before;
   }
-  return { now: step.replicas, awake: step.replicas === 0 ? before.awake : step.replicas };
+  return { now: step.replicas, members: step.replicas === 0 ? before.members : step.replicas };
 }
 
-function problemOf(step: Step, index: number, { now: size, awake }: Sizes): string | undefined {
+function problemOf(step: Step, index: number, { now: size, members }: Sizes): string | undefined {
   switch (step.kind) {
     case 'form':
-      return index === 0 ? undefined : 'a cluster forms only once, so form can only be the first step';
+      return index === 0 ? undefined : 'form can only be the first step, because a cluster forms only once';
     case 'scale':
-      return size === 0 && step.replicas > 0 && step.replicas < quorumOf(awake)
-        ? `the cluster hibernates with ${awake} members then, and needs ${quorumOf(awake)} of them to wake up`
+      return size === 0 && step.replicas > 0 && step.replicas < quorumOf(members)
+        ? `the cluster is hibernated with ${members} members at that point, and needs at least ${quorumOf(members)} to resume`
         : undefined;
     case 'wait':
       return undefined;
@@ -85,37 +85,37 @@ function problemOf(step: Step, index: number, { now: size, awake }: Sizes): stri
     case 'backup':
     case 'delete':
     case 'restore':
-      return size === 0 ? ASLEEP : undefined;
+      return size === 0 ? HIBERNATED : undefined;
     case 'recover':
       return size < SIZE_MIN_TO_LOSE_A_DISK
-        ? `a cluster of ${size} has no majority to lose beside its leader; scale to ${SIZE_MIN_TO_LOSE_A_DISK} first`
+        ? `this step wipes a majority of the members and keeps the leader, which is impossible at size ${size}; scale to ${SIZE_MIN_TO_LOSE_A_DISK} first`
         : undefined;
     default:
       return problemOfMember(step, size);
   }
 }
 
-const ASLEEP = 'the cluster has no members then; scale it up first';
+const HIBERNATED = 'the cluster is hibernated at that point; scale it up first';
 
 function problemOfMember(step: MemberStep, size: number): string | undefined {
   if (size === 0) {
-    return ASLEEP;
+    return HIBERNATED;
   }
   if (typeof step.who === 'number' && step.who >= size) {
-    return `the cluster has the members 0 to ${size - 1} then`;
+    return `the highest ordinal at that point is ${size - 1}`;
   }
   if (step.who === 'follower' && size === 1) {
-    return 'the only member then is the leader';
+    return 'the cluster has only one member at that point, so there is no follower';
   }
   return step.kind === 'wipe' && size < SIZE_MIN_TO_LOSE_A_DISK
-    ? `of ${size} disks none can be lost without losing the data; scale to ${SIZE_MIN_TO_LOSE_A_DISK} first`
+    ? `wiping a member would lose the data at size ${size}; scale to ${SIZE_MIN_TO_LOSE_A_DISK} first`
     : undefined;
 }
 
-/** What a restore could go back to: all since a backup, and maybe the moment before a deletion. */
-type Stored = 'nothing' | 'changes' | 'deletion';
+/** What can be restored: nothing, any revision since a backup, or also the state before a deletion. */
+type Restorable = 'nothing' | 'changes' | 'deletion';
 
-function storedAfter(before: Stored, { kind }: Step): Stored {
+function storedAfter(before: Restorable, { kind }: Step): Restorable {
   switch (kind) {
     case 'backup':
       return 'changes';
@@ -129,19 +129,19 @@ function storedAfter(before: Stored, { kind }: Step): Stored {
   }
 }
 
-function problemOfHistory(step: Step, stored: Stored): string | undefined {
+function problemOfHistory(step: Step, stored: Restorable): string | undefined {
   if (step.kind === 'backup') {
     return stored === 'nothing'
       ? undefined
-      : 'every change since the backup before is stored already; leave this one out';
+      : 'a continuous backup is already running at that point; remove this step';
   }
   if (step.kind !== 'restore') {
     return undefined;
   }
   if (stored === 'nothing') {
-    return 'there is no backup then; put the step backup before it';
+    return 'there is no backup at that point; add a backup step before this step';
   }
   return step.revision === undefined && stored === 'changes'
-    ? 'nothing was deleted since the backup; put the step delete before it, or name a revision, as in restore:5000'
+    ? 'nothing was deleted since the backup; add a delete step before this step, or specify a revision, such as restore:5000'
     : undefined;
 }

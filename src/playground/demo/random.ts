@@ -1,10 +1,10 @@
-/** Whole numbers that look random and are the same for the same seed. */
+/** A seeded generator of pseudorandom integers. */
 export type Random = {
-  /** At least 0 and below `end`. */
+  /** Returns an integer from 0 (inclusive) to `end` (exclusive). */
   readonly below: (end: number) => number;
 };
 
-/** mulberry32 (Tommy Ettinger, public domain): 32 bits of state are plenty to choose members with. */
+/** Creates a mulberry32 generator (Tommy Ettinger, public domain). Its 32 bits of state are enough to pick members. */
 export function createRandom(seed: number): Random {
   let state = seed >>> 0;
   return {

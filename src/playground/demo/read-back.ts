@@ -1,4 +1,4 @@
-/** Reads every acknowledged write back, at linearizable level, and counts those that are not there. */
+/** Reads back every acknowledged write with linearizable reads, and counts the missing writes. */
 import { pause } from '../../runtime/abort.ts';
 import type { KeyValueApi, Page, PageRequest } from './key-value-api.ts';
 import type { NumberRanges } from './number-ranges.ts';
@@ -8,20 +8,20 @@ type ReadBack =
   | {
       readonly kind: 'read';
       readonly lost: number;
-      /** The revision that was read; every voter has it sooner or later. */
+      /** The revision that was read. Every voter eventually reaches it. */
       readonly revision: bigint;
     }
-  /** No page could be read for as long as it was tried. */
+  /** All attempts to read a page failed. */
   | { readonly kind: 'unreadable'; readonly why: string };
 
-/** Some tens of KiB a page. */
+/** A page is then a few tens of KiB. */
 const PAGE_KEYS = 1_000;
 
-/** A member that was just elected, or lost, is worth waiting for. */
+/** Enough retries to outlast a leader election or the loss of a member. */
 const TRIES_MAX = 20;
 const RETRY_PAUSE_MS = 250;
 
-/** Reads through one member of `clientUrls` after another until each page was read. */
+/** Reads all keys page by page. If a read fails, it is retried on the next member in `clientUrls`. */
 export async function readBack(
   api: KeyValueApi,
   clientUrls: readonly string[],
@@ -41,7 +41,7 @@ export async function readBack(
     if ('why' in answer) {
       return { kind: 'unreadable', why: answer.why };
     }
-    // The first page is read as the store is now; the others as it was then, so that they fit together.
+    // Read the first page at the current revision and all later pages at that same revision, for consistency.
     revision = revision === 0n ? answer.revision : revision;
     found += countFound(answer, acknowledged);
     const last = answer.entries.at(-1)?.key;
@@ -58,7 +58,7 @@ async function readPage(
   request: PageRequest,
   signal: AbortSignal,
 ): Promise<Page | { readonly why: string }> {
-  let why = 'no member serves';
+  let why = 'no member is serving';
   for (let attempt = 0; attempt < TRIES_MAX && !signal.aborted; attempt++) {
     const clientUrl = clientUrls[attempt % Math.max(1, clientUrls.length)];
     if (clientUrl === undefined) {

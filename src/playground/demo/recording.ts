@@ -1,11 +1,11 @@
 import type { NewData } from '../local/restore-data.ts';
 
-/** A stored snapshot of the cluster, and every change since, which is stored as it comes. */
+/** A running continuous backup of the demo cluster: a snapshot, and an archive of every later change. */
 export type Recording = {
-  /** The snapshot's revision, as soon as it and what follows is stored; rejects where nothing can be. */
+  /** Resolves to the snapshot's revision when the snapshot is stored and archiving has begun. Rejects on failure. */
   readonly begun: Promise<bigint>;
-  /** Makes the data of the cluster as it was at `revision`, once all up to there is stored. */
-  readonly dataAt: (revision: bigint, wish: NewData, signal: AbortSignal) => Promise<void>;
-  /** Ends it; safe to call twice. */
+  /** Waits until `revision` is archived, and then builds a data directory with the state at that revision. */
+  readonly dataAt: (revision: bigint, target: NewData, signal: AbortSignal) => Promise<void>;
+  /** Stops the backup. It is safe to call twice. */
   readonly stop: () => Promise<void>;
 };

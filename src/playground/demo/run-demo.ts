@@ -1,6 +1,6 @@
 /**
- * One tour from its first process to its last: a local cluster, a client that never stops writing, the
- * steps, and the check at the end.
+ * Runs a demo from start to finish: the local cluster, a client that writes continuously, the steps, and the final
+ * check.
  */
 import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../adapters/etcd/etcd3-maintenance-api.ts';
@@ -30,18 +30,18 @@ import { WriteLedger } from './write-ledger.ts';
 import { Writer } from './writer.ts';
 
 export type DemoOptions = {
-  /** Where the cluster lives; it is left there. */
+  /** The state directory of the cluster. `runDemo` does not remove it. */
   readonly folder: string;
   readonly size: number;
-  /** Such as `3.6.16`. */
+  /** For example, `3.6.16`. */
   readonly etcdVersion: string;
-  /** As `planTour` gives them for `size`. */
+  /** The steps that `planDemoSteps` returned for `size`. */
   readonly steps: readonly Step[];
   readonly seed: number;
-  /** See `ClusterWish`. */
+  /** See `LocalClusterSettings`. */
   readonly block?: AddressBlock;
   readonly settle: boolean;
-  /** Whether the data is of use afterwards, so that etcd is to end in order. */
+  /** Whether the data is needed afterward, in which case etcd is stopped gracefully. */
   readonly keep: boolean;
 };
 
@@ -50,27 +50,26 @@ type DemoDeps = {
   /** See `PodTemplate`. */
   readonly agentEntry: readonly string[];
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Begins to store the cluster that runs, and all that becomes of it. */
-  readonly record: () => Recording;
+  /** Starts a continuous backup of the running cluster. */
+  readonly startBackup: () => Recording;
   readonly recover: BackupStepsDeps['recover'];
   readonly view: DemoView;
 };
 
-/** The cluster's name, and so the beginning of its members' names. */
+/** The name of the cluster, which is also the prefix of the member names. */
 const CLUSTER = 'demo';
 
 /**
- * Runs the tour; no process is left afterwards, whatever way it ends.
- *
- * @throws LocalClusterError those of `startLocalCluster`; the signal's reason when it fires
+ * Runs the demo. All processes are stopped afterward, regardless of the outcome.
+ * @throws LocalClusterError the same errors as `startLocalCluster`; the signal's reason if it is aborted
  */
 export async function runDemo(
   options: DemoOptions,
   deps: DemoDeps,
   signal: AbortSignal,
 ): Promise<TourReport> {
-  const born = { atMs: Date.now(), monotonicMs: performance.now() };
-  const news = new DemoNews(options.steps, CLUSTER, deps.view, born);
+  const start = { atMs: Date.now(), monotonicMs: performance.now() };
+  const router = new DemoNews(options.steps, CLUSTER, deps.view, start);
   await using opened = new AsyncDisposableStack();
   const cluster = await startLocalCluster(
     {
@@ -84,27 +83,27 @@ export async function runDemo(
       agentEntry: deps.agentEntry,
       // Membership calls are counted from the agents' logs.
       agentEnv: { QUORATE_LOG_LEVEL: 'info' },
-      onEvent: (event) => news.noteEvent(event),
-      onAgentLine: (ordinal, line) => news.noteLine(ordinal, line),
+      onEvent: (event) => router.noteEvent(event),
+      onAgentLine: (ordinal, line) => router.noteLine(ordinal, line),
     },
     { findEtcd: () => Promise.resolve(deps.etcdPath), environment: deps.environment },
     signal,
   );
-  opened.defer(() => stopCluster(cluster, news, options.keep));
-  news.watch.start(cluster);
-  opened.defer(() => news.watch.stop());
-  const parts = partsOf(news, opened);
+  opened.defer(() => stopCluster(cluster, router, options.keep));
+  router.watch.start(cluster);
+  opened.defer(() => router.watch.stop());
+  const parts = partsOf(router, opened);
   const writing = parts.writer.run(parts.stopped.signal);
   opened.defer(async () => {
     parts.stopped.abort();
     await writing;
   });
-  deps.view.start(() => pictureOf(cluster, news, parts));
+  deps.view.start(() => dashboardStateOf(cluster, router, parts));
   opened.defer(() => deps.view.stop());
-  const { record, recover } = deps;
-  const backups = new BackupSteps({ ...parts, cluster, watch: news.watch, record, recover });
+  const { startBackup, recover } = deps;
+  const backups = new BackupSteps({ ...parts, cluster, watch: router.watch, startBackup, recover });
   opened.defer(() => backups.stop());
-  return await tourAndCheck(options, cluster, news, { ...parts, backups }, born.monotonicMs, signal);
+  return await runStepsAndCheck(options, cluster, router, { ...parts, backups }, start.monotonicMs, signal);
 }
 
 type Parts = {
@@ -118,7 +117,7 @@ type Parts = {
   readonly stopped: AbortController;
 };
 
-function partsOf(news: DemoNews, opened: AsyncDisposableStack): Parts {
+function partsOf(router: DemoNews, opened: AsyncDisposableStack): Parts {
   const clients = createEtcd3Clients();
   opened.defer(() => clients.close());
   const http = createHttpClient();
@@ -129,9 +128,9 @@ function partsOf(news: DemoNews, opened: AsyncDisposableStack): Parts {
     api,
     ledger,
     nowMs: () => performance.now(),
-    endpoints: () => endpointsOf(news.watch.board),
-    onGap: (gapMs) => news.noteGap(gapMs),
-    onUnanswered: (endpoint, why) => news.noteUnanswered(endpoint, why),
+    endpoints: () => endpointsOf(router.watch.board),
+    onGap: (gapMs) => router.noteGap(gapMs),
+    onUnanswered: (endpoint, why) => router.noteUnanswered(endpoint, why),
   });
   return {
     ledger,
@@ -145,23 +144,23 @@ function partsOf(news: DemoNews, opened: AsyncDisposableStack): Parts {
   };
 }
 
-function pictureOf(cluster: LocalCluster, news: DemoNews, { ledger, writer }: Parts): PictureState {
+function dashboardStateOf(cluster: LocalCluster, router: DemoNews, { ledger, writer }: Parts): PictureState {
   const nowMs = performance.now();
   const writes = { ...ledger.totals(nowMs), isPaused: writer.isPaused };
-  return news.state.picture(cluster, news.watch.board, writes, nowMs);
+  return router.state.picture(cluster, router.watch.board, writes, nowMs);
 }
 
-async function tourAndCheck(
+async function runStepsAndCheck(
   options: DemoOptions,
   cluster: LocalCluster,
-  news: DemoNews,
+  router: DemoNews,
   parts: Parts & { readonly backups: BackupSteps },
-  bornMs: number,
+  startedMs: number,
   signal: AbortSignal,
 ): Promise<TourReport> {
-  const { watch, calls } = news;
+  const { watch, calls } = router;
   const clusterIds = new Set<string>();
-  const noteClusterIds = async (): Promise<void> => {
+  const recordClusterIds = async (): Promise<void> => {
     for (const id of await clusterIdsSeen({ cluster, watch }, parts.peers, signal)) {
       clusterIds.add(id);
     }
@@ -171,13 +170,13 @@ async function tourAndCheck(
     cluster,
     watch,
     calls,
-    bornMs,
+    bornMs: startedMs,
     random: createRandom(options.seed),
     nowMs: () => performance.now(),
     settle: options.settle,
-    onProgress: (index, progress) => news.noteProgress(index, progress),
-    onDeadline: (deadline) => news.noteDeadline(deadline),
-    afterStep: noteClusterIds,
+    onProgress: (index, progress) => router.noteProgress(index, progress),
+    onDeadline: (deadline) => router.noteDeadline(deadline),
+    afterStep: recordClusterIds,
   };
   const steps = await runTour(options.steps, deps, signal);
   const hasFailed = steps.some((step) => step.problem !== null);
@@ -186,11 +185,11 @@ async function tourAndCheck(
     awakeSizeAfter(options.steps, options.size),
     signal,
   );
-  await noteClusterIds();
+  await recordClusterIds();
   for (const id of parts.ledger.clusterIds) {
     clusterIds.add(id);
   }
-  return reportOf(options, steps, check, [...clusterIds], parts.ledger, performance.now() - bornMs);
+  return reportOf(options, steps, check, [...clusterIds], parts.ledger, performance.now() - startedMs);
 }
 
 function reportOf(
@@ -203,7 +202,7 @@ function reportOf(
 ): TourReport {
   const { acknowledged, unanswered, longestGapMs, longestWakeMs } = ledger.totals(performance.now());
   const { problems: found, ...checked } = check;
-  const wantedIds =
+  const expectedIds =
     1 +
     steps.filter(
       ({ problem }, index) =>
@@ -212,12 +211,12 @@ function reportOf(
   const problems = [
     ...steps.flatMap((step) => step.problem ?? []),
     ...(steps.length < options.steps.length
-      ? [`${options.steps.length - steps.length} steps were not taken`]
+      ? [`${options.steps.length - steps.length} step(s) were skipped`]
       : []),
     ...(acknowledged === 0 ? ['no write was ever acknowledged'] : []),
-    ...(clusterIds.length === wantedIds
+    ...(clusterIds.length === expectedIds
       ? []
-      : [`${clusterIds.length} cluster IDs were seen where ${wantedIds} would be right`]),
+      : [`expected ${expectedIds} cluster ID(s), but saw ${clusterIds.length}`]),
     ...found,
   ];
   return {
@@ -237,7 +236,7 @@ function reportOf(
   };
 }
 
-/** What is worth nothing afterwards need not end in order. */
+/** Stops the cluster. Unless the data is kept, it kills etcd instead of waiting for a graceful stop. */
 async function stopCluster(cluster: LocalCluster, { watch }: DemoNews, keep: boolean): Promise<void> {
   const stopped = cluster.stop();
   killEtcds(cluster, keep ? [] : watch.board.keys());

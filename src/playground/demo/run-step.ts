@@ -1,4 +1,4 @@
-/** Does to the cluster what one step says, and no more: whether the cluster got over it is judged after. */
+/** Applies one step to the cluster. The caller then checks whether the cluster has recovered. */
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import { clientUrlOf } from '../../model/naming.ts';
 import { pause } from '../../runtime/abort.ts';
@@ -17,18 +17,16 @@ export type StepDeps = {
   readonly writer: Writer;
   readonly maintenance: MaintenanceApi;
   readonly random: Random;
-  /** Resolves once the cluster is whole, in the middle of a step. */
+  /** Resolves when the cluster is fully healthy. It is used for waits within a step. */
   readonly untilWhole: (signal: AbortSignal) => Promise<void>;
-  /** Told whom the step turned out to be about. */
+  /** Called with the ordinal of the member that the step selected. */
   readonly onChosen: (ordinal: number) => void;
 };
 
-/** Several election time-outs, so that a frozen leader is a lost one; far from a session's end. */
+/** Several election timeouts, so that a frozen leader is replaced, but far shorter than a session timeout. */
 const FREEZE_MS = 5_000;
 
-/**
- * Resolves once it is done. Rejects with one clause for people when it cannot be, and when `signal` fires.
- */
+/** Resolves when the step has been applied. Rejects with an error clause if it fails, and if `signal` is aborted. */
 export async function runStep(
   step: Exclude<Step, BackupStep>,
   deps: StepDeps,
@@ -48,11 +46,11 @@ export async function runStep(
       await roll(deps, signal);
       return;
     default:
-      await harm(step, deps, signal);
+      await disruptMember(step, deps, signal);
   }
 }
 
-/** A cluster that is to have no members is not written to, and is from the moment it is wanted again. */
+/** Scales the cluster. The writer is paused while the desired size is 0, and resumes as soon as it is raised. */
 function scale(replicas: number, { cluster, writer }: StepDeps): void {
   if (replicas === 0) {
     writer.pause();
@@ -63,7 +61,7 @@ function scale(replicas: number, { cluster, writer }: StepDeps): void {
   }
 }
 
-async function harm(step: MemberStep, deps: StepDeps, signal: AbortSignal): Promise<void> {
+async function disruptMember(step: MemberStep, deps: StepDeps, signal: AbortSignal): Promise<void> {
   const { cluster, watch } = deps;
   const ordinal = await chooseMember(step.who, addresses(deps), deps.maintenance, deps.random, signal);
   if (typeof ordinal !== 'number') {
@@ -74,7 +72,7 @@ async function harm(step: MemberStep, deps: StepDeps, signal: AbortSignal): Prom
     case 'kill': {
       const pid = cluster.killContainer(ordinal, step.container, 'SIGKILL');
       const key = step.container === 'agent' ? 'agentPid' : 'etcdPid';
-      await untilMember(watch, ordinal, (member) => member?.[key] !== pid, signal);
+      await waitForMember(watch, ordinal, (member) => member?.[key] !== pid, signal);
       return;
     }
     case 'freeze':
@@ -108,7 +106,7 @@ function addresses({ watch, cluster }: StepDeps): readonly MemberAddress[] {
   return membersOf(watch.board).map(({ ordinal }) => ({ ordinal, clientUrl: clientUrlOf(names, ordinal) }));
 }
 
-async function untilMember(
+async function waitForMember(
   watch: MemberWatch,
   ordinal: number,
   condition: (member: SeenMember | undefined) => boolean,

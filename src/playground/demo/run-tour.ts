@@ -1,4 +1,4 @@
-/** Runs the steps of a tour, one after another, each until the cluster is whole again. */
+/** Runs the demo steps in order, and waits after each step until the cluster is fully healthy again. */
 import type { MemberApi } from '../../adapters/etcd/member-api.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/naming.ts';
 import { pause, within } from '../../runtime/abort.ts';
@@ -14,20 +14,20 @@ import type { StepReport } from './tour-report.ts';
 import { missingIn, proveWhole, type WantedMember } from './wholeness.ts';
 import type { WriteLedger } from './write-ledger.ts';
 
-export type TourDeps = Omit<StepDeps, 'untilWhole' | 'onChosen'> & {
+export type TourDeps = Pick<StepDeps, 'cluster' | 'watch' | 'writer' | 'maintenance' | 'random'> & {
   readonly members: MemberApi;
   readonly ledger: WriteLedger;
-  readonly backups: Pick<BackupSteps, 'take'>;
+  readonly backups: Pick<BackupSteps, 'run'>;
   readonly calls: MembershipCallCount;
   readonly nowMs: () => number;
-  /** When the cluster was first wanted: where the step `form` begins. */
+  /** When the cluster was requested, which is the start of the `form` step. */
   readonly bornMs: number;
-  /** Whether a step waits until etcd would accept a membership change. */
+  /** Whether to wait before a step until etcd accepts membership changes. */
   readonly settle: boolean;
   readonly onProgress: (index: number, progress: StepProgress) => void;
-  /** Awaited after each step, outside of its time. */
+  /** Awaited after each step. Its duration does not count toward the step. */
   readonly afterStep: () => Promise<void>;
-  /** Given how to allow the step under way more time, for back-offs. */
+  /** Receives the deadline of the current step, so that the caller can extend it for restart backoffs. */
   readonly onDeadline: (deadline: StepDeadline) => void;
 };
 
@@ -36,20 +36,23 @@ export type StepProgress =
   | { readonly kind: 'running'; readonly startedMs: number; readonly ordinal: number | null }
   | { readonly kind: 'done'; readonly report: StepReport };
 
-/** No step of a healthy cluster takes a tenth of it, even on a machine that is busy. */
+/** On a healthy cluster, a step takes less than a tenth of this, even on a busy machine. */
 const STEP_LIMIT_MS = 60_000;
 
-/** For what comes without an event, such as the first member list after a promotion. */
-const LOOK_MS = 50;
+/** The poll interval for changes that have no event, such as the first member list after a promotion. */
+const POLL_MS = 50;
 
 /**
- * `HealthInterval` of etcd 3.5 to 3.7 (server/etcdserver/server.go): with strict-reconfig-check it refuses
- * to add or remove members while its connections to the others are younger. Half a second is for the time
- * between a connection and the moment we hear of it.
+ * The `HealthInterval` of etcd 3.5 to 3.7 (server/etcdserver/server.go), plus half a second for the delay until the
+ * demo observes a connection. With strict-reconfig-check, etcd rejects adding or removing members while its peer
+ * connections are younger than that interval.
  */
 const SETTLE_MS = 5_500;
 
-/** Runs `steps`, of which the first forms the cluster; ends early after one that failed. Never throws but when `signal` fires. */
+/**
+ * Runs `steps`, starting with the step that forms the cluster, and stops after a failed step. Throws only if `signal`
+ * is aborted.
+ */
 export async function runTour(
   steps: readonly Step[],
   deps: TourDeps,
@@ -58,8 +61,8 @@ export async function runTour(
   const reports: StepReport[] = [];
   for (const [index, step] of steps.entries()) {
     const settledMs = await settle(step, index, deps, signal);
-    const taken = await takeStep(step, index, settledMs, deps, signal);
-    // A cluster that hibernates is still the one it was.
+    const taken = await measureStep(step, index, settledMs, deps, signal);
+    // A hibernated cluster keeps its cluster ID.
     const report = { ...taken, clusterId: taken.clusterId ?? reports.at(-1)?.clusterId ?? null };
     reports.push(report);
     deps.onProgress(index, { kind: 'done', report });
@@ -86,7 +89,7 @@ async function settle(step: Step, index: number, deps: TourDeps, signal: AbortSi
   return leftMs;
 }
 
-async function takeStep(
+async function measureStep(
   step: Step,
   index: number,
   settledMs: number,
@@ -103,7 +106,7 @@ async function takeStep(
   deps.onProgress(index, { kind: 'running', startedMs, ordinal: null });
   const onChosen = (ordinal: number): void => deps.onProgress(index, { kind: 'running', startedMs, ordinal });
   const limited = AbortSignal.any([signal, deadline.signal]);
-  const end = await endOf(step, deps, onChosen, deadline, limited);
+  const end = await runToCompletion(step, deps, onChosen, deadline, limited);
   signal.throwIfAborted();
   const { counts, lastAtMs } = calls.take();
   return {
@@ -123,65 +126,64 @@ async function takeStep(
   };
 }
 
-type StepEnd = Pick<StepReport, 'voters' | 'clusterId' | 'result' | 'problem'>;
+type StepOutcome = Pick<StepReport, 'voters' | 'clusterId' | 'result' | 'problem'>;
 
-async function endOf(
+async function runToCompletion(
   step: Step,
   deps: TourDeps,
   onChosen: (ordinal: number) => void,
   deadline: StepDeadline,
   signal: AbortSignal,
-): Promise<StepEnd> {
+): Promise<StepOutcome> {
   const untilWhole = async (limited: AbortSignal): Promise<void> => {
     await whole(deps, limited);
   };
   try {
     const result = isBackupStep(step)
-      ? await deps.backups.take(step, untilWhole, signal)
+      ? await deps.backups.run(step, untilWhole, signal)
       : await runStep(step, { ...deps, untilWhole, onChosen }, signal).then(() => null);
     return { ...(await whole(deps, signal)), result, problem: null };
   } catch (error) {
     const why = deadline.signal.aborted
-      ? `the cluster is not whole after ${deadline.limitMs / 1000} s: ${seen(deps).join('; ') || errorText(error)}`
+      ? `the cluster is not fully healthy after ${deadline.limitMs / 1000} s: ${currentProblems(deps).join('; ') || errorText(error)}`
       : errorText(error);
     return { voters: 0, clusterId: null, result: null, problem: `${step.text}: ${why}` };
   }
 }
 
 /**
- * Resolves once all wanted members and no others serve, and a write begun after that was acknowledged.
- *
- * @throws Error saying what is missing when `signal` fires
+ * Resolves when exactly the desired members are serving, and a write that started after that is acknowledged.
+ * @throws Error that describes the remaining problems, if `signal` is aborted
  */
 export async function whole(
   deps: Pick<TourDeps, 'cluster' | 'watch' | 'members' | 'writer'>,
   signal: AbortSignal,
 ): Promise<{ readonly voters: number; readonly clusterId: string | null }> {
   const { cluster, watch, members, writer } = deps;
-  const wanted = wantedMembers(cluster);
+  const desired = desiredMembers(cluster);
   let why = '';
   for (;;) {
     if (signal.aborted) {
       throw new Error(why);
     }
-    const missing = missingIn(watch.board, wanted);
+    const missing = missingIn(watch.board, desired);
     why = missing.join('; ');
-    if (missing.length === 0 && wanted.length === 0) {
+    if (missing.length === 0 && desired.length === 0) {
       return { voters: 0, clusterId: null };
     }
     if (missing.length === 0) {
-      const proof = await proveWhole(members, wanted, signal);
-      if (proof.kind === 'whole') {
+      const verification = await proveWhole(members, desired, signal);
+      if (verification.kind === 'whole') {
         await writer.acknowledgedAnew(signal);
-        return proof;
+        return verification;
       }
-      why = proof.why;
+      why = verification.why;
     }
-    await watch.changed(within(signal, LOOK_MS));
+    await watch.changed(within(signal, POLL_MS));
   }
 }
 
-function wantedMembers(cluster: LocalCluster): readonly WantedMember[] {
+function desiredMembers(cluster: LocalCluster): readonly WantedMember[] {
   const { names } = cluster.template;
   return Array.from({ length: cluster.replicas() }, (_, ordinal) => ({
     ordinal,
@@ -191,8 +193,8 @@ function wantedMembers(cluster: LocalCluster): readonly WantedMember[] {
   }));
 }
 
-function seen({ cluster, watch }: TourDeps): readonly string[] {
-  return missingIn(watch.board, wantedMembers(cluster));
+function currentProblems({ cluster, watch }: TourDeps): readonly string[] {
+  return missingIn(watch.board, desiredMembers(cluster));
 }
 
 function limitOf(step: Step, replicas: number): number {
@@ -203,7 +205,7 @@ function limitOf(step: Step, replicas: number): number {
       return replicas * STEP_LIMIT_MS;
     case 'restore':
     case 'recover':
-      // The data is made, and then all members join as when the cluster was formed.
+      // The data is built first, and then all members join as they do when the cluster forms.
       return 2 * STEP_LIMIT_MS;
     default:
       return STEP_LIMIT_MS;

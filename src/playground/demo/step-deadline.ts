@@ -1,4 +1,4 @@
-/** Ends a step that takes too long; what is known to take longer, such as a back-off, is allowed on top. */
+/** The timeout of a step. It can be extended for expected delays, such as a restart backoff. */
 export class StepDeadline implements Disposable {
   readonly #controller = new AbortController();
   readonly #startedMs = performance.now();
@@ -10,7 +10,7 @@ export class StepDeadline implements Disposable {
     this.#timer = this.#arm();
   }
 
-  /** Fires when the limit is reached. */
+  /** Aborted when the deadline is reached. */
   get signal(): AbortSignal {
     return this.#controller.signal;
   }

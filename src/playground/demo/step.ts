@@ -1,40 +1,40 @@
-/** The steps of a tour: what is done to a local cluster, one thing after another. */
+/** The steps of a demo, which are applied to a local cluster in order. */
 
-/** Whom a step is about; `leader` and `follower` are looked up when its turn has come. */
+/** The member that a step targets. `leader` and `follower` are resolved when the step runs. */
 export type Who = 'leader' | 'follower' | number;
 
 export type StepAction =
-  /** The cluster comes to be; always the first step. */
+  /** Creates the cluster. This is always the first step. */
   | { readonly kind: 'form' }
-  /** 0 hibernates: all Pods go, nobody leaves the cluster. */
+  /** Scales the cluster. 0 hibernates it: all Pods are deleted, but no member is removed. */
   | { readonly kind: 'scale'; readonly replicas: number }
-  /** `kill -9` of the etcd, or of the agent beside it. */
+  /** Sends SIGKILL to the member's etcd or agent process. */
   | { readonly kind: 'kill'; readonly container: 'etcd' | 'agent'; readonly who: Who }
-  /** etcd is stopped for a while, as by a machine that hangs, and then goes on. */
+  /** Suspends etcd for a while, as if the machine hung, and then resumes it. */
   | { readonly kind: 'freeze'; readonly who: Who }
-  /** The member loses its disk, and its Pod with it. */
+  /** Erases the member's volume and deletes its Pod. */
   | { readonly kind: 'wipe'; readonly who: Who }
-  /** The Pod is deleted as by a drain: in order, hook first. */
+  /** Deletes the Pod gracefully, starting with the preStop hook, as a node drain does. */
   | { readonly kind: 'delete-pod'; readonly who: Who }
-  /** Every Pod is replaced, one after another: highest ordinal first, leader last. */
+  /** Replaces every Pod, one at a time, from the highest ordinal down. The leader is last. */
   | { readonly kind: 'roll' }
   | { readonly kind: 'wait'; readonly seconds: number }
-  /** A snapshot is stored, and every change from then on until a restore. */
+  /** Takes a snapshot, and archives every later change until a restore. */
   | { readonly kind: 'backup' }
-  /** Every key that the client has written so far is deleted. */
+  /** Deletes every key that the client has written so far. */
   | { readonly kind: 'delete' }
-  /** The cluster gets the state at `revision`; without one, that right before the last `delete`. */
+  /** Restores the state at `revision`, or by default the state just before the last `delete`. */
   | { readonly kind: 'restore'; readonly revision: bigint | undefined }
-  /** All members but the leader lose their disks, and a new cluster is made of what is left. */
+  /** Erases the volumes of all members except the leader, and recovers a new cluster from the leader's data. */
   | { readonly kind: 'recover' };
 
-/** An action and how the person wrote it, such as `scale:5`. */
+/** An action and its original text, such as `scale:5`. */
 export type Step = StepAction & { readonly text: string };
 
-/** A step about one member. */
+/** A step that targets one member. */
 export type MemberStep = Extract<Step, { readonly who: Who }>;
 
-/** A step that gives the cluster other data, or makes that possible. */
+/** A step that replaces the cluster's data, or prepares for that. */
 export type BackupStep = Extract<Step, { readonly kind: 'backup' | 'delete' | 'restore' | 'recover' }>;
 
 export function isBackupStep(step: Step): step is BackupStep {

@@ -1,21 +1,21 @@
-/** Lines of text that fit their place: every character counts as one column. */
+/** Fits lines of text to a width. Every character counts as one column. */
 import type { Paint, Style } from '../../runtime/terminal/paint.ts';
 
 export type Span = { readonly text: string; readonly style?: Style };
 
 export type Line = readonly Span[];
 
-/** `text` in exactly `width` columns: padded, or cut with an ellipsis. */
+/** Pads `text`, or truncates it with an ellipsis, to exactly `width` columns. */
 export function fit(text: string, width: number): string {
   return cut(text, width).padEnd(Math.max(0, width));
 }
 
-/** As `fit`, but padded at the left: for figures. */
+/** Works like `fit`, but pads on the left, for numbers. */
 export function fitRight(text: string, width: number): string {
   return cut(text, width).padStart(Math.max(0, width));
 }
 
-/** `line` as one string of at most `width` columns. */
+/** Renders `line` as a string of at most `width` columns. */
 export function paintLine(line: Line, width: number, paint: Paint): string {
   let left = width;
   let painted = '';
@@ -27,7 +27,7 @@ export function paintLine(line: Line, width: number, paint: Paint): string {
   return painted;
 }
 
-/** How many columns `line` takes. */
+/** Returns the width of `line` in columns. */
 export function widthOf(line: Line): number {
   return line.reduce((sum, span) => sum + span.text.length, 0);
 }

@@ -1,4 +1,4 @@
-/** One line of text for whatever happens in a tour: for the live picture, and for logs without one. */
+/** Converts each event of a demo to one line of text, for the live dashboard and for plain output. */
 import * as v from 'valibot';
 import type { HttpAnswer } from '../../runtime/http-client.ts';
 import type { AgentLine } from '../local/agent-line.ts';
@@ -11,71 +11,74 @@ export type Tone = 'plain' | 'good' | 'bad' | 'call' | 'step';
 export type TimelineEntry = {
   /** Milliseconds since the epoch. */
   readonly atMs: number;
-  /** Whom it is about: a member's name, `cluster`, `client` or `tour`. */
+  /** The subject of the entry: a member's name, `cluster`, `client` or `demo`. */
   readonly who: string;
   readonly text: string;
   readonly tone: Tone;
 };
 
-type Said = { readonly text: string; readonly tone: Tone };
+type EntryContent = { readonly text: string; readonly tone: Tone };
 
-/** What to tell of a supervisor's event; `cluster` is the name of the StatefulSet. */
+/** Returns the entry for a supervisor event. `cluster` is the name of the StatefulSet. */
 export function entryOfEvent(event: ClusterEvent, cluster: string): TimelineEntry {
   const who = 'ordinal' in event ? `${cluster}-${event.ordinal}` : 'cluster';
-  return { atMs: event.atMs, who, ...saidOf(event) };
+  return { atMs: event.atMs, who, ...describeEvent(event) };
 }
 
-function saidOf(event: ClusterEvent): Said {
+function describeEvent(event: ClusterEvent): EntryContent {
   switch (event.kind) {
     case 'scaled':
-      return { text: `wanted size ${event.replicasBefore} → ${event.replicas}`, tone: 'step' };
+      return { text: `desired size ${event.replicasBefore} → ${event.replicas}`, tone: 'step' };
     case 'pod-created':
       return { text: 'Pod created', tone: 'plain' };
     case 'pod-deleting':
-      return { text: 'Pod is being deleted', tone: 'plain' };
+      return { text: 'Pod terminating', tone: 'plain' };
     case 'pod-gone':
-      return { text: 'Pod is gone', tone: 'plain' };
+      return { text: 'Pod deleted', tone: 'plain' };
     case 'container-started':
       return { text: `${event.container} started (process ${event.pid})`, tone: 'plain' };
     case 'container-exited':
-      return exited(event.container, event.exit);
+      return describeExit(event.container, event.exit);
     case 'container-waiting':
-      return { text: `${event.container} is restarted in ${event.delayMs / 1000} s (back-off)`, tone: 'bad' };
+      return { text: `${event.container} will restart in ${event.delayMs / 1000} s (backoff)`, tone: 'bad' };
     case 'pre-stop-called':
-      return { text: 'preStop: asks its agent whether to leave', tone: 'plain' };
+      return { text: 'preStop: asking the agent whether to leave the cluster', tone: 'plain' };
     case 'pre-stop-returned':
-      return { text: `preStop: ${verdictIn(event.answer)}`, tone: 'plain' };
+      return { text: `preStop: ${describeLeaveResponse(event.answer)}`, tone: 'plain' };
     case 'volume-emptied':
-      return { text: 'its disk is empty now', tone: 'bad' };
+      return { text: 'volume wiped', tone: 'bad' };
     case 'orphans-ended':
-      return { text: `ended ${event.count} processes of a killed predecessor`, tone: 'plain' };
+      return { text: `killed ${event.count} orphaned process(es) of a previous supervisor`, tone: 'plain' };
     case 'trouble':
       return { text: event.message, tone: 'bad' };
   }
 }
 
-function exited(container: string, { code, signal }: Exit): Said {
+function describeExit(container: string, { code, signal }: Exit): EntryContent {
   if (signal !== null) {
-    return { text: `${container} ended by ${signal}`, tone: signal === 'SIGTERM' ? 'plain' : 'bad' };
+    return { text: `${container} terminated by ${signal}`, tone: signal === 'SIGTERM' ? 'plain' : 'bad' };
   }
-  return { text: `${container} exited with ${code ?? 'nothing'}`, tone: code === 0 ? 'plain' : 'bad' };
+  return {
+    text: `${container} ${code === null ? 'failed to start' : `exited with code ${code}`}`,
+    tone: code === 0 ? 'plain' : 'bad',
+  };
 }
 
-/** What `GET /leave` of an agent answers. */
-const verdictSchema = v.pipe(v.string(), v.parseJson(), v.object({ message: v.string() }));
+/** The response to an agent's `GET /leave`. */
+const leaveResponseSchema = v.pipe(v.string(), v.parseJson(), v.object({ message: v.string() }));
 
-function verdictIn(answer: HttpAnswer): string {
-  const parsed = v.safeParse(verdictSchema, answer.kind === 'answered' ? answer.body : '');
-  return parsed.success ? parsed.output.message : 'its agent gives no verdict';
+function describeLeaveResponse(answer: HttpAnswer): string {
+  const parsed = v.safeParse(leaveResponseSchema, answer.kind === 'answered' ? answer.body : '');
+  return parsed.success ? parsed.output.message : 'no valid response from the agent';
 }
 
-/** pino's number for warnings. */
+/** pino's numeric level for warnings. */
 const LEVEL_WARN = 40;
 
-/** Noted on the volume right before the decision that it is for: no news of its own. */
+/** This decision only updates the volume marker just before another decision, so the timeline omits it. */
 const QUIET_DECISION = 'write-marker';
 
-/** What to tell of an agent's log line; undefined for most lines. */
+/** Returns the entry for a line of an agent's log, or undefined for most lines. */
 export function entryOfLine(who: string, line: AgentLine, atMs: number): TimelineEntry | undefined {
   const call = membershipCallIn(line);
   if (call !== undefined) {

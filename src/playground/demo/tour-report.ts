@@ -1,57 +1,57 @@
-/** What a tour found, as `--json` writes it; seconds and milliseconds are as measured, rounded. */
+/** The results of a demo, in the format that `--json` writes. Durations are measured and then rounded. */
 import type { CallCounts } from './membership-call-count.ts';
 
 export type StepReport = {
-  /** As the person wrote it, such as `scale:5`. */
+  /** The step as the user wrote it, such as `scale:5`. */
   readonly step: string;
-  /** From the order to the moment the cluster was whole and a write begun afterwards was acknowledged. */
+  /** The time from the start of the step until the cluster was fully healthy and acknowledged a new write. */
   readonly seconds: number;
-  /** Between two acknowledged writes; after a hibernation from the moment the cluster was wanted again. */
+  /** The longest time between two acknowledged writes. After hibernation, it counts from the scale-up. */
   readonly longestWriteGapMs: number;
-  /** Whether writing was paused on purpose because the cluster was to have no members. */
+  /** Whether writing was paused on purpose because the desired size was 0. */
   readonly writerPaused: boolean;
   readonly memberCalls: number;
   readonly memberCallsByKind: CallCounts;
-  /** When the last of them was made, such as the last promotion; null when there was none. */
+  /** When the last membership call, such as the last promotion, was made. Null if there were no calls. */
   readonly lastMemberCallSeconds: number | null;
-  /** Those that serve at the end of the step. */
+  /** The number of serving voters at the end of the step. */
   readonly voters: number;
-  /** Hexadecimal, as last proven: a cluster that hibernates keeps its own. Null when it never was. */
+  /** The last verified cluster ID in hexadecimal, which hibernation preserves. Null if none was verified. */
   readonly clusterId: string | null;
-  /** What was waited before the step, because etcd refuses membership changes on young connections. */
+  /** The wait before the step, needed because etcd rejects membership changes while peer connections are new. */
   readonly settledSeconds: number;
-  /** Of the kubelet's, before restarts within this step. */
+  /** The time spent in the kubelet's restart backoff during this step. */
   readonly backOffSeconds: number;
-  /** What came of it, in words, where its name does not say so; null for most steps. */
+  /** A description of the result, if the name of the step does not make it obvious. Null for most steps. */
   readonly result: string | null;
-  /** Why the step did not end as it should; null when it did. */
+  /** Why the step failed. Null if it succeeded. */
   readonly problem: string | null;
 };
 
 export type TourReport = {
-  /** Whether everything held. */
+  /** Whether all checks passed. */
   readonly ok: boolean;
   readonly acknowledged: number;
-  /** Writes without an answer, which may or may not have been carried out. */
+  /** The writes that got no response, and may or may not have been applied. */
   readonly unanswered: number;
-  /** Acknowledged writes that are gone on purpose: deleted, or made after a moment that was restored. */
+  /** The acknowledged writes that were removed on purpose: deleted, or made after the revision that was restored. */
   readonly givenUp: number;
-  /** Other acknowledged writes that could not be read back; null when reading back was not possible. */
+  /** The other acknowledged writes that were missing at the end. Null if the data could not be read back. */
   readonly lost: number | null;
   readonly hashkvEqual: boolean;
-  /** All that were seen in answers to clients, on peer ports and at agents: one, and another for each restore. */
+  /** All IDs reported to clients, on peer ports and by agents. One is expected, plus one for each restore. */
   readonly clusterIds: readonly string[];
   readonly etcdVersion: string;
-  /** Resident memory of each agent at the end, lowest ordinal first. */
+  /** The resident memory of each agent at the end, sorted by ordinal. */
   readonly agentRssBytes: readonly number[];
-  /** Between two acknowledged writes, hibernation aside. */
+  /** The longest time between two acknowledged writes, excluding hibernation. */
   readonly longestWriteGapMs: number;
-  /** From the moment a hibernating cluster was wanted again to its first acknowledged write; 0 without one. */
+  /** The longest time from resuming a hibernated cluster to its first acknowledged write. 0 without hibernation. */
   readonly longestWakeMs: number;
   readonly seconds: number;
   readonly size: number;
   readonly seed: number;
   readonly steps: readonly StepReport[];
-  /** One sentence for each thing that did not hold. */
+  /** One sentence for each failed check. */
   readonly problems: readonly string[];
 };

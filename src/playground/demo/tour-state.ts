@@ -1,4 +1,4 @@
-/** What is being shown of a tour: its steps so far and its latest events. */
+/** The displayed state of a demo: the progress of its steps and its latest events. */
 
 import { memberNameOf } from '../../model/naming.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
@@ -8,20 +8,20 @@ import type { StepProgress } from './run-tour.ts';
 import type { Step } from './step.ts';
 import type { TimelineEntry } from './timeline.ts';
 
-/** More than the tallest terminal shows. */
+/** More entries than the tallest terminal can show. */
 const TIMELINE_MAX = 200;
 
 export class TourState {
-  readonly #bornAtMs: number;
-  readonly #bornMs: number;
+  readonly #startedAtMs: number;
+  readonly #startedMs: number;
   readonly #steps: { readonly text: string; progress: StepProgress | undefined }[];
   readonly #timeline: TimelineEntry[] = [];
   #clusterId: string | null = null;
 
-  constructor(steps: readonly Step[], born: { readonly atMs: number; readonly monotonicMs: number }) {
+  constructor(steps: readonly Step[], start: { readonly atMs: number; readonly monotonicMs: number }) {
     this.#steps = steps.map(({ text }) => ({ text, progress: undefined }));
-    this.#bornAtMs = born.atMs;
-    this.#bornMs = born.monotonicMs;
+    this.#startedAtMs = start.atMs;
+    this.#startedMs = start.monotonicMs;
   }
 
   noteEntry(entry: TimelineEntry): void {
@@ -39,15 +39,15 @@ export class TourState {
     }
   }
 
-  /** The picture at `nowMs` of the monotonic clock. */
+  /** Returns the dashboard state at `nowMs` on the monotonic clock. */
   picture(
     cluster: Pick<LocalCluster, 'template' | 'replicas'>,
-    board: MemberBoard,
+    states: MemberBoard,
     writes: PictureState['writes'],
     nowMs: number,
   ): PictureState {
     const { names, etcdVersion } = cluster.template;
-    const members = membersOf(board);
+    const members = membersOf(states);
     return {
       etcdVersion,
       replicas: cluster.replicas(),
@@ -55,17 +55,17 @@ export class TourState {
         this.#clusterId ??
         members.find(({ status }) => status?.etcd.clusterId)?.status?.etcd.clusterId ??
         null,
-      elapsedMs: nowMs - this.#bornMs,
-      bornAtMs: this.#bornAtMs,
+      elapsedMs: nowMs - this.#startedMs,
+      bornAtMs: this.#startedAtMs,
       members: members.map((member) => pictureMemberOf(memberNameOf(names, member.ordinal), member)),
-      steps: this.#steps.map(({ text, progress }) => pictureStepOf(text, progress, nowMs)),
+      steps: this.#steps.map(({ text, progress }) => dashboardStepOf(text, progress, nowMs)),
       writes,
       timeline: this.#timeline,
     };
   }
 }
 
-function pictureStepOf(text: string, progress: StepProgress | undefined, nowMs: number): PictureStep {
+function dashboardStepOf(text: string, progress: StepProgress | undefined, nowMs: number): PictureStep {
   switch (progress?.kind) {
     case undefined:
       return { text, state: 'pending', seconds: null };

@@ -2,9 +2,9 @@ import Table from 'cli-table3';
 import type { Paint } from '../../runtime/terminal/paint.ts';
 import type { StepReport, TourReport } from './tour-report.ts';
 
-/** The table that a tour ends with, and below it what was checked; each line ends with a newline. */
+/** Renders the final report of a demo: a table of the steps, followed by the checks. Each line ends with a newline. */
 export function renderTour(report: TourReport, paint: Paint): string {
-  const verdict = report.ok ? paint('good', 'Everything held.') : paint('bad', 'Not everything held:');
+  const verdict = report.ok ? paint('good', 'All checks passed.') : paint('bad', 'Some checks failed:');
   return [
     tableOf(report.steps, paint),
     ...notesOn(report.steps).map((note) => paint('dim', note)),
@@ -21,7 +21,7 @@ function tableOf(steps: readonly StepReport[], paint: Paint): string {
   const table = new Table({
     head: titles.map((title) => paint('title', title)),
     colAligns: ['left', 'right', 'right', 'left', 'right'],
-    // Its own colours ignore NO_COLOR and pipes.
+    // The library's own colors ignore NO_COLOR and pipes.
     style: { head: [], border: [], compact: true },
   });
   for (const [index, step] of steps.entries()) {
@@ -39,7 +39,7 @@ function gapText(step: StepReport, before: StepReport | undefined): string {
   return `${step.longestWriteGapMs} ms${before?.writerPaused === true ? ' ¹' : ''}`;
 }
 
-/** In etcd's words, without the `Member` that most begin with. */
+/** Lists the membership calls by their etcd names, without the common `Member` prefix. */
 function callsText({ memberCalls, memberCallsByKind, lastMemberCallSeconds }: StepReport): string {
   const kinds = Object.entries(memberCallsByKind).map(
     ([call, count]) => `${count} ${call.replace(/^Member/, '').toLowerCase()}`,
@@ -49,7 +49,7 @@ function callsText({ memberCalls, memberCallsByKind, lastMemberCallSeconds }: St
     : `${memberCalls}: ${kinds.join(', ')} (last at ${lastMemberCallSeconds.toFixed(2)} s)`;
 }
 
-/** Far more than an agent needs to see that its etcd serves. */
+/** Far longer than an agent needs to notice that its etcd is serving. */
 const LATE_SECONDS_MIN = 4;
 
 function isLate({ seconds, lastMemberCallSeconds, backOffSeconds }: StepReport): boolean {
@@ -61,26 +61,26 @@ function isLate({ seconds, lastMemberCallSeconds, backOffSeconds }: StepReport):
 function notesOn(steps: readonly StepReport[]): readonly string[] {
   const notes = steps.flatMap(({ step, result }) => (result === null ? [] : `${step}: ${result}`));
   if (steps.slice(0, -1).some((step) => step.writerPaused)) {
-    notes.push(
-      '¹ From the moment the cluster was wanted again; while it had no members nothing was written.',
-    );
+    notes.push('¹ Measured from the scale-up. The client did not write while the cluster was hibernated.');
   }
   if (steps.some(isLate)) {
     notes.push(
-      'Where the last call comes seconds before the end, etcd opened the client port of a new voter late: it waits',
-      '7 s for word of its own registration when that came inside the snapshot it was fed (etcd 3.5 to 3.7).',
+      'If a step ends several seconds after its last membership call, a new voter opened its client port late: etcd',
+      'waits 7 s to see its own registration if that arrived inside the snapshot that it received (etcd 3.5 to 3.7).',
     );
   }
   const settled = steps.reduce((sum, step) => sum + step.settledSeconds, 0);
   if (settled > 0) {
     notes.push(
-      `Before the steps ${settled.toFixed(0)} s were waited in all, not counted above: etcd refuses membership changes`,
-      'until its connections are 5 s old (--no-settle leaves the waiting to the agents).',
+      `The table excludes ${settled.toFixed(0)} s of waiting between steps: etcd rejects membership changes until its`,
+      'peer connections are 5 s old. With --no-settle, the agents do this waiting during the steps instead.',
     );
   }
   const backOff = steps.reduce((sum, step) => sum + step.backOffSeconds, 0);
   if (backOff > 0) {
-    notes.push(`${backOff.toFixed(0)} s of this were the kubelet's back-off before restarts.`);
+    notes.push(
+      `The table includes ${backOff.toFixed(0)} s of the kubelet's backoff before container restarts.`,
+    );
   }
   return notes;
 }
@@ -91,12 +91,12 @@ function checks(report: TourReport): readonly string[] {
   const { acknowledged, unanswered, givenUp, lost, clusterIds, agentRssBytes } = report;
   const memory = agentRssBytes.map((bytes) => Math.round(bytes / BYTES_PER_MIB)).join(', ');
   return [
-    `etcd ${report.etcdVersion}, ${report.seconds.toFixed(0)} s in all, longest write gap ${report.longestWriteGapMs} ms`,
-    `${acknowledged} writes acknowledged, ${lost ?? 'unknown how many'} lost (${unanswered} more had no answer)`,
+    `etcd ${report.etcdVersion}, total time ${report.seconds.toFixed(0)} s, longest write gap ${report.longestWriteGapMs} ms`,
+    `${acknowledged} writes acknowledged, ${lost ?? 'an unknown number'} lost (${unanswered} more got no response)`,
     ...(givenUp === 0
       ? []
-      : [`${givenUp} of them are gone on purpose: deleted, or later than what was restored`]),
-    `hashkv ${report.hashkvEqual ? 'equal on all members' : 'NOT equal on all members'}`,
+      : [`${givenUp} acknowledged writes were removed on purpose, by a delete or restore step`]),
+    `data hash (hashkv) ${report.hashkvEqual ? 'equal on all members' : 'NOT equal on all members'}`,
     `cluster IDs seen: ${clusterIds.length === 0 ? 'none' : clusterIds.join(', ')}`,
     ...(memory === '' ? [] : [`resident memory of the agents: ${memory} MiB`]),
   ];

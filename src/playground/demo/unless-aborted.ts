@@ -1,4 +1,4 @@
-/** What is under way goes on; nobody waits for it any more once `signal` fires. */
+/** Waits for `promise`, but rejects as soon as `signal` is aborted. The underlying operation is not canceled. */
 export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   const { promise: aborted, reject } = Promise.withResolvers<never>();
   const onAbort = (): void => reject(signal.reason);

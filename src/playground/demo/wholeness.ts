@@ -1,9 +1,9 @@
-/** Whether a cluster is as it should be: what a step of a tour ends with. */
+/** Checks whether a cluster is fully healthy, which is the condition that ends a demo step. */
 import type { MemberApi, MemberList } from '../../adapters/etcd/member-api.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { isAboutThisEtcd, type MemberBoard, membersOf, type SeenMember } from './member-board.ts';
 
-/** A member that is wanted, and where it listens. */
+/** A desired member and its URLs. */
 export type WantedMember = {
   readonly ordinal: number;
   readonly name: string;
@@ -12,41 +12,41 @@ export type WantedMember = {
 };
 
 /**
- * What is still missing until all of `wanted` serve and no other is left, one clause per
- * member, as far as events and agents tell. Nothing missing here is not yet proof: see `proveWhole`.
+ * Returns one clause for each desired member that is not serving, and for each surplus member that still exists. It
+ * relies only on events and agent statuses, so an empty result must be confirmed with `verifyMemberLists`.
  */
-export function missingIn(board: MemberBoard, wanted: readonly WantedMember[]): readonly string[] {
-  const missing: string[] = [];
-  for (const { ordinal, name } of wanted) {
-    const why = missingOf(board.get(ordinal));
+export function missingIn(states: MemberBoard, desired: readonly WantedMember[]): readonly string[] {
+  const problems: string[] = [];
+  for (const { ordinal, name } of desired) {
+    const why = problemOf(states.get(ordinal));
     if (why !== undefined) {
-      missing.push(`${name}: ${why}`);
+      problems.push(`${name}: ${why}`);
     }
   }
-  for (const { ordinal } of membersOf(board).filter((member) => member.ordinal >= wanted.length)) {
-    missing.push(`member ${ordinal} is not gone yet`);
+  for (const { ordinal } of membersOf(states).filter((member) => member.ordinal >= desired.length)) {
+    problems.push(`member ${ordinal} has not terminated yet`);
   }
-  return missing;
+  return problems;
 }
 
-function missingOf(member: SeenMember | undefined): string | undefined {
+function problemOf(member: SeenMember | undefined): string | undefined {
   if (member === undefined) {
-    return 'there is no Pod';
+    return 'the Pod does not exist';
   }
   if (member.isDeleting) {
     return 'the Pod is being deleted';
   }
   if (member.agentPid === null) {
-    return 'its agent does not run';
+    return 'the agent is not running';
   }
   if (member.etcdPid === null) {
-    return 'its etcd does not run';
+    return 'etcd is not running';
   }
   if (member.status === null || !member.isStatusCurrent) {
-    return 'its agent does not answer';
+    return 'the agent is not responding';
   }
   if (!isAboutThisEtcd(member.status, member.etcdStartedAtMs)) {
-    return 'its etcd was started just now';
+    return 'etcd has just started';
   }
   const { decision, etcd } = member.status;
   return decision.stage === 'serving' && etcd.state === 'running' && !etcd.isLearner
@@ -54,28 +54,28 @@ function missingOf(member: SeenMember | undefined): string | undefined {
     : `${decision.kind} (${decision.reason}): ${decision.message}`;
 }
 
-type Proof =
+type Verification =
   | { readonly kind: 'whole'; readonly clusterId: EtcdId; readonly voters: number }
   | { readonly kind: 'not-yet'; readonly why: string };
 
 /**
- * Asks each of `wanted` for a linearizable member list, which only a voter in touch
- * with a quorum gives, and compares: exactly these members, all of them voters, one cluster ID.
+ * Gets a linearizable member list from each desired member, which only a voter with quorum can provide. Checks that
+ * every list has exactly the desired members, all as voters, and that all have the same cluster ID.
  */
 export async function proveWhole(
   members: MemberApi,
-  wanted: readonly WantedMember[],
+  desired: readonly WantedMember[],
   signal: AbortSignal,
-): Promise<Proof> {
+): Promise<Verification> {
   const answers = await Promise.all(
-    wanted.map(async (member) => ({
+    desired.map(async (member) => ({
       member,
       answer: await members.listMembers(member.clientUrl, true, signal),
     })),
   );
   const clusterIds = new Set<EtcdId>();
   for (const { member, answer } of answers) {
-    const why = answer.kind === 'unknown' ? answer.why : difference(answer.value, wanted);
+    const why = answer.kind === 'unknown' ? answer.why : describeMismatch(answer.value, desired);
     if (why !== undefined) {
       return { kind: 'not-yet', why: `${member.name}: ${why}` };
     }
@@ -85,21 +85,21 @@ export async function proveWhole(
   }
   const [clusterId] = clusterIds;
   return clusterId !== undefined && clusterIds.size === 1
-    ? { kind: 'whole', clusterId, voters: wanted.length }
+    ? { kind: 'whole', clusterId, voters: desired.length }
     : {
         kind: 'not-yet',
-        why: `the members are of ${clusterIds.size} clusters: ${[...clusterIds].join(', ')}`,
+        why: `the members belong to ${clusterIds.size} different clusters: ${[...clusterIds].join(', ')}`,
       };
 }
 
-function difference(list: MemberList, wanted: readonly WantedMember[]): string | undefined {
+function describeMismatch(list: MemberList, desired: readonly WantedMember[]): string | undefined {
   const learner = list.members.find((member) => member.isLearner);
   if (learner !== undefined) {
     return `lists ${learner.name || learner.id} as a learner`;
   }
   const listed = list.members.map((member) => member.peerUrls.join('+')).sort();
-  const expected = wanted.map((member) => member.peerUrl).sort();
+  const expected = desired.map((member) => member.peerUrl).sort();
   return listed.join() === expected.join()
     ? undefined
-    : `lists ${listed.length} voters where ${expected.length} are wanted`;
+    : `lists ${listed.length} voters, which do not match the ${expected.length} desired members`;
 }

@@ -1,44 +1,44 @@
 /**
- * The books of the continuous writer: what was acknowledged, what stayed without an answer, and the pauses
- * between acknowledgements. Instants are milliseconds of one monotonic clock.
+ * Tracks the client's writes: which were acknowledged, which got no response, and the gaps between acknowledgments.
+ * Times are in milliseconds on one monotonic clock.
  */
 import { GivenUpWrites } from './given-up-writes.ts';
 import { NumberRanges } from './number-ranges.ts';
 
 export type WriteTotals = {
   readonly acknowledged: number;
-  /** Neither acknowledged nor refused: they may or may not have been carried out. */
+  /** The writes that were neither acknowledged nor rejected. They may or may not have been applied. */
   readonly unanswered: number;
-  /** The longest pause between two acknowledgements, since the last `beginStep` and in all. */
+  /** The longest gap between two acknowledgments since the last `beginStep`. `longestGapMs` covers the entire run. */
   readonly longestGapInStepMs: number;
   readonly longestGapMs: number;
-  /** The longest time from the moment writing was wanted again to the first acknowledgement. */
+  /** The longest time from resuming the writer to the first acknowledgment. */
   readonly longestWakeMs: number;
-  /** How long the pause now under way is; 0 while nothing is being written. */
+  /** The length of the ongoing gap. It is 0 while the writer is paused. */
   readonly openGapMs: number;
   readonly writesPerSecond: number;
-  /** Acknowledgements in each past `BUCKET_MS`, oldest first; the one under way is left out. */
+  /** The number of acknowledgments in each completed `BUCKET_MS` interval, oldest first. */
   readonly history: readonly number[];
 };
 
-/** Wide enough to be even at two hundred writes a second, narrow enough to show half a second of silence. */
+/** Long enough for a steady count at 200 writes per second, and short enough to show a gap of half a second. */
 export const BUCKET_MS = 250;
 
-/** What a wide terminal has room for. */
+/** As many buckets as a wide terminal can show. */
 const BUCKETS_MAX = 120;
 
-/** The rate is that of the last second. */
+/** The write rate is measured over the last second. */
 const RATE_BUCKETS = 1000 / BUCKET_MS;
 
 export class WriteLedger {
   readonly #acknowledged = new NumberRanges();
-  /** What a tour deletes, and what it goes back behind. */
-  readonly givenUp = new GivenUpWrites();
+  /** The writes that the demo deleted, or discarded with a restore. */
+  readonly discarded = new GivenUpWrites();
   readonly #clusterIds = new Set<string>();
   readonly #buckets: number[] = [0];
   #bucketEndsAtMs: number;
   #unanswered = 0;
-  /** When the last acknowledgement came or the writer was told to go on; undefined while none is due. */
+  /** When the last write was acknowledged or the writer was resumed. Undefined while no write is expected. */
   #gapSinceMs: number | undefined;
   #longestGapInStepMs = 0;
   #longestGapMs = 0;
@@ -49,26 +49,26 @@ export class WriteLedger {
     this.#bucketEndsAtMs = nowMs + BUCKET_MS;
   }
 
-  /** The numbers of the writes that must never be lost from now on, but for those given up. */
+  /** The numbers of all acknowledged writes. None may be lost, except those that were discarded on purpose. */
   get acknowledged(): NumberRanges {
     return this.#acknowledged;
   }
 
-  /** The numbers of the writes that have to be there now. */
+  /** Returns the numbers of the writes that must currently exist. */
   expected(): NumberRanges {
-    return this.#acknowledged.filter((number) => !this.givenUp.has(number));
+    return this.#acknowledged.filter((number) => !this.discarded.has(number));
   }
 
-  /** The cluster IDs in the headers of all acknowledgements. */
+  /** The cluster IDs in the headers of all acknowledgments. */
   get clusterIds(): ReadonlySet<string> {
     return this.#clusterIds;
   }
 
-  /** The write of `number` was acknowledged; gives the gap that this ended. */
+  /** Records that write `number` was acknowledged, and returns the length of the gap that it ended. */
   noteAcknowledged(number: number, clusterId: string, nowMs: number): number {
     this.#acknowledged.add(number);
     this.#clusterIds.add(clusterId);
-    this.#turnBuckets(nowMs);
+    this.#advanceBuckets(nowMs);
     this.#buckets[this.#buckets.length - 1] = (this.#buckets.at(-1) ?? 0) + 1;
     const gapMs = this.#gapSinceMs === undefined ? 0 : nowMs - this.#gapSinceMs;
     this.#gapSinceMs = nowMs;
@@ -86,13 +86,13 @@ export class WriteLedger {
     this.#unanswered += 1;
   }
 
-  /** Nothing is written from now on, on purpose, so no gap grows. */
+  /** Records that the writer was paused on purpose, so that the pause does not count as a gap. */
   notePaused(): void {
     this.#isWaking = false;
     this.#gapSinceMs = undefined;
   }
 
-  /** Writing is wanted again: the gap counts from here, although no member may be up yet. */
+  /** Records that the writer was resumed. The gap counts from now, even if no member is running yet. */
   noteResumed(nowMs: number): void {
     this.#isWaking = true;
     this.#gapSinceMs = nowMs;
@@ -103,7 +103,7 @@ export class WriteLedger {
   }
 
   totals(nowMs: number): WriteTotals {
-    this.#turnBuckets(nowMs);
+    this.#advanceBuckets(nowMs);
     const history = this.#buckets.slice(0, -1);
     return {
       acknowledged: this.#acknowledged.total,
@@ -117,8 +117,8 @@ export class WriteLedger {
     };
   }
 
-  #turnBuckets(nowMs: number): void {
-    // A process that was stopped for an hour need not fill in every bucket of it.
+  #advanceBuckets(nowMs: number): void {
+    // If the process was suspended for a long time, add at most as many buckets as are kept.
     const missed = Math.floor((nowMs - this.#bucketEndsAtMs) / BUCKET_MS) + 1;
     for (let turn = 0; turn < Math.min(missed, BUCKETS_MAX); turn++) {
       this.#buckets.push(0);

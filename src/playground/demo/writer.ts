@@ -1,31 +1,30 @@
 /**
- * A client that never stops writing: one put after another, each under a key of its own, through the
- * members that serve. A put without an answer is not repeated but counted as unknown, and the next one
- * goes to the next member at once.
+ * A client that writes continuously to the serving members, one put at a time and each under a new key. A put that gets
+ * no response is counted as unknown and is not retried. The next put immediately goes to the next member.
  */
 import { pause } from '../../runtime/abort.ts';
 import type { KeyValueApi } from './key-value-api.ts';
 import { keyOf, textOf } from './write-keys.ts';
 import type { WriteLedger } from './write-ledger.ts';
 
-/** Some 200 puts a second: dense enough to see a gap of 10 ms, and most of the machine is left to etcd. */
+/** About 200 puts per second: enough to detect a gap of 10 ms, while leaving most of the machine to etcd. */
 const PUT_INTERVAL_MS = 5;
 
-/** When every member in turn refused at once, the next round is not for nothing. */
+/** The minimum time before the next round, after a put has failed on every member in turn. */
 const ROUND_PAUSE_MS = 20;
 
-/** Nine members with two reasons each; what comes after that in one outage is no news. */
-const TOLD_MAX = 18;
+/** Nine members with two errors each. Further errors in the same outage are not reported. */
+const REPORTED_MAX = 18;
 
 type WriterDeps = {
   readonly api: KeyValueApi;
   readonly ledger: WriteLedger;
   readonly nowMs: () => number;
-  /** The client URLs of the members that serve, in a steady order. */
+  /** Returns the client URLs of the serving members, in a stable order. */
   readonly endpoints: () => readonly string[];
-  /** Told of a gap as soon as it is over. */
+  /** Called when a gap ends. */
   readonly onGap: (gapMs: number) => void;
-  /** Told why a member gave no answer: once for each member and reason until a put is acknowledged. */
+  /** Called when a put gets no response. It is called once per member and reason until a put is acknowledged. */
   readonly onUnanswered: (endpoint: string, why: string) => void;
 };
 
@@ -35,10 +34,10 @@ export class Writer {
   #nextNumber = 1;
   #endpoint: string | undefined;
   #failedInARow = 0;
-  readonly #told = new Set<string>();
+  readonly #reported = new Set<string>();
   #resumed = Promise.withResolvers<void>();
   #isPaused = true;
-  #underWay: Promise<unknown> = Promise.resolve();
+  #inFlight: Promise<unknown> = Promise.resolve();
 
   constructor(deps: WriterDeps) {
     this.#deps = deps;
@@ -48,19 +47,19 @@ export class Writer {
     return this.#isPaused;
   }
 
-  /** Writes whenever it is not paused, which it is at first, until `signal` fires. */
+  /** Writes until `signal` is aborted, except while paused. The writer is initially paused. */
   async run(signal: AbortSignal): Promise<void> {
     signal.addEventListener('abort', () => this.#resumed.resolve(), { once: true });
     while (!signal.aborted) {
       if (this.#isPaused) {
         await this.#resumed.promise;
       } else {
-        await this.#turn(signal);
+        await this.#writeNext(signal);
       }
     }
   }
 
-  /** Lets the put under way be the last one. */
+  /** Pauses the writer after the put that is in flight. */
   pause(): void {
     if (!this.#isPaused) {
       this.#isPaused = true;
@@ -69,12 +68,12 @@ export class Writer {
     }
   }
 
-  /** Resolves once no put is under way. */
+  /** Resolves when no put is in flight. */
   async idle(): Promise<void> {
-    await this.#underWay;
+    await this.#inFlight;
   }
 
-  /** Goes on; a gap counts from now if anything was ever acknowledged. */
+  /** Resumes the writer. If any write has been acknowledged before, a gap counts from now. */
   resume(): void {
     if (this.#isPaused) {
       this.#isPaused = false;
@@ -86,34 +85,34 @@ export class Writer {
     }
   }
 
-  /** Resolves once a put that has yet to begin is acknowledged. */
+  /** Resolves when a put that starts after this call is acknowledged. */
   async acknowledgedAnew(signal: AbortSignal): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const from = this.#nextNumber;
-    const look = (): void => {
+    const check = (): void => {
       if (signal.aborted || this.#deps.ledger.acknowledged.largest >= from) {
         resolve();
       }
     };
-    this.#waiting.add(look);
-    signal.addEventListener('abort', look, { once: true });
-    look();
+    this.#waiting.add(check);
+    signal.addEventListener('abort', check, { once: true });
+    check();
     await promise;
-    signal.removeEventListener('abort', look);
-    this.#waiting.delete(look);
+    signal.removeEventListener('abort', check);
+    this.#waiting.delete(check);
     signal.throwIfAborted();
   }
 
-  async #turn(signal: AbortSignal): Promise<void> {
+  async #writeNext(signal: AbortSignal): Promise<void> {
     const { nowMs } = this.#deps;
     const startedMs = nowMs();
-    const endpoint = this.#choose();
+    const endpoint = this.#chooseEndpoint();
     if (endpoint === undefined) {
       await pause(ROUND_PAUSE_MS, signal);
       return;
     }
     const put = this.#put(endpoint, signal);
-    this.#underWay = put;
+    this.#inFlight = put;
     if (await put) {
       await pause(Math.max(0, startedMs + PUT_INTERVAL_MS - nowMs()), signal);
     } else if (this.#failedInARow % Math.max(1, this.#deps.endpoints().length) === 0) {
@@ -121,8 +120,8 @@ export class Writer {
     }
   }
 
-  /** Stays with one member as long as it serves and answers. */
-  #choose(): string | undefined {
+  /** Returns the endpoint to write to. It stays with one member for as long as that member serves and responds. */
+  #chooseEndpoint(): string | undefined {
     const endpoints = this.#deps.endpoints();
     if (this.#endpoint === undefined || !endpoints.includes(this.#endpoint)) {
       this.#endpoint = endpoints[0];
@@ -137,27 +136,27 @@ export class Writer {
     if (answer.kind === 'unknown') {
       ledger.noteUnanswered();
       this.#failedInARow += 1;
-      this.#tell(endpoint, answer.why);
+      this.#reportUnanswered(endpoint, answer.why);
       this.#failOver(endpoint);
       return false;
     }
     this.#failedInARow = 0;
-    this.#told.clear();
+    this.#reported.clear();
     onGap(ledger.noteAcknowledged(number, answer.clusterId, nowMs()));
     if (this.#isPaused) {
-      // It came while the pause began: what follows is no gap.
+      // The writer was paused while this put was in flight, so the time after it is not a gap.
       ledger.notePaused();
     }
-    for (const look of this.#waiting) {
-      look();
+    for (const check of this.#waiting) {
+      check();
     }
     return true;
   }
 
-  #tell(endpoint: string, why: string): void {
+  #reportUnanswered(endpoint: string, why: string): void {
     const what = `${endpoint} ${why}`;
-    if (!this.#told.has(what) && this.#told.size < TOLD_MAX) {
-      this.#told.add(what);
+    if (!this.#reported.has(what) && this.#reported.size < REPORTED_MAX) {
+      this.#reported.add(what);
       this.#deps.onUnanswered(endpoint, why);
     }
   }

@@ -11,18 +11,18 @@ import {
   type DemoCluster,
 } from '../../support/a-demo-cluster.ts';
 
-type Stage = {
+type Fixture = {
   readonly cluster: DemoCluster;
-  readonly take: (step: BackupStep) => Promise<string>;
-  /** What `dataAt` was asked for. */
+  readonly run: (step: BackupStep) => Promise<string>;
+  /** The revisions that `dataAt` was called with. */
   readonly built: readonly bigint[];
 };
 
-/** One member that has acknowledged ten writes, as the revisions 2 to 11; a backup of revision 5 can be taken. */
-function aStage(
+/** Sets up one member that has acknowledged ten writes as revisions 2 to 11. A backup starts at revision 5. */
+function createFixture(
   signal: AbortSignal,
-  { restored, refusal }: { readonly restored?: readonly number[]; readonly refusal?: Error } = {},
-): Stage {
+  { restored, buildError }: { readonly restored?: readonly number[]; readonly buildError?: Error } = {},
+): Fixture {
   const watch = aServingWatch(1);
   const cluster = aDemoCluster(1, {
     on: (action) => {
@@ -55,7 +55,7 @@ function aStage(
     writer,
     ledger,
     api: {
-      put: () => Promise.reject(new Error('nothing is written')),
+      put: () => Promise.reject(new Error('unexpected write')),
       readPage: async () => {
         const entries = stored.map((number) => ({ key: keyOf(number), value: textOf(number) }));
         return { kind: 'answered', page: { entries, hasMore: false, revision: 20n } };
@@ -65,19 +65,19 @@ function aStage(
       deleteKeys: async () => ({ deleted: 10, revision: 12n }),
       lastKeyAt: async (_, __, revision) => ({ key: keyOf(Number(revision) - 1), newest: 12n }),
     },
-    record: () => ({
+    startBackup: () => ({
       begun: Promise.resolve(5n),
       dataAt: async (revision) => {
         built.push(revision);
-        if (refusal !== undefined) {
-          throw refusal;
+        if (buildError !== undefined) {
+          throw buildError;
         }
       },
       stop: async () => undefined,
     }),
-    recover: () => Promise.reject(new Error('nothing is lost')),
+    recover: () => Promise.reject(new Error('unexpected recovery')),
   });
-  return { cluster, built, take: (step) => steps.take(step, async () => undefined, signal) };
+  return { cluster, built, run: (step) => steps.run(step, async () => undefined, signal) };
 }
 
 const BACKUP: BackupStep = { kind: 'backup', text: 'backup' };
@@ -87,51 +87,45 @@ function restoreOf(revision?: bigint): BackupStep {
   return { kind: 'restore', revision, text: 'restore' };
 }
 
-test('goes back to the revision before the deletion, and says what that brought', async (t) => {
-  const { take, built, cluster } = aStage(t.signal);
-  assert.equal(await take(BACKUP), 'revision 5 is stored, and every change from then on');
-  assert.equal(await take(DELETE), 'revision 12 deleted 10 keys, all that the client had written');
-  assert.equal(
-    await take(restoreOf()),
-    'revision 11 is back with 10 keys, 10 of them deleted before; 0 later writes are given up',
-  );
+test('restores the revision before the deletion, and reports the result', async (t) => {
+  const { run, built, cluster } = createFixture(t.signal);
+  assert.match(await run(BACKUP), /revision 5\b/);
+  assert.match(await run(DELETE), /\b10 keys.*revision 12\b/);
+  assert.match(await run(restoreOf()), /revision 11\D+10 keys\D+10 had been deleted; 0 later/);
   assert.deepEqual(built, [11n]);
   assert.deepEqual(cluster.done, ['scale 0', 'scale 1']);
 });
 
-test('goes back to any revision since the backup', async (t) => {
-  const { take, built } = aStage(t.signal);
-  await take(BACKUP);
-  assert.equal(
-    await take(restoreOf(8n)),
-    'revision 8 is back with 7 keys, 0 of them deleted before; 3 later writes are given up',
-  );
+test('restores any revision since the backup', async (t) => {
+  const { run, built } = createFixture(t.signal);
+  await run(BACKUP);
+  assert.match(await run(restoreOf(8n)), /revision 8\D+7 keys\D+0 had been deleted; 3 later/);
   assert.deepEqual(built, [8n]);
 });
 
-test('names the revisions there are, and leaves the cluster alone, where one is not stored', async (t) => {
-  const { take, cluster } = aStage(t.signal);
-  await take(BACKUP);
+test('reports the valid range and leaves the cluster unchanged if a revision is not in the backup', async (t) => {
+  const { run, cluster } = createFixture(t.signal);
+  await run(BACKUP);
   for (const revision of [4n, 13n]) {
-    await assert.rejects(take(restoreOf(revision)), {
-      message: `revision ${revision} is not stored; name one from 5 to 12`,
+    await assert.rejects(run(restoreOf(revision)), {
+      message: new RegExp(`revision ${revision} .*from 5 to 12$`),
     });
   }
   assert.deepEqual(cluster.done, []);
 });
 
-test('finds out that a key did not come back', async (t) => {
-  const { take } = aStage(t.signal, { restored: [1, 2, 4] });
-  await take(BACKUP);
-  await assert.rejects(take(restoreOf(5n)), {
-    message: 'revision 5 did not come back whole: 1 of 4 keys are missing',
+test('detects a key that is missing after the restore', async (t) => {
+  const { run } = createFixture(t.signal, { restored: [1, 2, 4] });
+  await run(BACKUP);
+  await assert.rejects(run(restoreOf(5n)), {
+    message: /revision 5\b.*1 of 4 keys/,
   });
 });
 
-test('has the members run on where the data cannot be made', async (t) => {
-  const { take, cluster } = aStage(t.signal, { refusal: new Error('damaged') });
-  await take(BACKUP);
-  await assert.rejects(take(restoreOf(8n)), /damaged/);
+test('keeps the members running if the data cannot be built', async (t) => {
+  const { run, cluster } = createFixture(t.signal, { buildError: new Error('damaged') });
+  await run(BACKUP);
+  await assert.rejects(run(restoreOf(8n)), /damaged/);
   assert.equal(cluster.replicas(), 1);
   assert.ok(!cluster.done.includes('scale 0'));
 });

@@ -6,10 +6,10 @@ import { pathsOf } from '../../../src/playground/local/cluster-layout.ts';
 import { takeSupervisorLock } from '../../../src/playground/local/supervisor-lock.ts';
 import { temporaryFolder } from '../../support/local-cluster-kit.ts';
 
-test('sweeps the folders of demos that were killed, and no others', async (t) => {
+test('removes the directories of killed demos, and no others', async (t) => {
   const parent = temporaryFolder(t);
   const killed = makeDemoFolder(parent, false);
-  // The first process of the machine, but not the one that started then.
+  // PID 1 exists, but has a different start time.
   writeFileSync(pathsOf(killed).lockFile, JSON.stringify({ pid: 1, startTicks: -1 }));
   const kept = makeDemoFolder(parent, true);
   writeFileSync(pathsOf(kept).lockFile, JSON.stringify({ pid: 1, startTicks: -1 }));

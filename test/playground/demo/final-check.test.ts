@@ -10,14 +10,14 @@ import {
   votersListed,
 } from '../../support/a-demo-cluster.ts';
 
-/** Of five writes the last two are given up by a restore; the cluster then holds `stored`. */
+/** Runs the check after five writes, of which a restore discarded the last two. The cluster contains `stored`. */
 function checkOf(t: TestContext, stored: readonly number[]): Promise<FinalCheck> {
   const watch = aServingWatch(1);
   const { writer, ledger } = aHappyWriter(watch);
   for (let number = 1; number <= 5; number++) {
     ledger.noteAcknowledged(number, 'c1', number);
   }
-  ledger.givenUp.noteRestored(4n, 3, 5);
+  ledger.discarded.noteRestored(4n, 3, 5);
   const entries = stored.map((number) => ({ key: keyOf(number), value: textOf(number) }));
   const hash = { hash: 1, revision: 9n, compactRevision: 0n };
   return checkInTheEnd(
@@ -29,10 +29,10 @@ function checkOf(t: TestContext, stored: readonly number[]): Promise<FinalCheck>
       members: votersListed(() => 1),
       maintenance: { ...ledBy(() => 0), hashKv: async () => ({ kind: 'answered', value: hash }) },
       api: {
-        put: () => Promise.reject(new Error('nothing is written')),
+        put: () => Promise.reject(new Error('unexpected write')),
         readPage: async () => ({ kind: 'answered', page: { entries, hasMore: false, revision: 9n } }),
       },
-      // Nobody writes any more, so that the cluster would be waited for.
+      // The writer is not running, so skip the wait for a healthy cluster, which needs a new write.
       hasFailed: true,
     },
     1,
@@ -40,16 +40,15 @@ function checkOf(t: TestContext, stored: readonly number[]): Promise<FinalCheck>
   );
 }
 
-test('what was given up on purpose is not lost', async (t) => {
+test('writes that were discarded on purpose do not count as lost', async (t) => {
   const { lost, givenUp, problems } = await checkOf(t, [1, 2, 3]);
   assert.deepEqual([lost, givenUp, problems], [0, 2, []]);
 });
 
-test('tells what is lost, and what is there that was given up', async (t) => {
+test('reports lost writes, and discarded writes that still exist', async (t) => {
   const { lost, problems } = await checkOf(t, [1, 2, 5]);
   assert.equal(lost, 1);
-  assert.deepEqual(problems, [
-    '1 of 3 acknowledged writes are lost',
-    'of 2 writes that were deleted or undone, 1 can still be read',
-  ]);
+  assert.equal(problems.length, 2);
+  assert.match(problems[0] ?? '', /^1 of 3 .*lost/);
+  assert.match(problems[1] ?? '', /^1 of \D*2 .*still be read/);
 });

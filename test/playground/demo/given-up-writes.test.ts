@@ -2,30 +2,30 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GivenUpWrites } from '../../../src/playground/demo/given-up-writes.ts';
 
-function givenUpOf(writes: GivenUpWrites, last: number): readonly number[] {
+function discardedOf(writes: GivenUpWrites, last: number): readonly number[] {
   return Array.from({ length: last }, (_, index) => index + 1).filter((number) => writes.has(number));
 }
 
-test('what was deleted is there again after a restore to a moment before, and what came later is not', () => {
+test('a restore to before a deletion brings back the deleted writes and discards later writes', () => {
   const writes = new GivenUpWrites();
   writes.noteDeleted(3, 10n);
-  assert.deepEqual(givenUpOf(writes, 6), [1, 2, 3]);
+  assert.deepEqual(discardedOf(writes, 6), [1, 2, 3]);
   writes.noteRestored(9n, 3, 5);
-  assert.deepEqual(givenUpOf(writes, 6), [4, 5]);
+  assert.deepEqual(discardedOf(writes, 6), [4, 5]);
 });
 
-test('what was deleted before the moment that is restored stays deleted', () => {
+test('writes that were deleted before the restored revision stay deleted', () => {
   const writes = new GivenUpWrites();
   writes.noteDeleted(2, 10n);
   writes.noteDeleted(4, 20n);
   writes.noteRestored(19n, 4, 6);
-  assert.deepEqual(givenUpOf(writes, 7), [1, 2, 5, 6]);
+  assert.deepEqual(discardedOf(writes, 7), [1, 2, 5, 6]);
 });
 
-test('what a restore gave up does not come back with the next one', () => {
+test('writes that a restore discarded do not come back with the next restore', () => {
   const writes = new GivenUpWrites();
   writes.noteRestored(9n, 2, 4);
   writes.noteDeleted(6, 1_000n);
   writes.noteRestored(999n, 6, 7);
-  assert.deepEqual(givenUpOf(writes, 8), [3, 4, 7]);
+  assert.deepEqual(discardedOf(writes, 8), [3, 4, 7]);
 });

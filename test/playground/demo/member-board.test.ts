@@ -17,11 +17,8 @@ const OBSERVED_MS = Date.parse('2026-01-02T03:04:05.678Z');
 
 const POD = { ordinal: 1, podUid: 'uid-1' };
 
-function after(happenings: readonly ClusterHappening[], atMs = OBSERVED_MS - 1_000): MemberBoard {
-  return happenings.reduce<MemberBoard>(
-    (board, happening) => boardAfter(board, { ...happening, atMs }),
-    new Map(),
-  );
+function after(events: readonly ClusterHappening[], atMs = OBSERVED_MS - 1_000): MemberBoard {
+  return events.reduce<MemberBoard>((states, event) => boardAfter(states, { ...event, atMs }), new Map());
 }
 
 const UP: readonly ClusterHappening[] = [
@@ -32,40 +29,40 @@ const UP: readonly ClusterHappening[] = [
 
 const KILLED = { code: null, signal: 'SIGKILL' } as const;
 
-function says(board: MemberBoard, status: AgentStatus | null): MemberBoard {
-  return boardWithStatus(board, POD, status, OBSERVED_MS);
+function withStatus(states: MemberBoard, status: AgentStatus | null): MemberBoard {
+  return boardWithStatus(states, POD, status, OBSERVED_MS);
 }
 
-test('follows the processes of a Pod', () => {
+test('tracks the processes of a Pod', () => {
   const up = after(UP).get(1);
   assert.deepEqual([up?.agentPid, up?.etcdPid], [10, 11]);
   const down = after([...UP, { ...POD, kind: 'container-exited', container: 'etcd', pid: 11, exit: KILLED }]);
   assert.deepEqual([down.get(1)?.agentPid, down.get(1)?.etcdPid], [10, null]);
 });
 
-test('news of a Pod that was replaced changes nothing', () => {
+test('ignores updates for a Pod that was replaced', () => {
   const replaced = after([...UP, { ...POD, podUid: 'uid-2', kind: 'pod-created' }]);
   assert.equal(boardAfter(replaced, { ...POD, kind: 'pod-gone', atMs: 0 }), replaced);
-  assert.equal(says(replaced, anAgentStatus()), replaced);
+  assert.equal(withStatus(replaced, anAgentStatus()), replaced);
   assert.equal(replaced.get(1)?.agentPid, null);
 });
 
-test('a member that serves is an endpoint until its Pod is being deleted', () => {
-  const serving = says(after(UP), anAgentStatus({ ordinal: 1 }));
+test('a serving member is an endpoint until its Pod is being deleted', () => {
+  const serving = withStatus(after(UP), anAgentStatus({ ordinal: 1 }));
   assert.deepEqual(endpointsOf(serving), [anAgentStatus({ ordinal: 1 }).clientUrl]);
   const deleting = boardAfter(serving, { ...POD, kind: 'pod-deleting', graceSeconds: 30, atMs: 0 });
   assert.deepEqual(endpointsOf(deleting), []);
-  assert.deepEqual(endpointsOf(says(after(UP), anAgentStatus({ ordinal: 1, stage: 'joining' }))), []);
+  assert.deepEqual(endpointsOf(withStatus(after(UP), anAgentStatus({ ordinal: 1, stage: 'joining' }))), []);
 });
 
-test('a silent agent leaves what it said last, marked as not current', () => {
-  const silent = says(says(after(UP), anAgentStatus({ ordinal: 1 })), null).get(1);
+test('keeps the last status of an unresponsive agent, and marks it as not current', () => {
+  const silent = withStatus(withStatus(after(UP), anAgentStatus({ ordinal: 1 })), null).get(1);
   assert.equal(silent?.isStatusCurrent, false);
   assert.equal(silent?.status?.name, 'demo-1');
 });
 
-test('what was said of the etcd process before this one is not believed', () => {
-  const restarted = boardAfter(says(after(UP), anAgentStatus({ ordinal: 1 })), {
+test('ignores a status that was observed before the current etcd process started', () => {
+  const restarted = boardAfter(withStatus(after(UP), anAgentStatus({ ordinal: 1 })), {
     ...POD,
     kind: 'container-started',
     container: 'etcd',
@@ -73,27 +70,27 @@ test('what was said of the etcd process before this one is not believed', () => 
     restarts: 1,
     atMs: OBSERVED_MS + 1,
   });
-  const stale = says(restarted, anAgentStatus({ ordinal: 1 })).get(1);
+  const stale = withStatus(restarted, anAgentStatus({ ordinal: 1 })).get(1);
   assert.ok(stale !== undefined);
   assert.equal(stale.etcdServesSinceMs, null);
   assert.equal(roleOf(stale), 'starting');
 });
 
-test('lists members lowest ordinal first', () => {
-  const board = after([
+test('sorts members by ordinal', () => {
+  const states = after([
     { ordinal: 2, podUid: 'b', kind: 'pod-created' },
     { ordinal: 0, podUid: 'a', kind: 'pod-created' },
   ]);
   assert.deepEqual(
-    membersOf(board).map((member) => member.ordinal),
+    membersOf(states).map((member) => member.ordinal),
     [0, 2],
   );
 });
 
-test('the role of a member is what its etcd and its Pod say', () => {
-  const role = (status: AgentStatus | null, happenings = UP): string => {
-    const board = status === null ? after(happenings) : says(after(happenings), status);
-    const member = board.get(1);
+test('derives the role of a member from its etcd and its Pod', () => {
+  const role = (status: AgentStatus | null, events = UP): string => {
+    const states = status === null ? after(events) : withStatus(after(events), status);
+    const member = states.get(1);
     return member === undefined ? 'none' : roleOf(member);
   };
   const status = anAgentStatus({ ordinal: 1 });

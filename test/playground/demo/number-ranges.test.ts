@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { NumberRanges } from '../../../src/playground/demo/number-ranges.ts';
 import fc from '../../support/fast-check.ts';
 
-test('holds exactly the numbers added', () => {
+test('contains exactly the numbers that were added', () => {
   fc.assert(
     fc.property(fc.uniqueArray(fc.integer({ min: 1, max: 200 })), (numbers) => {
       const ranges = new NumberRanges();

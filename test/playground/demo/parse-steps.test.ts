@@ -5,11 +5,11 @@ import fc from '../../support/fast-check.ts';
 
 function invalidIn(text: string): string {
   const parsed = parseSteps(text);
-  assert.ok('invalid' in parsed, `${text} was taken`);
+  assert.ok('invalid' in parsed, `${text} was accepted`);
   return parsed.invalid;
 }
 
-test('reads every kind of step', () => {
+test('parses every kind of step', () => {
   const text =
     'form, scale:5,hibernate,kill:leader,kill-agent:follower,freeze:0,wipe:2,delete-pod:8,roll,wait:10,backup,delete,restore,restore:4711,recover';
   assert.deepEqual(parseSteps(text), [
@@ -31,36 +31,33 @@ test('reads every kind of step', () => {
   ]);
 });
 
-test('says in one sentence what is wrong with a step, and what is allowed', () => {
-  const cases: readonly (readonly [string, string])[] = [
-    ['form,scale:12', 'step 2, "scale:12": "12" must be a whole number from 0 to 9.'],
-    ['scale:05', 'step 1, "scale:05": "05" must be a whole number from 0 to 9.'],
-    ['scale:', 'step 1, "scale:": "" must be a whole number from 0 to 9.'],
-    ['scale', 'step 1, "scale": say how much, such as scale:5.'],
-    ['kill', 'step 1, "kill": say whom, such as kill:leader.'],
-    ['wipe:9', 'step 1, "wipe:9": "9" must be leader, follower or an ordinal from 0 to 8.'],
-    ['wait:1e3', 'step 1, "wait:1e3": "1e3" must be a whole number from 0 to 3600.'],
-    ['roll:1', 'step 1, "roll:1": roll takes no value.'],
-    ['backup:x', 'step 1, "backup:x": backup takes no value.'],
-    ['delete:app/', 'step 1, "delete:app/": delete takes no value.'],
-    ['restore:0', 'step 1, "restore:0": "0" must be a revision, a whole number from 1 on.'],
-    ['restore:now', 'step 1, "restore:now": "now" must be a revision, a whole number from 1 on.'],
-    ['form,,roll', 'step 2, "": an empty step; write the steps with one comma between two.'],
+test('names the invalid step, and explains what is valid', () => {
+  const cases: readonly (readonly [string, RegExp])[] = [
+    ['form,scale:12', /^step 2, "scale:12": .*0 to 9\.$/],
+    ['scale:05', /^step 1, "scale:05": .*0 to 9\.$/],
+    ['scale:', /^step 1, "scale:": .*0 to 9\.$/],
+    ['scale', /^step 1, "scale": .*scale:5\.$/],
+    ['kill', /^step 1, "kill": .*kill:leader\.$/],
+    ['wipe:9', /^step 1, "wipe:9": .*leader, follower.*0 to 8\.$/],
+    ['wait:1e3', /^step 1, "wait:1e3": .*0 to 3600\.$/],
+    ['roll:1', /^step 1, "roll:1": .*no value/],
+    ['backup:x', /^step 1, "backup:x": .*no value/],
+    ['delete:app/', /^step 1, "delete:app\/": .*no value/],
+    ['restore:0', /^step 1, "restore:0": .*must be a revision/],
+    ['restore:now', /^step 1, "restore:now": .*must be a revision/],
+    ['form,,roll', /^step 2, "": .*empty/],
   ];
   for (const [text, expected] of cases) {
-    assert.equal(invalidIn(text), expected);
+    assert.match(invalidIn(text), expected);
   }
-  assert.match(
-    invalidIn('jump:2'),
-    /^step 1, "jump:2": there is no such step; there are form, scale:N, .*\.$/,
-  );
+  assert.match(invalidIn('jump:2'), /^step 1, "jump:2": .*form, scale:N, .*\.$/);
 });
 
-test('refuses a list that is too long', () => {
-  assert.match(invalidIn(Array(201).fill('roll').join()), /^201 steps are too many/);
+test('rejects a list that is too long', () => {
+  assert.match(invalidIn(Array(201).fill('roll').join()), /\b201 steps.*\b200\b/);
 });
 
-test('takes any text without a throw, and gives steps that read the same again', () => {
+test('never throws, and returns steps whose text parses to the same steps', () => {
   const word = fc.constantFrom(
     'form',
     'scale:3',

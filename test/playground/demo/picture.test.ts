@@ -49,8 +49,8 @@ function state(change: Partial<PictureState> = {}): PictureState {
       isPaused: false,
     },
     timeline: [
-      { atMs: 1_082_000, who: 'tour', text: 'kill:2 begins', tone: 'step' },
-      { atMs: 1_082_031, who: 'demo-2', text: 'etcd ended by SIGKILL', tone: 'bad' },
+      { atMs: 1_082_000, who: 'demo', text: 'starting kill:2', tone: 'step' },
+      { atMs: 1_082_031, who: 'demo-2', text: 'etcd terminated by SIGKILL', tone: 'bad' },
     ],
     ...change,
   };
@@ -60,25 +60,25 @@ test('shows steps, members, client and timeline on a wide terminal', () => {
   assert.deepEqual(
     renderPicture(state(), { columns: 110, rows: 22 }, noPaint).map((line) => line.trimEnd()),
     [
-      ' quorate  etcd 3.6.16 · 3 members wanted · cluster c1d2                                                  1:23',
+      ' quorate  etcd 3.6.16 · 3 members desired · cluster c1d2                                                 1:23',
       '',
       ' ── steps ────────────────────────────────────────────────────────────────────────────────────────────────────',
       ' ✓ form 1.4 s   ▶ kill:2 0.3 s   · roll',
       '',
       ' ── members ──────────────────────────────────────────────────────────────────────────────────────────────────',
-      ' name   role         index  etcd    process  decision                   why',
+      ' name   role         index  etcd    process  decision                   message',
       ' demo-0 ◆ leader      1204  3.6.16     4100  settled Serving            Serving as leader.',
       ' demo-1 ● voter       1204  3.6.16     4101  settled Serving            Serving as voter; a1 leads.',
       ' demo-2 ✗ down              3.6.16        –  wait EtcdNotAsking         Serving as voter; a1 leads.',
       '',
       ' ── client ───────────────────────────────────────────────────────────────────────────────────────────────────',
       '  201 writes/s   ▂▄██ ▁',
-      ' longest gap  61 ms in this step  1,204 ms in all',
-      ' 12,345 acknowledged  4 without an answer',
+      ' longest gap  61 ms in this step  1,204 ms overall',
+      ' 12,345 acknowledged  4 without a response',
       '',
       ' ── timeline ─────────────────────────────────────────────────────────────────────────────────────────────────',
-      '   82.0  tour     kill:2 begins',
-      '   82.0  demo-2   etcd ended by SIGKILL',
+      '   82.0  demo     starting kill:2',
+      '   82.0  demo-2   etcd terminated by SIGKILL',
       '',
       '',
       '',
@@ -86,26 +86,26 @@ test('shows steps, members, client and timeline on a wide terminal', () => {
   );
 });
 
-test('leaves out what matters least on a narrow terminal, and cuts what does not fit', () => {
+test('hides the least important columns on a narrow terminal, and truncates the rest', () => {
   const lines = renderPicture(state(), { columns: 56, rows: 12 }, noPaint);
-  assert.equal(lines[0], ' quorate  etcd 3.6.16 · 3 members wanted · cluster c1d2…');
+  assert.equal(lines[0], ' quorate  etcd 3.6.16 · 3 members desired · cluster c1d2');
   assert.equal(lines[7], ' demo-0 ◆ leader      1204     4100  settled Serving   …');
   assert.equal(lines.length, 12);
 });
 
-test('says that nothing is acknowledged while that lasts, and that nothing is written while asleep', () => {
+test('shows an ongoing write gap, and shows the client as paused during hibernation', () => {
   const at = (change: Partial<PictureState['writes']>): string[] => {
     const writes = { ...state().writes, ...change };
     return renderPicture(state({ writes, members: [], replicas: 0 }), { columns: 100, rows: 12 }, noPaint);
   };
-  assert.match(at({ openGapMs: 812 }).join('\n'), /1,204 ms in all {3}none for 812 ms/);
-  const asleep = at({ openGapMs: 812, isPaused: true }).join('\n');
-  assert.match(asleep, /^ paused/m);
-  assert.doesNotMatch(asleep, /none for/);
-  assert.match(asleep, /all members sleep/);
+  assert.match(at({ openGapMs: 812 }).join('\n'), /1,204 ms \w+ {3}no write for 812 ms/);
+  const hibernated = at({ openGapMs: 812, isPaused: true }).join('\n');
+  assert.match(hibernated, /^ paused/m);
+  assert.doesNotMatch(hibernated, /812 ms/);
+  assert.match(hibernated, /hibernated/);
 });
 
-test('shows of a long tour the lines around where it is', () => {
+test('shows only the lines around the current step of a long demo', () => {
   const steps = Array.from({ length: 60 }, (_, index) => ({
     text: `scale:${index % 10}`,
     state: index < 30 ? ('done' as const) : ('pending' as const),
@@ -117,7 +117,7 @@ test('shows of a long tour the lines around where it is', () => {
   assert.match(section.join('\n'), /✓ scale:9 29\.0 s/);
 });
 
-test('fills any terminal exactly, in colour or without', () => {
+test('fills any terminal exactly, with or without color', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 200 }), fc.integer({ min: 1, max: 60 }), (columns, rows) => {
       const plain = renderPicture(state(), { columns, rows }, noPaint);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { createRandom } from '../../../src/playground/demo/random.ts';
 import fc from '../../support/fast-check.ts';
 
-test('gives the same numbers for the same seed, all of them below the end', () => {
+test('returns the same numbers for the same seed, all within range', () => {
   fc.assert(
     fc.property(fc.nat(), fc.integer({ min: 1, max: 9 }), (seed, end) => {
       const draw = (): readonly number[] => {
@@ -16,7 +16,7 @@ test('gives the same numbers for the same seed, all of them below the end', () =
   );
 });
 
-test('reaches every number', () => {
+test('returns every number in the range', () => {
   const random = createRandom(1);
   assert.equal(new Set(Array.from({ length: 200 }, () => random.below(5))).size, 5);
 });

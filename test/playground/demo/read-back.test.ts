@@ -13,18 +13,18 @@ function numbers(from: number, to: number): NumberRanges {
   return ranges;
 }
 
-/** A store of these writes, read in pages as etcd gives them. */
+/** Returns a fake store that contains these writes and serves them in pages, like etcd. */
 function aStore(
   stored: readonly number[],
   answers: (call: number) => PageAnswer | undefined = () => undefined,
 ) {
-  const asked: { readonly clientUrl: string; readonly revision: bigint }[] = [];
+  const requests: { readonly clientUrl: string; readonly revision: bigint }[] = [];
   const keys = stored.toSorted((a, b) => a - b);
   const api: KeyValueApi = {
-    put: () => Promise.reject(new Error('nothing is written')),
+    put: () => Promise.reject(new Error('unexpected write')),
     readPage: async (clientUrl, { from, limit, revision }) => {
-      asked.push({ clientUrl, revision });
-      const answer = answers(asked.length);
+      requests.push({ clientUrl, revision });
+      const answer = answers(requests.length);
       if (answer !== undefined) {
         return answer;
       }
@@ -33,7 +33,7 @@ function aStore(
       return { kind: 'answered', page: { entries, hasMore: rest.length > limit, revision: 77n } };
     },
   };
-  return { api, asked };
+  return { api, asked: requests };
 }
 
 function upTo(last: number): number[] {
@@ -41,19 +41,19 @@ function upTo(last: number): number[] {
 }
 
 test('finds every acknowledged write, page by page at one revision', async (t) => {
-  const { api, asked } = aStore(upTo(2_500));
+  const { api, asked: requests } = aStore(upTo(2_500));
   assert.deepEqual(await readBack(api, ['a'], numbers(1, 2_500), t.signal), {
     kind: 'read',
     lost: 0,
     revision: 77n,
   });
   assert.deepEqual(
-    asked.map((each) => each.revision),
+    requests.map((each) => each.revision),
     [0n, 77n, 77n],
   );
 });
 
-test('counts what is missing, and takes unacknowledged writes for no replacement', async (t) => {
+test('counts the missing writes, and does not offset them with unacknowledged writes', async (t) => {
   const { api } = aStore([1, 2, 4, 11, 12]);
   const read = await readBack(api, ['a'], numbers(1, 5), t.signal);
   assert.equal(read.kind === 'read' && read.lost, 2);
@@ -64,21 +64,21 @@ test('an empty store has lost everything', async (t) => {
   assert.equal(read.kind === 'read' && read.lost, 3);
 });
 
-test('asks the next member when one does not answer', async (t) => {
-  const { api, asked } = aStore([1], (call) =>
+test('tries the next member if a member does not respond', async (t) => {
+  const { api, asked: requests } = aStore([1], (call) =>
     call === 1 ? { kind: 'unknown', why: 'no leader' } : undefined,
   );
   const read = await readBack(api, ['a', 'b'], numbers(1, 1), t.signal);
   assert.equal(read.kind === 'read' && read.lost, 0);
   assert.deepEqual(
-    asked.map((each) => each.clientUrl),
+    requests.map((each) => each.clientUrl),
     ['a', 'b'],
   );
 });
 
-test('says why nothing could be read', async (t) => {
+test('reports why nothing could be read', async (t) => {
   assert.deepEqual(await readBack(aStore([]).api, [], numbers(1, 1), t.signal), {
     kind: 'unreadable',
-    why: 'no member serves',
+    why: 'no member is serving',
   });
 });

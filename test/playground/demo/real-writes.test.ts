@@ -1,4 +1,4 @@
-/** The writer and the final checks against real etcds. */
+/** Tests the writer and the final checks against real etcd processes. */
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ import { Writer } from '../../../src/playground/demo/writer.ts';
 import { type EtcdProcess, startEtcd } from '../../support/etcd-process.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
 
-/** Two clusters of one member each, which a client cannot tell from two members of one. */
+/** Starts two single-member clusters, which a client cannot distinguish from two members of one cluster. */
 async function twoEtcds(t: TestContext): Promise<readonly [EtcdProcess, EtcdProcess]> {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-'));
   const addresses = await claimLoopbackAddresses();
@@ -37,13 +37,13 @@ async function twoEtcds(t: TestContext): Promise<readonly [EtcdProcess, EtcdProc
   return etcds;
 }
 
-test('the writer outlives its member, and the checks tell what the other never had', async (t) => {
+test('the writer fails over when its member dies, and the checks detect the writes that the other lacks', async (t) => {
   const [first, second] = await twoEtcds(t);
   const clients = createEtcd3Clients();
   const api = createEtcd3KeyValueApi(clients);
   const maintenance = createEtcd3MaintenanceApi(clients);
   const ledger = new WriteLedger(performance.now());
-  /** A put that takes long is tried elsewhere: the second serves only once the first is gone. */
+  /** A slow put causes a failover, so the second member is only added after the first has stopped. */
   const serving = [first.clientUrl];
   let byFirst = 0;
   const gaps: number[] = [];
@@ -87,7 +87,7 @@ test('the writer outlives its member, and the checks tell what the other never h
   serving.push(second.clientUrl);
   await writer.acknowledgedAnew(t.signal);
   const totals = ledger.totals(performance.now());
-  assert.ok(totals.unanswered >= 1, 'the put under way, or the next, met nobody');
+  assert.ok(totals.unanswered >= 1, 'the put in flight, or the next put, got no response');
   assert.equal(totals.longestGapMs, Math.max(...gaps));
   assert.equal(ledger.clusterIds.size, 2);
   assert.equal(await findLeader(members.slice(0, 1), maintenance, t.signal), undefined);

@@ -1,4 +1,4 @@
-/** A whole tour in this process: real agent, real etcd. */
+/** Runs complete demos in this process, with a real agent and a real etcd. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../src/model/etcd-version.ts';
@@ -58,24 +58,24 @@ async function depsFor(
     etcdPath: etcd.etcd,
     agentEntry: [AGENT_ENTRY],
     environment: process.env,
-    record: () => startRecording(folder, version, etcd),
-    recover: () => Promise.reject(new Error('nothing is lost')),
+    startBackup: () => startRecording(folder, version, etcd),
+    recover: () => Promise.reject(new Error('unexpected recovery')),
     view,
   };
 }
 
-test('a tour of one member ends with everything it wrote, also when it ends asleep', async (t) => {
+test('a single-member demo loses no writes, even if it ends hibernated', async (t) => {
   const lines: string[] = [];
   const plain = plainView((line) => lines.push(line), Date.now());
-  let picture: (() => PictureState) | undefined;
+  let dashboard: (() => PictureState) | undefined;
   const view: DemoView = {
     ...plain,
     start: (state) => {
-      picture = state;
+      dashboard = state;
     },
   };
-  const tour = options(t, 'form,kill:leader,hibernate');
-  const report = await runDemo(tour, await depsFor(t, tour, view), t.signal);
+  const demo = options(t, 'form,kill:leader,hibernate');
+  const report = await runDemo(demo, await depsFor(t, demo, view), t.signal);
   assert.deepEqual(report.problems, []);
   assert.deepEqual(
     report.steps.map((step) => [step.step, step.voters, step.writerPaused, step.memberCalls]),
@@ -89,37 +89,35 @@ test('a tour of one member ends with everything it wrote, also when it ends asle
   assert.equal(report.clusterIds.length, 1);
   assert.equal(report.clusterIds[0], report.steps[2]?.clusterId);
   assert.ok(report.acknowledged > 0);
-  assert.match(lines.join(''), / tour +hibernate took \d+\.\d\d s, longest write gap /);
-  assert.match(lines.join(''), / demo-0 +etcd ended by SIGKILL\n/);
-  const shown = picture?.();
+  assert.match(lines.join(''), / demo +hibernate took \d+\.\d\d s, longest write gap /);
+  assert.match(lines.join(''), / demo-0 +etcd .*SIGKILL\n/);
+  const shown = dashboard?.();
   assert.ok(shown !== undefined);
   assert.equal(shown.clusterId, report.clusterIds[0]);
   assert.match(renderPicture(shown, { columns: 100, rows: 30 }, noPaint).join('\n'), /✓ form .*✓ hibernate/);
 });
 
-test('what a tour deletes comes back as it was right before, under another cluster ID', async (t) => {
+test('a restore brings back the deleted keys, under a new cluster ID', async (t) => {
   const lines: string[] = [];
-  const tour = options(t, 'form,backup,delete,restore');
+  const demo = options(t, 'form,backup,delete,restore');
   const view = plainView((line) => lines.push(line), Date.now());
-  const report = await runDemo(tour, await depsFor(t, tour, view), t.signal);
+  const report = await runDemo(demo, await depsFor(t, demo, view), t.signal);
   assert.deepEqual(report.problems, [], lines.join(''));
   assert.deepEqual([report.lost, report.hashkvEqual, report.clusterIds.length], [0, true, 2]);
   const [form, backup, deletion, restore] = report.steps;
   assert.equal(deletion?.clusterId, form?.clusterId);
   assert.notEqual(restore?.clusterId, form?.clusterId);
-  assert.match(backup?.result ?? '', /^revision \d+ is stored, and every change from then on$/);
-  const [, at, deleted] = /^revision (\d+) deleted (\d+) keys/.exec(deletion?.result ?? '') ?? [];
+  assert.match(backup?.result ?? '', /revision \d+.*archived/);
+  const [, deleted, at] = /deleted (\d+) keys at revision (\d+)/.exec(deletion?.result ?? '') ?? [];
   const [, back, returned, undone] =
-    /^revision (\d+) is back with \d+ keys, (\d+) of them deleted before; (\d+) later/.exec(
-      restore?.result ?? '',
-    ) ?? [];
+    /revision (\d+) with \d+ keys\D+(\d+) had been deleted; (\d+) later/.exec(restore?.result ?? '') ?? [];
   assert.equal(Number(back), Number(at) - 1);
-  // A write without an answer may have been among the deleted ones, and nobody counts on it.
+  // The deleted keys can include an unacknowledged write, which is not counted as restored.
   assert.ok(Number(returned) > 0 && Number(returned) <= Number(deleted));
   assert.equal(report.givenUp, Number(undone));
 });
 
-test('a tour that is interrupted leaves no process behind', async (t) => {
+test('an interrupted demo leaves no process behind', async (t) => {
   const stop = new AbortController();
   const pids: string[] = [];
   const view = plainView((line) => {
@@ -128,8 +126,8 @@ test('a tour that is interrupted leaves no process behind', async (t) => {
       stop.abort(new Error('Ctrl-C'));
     }
   }, Date.now());
-  const tour = options(t, 'form');
-  const running = runDemo(tour, await depsFor(t, tour, view), stop.signal);
+  const demo = options(t, 'form');
+  const running = runDemo(demo, await depsFor(t, demo, view), stop.signal);
   await assert.rejects(running, /Ctrl-C/);
   assert.ok(pids.length >= 2);
   for (const pid of pids) {

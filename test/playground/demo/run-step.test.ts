@@ -11,16 +11,19 @@ import {
   ledBy,
 } from '../../support/a-demo-cluster.ts';
 
-type Stage = {
+type Fixture = {
   readonly deps: StepDeps;
   readonly cluster: DemoCluster;
   readonly chosen: readonly number[];
 };
 
-/** Three members of which `leader` leads; `on` may answer what is done to them. */
-function aStage(leader: number, on: (action: string, stage: Stage) => void = () => undefined): Stage {
+/** Sets up three members with the given `leader`. `on` can react to each action on the cluster. */
+function createFixture(
+  leader: number,
+  on: (action: string, fixture: Fixture) => void = () => undefined,
+): Fixture {
   const watch = aServingWatch(3);
-  const cluster = aDemoCluster(3, { on: (action) => on(action, stage) });
+  const cluster = aDemoCluster(3, { on: (action) => on(action, fixture) });
   const chosen: number[] = [];
   const deps: StepDeps = {
     cluster,
@@ -31,14 +34,14 @@ function aStage(leader: number, on: (action: string, stage: Stage) => void = () 
     untilWhole: async () => undefined,
     onChosen: (ordinal) => chosen.push(ordinal),
   };
-  const stage: Stage = { deps, cluster, chosen };
-  return stage;
+  const fixture: Fixture = { deps, cluster, chosen };
+  return fixture;
 }
 
 const KILLED = { code: null, signal: 'SIGKILL' } as const;
 
-test('a killed process is waited for until it is seen to have ended', async (t) => {
-  const stage = aStage(1, (action, { deps }) => {
+test('a kill step waits until the process has exited', async (t) => {
+  const fixture = createFixture(1, (action, { deps }) => {
     assert.equal(action, 'kill 1 etcd SIGKILL');
     const podUid = deps.watch.board.get(1)?.podUid ?? '';
     setImmediate(() =>
@@ -53,56 +56,56 @@ test('a killed process is waited for until it is seen to have ended', async (t) 
       }),
     );
   });
-  await runStep({ kind: 'kill', container: 'etcd', who: 'leader', text: '' }, stage.deps, t.signal);
-  assert.equal(stage.deps.watch.board.get(1)?.etcdPid, null);
-  assert.deepEqual(stage.chosen, [1]);
+  await runStep({ kind: 'kill', container: 'etcd', who: 'leader', text: '' }, fixture.deps, t.signal);
+  assert.equal(fixture.deps.watch.board.get(1)?.etcdPid, null);
+  assert.deepEqual(fixture.chosen, [1]);
 });
 
 test('a follower is never the leader', async (t) => {
   for (const leader of [0, 1, 2]) {
-    const stage = aStage(leader);
-    await runStep({ kind: 'wipe', who: 'follower', text: '' }, stage.deps, t.signal);
-    assert.notEqual(stage.chosen[0], leader);
-    assert.deepEqual(stage.cluster.done, [`wipe ${stage.chosen[0]}`]);
+    const fixture = createFixture(leader);
+    await runStep({ kind: 'wipe', who: 'follower', text: '' }, fixture.deps, t.signal);
+    assert.notEqual(fixture.chosen[0], leader);
+    assert.deepEqual(fixture.cluster.done, [`wipe ${fixture.chosen[0]}`]);
   }
 });
 
-test('nothing is done to anybody while nobody leads', async (t) => {
-  const { deps, cluster } = aStage(8);
+test('changes nothing while there is no leader', async (t) => {
+  const { deps, cluster } = createFixture(8);
   await assert.rejects(
     runStep({ kind: 'delete-pod', who: 'leader', text: '' }, deps, t.signal),
-    /no member says that it leads/,
+    /no member .*leader/,
   );
   assert.deepEqual(cluster.done, []);
 });
 
 test('a rolling restart goes from the highest ordinal down, the leader last, one at a time', async (t) => {
   const order: string[] = [];
-  const stage = aStage(2, (action, { deps }) => {
+  const fixture = createFixture(2, (action, { deps }) => {
     order.push(action);
     bringUp(deps.watch, Number(action.at(-1)));
   });
-  const untilWhole = async (): Promise<void> => {
-    order.push('whole');
+  const waitUntilHealthy = async (): Promise<void> => {
+    order.push('healthy');
   };
-  await runStep({ kind: 'roll', text: 'roll' }, { ...stage.deps, untilWhole }, t.signal);
-  assert.deepEqual(order, ['delete 1', 'whole', 'delete 0', 'whole', 'delete 2', 'whole']);
+  await runStep({ kind: 'roll', text: 'roll' }, { ...fixture.deps, untilWhole: waitUntilHealthy }, t.signal);
+  assert.deepEqual(order, ['delete 1', 'healthy', 'delete 0', 'healthy', 'delete 2', 'healthy']);
 });
 
-test('writing is paused before the members go, and wanted again with them', async (t) => {
+test('pauses the writer before a scale to 0, and resumes it after a scale-up', async (t) => {
   const paused: boolean[] = [];
-  const stage = aStage(0, (_, { deps }) => paused.push(deps.writer.isPaused));
-  await runStep({ kind: 'form', text: 'form' }, stage.deps, t.signal);
-  await runStep({ kind: 'scale', replicas: 0, text: '' }, stage.deps, t.signal);
-  assert.equal(stage.deps.writer.isPaused, true);
-  await runStep({ kind: 'scale', replicas: 3, text: '' }, stage.deps, t.signal);
-  assert.equal(stage.deps.writer.isPaused, false);
+  const fixture = createFixture(0, (_, { deps }) => paused.push(deps.writer.isPaused));
+  await runStep({ kind: 'form', text: 'form' }, fixture.deps, t.signal);
+  await runStep({ kind: 'scale', replicas: 0, text: '' }, fixture.deps, t.signal);
+  assert.equal(fixture.deps.writer.isPaused, true);
+  await runStep({ kind: 'scale', replicas: 3, text: '' }, fixture.deps, t.signal);
+  assert.equal(fixture.deps.writer.isPaused, false);
   assert.deepEqual(paused, [true, true]);
-  assert.deepEqual(stage.cluster.done, ['scale 0', 'scale 3']);
+  assert.deepEqual(fixture.cluster.done, ['scale 0', 'scale 3']);
 });
 
-test('a step that is given up does not wait for what it began', async (t: TestContext) => {
-  const { deps } = aStage(0);
+test('an aborted step does not wait for the operation that it started', async (t: TestContext) => {
+  const { deps } = createFixture(0);
   const stop = new AbortController();
   const hanging: StepDeps = {
     ...deps,

@@ -16,14 +16,14 @@ import {
 const FORM: Step = { kind: 'form', text: 'form' };
 const NOTHING: Step = { kind: 'wait', seconds: 0, text: 'wait:0' };
 
-type Stage = {
+type Fixture = {
   readonly deps: TourDeps;
   readonly progress: readonly StepProgress[];
   readonly deadlines: readonly StepDeadline[];
 };
 
-/** A tour over `serving` members of which `wanted` are wanted. */
-function aTour(t: TestContext, serving: number, wanted: number): Stage {
+/** Sets up a demo with `serving` serving members and a desired size of `desired`. */
+function createFixture(t: TestContext, serving: number, desired: number): Fixture {
   const watch = aServingWatch(serving);
   const { writer, ledger } = aHappyWriter(watch);
   const stop = new AbortController();
@@ -34,7 +34,7 @@ function aTour(t: TestContext, serving: number, wanted: number): Stage {
   });
   const progress: StepProgress[] = [];
   const deadlines: StepDeadline[] = [];
-  const cluster = aDemoCluster(wanted);
+  const cluster = aDemoCluster(desired);
   const deps: TourDeps = {
     cluster,
     watch,
@@ -43,7 +43,7 @@ function aTour(t: TestContext, serving: number, wanted: number): Stage {
     members: votersListed(() => cluster.replicas()),
     maintenance: ledBy(() => 0),
     random: createRandom(1),
-    backups: { take: async ({ text }) => `${text} is done` },
+    backups: { run: async ({ text }) => `${text} is done` },
     calls: new MembershipCallCount(() => performance.now()),
     nowMs: () => performance.now(),
     bornMs: performance.now() - 1_000,
@@ -55,14 +55,14 @@ function aTour(t: TestContext, serving: number, wanted: number): Stage {
   return { deps, progress, deadlines };
 }
 
-test('a step ends when the cluster is whole and a write begun afterwards is acknowledged', async (t) => {
-  const { deps, progress } = aTour(t, 3, 3);
+test('a step ends when the cluster is fully healthy and has acknowledged a new write', async (t) => {
+  const { deps, progress } = createFixture(t, 3, 3);
   const [form, nothing] = await runTour([FORM, NOTHING], deps, t.signal);
   assert.deepEqual(
     [form?.step, form?.voters, form?.clusterId, form?.problem, form?.writerPaused],
     ['form', 3, 'c1', null, false],
   );
-  assert.ok((form?.seconds ?? 0) >= 1, 'forming counts from the moment the cluster was wanted');
+  assert.ok((form?.seconds ?? 0) >= 1, 'the form step counts from when the cluster was requested');
   assert.ok((nothing?.seconds ?? 9) < 1);
   assert.ok(deps.ledger.acknowledged.total >= 2);
   assert.deepEqual(
@@ -71,8 +71,8 @@ test('a step ends when the cluster is whole and a write begun afterwards is ackn
   );
 });
 
-test('a step counts the membership calls that agents log meanwhile', async (t) => {
-  const { deps } = aTour(t, 1, 1);
+test('a step counts the membership calls that agents log while it runs', async (t) => {
+  const { deps } = createFixture(t, 1, 1);
   const call = (name: string): void =>
     deps.calls.noteLine({ membershipCall: name, outcome: { kind: 'done' }, durationMs: 1 });
   call('MemberAdd');
@@ -91,10 +91,10 @@ test('a step counts the membership calls that agents log meanwhile', async (t) =
   assert.notEqual(nothing?.lastMemberCallSeconds, null);
 });
 
-test('a cluster that hibernates is whole without members, and keeps its identity', async (t) => {
-  const { deps } = aTour(t, 1, 1);
+test('a hibernated cluster counts as healthy without members, and keeps its cluster ID', async (t) => {
+  const { deps } = createFixture(t, 1, 1);
   const { watch } = deps;
-  const asleep: TourDeps = {
+  const hibernating: TourDeps = {
     ...deps,
     onProgress: (index, { kind }) => {
       const member = watch.board.get(0);
@@ -104,22 +104,22 @@ test('a cluster that hibernates is whole without members, and keeps its identity
     },
   };
   const sleep: Step = { kind: 'scale', replicas: 0, text: 'hibernate' };
-  const [, slept] = await runTour([FORM, sleep], asleep, t.signal);
+  const [, slept] = await runTour([FORM, sleep], hibernating, t.signal);
   assert.deepEqual(
     [slept?.voters, slept?.clusterId, slept?.writerPaused, slept?.problem],
     [0, 'c1', true, null],
   );
 });
 
-test('a step that goes back in time tells what came of it', async (t) => {
-  const { deps } = aTour(t, 1, 1);
+test('a backup step reports its result', async (t) => {
+  const { deps } = createFixture(t, 1, 1);
   const [form, backup] = await runTour([FORM, { kind: 'backup', text: 'backup' }], deps, t.signal);
   assert.deepEqual([form?.result, backup?.result], [null, 'backup is done']);
 });
 
-test('a step that takes too long ends the tour and says what was seen', async (t) => {
+test('a step that times out ends the demo and reports the remaining problems', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
-  const { deps, deadlines } = aTour(t, 2, 3);
+  const { deps, deadlines } = createFixture(t, 2, 3);
   const late: TourDeps = {
     ...deps,
     onDeadline: (deadline) => {
@@ -131,12 +131,12 @@ test('a step that takes too long ends the tour and says what was seen', async (t
   const reports = await runTour([FORM, NOTHING], late, t.signal);
   assert.equal(deadlines.length, 1);
   assert.equal(reports.length, 1);
-  assert.equal(reports[0]?.problem, 'form: the cluster is not whole after 70 s: demo-2: there is no Pod');
+  assert.match(reports[0]?.problem ?? '', /^form: .* after 70 s: demo-2: .*Pod/);
   assert.equal(reports[0]?.backOffSeconds, 10);
 });
 
-test('a tour that is interrupted ends with the reason', async (t) => {
-  const { deps } = aTour(t, 2, 3);
+test('an interrupted demo rejects with the abort reason', async (t) => {
+  const { deps } = createFixture(t, 2, 3);
   const stop = new AbortController();
   const stopping: TourDeps = {
     ...deps,

@@ -20,7 +20,7 @@ test('an extension is added to the limit', (t) => {
   assert.equal(deadline.signal.aborted, true);
 });
 
-test('never fires once it is disposed of', (t) => {
+test('never fires after it is disposed of', (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const deadline = new StepDeadline(10);
   deadline[Symbol.dispose]();

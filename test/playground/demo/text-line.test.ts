@@ -4,7 +4,7 @@ import { fit, fitRight, type Line, paintLine, widthOf } from '../../../src/playg
 import { ansiPaint, noPaint, paintFor } from '../../../src/runtime/terminal/paint.ts';
 import fc from '../../support/fast-check.ts';
 
-test('fits text by padding or by cutting it with an ellipsis', () => {
+test('fits text by padding it or truncating it with an ellipsis', () => {
   assert.equal(fit('abc', 5), 'abc  ');
   assert.equal(fitRight('abc', 5), '  abc');
   assert.equal(fit('abcdef', 5), 'abcd…');
@@ -12,7 +12,7 @@ test('fits text by padding or by cutting it with an ellipsis', () => {
   assert.equal(fit('abc', 0), '');
 });
 
-test('never paints a line wider than its place', () => {
+test('never renders a line wider than the available width', () => {
   const span = fc.record({ text: fc.string({ maxLength: 12 }) });
   fc.assert(
     fc.property(fc.array(span, { maxLength: 6 }), fc.nat({ max: 30 }), (line: Line, width) => {
@@ -25,12 +25,12 @@ test('never paints a line wider than its place', () => {
   );
 });
 
-test('paints what is shown, and nothing that is not', () => {
+test('styles only the spans that are visible', () => {
   const line: Line = [{ text: 'ok', style: 'good' }, { text: ' rest' }, { text: ' more', style: 'bad' }];
   assert.equal(paintLine(line, 7, ansiPaint), '\u001b[32mok\u001b[0m rest');
 });
 
-test('colours only a terminal, and only when nobody objects', () => {
+test('uses colors only on a terminal, and only if the environment allows them', () => {
   const terminal = { isTTY: true };
   assert.equal(paintFor(terminal, {}), ansiPaint);
   assert.equal(paintFor(terminal, { NO_COLOR: '' }), ansiPaint);

@@ -10,12 +10,12 @@ function answered(body: string): HttpAnswer {
   return { kind: 'answered', status: 200, header: () => '', body };
 }
 
-test('tells every event of the supervisor in one line', () => {
+test('describes every supervisor event in one line', () => {
   const cases: readonly (readonly [ClusterHappening, string, string])[] = [
-    [{ kind: 'scaled', replicas: 5, replicasBefore: 3 }, 'cluster', 'wanted size 3 → 5'],
+    [{ kind: 'scaled', replicas: 5, replicasBefore: 3 }, 'cluster', 'desired size 3 → 5'],
     [{ ...POD, kind: 'pod-created' }, 'demo-2', 'Pod created'],
-    [{ ...POD, kind: 'pod-deleting', graceSeconds: 30 }, 'demo-2', 'Pod is being deleted'],
-    [{ ...POD, kind: 'pod-gone' }, 'demo-2', 'Pod is gone'],
+    [{ ...POD, kind: 'pod-deleting', graceSeconds: 30 }, 'demo-2', 'Pod terminating'],
+    [{ ...POD, kind: 'pod-gone' }, 'demo-2', 'Pod deleted'],
     [
       { ...POD, kind: 'container-started', container: 'etcd', pid: 7, restarts: 0 },
       'demo-2',
@@ -30,19 +30,19 @@ test('tells every event of the supervisor in one line', () => {
         exit: { code: null, signal: 'SIGKILL' },
       },
       'demo-2',
-      'etcd ended by SIGKILL',
+      'etcd terminated by SIGKILL',
     ],
     [
       { ...POD, kind: 'container-exited', container: 'agent', pid: 7, exit: { code: 1, signal: null } },
       'demo-2',
-      'agent exited with 1',
+      'agent exited with code 1',
     ],
     [
       { ...POD, kind: 'container-waiting', container: 'etcd', delayMs: 10_000 },
       'demo-2',
-      'etcd is restarted in 10 s (back-off)',
+      'etcd will restart in 10 s (backoff)',
     ],
-    [{ ...POD, kind: 'pre-stop-called' }, 'demo-2', 'preStop: asks its agent whether to leave'],
+    [{ ...POD, kind: 'pre-stop-called' }, 'demo-2', 'preStop: asking the agent whether to leave the cluster'],
     [
       { ...POD, kind: 'pre-stop-returned', answer: answered('{"message":"It leaves."}') },
       'demo-2',
@@ -51,19 +51,23 @@ test('tells every event of the supervisor in one line', () => {
     [
       { ...POD, kind: 'pre-stop-returned', answer: { kind: 'refused' } },
       'demo-2',
-      'preStop: its agent gives no verdict',
+      'preStop: no valid response from the agent',
     ],
-    [{ kind: 'volume-emptied', ordinal: 2 }, 'demo-2', 'its disk is empty now'],
-    [{ kind: 'orphans-ended', count: 4 }, 'cluster', 'ended 4 processes of a killed predecessor'],
+    [{ kind: 'volume-emptied', ordinal: 2 }, 'demo-2', 'volume wiped'],
+    [
+      { kind: 'orphans-ended', count: 4 },
+      'cluster',
+      'killed 4 orphaned process(es) of a previous supervisor',
+    ],
     [{ kind: 'trouble', message: 'no space left' }, 'cluster', 'no space left'],
   ];
-  for (const [happening, who, text] of cases) {
-    const entry = entryOfEvent({ ...happening, atMs: 5 }, 'demo');
+  for (const [event, who, text] of cases) {
+    const entry = entryOfEvent({ ...event, atMs: 5 }, 'demo');
     assert.deepEqual([entry.atMs, entry.who, entry.text], [5, who, text]);
   }
 });
 
-test('tells decisions, membership calls and warnings of an agent, and nothing else', () => {
+test("shows an agent's decisions, membership calls and warnings, and no other log lines", () => {
   const text = (line: Record<string, unknown>): string | undefined => entryOfLine('demo-2', line, 5)?.text;
   assert.equal(
     text({ level: 30, decision: 'wait', reason: 'JoinTurn', msg: 'Others join first.' }),
@@ -73,7 +77,7 @@ test('tells decisions, membership calls and warnings of an agent, and nothing el
     text({ level: 30, membershipCall: 'MemberAdd', outcome: { kind: 'done' }, durationMs: 7, msg: 'x' }),
     'MemberAdd done, 7 ms',
   );
-  assert.equal(text({ level: 40, msg: 'data set aside' }), 'data set aside');
+  assert.equal(text({ level: 40, msg: 'data quarantined' }), 'data quarantined');
   assert.equal(text({ level: 30, msg: 'agent started' }), undefined);
   assert.equal(text({ level: 30, decision: 'write-marker', msg: 'noting' }), undefined);
 });

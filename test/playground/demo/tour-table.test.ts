@@ -45,7 +45,7 @@ function report(steps: readonly StepReport[], change: Partial<TourReport> = {}):
   };
 }
 
-test('ends a tour that went well with a table and what was checked', () => {
+test('renders a successful demo as a table followed by the checks', () => {
   const calls = {
     memberCalls: 3,
     memberCallsByKind: { MemberAdd: 2, MoveLeader: 1 },
@@ -61,17 +61,17 @@ test('ends a tour that went well with a table and what was checked', () => {
 │ scale:5 │    1.23 │             42 ms │ 3: 2 add, 1 moveleader (last at 0.90 s) │      5 │
 └─────────┴─────────┴───────────────────┴─────────────────────────────────────────┴────────┘
 
-etcd 3.6.16, 12 s in all, longest write gap 42 ms
-1000 writes acknowledged, 0 lost (2 more had no answer)
-hashkv equal on all members
+etcd 3.6.16, total time 12 s, longest write gap 42 ms
+1000 writes acknowledged, 0 lost (2 more got no response)
+data hash (hashkv) equal on all members
 cluster IDs seen: c1
 resident memory of the agents: 73, 70 MiB
-Everything held.
+All checks passed.
 `,
   );
 });
 
-test('says how the gap of a hibernation is counted', () => {
+test('explains how the write gap after hibernation is measured', () => {
   const steps = [
     step('hibernate', { writerPaused: true, voters: 0 }),
     step('scale:3', { longestWriteGapMs: 1_500 }),
@@ -79,10 +79,10 @@ test('says how the gap of a hibernation is counted', () => {
   const text = renderTour(report(steps), noPaint);
   assert.match(text, /hibernate +│ +1\.23 │ +paused │/);
   assert.match(text, /scale:3 +│ +1\.23 │ +1500 ms ¹ │/);
-  assert.match(text, /^¹ From the moment the cluster was wanted again;/m);
+  assert.match(text, /^¹ .*hibernated/m);
 });
 
-test('says what was waited for and is not counted, and what is counted but not ours', () => {
+test('explains the waits that the table excludes, and the delays of etcd and the kubelet that it includes', () => {
   const text = renderTour(
     report([
       step('kill:0', { settledSeconds: 4.6, backOffSeconds: 10 }),
@@ -95,20 +95,20 @@ test('says what was waited for and is not counted, and what is counted but not o
     ]),
     noPaint,
   );
-  assert.match(text, /^Before the steps 5 s were waited in all, not counted above/m);
-  assert.match(text, /^10 s of this were the kubelet's back-off/m);
-  assert.match(text, /etcd opened the client port of a new voter late/);
+  assert.match(text, /excludes 5 s\b/);
+  assert.match(text, /includes 10 s .*backoff/);
+  assert.match(text, /client port late/);
 });
 
-test('says what a step went back to, and that what is gone was to go', () => {
-  const result = 'revision 155 is back with 154 keys';
+test('shows the result of a restore, and the writes that were removed on purpose', () => {
+  const result = 'restored revision 155 with 154 keys';
   const text = renderTour(report([step('restore', { result })], { givenUp: 264 }), noPaint);
-  assert.match(text, /^restore: revision 155 is back with 154 keys$/m);
-  assert.match(text, /^264 of them are gone on purpose/m);
+  assert.match(text, /^restore: restored revision 155 with 154 keys$/m);
+  assert.match(text, /^264 .*on purpose/m);
 });
 
-test('names everything that did not hold', () => {
-  const failed = step('scale:5', { problem: 'scale:5: the cluster is not whole after 60 s' });
+test('lists every failed check', () => {
+  const failed = step('scale:5', { problem: 'scale:5: the cluster is not fully healthy after 60 s' });
   const text = renderTour(
     report([failed], {
       ok: false,
@@ -121,8 +121,8 @@ test('names everything that did not hold', () => {
     noPaint,
   );
   assert.match(text, /│ scale:5 ✗ │/);
-  assert.match(text, /1000 writes acknowledged, unknown how many lost/);
-  assert.match(text, /hashkv NOT equal/);
+  assert.match(text, /1000 writes acknowledged, .*unknown.* lost/);
+  assert.match(text, /hashkv\W+NOT equal/);
   assert.match(text, /cluster IDs seen: none/);
-  assert.match(text, /Not everything held:\n {2}- first\n {2}- second\n$/);
+  assert.match(text, /failed:\n {2}- first\n {2}- second\n$/);
 });

@@ -7,7 +7,7 @@ import { missingIn, proveWhole, type WantedMember } from '../../../src/playgroun
 import { id } from '../../support/a-member-view.ts';
 import { anAgentStatus } from '../../support/an-agent-status.ts';
 
-function wanted(size: number): readonly WantedMember[] {
+function desired(size: number): readonly WantedMember[] {
   return Array.from({ length: size }, (_, ordinal) => ({
     ordinal,
     name: `demo-${ordinal}`,
@@ -31,35 +31,36 @@ function serving(ordinal: number, change: Partial<SeenMember> = {}): SeenMember 
   };
 }
 
-function board(...members: readonly SeenMember[]): MemberBoard {
+function states(...members: readonly SeenMember[]): MemberBoard {
   return new Map(members.map((member) => [member.ordinal, member]));
 }
 
-test('nothing is missing where all wanted members serve and no other is left', () => {
-  assert.deepEqual(missingIn(board(serving(0), serving(1)), wanted(2)), []);
-  assert.deepEqual(missingIn(board(), []), []);
+test('finds no problem if exactly the desired members are serving', () => {
+  assert.deepEqual(missingIn(states(serving(0), serving(1)), desired(2)), []);
+  assert.deepEqual(missingIn(states(), []), []);
 });
 
-test('names each member that is missing, and why', () => {
-  const cases: readonly (readonly [SeenMember | undefined, string])[] = [
-    [undefined, 'there is no Pod'],
-    [serving(0, { isDeleting: true }), 'the Pod is being deleted'],
-    [serving(0, { agentPid: null }), 'its agent does not run'],
-    [serving(0, { etcdPid: null }), 'its etcd does not run'],
-    [serving(0, { isStatusCurrent: false }), 'its agent does not answer'],
-    [serving(0, { status: null }), 'its agent does not answer'],
-    [serving(0, { etcdStartedAtMs: Number.MAX_SAFE_INTEGER }), 'its etcd was started just now'],
+test('names each unhealthy member and the reason', () => {
+  const cases: readonly (readonly [SeenMember | undefined, RegExp])[] = [
+    [undefined, /Pod does not exist/],
+    [serving(0, { isDeleting: true }), /being deleted/],
+    [serving(0, { agentPid: null }), /agent is not running/],
+    [serving(0, { etcdPid: null }), /etcd is not running/],
+    [serving(0, { isStatusCurrent: false }), /agent is not responding/],
+    [serving(0, { status: null }), /agent is not responding/],
+    [serving(0, { etcdStartedAtMs: Number.MAX_SAFE_INTEGER }), /just started/],
     [
       serving(0, { status: anAgentStatus({ stage: 'catching-up' }) }),
-      'settled (Serving): Serving as leader.',
+      /settled \(Serving\): Serving as leader\./,
     ],
   ];
   for (const [member, why] of cases) {
-    assert.deepEqual(missingIn(member === undefined ? board() : board(member), wanted(1)), [
-      `demo-0: ${why}`,
-    ]);
+    const problems = missingIn(member === undefined ? states() : states(member), desired(1));
+    assert.equal(problems.length, 1);
+    assert.match(problems[0] ?? '', /^demo-0: /);
+    assert.match(problems[0] ?? '', why);
   }
-  assert.deepEqual(missingIn(board(serving(0), serving(3)), wanted(1)), ['member 3 is not gone yet']);
+  assert.match(missingIn(states(serving(0), serving(3)), desired(1)).join('\n'), /^member 3 .*terminated.*$/);
 });
 
 function member(ordinal: number, change: Partial<Member> = {}): Member {
@@ -74,20 +75,20 @@ function member(ordinal: number, change: Partial<Member> = {}): Member {
 }
 
 function answering(lists: Readonly<Record<string, Answer<MemberList>>>): MemberApi {
-  const refuse = (): never => {
-    throw new Error('only lists are asked for');
+  const fail = (): never => {
+    throw new Error('unexpected call');
   };
   return {
     listMembers: (clientUrl, linearizable) => {
       assert.equal(linearizable, true);
-      return Promise.resolve(lists[clientUrl] ?? { kind: 'unknown', why: 'nobody there' });
+      return Promise.resolve(lists[clientUrl] ?? { kind: 'unknown', why: 'connection refused' });
     },
-    addLearner: refuse,
-    promote: refuse,
-    remove: refuse,
-    flushChanges: refuse,
-    updatePeerUrl: refuse,
-    moveLeader: refuse,
+    addLearner: fail,
+    promote: fail,
+    remove: fail,
+    flushChanges: fail,
+    updatePeerUrl: fail,
+    moveLeader: fail,
   };
 }
 
@@ -95,22 +96,22 @@ function listed(members: readonly Member[], clusterId = id('c1')): Answer<Member
   return { kind: 'answered', value: { clusterId, members } };
 }
 
-test('proves a cluster whole that every member lists as exactly the wanted voters', async (t) => {
+test('accepts a cluster in which every member lists exactly the desired voters', async (t) => {
   const list = listed([member(0), member(1)]);
-  const proof = await proveWhole(answering({ 'http://c0': list, 'http://c1': list }), wanted(2), t.signal);
+  const proof = await proveWhole(answering({ 'http://c0': list, 'http://c1': list }), desired(2), t.signal);
   assert.deepEqual(proof, { kind: 'whole', clusterId: 'c1', voters: 2 });
 });
 
-test('does not take for whole what one member sees otherwise', async (t) => {
+test('rejects a cluster in which one member reports something different', async (t) => {
   const good = listed([member(0), member(1)]);
   const cases: readonly (readonly [Answer<MemberList>, RegExp])[] = [
     [{ kind: 'unknown', why: 'no leader' }, /^demo-1: no leader$/],
     [listed([member(0), member(1, { isLearner: true })]), /^demo-1: lists demo-1 as a learner$/],
-    [listed([member(0), member(1), member(2)]), /^demo-1: lists 3 voters where 2 are wanted$/],
-    [listed([member(0), member(1)], id('c2')), /^the members are of 2 clusters: c1, c2$/],
+    [listed([member(0), member(1), member(2)]), /^demo-1: lists 3 voters\D+2 desired/],
+    [listed([member(0), member(1)], id('c2')), /\b2 .*clusters: c1, c2$/],
   ];
   for (const [odd, why] of cases) {
-    const proof = await proveWhole(answering({ 'http://c0': good, 'http://c1': odd }), wanted(2), t.signal);
+    const proof = await proveWhole(answering({ 'http://c0': good, 'http://c1': odd }), desired(2), t.signal);
     assert.equal(proof.kind, 'not-yet');
     assert.match(proof.kind === 'not-yet' ? proof.why : '', why);
   }

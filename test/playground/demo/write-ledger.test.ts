@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BUCKET_MS, WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
 
-test('counts the pauses between acknowledgements, for each step and in all', () => {
+test('measures the gaps between acknowledgments, per step and overall', () => {
   const ledger = new WriteLedger(0);
-  assert.equal(ledger.noteAcknowledged(1, 'c', 1_000), 0, 'the first ends no gap');
+  assert.equal(ledger.noteAcknowledged(1, 'c', 1_000), 0, 'the first acknowledgment ends no gap');
   assert.equal(ledger.noteAcknowledged(2, 'c', 1_300), 300);
   ledger.beginStep();
   assert.equal(ledger.noteAcknowledged(3, 'c', 1_310), 10);
@@ -14,7 +14,7 @@ test('counts the pauses between acknowledgements, for each step and in all', () 
   assert.equal(totals.openGapMs, 40);
 });
 
-test('a gap that spans the beginning of a step belongs to the step it ends in', () => {
+test('a gap that spans the start of a step belongs to the step in which it ends', () => {
   const ledger = new WriteLedger(0);
   ledger.noteAcknowledged(1, 'c', 0);
   ledger.beginStep();
@@ -22,7 +22,7 @@ test('a gap that spans the beginning of a step belongs to the step it ends in', 
   assert.equal(ledger.totals(400).longestGapInStepMs, 400);
 });
 
-test('a pause on purpose is no gap; the wait after it is one of its own kind', () => {
+test('an intentional pause is not a gap, and the wait after resuming is measured separately', () => {
   const ledger = new WriteLedger(0);
   ledger.noteAcknowledged(1, 'c', 0);
   ledger.notePaused();
@@ -38,14 +38,14 @@ test('a pause on purpose is no gap; the wait after it is one of its own kind', (
   assert.equal(totals.longestGapMs, 5);
 });
 
-test('an acknowledgement that comes while the pause begins ends no gap', () => {
+test('an acknowledgment that arrives after the pause has begun ends no gap', () => {
   const ledger = new WriteLedger(0);
   ledger.noteAcknowledged(1, 'c', 0);
   ledger.notePaused();
   assert.equal(ledger.noteAcknowledged(2, 'c', 200), 0);
 });
 
-test('keeps what was acknowledged apart from what had no answer', () => {
+test('separates acknowledged writes from writes without a response', () => {
   const ledger = new WriteLedger(0);
   ledger.noteAcknowledged(1, 'c1', 1);
   ledger.noteUnanswered();
@@ -58,7 +58,7 @@ test('keeps what was acknowledged apart from what had no answer', () => {
   assert.equal(ledger.totals(2).unanswered, 1);
 });
 
-test('shows the rate of the last second and the buckets before', () => {
+test('reports the rate of the last second and the earlier buckets', () => {
   const ledger = new WriteLedger(0);
   for (let number = 1; number <= 8; number++) {
     ledger.noteAcknowledged(number, 'c', number * (BUCKET_MS / 2) - 1);
@@ -69,7 +69,7 @@ test('shows the rate of the last second and the buckets before', () => {
   assert.deepEqual(ledger.totals(6 * BUCKET_MS).history, [2, 2, 2, 2, 0, 0]);
 });
 
-test('keeps a bounded history, whatever time has passed', () => {
+test('keeps a bounded history, regardless of how much time has passed', () => {
   const ledger = new WriteLedger(0);
   ledger.noteAcknowledged(1, 'c', 1);
   const { history, writesPerSecond } = ledger.totals(3_600_000);

@@ -10,7 +10,7 @@ const UNKNOWN: PutAnswer = { kind: 'unknown', why: 'no answer' };
 
 type Put = { readonly clientUrl: string; readonly key: string };
 
-/** A writer whose puts are answered by `answer`; it ends with the test. */
+/** Starts a writer whose puts get their response from `answer`. The writer stops when the test ends. */
 function aWriter(
   t: TestContext,
   endpoints: () => readonly string[],
@@ -24,13 +24,13 @@ function aWriter(
 } {
   const puts: Put[] = [];
   const gaps: number[] = [];
-  const told: string[] = [];
+  const reported: string[] = [];
   const api: KeyValueApi = {
     put: async (clientUrl, key) => {
       const put = { clientUrl, key };
       return answer(put, puts.push(put) - 1);
     },
-    readPage: () => Promise.reject(new Error('nothing is read')),
+    readPage: () => Promise.reject(new Error('unexpected read')),
   };
   const ledger = new WriteLedger(performance.now());
   const writer = new Writer({
@@ -39,7 +39,7 @@ function aWriter(
     endpoints,
     nowMs: () => performance.now(),
     onGap: (gapMs) => gaps.push(gapMs),
-    onUnanswered: (endpoint, why) => told.push(`${endpoint}: ${why}`),
+    onUnanswered: (endpoint, why) => reported.push(`${endpoint}: ${why}`),
   });
   const stop = new AbortController();
   const running = writer.run(stop.signal);
@@ -47,10 +47,10 @@ function aWriter(
     stop.abort();
     await running;
   });
-  return { writer, ledger, puts, gaps, told };
+  return { writer, ledger, puts, gaps, told: reported };
 }
 
-test('writes nothing until it is resumed, and stays with one member that answers', async (t) => {
+test('writes nothing until it is resumed, and stays with a member that responds', async (t) => {
   const { writer, puts } = aWriter(
     t,
     () => ['a', 'b'],
@@ -63,8 +63,13 @@ test('writes nothing until it is resumed, and stays with one member that answers
   assert.deepEqual(new Set(puts.map((put) => put.clientUrl)), new Set(['a']));
 });
 
-test('goes to the next member after a put without an answer, and never repeats a key', async (t) => {
-  const { writer, ledger, puts, told } = aWriter(
+test('fails over after a put without a response, and never reuses a key', async (t) => {
+  const {
+    writer,
+    ledger,
+    puts,
+    told: reported,
+  } = aWriter(
     t,
     () => ['a', 'b', 'c'],
     ({ clientUrl }) => (clientUrl === 'c' ? ACKNOWLEDGED : UNKNOWN),
@@ -77,12 +82,12 @@ test('goes to the next member after a put without an answer, and never repeats a
   );
   assert.equal(new Set(puts.map((put) => put.key)).size, puts.length);
   assert.equal(ledger.totals(performance.now()).unanswered, 2);
-  assert.deepEqual(told, ['a: no answer', 'b: no answer']);
+  assert.deepEqual(reported, ['a: no answer', 'b: no answer']);
   assert.equal(ledger.acknowledged.has(1), false);
   assert.equal(ledger.acknowledged.has(3), true);
 });
 
-test('leaves a member that is no endpoint any more without waiting for it to fail', async (t) => {
+test('leaves a member that is no longer an endpoint, without waiting for a failure', async (t) => {
   let endpoints = ['a', 'b'];
   const { writer, puts, ledger } = aWriter(
     t,
@@ -98,7 +103,7 @@ test('leaves a member that is no endpoint any more without waiting for it to fai
   assert.equal(ledger.totals(performance.now()).unanswered, 0);
 });
 
-test('waits for members where there are none', async (t) => {
+test('waits for members if there are none', async (t) => {
   let endpoints: readonly string[] = [];
   const { writer, puts } = aWriter(
     t,
@@ -114,7 +119,7 @@ test('waits for members where there are none', async (t) => {
   assert.equal(puts[0]?.clientUrl, 'a');
 });
 
-test('takes only a put begun later for an acknowledgement anew', async (t) => {
+test('accepts only a put that started later as a new acknowledgment', async (t) => {
   const first = Promise.withResolvers<PutAnswer>();
   const begun = Promise.withResolvers<void>();
   const { writer, puts } = aWriter(
@@ -127,22 +132,25 @@ test('takes only a put begun later for an acknowledgement anew', async (t) => {
   );
   writer.resume();
   await begun.promise;
-  const anew = writer.acknowledgedAnew(t.signal);
+  const acknowledged = writer.acknowledgedAnew(t.signal);
   first.resolve(ACKNOWLEDGED);
-  await anew;
+  await acknowledged;
   assert.ok(puts.length >= 2);
 });
 
-test('a wait for an acknowledgement ends with its signal', async (t) => {
+test('a wait for an acknowledgment can be aborted', async (t) => {
   const { writer } = aWriter(
     t,
     () => [],
     () => ACKNOWLEDGED,
   );
-  await assert.rejects(writer.acknowledgedAnew(AbortSignal.abort(new Error('given up'))), /given up/);
+  await assert.rejects(
+    writer.acknowledgedAnew(AbortSignal.abort(new Error('aborted by the test'))),
+    /aborted by the test/,
+  );
 });
 
-test('lets the put under way be the last when it is paused', async (t) => {
+test('finishes the put in flight and then stops when it is paused', async (t) => {
   const answer = Promise.withResolvers<PutAnswer>();
   const begun = Promise.withResolvers<void>();
   const { writer, puts, ledger } = aWriter(
