@@ -1,4 +1,6 @@
-/** `quorate` on somebody's machine: the product's commands, those of clusters to play with, and `kubectl etcd`. */
+/**
+ * The `quorate` command for a user's machine: the product's commands, the local cluster commands and `kubectl etcd`.
+ */
 import { benchCommand } from '../../bench/local/bench-command.ts';
 import { agentCommand } from '../agent/command.ts';
 import { operatorCommand } from '../operator/command.ts';
@@ -17,7 +19,7 @@ import { statusCommand } from './commands/status-command.ts';
 import { upCommand } from './commands/up-command.ts';
 import { wipeCommand } from './commands/wipe-command.ts';
 
-runCommandLine('An etcd that organises itself: on Kubernetes, and on this machine.', [
+runCommandLine('A self-organizing etcd for Kubernetes, which you can also try on this machine.', [
   demoCommand(),
   upCommand(),
   statusCommand(),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runProgram, SOURCES } from '../support/run-program.ts';
 
-test('`quorate` has the commands of the product beside those of local clusters', async () => {
+test('`quorate` has the commands of the product and the commands for local clusters', async () => {
   const { code, stdout, stderr } = await runProgram(SOURCES, ['--help']);
   assert.deepEqual([code, stderr], [0, '']);
   const commands = [...stdout.matchAll(/^ {2}([a-z]+) .*/gm)].map(([, name]) => name);

@@ -1,4 +1,4 @@
-/** Waiting until a local cluster of another process is as it should be. */
+/** Waits until a local cluster that another process supervises is fully healthy. */
 
 import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MemberApi } from '../../adapters/etcd/etcd3-member-api.ts';
@@ -10,67 +10,66 @@ import type { ClusterSnapshot } from '../local/cluster-snapshot.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { boardOf, statusReportOf } from './status-report.ts';
 
-/** The supervisor tells of no changes, so it is asked again and again. */
-const LOOK_MS = 100;
+/** The supervisor sends no notifications, so poll it at this interval. */
+const POLL_MS = 100;
 
-/** A healthy cluster needs a few seconds; a first start on a busy machine some more. */
-const LIMIT_MS = 60_000;
+/** A healthy cluster needs a few seconds, and a little longer for its first start on a busy machine. */
+const TIMEOUT_MS = 60_000;
 
 export type Waited =
-  | { readonly kind: 'whole'; readonly snapshot: ClusterSnapshot }
-  /** The limit was reached; one clause for each member that is not as it should be. */
-  | { readonly kind: 'gave-up'; readonly limitSeconds: number; readonly missing: readonly string[] };
+  | { readonly kind: 'healthy'; readonly snapshot: ClusterSnapshot }
+  /** The wait timed out. `missing` has one clause for each member that is not in its desired state. */
+  | { readonly kind: 'timed-out'; readonly limitSeconds: number; readonly missing: readonly string[] };
 
 /**
- * Resolves once all wanted members and no others serve, or after a minute.
- *
- * @throws LocalClusterError as `fetchSnapshot`; the signal's reason when it fires
+ * Resolves when exactly the desired members are serving, or after one minute.
+ * @throws LocalClusterError the same errors as `fetchSnapshot`; the signal's reason if it is aborted
  */
 export async function awaitWhole(
   folder: string,
-  onLook: (snapshot: ClusterSnapshot, missing: readonly string[]) => void,
+  onPoll: (snapshot: ClusterSnapshot, missing: readonly string[]) => void,
   signal: AbortSignal,
 ): Promise<Waited> {
   const clients = createEtcd3Clients();
   const members = createEtcd3MemberApi(clients);
-  const limited = within(signal, LIMIT_MS);
+  const limited = within(signal, TIMEOUT_MS);
   try {
     for (;;) {
       const snapshot = await fetchSnapshot(folder, signal);
-      const lacks = statusReportOf(snapshot).missing;
+      const missingVoters = statusReportOf(snapshot).missing;
       const missing = [
         ...(snapshot.held === undefined ? [] : [snapshot.held]),
-        ...(lacks === null ? [] : [missingText(lacks)]),
-        ...(await missingNow(snapshot, members, signal)),
+        ...(missingVoters === null ? [] : [missingText(missingVoters)]),
+        ...(await findHealthProblems(snapshot, members, signal)),
       ];
-      onLook(snapshot, missing);
+      onPoll(snapshot, missing);
       if (missing.length === 0) {
-        return { kind: 'whole', snapshot };
+        return { kind: 'healthy', snapshot };
       }
       if (limited.aborted) {
         signal.throwIfAborted();
-        return { kind: 'gave-up', limitSeconds: LIMIT_MS / 1000, missing };
+        return { kind: 'timed-out', limitSeconds: TIMEOUT_MS / 1000, missing };
       }
-      await pause(LOOK_MS, limited);
+      await pause(POLL_MS, limited);
     }
   } finally {
     clients.close();
   }
 }
 
-async function missingNow(
+async function findHealthProblems(
   snapshot: ClusterSnapshot,
   members: MemberApi,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const wanted = snapshot.members.filter(({ ordinal }) => ordinal < snapshot.replicas);
-  if (wanted.length < snapshot.replicas) {
-    return [`${snapshot.replicas - wanted.length} Pods are not there yet`];
+  const desired = snapshot.members.filter(({ ordinal }) => ordinal < snapshot.replicas);
+  if (desired.length < snapshot.replicas) {
+    return [`waiting for ${snapshot.replicas - desired.length} more Pod(s) to be created`];
   }
-  const missing = missingIn(boardOf(snapshot), wanted);
-  if (missing.length > 0 || wanted.length === 0) {
+  const missing = missingIn(boardOf(snapshot), desired);
+  if (missing.length > 0 || desired.length === 0) {
     return missing;
   }
-  const proof = await proveWhole(members, wanted, signal);
-  return proof.kind === 'whole' ? [] : [proof.why];
+  const result = await proveWhole(members, desired, signal);
+  return result.kind === 'whole' ? [] : [result.why];
 }

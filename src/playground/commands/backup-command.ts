@@ -4,36 +4,38 @@ import type { BackupArguments } from './run-backup.ts';
 import { stateOption } from './state-folder.ts';
 
 const HELP = `
-Beside the snapshot lies a small JSON with all that \`quorate restore\` has to know. A file is a plain snapshot, which
-etcdutl opens, too. For s3:// the usual variables count: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, and
-AWS_ENDPOINT_URL for a store other than AWS.
+Takes a snapshot, and stores it together with a small JSON file of metadata for \`quorate restore\`. A backup to a
+file is a plain etcd snapshot, which etcdutl can also open.
 
-With --continuous the place is a folder, or a part of a bucket, that every change goes to, until Ctrl-C. \`quorate restore\`
-then brings back any revision, and any time.
+For s3:// locations, set the standard variables AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION. For an
+object store other than AWS, also set AWS_ENDPOINT_URL.
+
+With --continuous, the location is a directory or a bucket prefix, and every change is archived there until you
+press Ctrl-C. \`quorate restore\` can then restore any revision or point in time.
 
 Examples:
   quorate backup before-lunch.db
   quorate backup s3://backups/etcd/before-lunch
   quorate backup --continuous backups
 
-Exit status: 0 it was stored and came back whole, 1 it was not, 2 wrong usage.`;
+Exit status: 0 if the backup was stored and verified, 1 if it failed, 2 for a usage error.`;
 
-/** `quorate backup`: of the local cluster, while it runs. */
+/** Defines `quorate backup`, which backs up the running local cluster. */
 export function backupCommand(): Command {
   return new Command('backup')
-    .description('back up the local cluster to a file or a bucket')
-    .argument('<place>', 'a file, or s3://BUCKET/NAME')
-    .option('--continuous', 'go on, and store every change')
+    .description('back up the local cluster to a file or an S3 bucket')
+    .argument('<location>', 'a file path, or s3://BUCKET/NAME')
+    .option('--continuous', 'keep running and archive every change, for point-in-time recovery')
     .addOption(stateOption())
     .addOption(outputOption())
     .addHelpText('after', HELP)
-    .action(async (place: string, options: BackupArguments, command: Command) => {
+    .action(async (location: string, options: BackupArguments, command: Command) => {
       if (options.continuous === true) {
         const { runContinuousBackup } = await import('./run-continuous-backup.ts');
-        process.exitCode = await runContinuousBackup(place, options, command);
+        process.exitCode = await runContinuousBackup(location, options, command);
         return;
       }
       const { runBackup } = await import('./run-backup.ts');
-      process.exitCode = await runBackup(place, options, command);
+      process.exitCode = await runBackup(location, options, command);
     });
 }

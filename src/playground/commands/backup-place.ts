@@ -1,13 +1,13 @@
-/** Where a person says that a backup is: a file, or an object in a bucket. */
+/** Parses the location of a backup on the command line: a file, or an object in a bucket. */
 
 import { basename, dirname, resolve } from 'node:path';
 import { bucketOf } from '../../adapters/storage/store-of-url.ts';
 import type { StoreSettings } from '../../adapters/storage/store-settings.ts';
 import { ENDINGS } from '../../catalog/backup-names.ts';
 
-type BackupPlace = {
+type BackupLocation = {
   readonly settings: StoreSettings;
-  /** Of the backup in the store, without any ending. */
+  /** The name of the backup in the store, without a file extension. */
   readonly name: string;
 };
 
@@ -15,8 +15,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 const S3 = /^s3:\/\/([^/]+)\/(.+)$/;
 
-/** The place written in `text`, such as `before.db` or `s3://bucket/etcd/before`; undefined: it names no object. */
-export function backupPlaceOf(text: string, environment: Environment): BackupPlace | undefined {
+/** Parses a location such as `before.db` or `s3://bucket/etcd/before`. Returns undefined if it names no object. */
+export function backupPlaceOf(text: string, environment: Environment): BackupLocation | undefined {
   const [, bucket, key] = S3.exec(text) ?? [];
   if (bucket !== undefined && key !== undefined) {
     return { settings: bucketOf(bucket, '', environment), name: key.replace(ENDINGS, '') };

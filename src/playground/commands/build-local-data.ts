@@ -11,7 +11,10 @@ import type { NewData } from '../local/restore-data.ts';
 
 export type BackupPick = Parameters<typeof buildPicked>[1];
 
-/** Makes the data of a local cluster out of what `store` holds; gives its revision. @throws as `buildPicked` */
+/**
+ * Builds a data directory for a local cluster from a backup in `store`, and returns the revision of the backup.
+ * @throws the same errors as `buildPicked`
+ */
 export async function buildLocalData(
   {
     store,
@@ -29,12 +32,14 @@ export async function buildLocalData(
     hasher: hasherOf(etcd.etcdutl, version),
     etcd: spawnedEtcd(etcd.etcd),
   };
-  const wish = { ...data, version, bumpsRevision: true };
-  const { revision } = await beside(data, (workFolder) => buildPicked(deps, pick, wish, workFolder, signal));
+  const options = { ...data, version, bumpsRevision: true };
+  const { revision } = await withWorkDirectory(data, (workFolder) =>
+    buildPicked(deps, pick, options, workFolder, signal),
+  );
   return revision;
 }
 
-/** The same out of the data directory of a member that does not run, and ran `version`. */
+/** Builds a data directory for a local cluster from the data of a stopped member that ran `version`. */
 export function buildOfSurvivor(
   { etcd, etcdutl }: EtcdBinaries,
   version: EtcdVersion,
@@ -43,13 +48,21 @@ export function buildOfSurvivor(
   signal: AbortSignal,
 ): Promise<bigint> {
   const deps = { etcdutl, etcd: loneEtcd(etcd, { ...version, maxLearners }) };
-  const wish = { ...data, bumpsRevision: true };
-  const bring = (folder: string): Promise<void> => cp(dataDirectory, folder, { recursive: true });
-  return beside(data, (workFolder) => buildFromSurvivor(deps, bring, wish, workFolder, signal));
+  const options = { ...data, bumpsRevision: true };
+  const copyData = (folder: string): Promise<void> => cp(dataDirectory, folder, { recursive: true });
+  return withWorkDirectory(data, (workFolder) =>
+    buildFromSurvivor(deps, copyData, options, workFolder, signal),
+  );
 }
 
-/** On the file system of the data, which is moved to its place as a whole. No agent takes this folder for data. */
-async function beside<T>({ dataDirectory }: NewData, build: (workFolder: string) => Promise<T>): Promise<T> {
+/**
+ * Runs `build` with a work directory on the same file system as the data, so that the result can be moved into place
+ * atomically. No agent mistakes the work directory for data.
+ */
+async function withWorkDirectory<T>(
+  { dataDirectory }: NewData,
+  build: (workFolder: string) => Promise<T>,
+): Promise<T> {
   const workFolder = join(dirname(dataDirectory), 'restore');
   try {
     return await build(workFolder);

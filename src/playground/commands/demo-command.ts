@@ -7,23 +7,23 @@ import type { DemoArguments } from './run-demo-command.ts';
 const DEFAULT_SIZE = 3;
 const SEED_MAX = 2 ** 32 - 1;
 
-/** `quorate demo`: a scripted tour over a real cluster on this machine. */
+/** Defines `quorate demo`, which runs a scripted sequence of steps against a real cluster on this machine. */
 export function demoCommand(): Command {
   return new Command('demo')
-    .description('run a tour over a real etcd cluster on this machine, and check that nothing is lost')
-    .option('--size <n>', 'members to begin with', wholeNumber(1, SIZE_MAX), DEFAULT_SIZE)
-    .option('--etcd <version>', 'etcd release, installed when missing', DEFAULT_ETCD_VERSION)
-    .option('--steps <list>', 'the steps of the tour, with commas between (see below)')
-    .option('--json <file>', 'write the findings to a file, "-" for stdout')
+    .description('scale and disrupt a real etcd cluster on this machine, and verify that no write is lost')
+    .option('--size <n>', 'initial number of members', wholeNumber(1, SIZE_MAX), DEFAULT_SIZE)
+    .option('--etcd <version>', 'etcd version to run; installed if missing', DEFAULT_ETCD_VERSION)
+    .option('--steps <list>', 'comma-separated list of steps to run (see below)')
+    .option('--json <file>', 'write the results as JSON to this file, or to stdout if "-"')
     .option(
       '--seed <k>',
-      'choose addresses and followers as the run with this seed did',
+      'random seed; the same seed selects the same addresses and followers',
       wholeNumber(0, SEED_MAX),
     )
-    .option('--network <groups>', 'IPv6 addresses, such as fd71:7:7:7')
-    .option('--keep', 'keep the state folder; `quorate up --state` brings its cluster back', false)
-    .option('--plain', 'one line for each event, also on a terminal', false)
-    .option('--no-settle', 'begin each step at once, also while etcd refuses membership changes')
+    .option('--network <prefix>', 'use IPv6 addresses with this /64 prefix, such as fd71:7:7:7')
+    .option('--keep', 'keep the state directory, so that `quorate up --state` can restart the cluster', false)
+    .option('--plain', 'print one line per event instead of the live dashboard', false)
+    .option('--no-settle', 'start each step immediately, even if etcd still rejects membership changes')
     .addHelpText('after', help)
     .action(async (options: DemoArguments, command: Command) => {
       const { runDemoCommand } = await import('./run-demo-command.ts');
@@ -33,17 +33,22 @@ export function demoCommand(): Command {
 
 function help(): string {
   return `
+Starts a temporary cluster and runs a sequence of steps against it while a client writes continuously. At the
+end, it verifies that no acknowledged write was lost and that all members have the same data. You do not need
+Kubernetes.
+
 Steps:
 ${STEP_HELP.map((line) => `  ${line}`).join('\n')}
 
-Each step ends when all wanted members serve and a write begun after that was acknowledged. Before a step
-the tour waits until etcd's connections are 5 s old, since etcd refuses membership changes before.
+A step is complete when all desired members are serving and the cluster has acknowledged a new write. Before
+the next step, the demo waits until etcd's peer connections are 5 s old, because etcd rejects membership changes
+until then.
 
 Examples:
   quorate demo
   quorate demo --size 5 --etcd 3.5.35
-  quorate demo --steps form,scale:5,kill:leader,wipe:2,scale:3 --json tour.json
+  quorate demo --steps form,scale:5,kill:leader,wipe:2,scale:3 --json results.json
   quorate demo --steps form,backup,delete,restore
 
-Exit status: 0 everything held, 1 something did not, 2 wrong usage, 130 ended by Ctrl-C.`;
+Exit status: 0 if all checks passed, 1 if the demo failed, 2 for a usage error, 130 if interrupted by Ctrl-C.`;
 }

@@ -4,19 +4,19 @@ import type { DownArguments } from './run-down.ts';
 import { stateOption } from './state-folder.ts';
 
 const HELP = `
-The data stays: \`quorate up\` brings the same cluster back, unless --purge removes it.
+The data is kept unless you use --purge, so \`quorate up\` restarts the same cluster.
 
 Examples:
   quorate down
   quorate down --purge
 
-Exit status: 0 nothing of the cluster runs any more, 1 there was none, or it could not be ended, 2 wrong usage.`;
+Exit status: 0 if the cluster was stopped, 1 if it was not running or could not be stopped, 2 for a usage error.`;
 
-/** `quorate down`: the end of a local cluster, or a pause. */
+/** Defines `quorate down`, which stops a local cluster and optionally deletes it. */
 export function downCommand(): Command {
   return new Command('down')
-    .description('stop the local cluster; its data stays')
-    .option('--purge', 'remove its data, too', false)
+    .description('stop the local cluster and keep its data')
+    .option('--purge', 'also delete the data', false)
     .addOption(stateOption())
     .addOption(outputOption())
     .addHelpText('after', HELP)

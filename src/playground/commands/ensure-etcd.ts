@@ -6,9 +6,8 @@ import { installDeps } from '../install/install-deps.ts';
 import { installProgress } from './install-progress.ts';
 
 /**
- * Finds `version`, or installs it while `stream` shows how it goes; a problem is left for the caller to tell.
- *
- * @throws the signal's reason when it fires
+ * Finds `version`, or installs it and shows the progress on `stream`. The caller must report a returned problem.
+ * @throws the signal's reason if it is aborted
  */
 export async function ensureEtcd(
   version: EtcdVersion,

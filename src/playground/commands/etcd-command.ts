@@ -1,7 +1,9 @@
 import { Command } from 'commander';
 import { etcdInstallCommand } from './etcd-install-command.ts';
 
-/** `quorate etcd`: the etcd programs this machine runs. */
+/** Defines `quorate etcd`, which manages the etcd binaries on this machine. */
 export function etcdCommand(): Command {
-  return new Command('etcd').description('find, build or download etcd').addCommand(etcdInstallCommand());
+  return new Command('etcd')
+    .description('find, build or download the etcd binaries')
+    .addCommand(etcdInstallCommand());
 }

@@ -9,34 +9,32 @@ import { installProgress } from './install-progress.ts';
 const EXIT_FAILURE = 1;
 const EXIT_USAGE = 2;
 
-/** Ctrl-C, a polite kill, and a terminal that was closed. */
+/** Sent by Ctrl-C, by `kill`, and when the terminal is closed. */
 const INTERRUPTIONS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 const HELP = `
-Looks for etcd, etcdctl and etcdutl in this order, and checks each by running it:
-  1. ETCD_BIN: a folder that holds them, or the etcd program in it
-  2. the cache: $XDG_CACHE_HOME/quorate/etcd/VERSION, else ~/.cache/quorate/etcd/VERSION
-  3. the Go modules, built into the cache when go is on the PATH
-  4. the official release, downloaded into the cache and compared with its SHA256SUMS
+Tries these sources of etcd, etcdctl and etcdutl in order, and verifies each binary by running it:
+  1. ETCD_BIN: a directory that contains the binaries, or the path of etcd in that directory
+  2. the cache: $XDG_CACHE_HOME/quorate/etcd/VERSION, or ~/.cache/quorate/etcd/VERSION by default
+  3. etcd's Go modules, which are built into the cache if go is on the PATH
+  4. the official release, which is downloaded into the cache and verified against its SHA256SUMS
 
-Exit status: 0 all versions are there, 1 some are not, 2 wrong usage.`;
+Exit status: 0 if all versions are installed, 1 if any version is missing, 2 for a usage error.`;
 
-/** The command `install` of `quorate etcd`. */
+/** Defines `quorate etcd install`. */
 export function etcdInstallCommand(): Command {
   return (
     new Command('install')
-      .description('find the etcd programs, or install them')
+      .description('find the etcd binaries, and install them if they are missing')
       .argument(
         '[VERSION...]',
-        `versions such as ${DEFAULT_ETCD_VERSION} (the default), or all (${TESTED_ETCD_VERSIONS.join(', ')})`,
+        `etcd versions, such as ${DEFAULT_ETCD_VERSION} (the default), or "all" for ${TESTED_ETCD_VERSIONS.join(', ')}`,
       )
       .addOption(
-        new Option('-o, --output <format>', 'what to print on stdout')
-          .choices(['text', 'json'])
-          .default('text'),
+        new Option('-o, --output <format>', 'output format').choices(['text', 'json']).default('text'),
       )
       .addHelpText('after', HELP)
-      // What commander refuses is wrong usage; of itself it would exit with 1.
+      // commander exits with 1 on a usage error by default.
       .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : EXIT_USAGE))
       .action(async (args: readonly string[], options: { readonly output: string }, command: Command) => {
         const versions = etcdVersionsOf(args);
@@ -48,7 +46,7 @@ export function etcdInstallCommand(): Command {
   );
 }
 
-/** Installs until all is there, or until the process is told to end, which leaves no half-made files. */
+/** Installs all versions and returns the exit code. A signal stops the installation and leaves no partial files. */
 async function installUntilInterrupted(versions: readonly EtcdVersion[], format: string): Promise<number> {
   const interruption = new AbortController();
   const interrupt = (): void => interruption.abort();
@@ -56,20 +54,20 @@ async function installUntilInterrupted(versions: readonly EtcdVersion[], format:
     process.once(name, interrupt);
   }
   const progress = installProgress(process.stderr, process.env);
-  const say = (text: string): void => {
+  const printError = (text: string): void => {
     progress.stop();
     process.stderr.write(`${text}\n`);
   };
   try {
     const deps = installDeps(process.env, progress.report);
-    const found = await installEach(versions, deps, say, interruption.signal);
+    const found = await installEach(versions, deps, printError, interruption.signal);
     process.stdout.write(format === 'json' ? formatJson(found) : formatText(found));
     return found.length === versions.length ? 0 : EXIT_FAILURE;
   } catch (error) {
     if (!interruption.signal.aborted) {
       throw error;
     }
-    say('Interrupted; nothing half-made was kept.');
+    printError('Interrupted. Partially installed files were removed.');
     return EXIT_FAILURE;
   } finally {
     progress.stop();
@@ -79,20 +77,20 @@ async function installUntilInterrupted(versions: readonly EtcdVersion[], format:
   }
 }
 
-/** One version after the other: a build keeps all cores busy by itself. */
+/** Installs the versions one at a time, because a single build already uses all cores. */
 async function installEach(
   versions: readonly EtcdVersion[],
   deps: InstallDeps,
-  say: (text: string) => void,
+  printError: (text: string) => void,
   signal: AbortSignal,
 ): Promise<readonly EtcdBinaries[]> {
-  // Only here: it brings an HTTP client along, which no other command wants at its start.
+  // Imported lazily, because it loads an HTTP client that other commands do not need at startup.
   const { installEtcd } = await import('../install/find-etcd.ts');
   const found: EtcdBinaries[] = [];
   for (const version of versions) {
     const result = await installEtcd(version, deps, signal);
     if (isInstallProblem(result)) {
-      say(result.message);
+      printError(result.message);
     } else {
       found.push(result);
     }

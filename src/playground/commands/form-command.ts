@@ -4,21 +4,21 @@ import type { FormArguments } from './run-form.ts';
 import { stateOption } from './state-folder.ts';
 
 const HELP = `
-A new cluster is formed once each member has said that its volume is empty. Where one cannot, because its agent does
-not run, the others wait. Name it if nothing is needed that its volume may hold: the others form the cluster without
-its word, and whatever is there is set aside in quarantine/ on that volume, and kept.
+A new cluster forms only after every member has reported that its volume is empty. If a member's agent is not
+running, the other members wait for it. Use this command to stop waiting for that member, but only if you do not
+need any data that may be on its volume. Any such data is moved to quarantine/ on the volume, and is not deleted.
 
 Examples:
   quorate form --without 2
   quorate form --without demo-0 demo-2
 
-Exit status: 0 it is noted, 1 it is not, 2 wrong usage.`;
+Exit status: 0 if the request was recorded, 1 if it failed, 2 for a usage error.`;
 
-/** `quorate form`: whose word a local cluster is formed without. */
+/** Defines `quorate form`, which lets a local cluster form without waiting for some of its members. */
 export function formCommand(): Command {
   return new Command('form')
-    .description('form the local cluster without the word of members that cannot start')
-    .requiredOption('--without <who...>', 'ordinals or names')
+    .description('form the local cluster without waiting for members that cannot start')
+    .requiredOption('--without <member...>', 'ordinals or names of the members not to wait for')
     .addOption(stateOption())
     .addOption(outputOption())
     .addHelpText('after', HELP)

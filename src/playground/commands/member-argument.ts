@@ -1,4 +1,4 @@
-/** Naming a member on the command line: `leader`, `follower`, an ordinal, or a name such as `demo-2`. */
+/** Parses a member on the command line: `leader`, `follower`, an ordinal, or a name such as `demo-2`. */
 import { randomInt } from 'node:crypto';
 import type { Command } from 'commander';
 import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
@@ -13,36 +13,39 @@ import { LocalClusterError } from '../local/local-cluster-error.ts';
 const SEED_END = 2 ** 32;
 
 /**
- * The member that `who` means now.
- *
- * @throws LocalClusterError `ORDINAL_INVALID` when there is none
+ * Returns the member that `selector` currently refers to.
+ * @throws LocalClusterError `ORDINAL_INVALID` if there is no such member
  */
 export async function memberMeant(
-  who: string,
+  selector: string,
   snapshot: ClusterSnapshot,
   signal: AbortSignal,
 ): Promise<MemberSnapshot> {
-  const ordinal = await ordinalMeant(who, snapshot, signal);
+  const ordinal = await resolveOrdinal(selector, snapshot, signal);
   const member = snapshot.members.find((each) => each.ordinal === ordinal);
   if (member === undefined) {
     const names = snapshot.members.map((each) => each.name);
     throw new LocalClusterError(
       'ORDINAL_INVALID',
-      `there is no member ${who}; ${names.length === 0 ? 'the cluster has none now' : `there are ${names.join(', ')}`}`,
+      `member ${selector} does not exist; ${names.length === 0 ? 'the cluster currently has no members' : `existing members: ${names.join(', ')}`}`,
     );
   }
   return member;
 }
 
-async function ordinalMeant(who: string, snapshot: ClusterSnapshot, signal: AbortSignal): Promise<number> {
-  const parsed = parseWho(who, snapshot);
+async function resolveOrdinal(
+  selector: string,
+  snapshot: ClusterSnapshot,
+  signal: AbortSignal,
+): Promise<number> {
+  const parsed = parseSelector(selector, snapshot);
   const clients = createEtcd3Clients();
   try {
     const maintenance = createEtcd3MaintenanceApi(clients);
     const random = createRandom(randomInt(SEED_END));
     const chosen = await chooseMember(parsed, snapshot.members, maintenance, random, signal);
     if (typeof chosen !== 'number') {
-      throw new LocalClusterError('ORDINAL_INVALID', `${chosen.invalid} right now; name an ordinal instead`);
+      throw new LocalClusterError('ORDINAL_INVALID', `${chosen.invalid}; specify an ordinal instead`);
     }
     return chosen;
   } finally {
@@ -50,23 +53,23 @@ async function ordinalMeant(who: string, snapshot: ClusterSnapshot, signal: Abor
   }
 }
 
-function parseWho(who: string, snapshot: ClusterSnapshot): Who {
-  if (who === 'leader' || who === 'follower') {
-    return who;
+function parseSelector(selector: string, snapshot: ClusterSnapshot): Who {
+  if (selector === 'leader' || selector === 'follower') {
+    return selector;
   }
-  return snapshot.members.find((member) => member.name === who)?.ordinal ?? ordinalIn(who);
+  return snapshot.members.find((member) => member.name === selector)?.ordinal ?? parseOrdinal(selector);
 }
 
-/** As a number no member has, if need be: the error names those that there are. */
-function ordinalIn(who: string): number {
-  return /^[0-9]$/.test(who) ? Number(who) : -1;
+/** Parses an ordinal. Returns -1 for other text, so that the caller's error lists the existing members. */
+function parseOrdinal(selector: string): number {
+  return /^[0-9]$/.test(selector) ? Number(selector) : -1;
 }
 
-/** Ends the process with wrong usage for what cannot be meant, whatever the cluster is. */
+/** Exits with a usage error if `text` cannot refer to a member of any cluster. */
 export function checkWho(text: string, command: Command): void {
   if (!/^(leader|follower|[0-8]|[a-z][a-z0-9-]*-[0-8])$/.test(text)) {
     command.error(
-      `"${text}" is nobody; give leader, follower, an ordinal from 0 to 8, or a name such as demo-2.`,
+      `"${text}" is not a valid member; specify leader, follower, an ordinal from 0 to 8, or a name such as demo-2.`,
       {
         exitCode: EXIT.usage,
       },

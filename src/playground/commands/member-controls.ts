@@ -5,7 +5,7 @@ import type { RestoreDataDeps } from '../local/restore-data.ts';
 import { endCluster } from './run-down.ts';
 import { runUp, type UpArguments } from './run-up.ts';
 
-/** A restore from the command line stops and starts the members as `quorate down` and `quorate up` do. */
+/** Returns the functions with which a restore stops and starts the members, like `quorate down` and `quorate up`. */
 export function memberControls(
   folder: string,
   options: Pick<UpArguments, 'state' | 'output'>,
@@ -16,7 +16,10 @@ export function memberControls(
     stop: async () => void (await endCluster(folder, signal)),
     start: async () => {
       if ((await runUp({ ...options, foreground: false }, command)) !== EXIT.ok) {
-        throw new LocalClusterError('RESTORE_FAILED', 'the members did not start; see `quorate status`');
+        throw new LocalClusterError(
+          'RESTORE_FAILED',
+          'the members did not start; run `quorate status` for details',
+        );
       }
     },
   };

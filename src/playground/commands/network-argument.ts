@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { type AddressBlock, addressBlockOf } from '../local/cluster-layout.ts';
 
-/** The addresses that `--network` asks for, if it is there; never returns when they are none. */
+/** Returns the address block in `--network`, if the option is set. Exits with a usage error if the value is invalid. */
 export function networkOf(
   { network }: { readonly network?: string },
   command: Command,
@@ -13,7 +13,7 @@ export function networkOf(
   const block = addressBlockOf(network);
   return block === undefined
     ? command.error(
-        `--network "${network}" is no network; give the first four groups of IPv6 addresses of your own, such as fd71:7:7:7.`,
+        `--network "${network}" is not a valid prefix; specify the first four groups of a unique local IPv6 address, such as fd71:7:7:7.`,
         { exitCode: EXIT.usage },
       )
     : { block };

@@ -5,8 +5,8 @@ import { recordCluster } from '../../jobs/archive/record-cluster.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { statusReportOf } from './status-report.ts';
 
-type RecordWish = {
-  /** State folder of the cluster, and its name. */
+type ArchiveOptions = {
+  /** The state directory of the cluster. */
   readonly folder: string;
   readonly name: string;
   readonly store: BackupStore;
@@ -14,9 +14,12 @@ type RecordWish = {
   readonly onNews: (news: ArchiveNews) => void;
 };
 
-/** Stores every change of a local cluster until `signal` fires. @throws StoreError that no patience helps against */
+/**
+ * Archives every change of a local cluster until `signal` is aborted.
+ * @throws StoreError if a retry cannot fix the error
+ */
 export async function recordLocalCluster(
-  { folder, name, store, maxLagMs, onNews }: RecordWish,
+  { folder, name, store, maxLagMs, onNews }: ArchiveOptions,
   signal: AbortSignal,
 ): Promise<void> {
   const apis = openBackupApis();
@@ -28,8 +31,8 @@ export async function recordLocalCluster(
         key: undefined,
         compression: 'zstd',
         maxLagMs,
-        // Members come and go.
-        clientUrls: async (given) => statusReportOf(await fetchSnapshot(folder, given)).endpoints,
+        // Fetch the endpoints each time, because the members can change.
+        clientUrls: async (callSignal) => statusReportOf(await fetchSnapshot(folder, callSignal)).endpoints,
         onNews,
       },
       { name, namespace: null, uid: null, generation: 1, schedule: null },

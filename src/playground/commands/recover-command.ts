@@ -4,21 +4,26 @@ import type { RecoverArguments } from './run-recover.ts';
 import { stateOption } from './state-folder.ts';
 
 const HELP = `
-For a cluster that has lost a majority of its disks for good. Of the members that are left, the one with the newest log becomes
-a new cluster, which the others join as new: another cluster ID, and a revision far above any that clients have seen. Nothing
-that this member had is lost; a write that only the lost ones had is gone. All old data is set aside on its volumes, in
-quarantine/. As long as a quorum has its data this refuses: \`quorate up\` brings that back whole.
+Use this command if a majority of the members have permanently lost their disks. It creates a new cluster from
+the surviving member with the newest raft log, and the other members join as new members. The new cluster has a
+new cluster ID, and a revision far higher than any that clients have seen.
+
+All data of that member is preserved, but writes that reached only the lost members are lost. The old data is
+moved to quarantine/ on each volume.
+
+The command fails if a quorum of the members still has its data. In that case, \`quorate up\` brings the cluster
+back without data loss.
 
 Examples:
   quorate wipe 0 & quorate wipe 1; wait
   quorate recover
 
-Exit status: 0 all members serve, 1 they do not, 2 wrong usage.`;
+Exit status: 0 if all members are serving, 1 if they are not, 2 for a usage error.`;
 
-/** `quorate recover`: the way out of a lost quorum. */
+/** Defines `quorate recover`, which recovers a local cluster from quorum loss. */
 export function recoverCommand(): Command {
   return new Command('recover')
-    .description('make a new cluster of what is left of the local one after its quorum was lost')
+    .description('recover the local cluster from permanent quorum loss, using a surviving member')
     .addOption(stateOption())
     .addOption(outputOption())
     .addHelpText('after', HELP)

@@ -2,12 +2,12 @@ import { accessSync, constants, renameSync, rmSync, statSync, writeFileSync } fr
 import { dirname, resolve } from 'node:path';
 import { errorText } from '../../runtime/error-text.ts';
 
-/** Why nothing can be written to `path`, in one clause; undefined when it can. */
+/** Returns a clause that explains why `path` cannot be written, or undefined if it is writable. */
 export function unwritableReason(path: string): string | undefined {
   try {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats?.isDirectory() === true) {
-      return 'it is a folder';
+      return 'it is a directory';
     }
     accessSync(stats === undefined || stats.isFile() ? dirname(resolve(path)) : path, constants.W_OK);
     return undefined;
@@ -17,22 +17,21 @@ export function unwritableReason(path: string): string | undefined {
 }
 
 /**
- * Writes `text` to `path`: a file is replaced whole or left as it was, and what is no file, such as
- * `/dev/stdout`, is written to.
- *
- * @throws the system's error
+ * Writes `text` to `path`. A regular file is replaced atomically. A special file, such as `/dev/stdout`, is written
+ * directly.
+ * @throws the file system error
  */
 export function writeReport(path: string, text: string): void {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() === false) {
     writeFileSync(path, text);
     return;
   }
-  const aside = `${path}.${process.pid}.new`;
+  const temporary = `${path}.${process.pid}.new`;
   try {
-    writeFileSync(aside, text);
-    renameSync(aside, path);
+    writeFileSync(temporary, text);
+    renameSync(temporary, path);
   } catch (error) {
-    rmSync(aside, { force: true });
+    rmSync(temporary, { force: true });
     throw error;
   }
 }

@@ -4,11 +4,13 @@ import type { RestoreArguments } from './run-restore.ts';
 import { stateOption } from './state-folder.ts';
 
 const HELP = `
-The cluster restarts as a new generation: another cluster ID, a revision far above any that clients have seen, and the
-members it had before. The data it has now is set aside on its volumes, in quarantine/.
+Restarts the cluster with the data from the backup and the same members as before. The restored cluster is a new
+generation: it has a new cluster ID, and a revision far higher than any that clients have seen. The current data
+is moved to quarantine/ on each volume.
 
-With --revision or --time the place is what \`quorate backup --continuous\` was told. Users and roles are those of the snapshot
-before that point: they are no part of what etcd tells of its changes.
+For point-in-time recovery, use --revision or --time with the location that you passed to
+\`quorate backup --continuous\`. Users and roles are restored from the last snapshot before that point, because
+etcd's change stream does not include them.
 
 Examples:
   quorate restore before-lunch.db
@@ -16,36 +18,36 @@ Examples:
   quorate restore backups --time 2026-03-01T12:30:00Z
   quorate restore backups --revision 4711
 
-Exit status: 0 all members serve the restored data, 1 they do not, 2 wrong usage.`;
+Exit status: 0 if all members are serving the restored data, 1 if they are not, 2 for a usage error.`;
 
-/** `quorate restore`: gives the local cluster the data of a backup. */
+/** Defines `quorate restore`, which replaces the data of the local cluster with a backup. */
 export function restoreCommand(): Command {
   return new Command('restore')
-    .description('give the local cluster the data of a backup')
-    .argument('<place>', 'a file, or s3://BUCKET/NAME, as `quorate backup` was told')
+    .description('restore the local cluster from a backup')
+    .argument('<location>', 'the file path or s3://BUCKET/NAME that you passed to `quorate backup`')
     .addOption(
-      new Option('--revision <number>', 'the state at this revision')
+      new Option('--revision <number>', 'restore the state at this revision')
         .argParser(parseRevision)
         .conflicts('time'),
     )
     .addOption(
-      new Option('--time <time>', 'the state at this time, such as 2026-03-01T12:30:00Z').argParser(
+      new Option('--time <time>', 'restore the state at this time, such as 2026-03-01T12:30:00Z').argParser(
         parseTime,
       ),
     )
-    .option('--history <id>', 'the history to restore, if several fit; `quorate ctl backups` lists them')
+    .option('--history <id>', 'the history to restore, if several match; `quorate ctl backups` lists them')
     .addOption(stateOption())
     .addOption(outputOption())
     .addHelpText('after', HELP)
-    .action(async (place: string, options: RestoreArguments, command: Command) => {
+    .action(async (location: string, options: RestoreArguments, command: Command) => {
       const { runRestore } = await import('./run-restore.ts');
-      process.exitCode = await runRestore(place, options, command);
+      process.exitCode = await runRestore(location, options, command);
     });
 }
 
 function parseRevision(text: string): number {
   if (!/^[1-9][0-9]*$/.test(text) || !Number.isSafeInteger(Number(text))) {
-    throw new InvalidArgumentError('A revision is a whole number from 1 on.');
+    throw new InvalidArgumentError('The revision must be a positive integer.');
   }
   return Number(text);
 }
@@ -53,7 +55,7 @@ function parseRevision(text: string): number {
 function parseTime(text: string): number {
   const ms = /^\d{4}-\d\d-\d\dT/.test(text) ? Date.parse(text) : Number.NaN;
   if (Number.isNaN(ms)) {
-    throw new InvalidArgumentError('Write it as 2026-03-01T12:30:00Z; without a Z it is local time.');
+    throw new InvalidArgumentError('Use the format 2026-03-01T12:30:00Z. Without the Z, the time is local.');
   }
   return ms;
 }

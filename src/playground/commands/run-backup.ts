@@ -1,4 +1,4 @@
-/** What `quorate backup` does once its command line is read. */
+/** The implementation of `quorate backup`. */
 import type { Command } from 'commander';
 import { openBackupApis } from '../../adapters/etcd/etcd3-backup-apis.ts';
 import { openStore } from '../../adapters/storage/open-store.ts';
@@ -18,26 +18,31 @@ export type BackupArguments = {
   readonly output: OutputFormat;
 };
 
-/** Gives the exit code. @throws LocalClusterError where no cluster runs; what a store or a member refuses with */
+/**
+ * Takes the backup and returns the exit code.
+ * @throws LocalClusterError if no cluster is running; any error from the store or a member
+ */
 export function runBackup(text: string, options: BackupArguments, command: Command): Promise<number> {
-  const place = backupPlaceOf(text, process.env);
-  if (place === undefined) {
-    command.error(`"${text}" names no backup; give a file, or s3://BUCKET/NAME`, { exitCode: EXIT.usage });
+  const location = backupPlaceOf(text, process.env);
+  if (location === undefined) {
+    command.error(`"${text}" is not a valid backup location; specify a file path or s3://BUCKET/NAME`, {
+      exitCode: EXIT.usage,
+    });
   }
   return interruptible(async (signal) => {
     const folder = stateFolderOf(options.state, process.env);
     const { name, endpoints } = statusReportOf(await fetchSnapshot(folder, signal));
     const apis = openBackupApis();
-    const store = await openStore(place.settings);
+    const store = await openStore(location.settings);
     try {
-      const isFile = place.settings.kind === 'folder';
+      const isFile = location.settings.kind === 'folder';
       const manifest = await takeBackup(
         {
           ...apis,
           store,
           key: undefined,
           compression: isFile ? 'none' : 'zstd',
-          nameOf: () => place.name,
+          nameOf: () => location.name,
           onMember: () => {},
           onProgress: () => {},
           nowMs: Date.now,
@@ -50,7 +55,7 @@ export function runBackup(text: string, options: BackupArguments, command: Comma
       printResult(
         options.output,
         { place: store.place, ...manifest },
-        `Revision ${etcd.revision} is stored as ${stored.name} (${stored.bytes} bytes) and came back whole.\nBring it back with: ${restore}\n`,
+        `Backed up revision ${etcd.revision} to ${stored.name} (${stored.bytes} bytes), and verified it by reading it back.\nTo restore it, run: ${restore}\n`,
       );
       return EXIT.ok;
     } finally {

@@ -1,4 +1,4 @@
-/** What `quorate backup --continuous` does once its command line is read. */
+/** The implementation of `quorate backup --continuous`. */
 
 import type { Command } from 'commander';
 import { openStore } from '../../adapters/storage/open-store.ts';
@@ -14,10 +14,13 @@ import type { BackupArguments } from './run-backup.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { statusReportOf } from './status-report.ts';
 
-/** As the API's default. */
+/** The same as the default in the API. */
 const MAX_LAG_MS = 10_000;
 
-/** Gives the exit code after Ctrl-C. @throws LocalClusterError where no cluster runs; StoreError */
+/**
+ * Archives changes until Ctrl-C, and returns the exit code.
+ * @throws LocalClusterError if no cluster is running; StoreError
+ */
 export function runContinuousBackup(
   text: string,
   options: BackupArguments,
@@ -25,20 +28,23 @@ export function runContinuousBackup(
 ): Promise<number> {
   const settings = storeOfUrl(text, process.env);
   if (settings === undefined) {
-    command.error(`"${text}" is no place for changes; give a folder, or s3://BUCKET/PATH`, {
-      exitCode: EXIT.usage,
-    });
+    command.error(
+      `"${text}" is not a valid location for a continuous backup; specify a directory or s3://BUCKET/PATH`,
+      {
+        exitCode: EXIT.usage,
+      },
+    );
   }
   return interruptible(async (signal) => {
     const folder = stateFolderOf(options.state, process.env);
-    // Tells at once where there is no cluster.
+    // This fails early if no cluster is running.
     const { name } = statusReportOf(await fetchSnapshot(folder, signal));
     const store = await openStore(settings);
     let state = NO_ARCHIVE;
     try {
-      const onNews = (news: ArchiveNews): void => {
-        state = afterNews(state, news);
-        const line = lineOf(news);
+      const onNews = (notification: ArchiveNews): void => {
+        state = afterNews(state, notification);
+        const line = lineOf(notification);
         if (line !== undefined) {
           process.stderr.write(`${line}\n`);
         }
@@ -52,23 +58,23 @@ export function runContinuousBackup(
     printResult(
       options.output,
       { place: store.place, revision, segments: state.segments },
-      `All changes up to revision ${revision} are stored.\nBring any of them back, such as the last one, with: ${restore}\n`,
+      `Archived all changes up to revision ${revision}.\nYou can restore any archived revision. To restore the latest, run: ${restore}\n`,
     );
     return EXIT.ok;
   });
 }
 
-/** Undefined for what happens all the time. */
-function lineOf(news: ArchiveNews): string | undefined {
-  switch (news.kind) {
+/** Returns the line to print for a notification, or undefined for routine notifications. */
+function lineOf(notification: ArchiveNews): string | undefined {
+  switch (notification.kind) {
     case 'follows':
-      return `Every change is stored as it comes, from ${news.member.clientUrl}; Ctrl-C ends it.`;
+      return `Archiving every change from ${notification.member.clientUrl}. Press Ctrl-C to stop.`;
     case 'gap':
-      return `What happened after revision ${news.after} and before ${news.before} was not archived, and cannot be restored.`;
+      return `The changes after revision ${notification.after} and before revision ${notification.before} were not archived, and cannot be restored.`;
     case 'needs-snapshot':
-      return `Taking a snapshot, because ${news.why}.`;
+      return `Taking a snapshot, because ${notification.why}.`;
     case 'interrupted':
-      return `Interrupted, and tried again: ${news.why}.`;
+      return `Archiving was interrupted: ${notification.why}. Retrying.`;
     default:
       return undefined;
   }

@@ -1,4 +1,4 @@
-/** What `quorate demo` does once its command line is read. */
+/** The implementation of `quorate demo`. */
 import { randomInt } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -36,7 +36,7 @@ export type DemoArguments = {
   readonly settle: boolean;
 };
 
-/** Gives the exit code; never returns when the command line is wrong. */
+/** Runs the demo and returns the exit code. Exits with a usage error if the command line is invalid. */
 export async function runDemoCommand(options: DemoArguments, command: Command): Promise<number> {
   const version = versionOf(options, command);
   const steps = stepsOf(options, command);
@@ -74,7 +74,7 @@ function checkReport({ json }: DemoArguments, command: Command): void {
   const why = json === undefined || json === STDOUT ? undefined : unwritableReason(json);
   if (why !== undefined) {
     command.error(
-      `--json "${json}" cannot be written: ${why}; name a file in a folder that you may write to.`,
+      `--json "${json}" cannot be written: ${why}; specify a file in a directory that you can write to.`,
       {
         exitCode: EXIT.usage,
       },
@@ -82,7 +82,7 @@ function checkReport({ json }: DemoArguments, command: Command): void {
   }
 }
 
-/** As an argument: standard output instead of a file. */
+/** The value of `--json` that selects standard output instead of a file. */
 const STDOUT = '-';
 
 const SEED_END = 2 ** 32;
@@ -117,15 +117,21 @@ async function runUntilStopped(
         etcdPath: etcd.etcd,
         agentEntry: [agentProgram()],
         environment: process.env,
-        record: () => startRecording(folder, version, etcd),
-        recover: (dataDirectory, wish, given) =>
-          buildOfSurvivor(etcd, version, { dataDirectory, maxLearners: maxLearnersOf(version) }, wish, given),
+        startBackup: () => startRecording(folder, version, etcd),
+        recover: (dataDirectory, target, callSignal) =>
+          buildOfSurvivor(
+            etcd,
+            version,
+            { dataDirectory, maxLearners: maxLearnersOf(version) },
+            target,
+            callSignal,
+          ),
         view: viewFor(options),
       },
       signal,
     );
     mayRemove &&= report.ok;
-    tell(options, report, mayRemove ? null : folder);
+    printReport(options, report, mayRemove ? null : folder);
     return report.ok ? EXIT.ok : EXIT.failure;
   } finally {
     if (mayRemove) {
@@ -134,23 +140,23 @@ async function runUntilStopped(
   }
 }
 
-/** What people read goes to stderr when stdout is taken by the JSON. */
-function peopleStream({ json }: DemoArguments): NodeJS.WriteStream {
+/** Returns the stream for human-readable output, which is stderr if the JSON report goes to stdout. */
+function textStream({ json }: DemoArguments): NodeJS.WriteStream {
   return json === STDOUT ? process.stderr : process.stdout;
 }
 
 function viewFor(options: DemoArguments): DemoView {
-  const stream = peopleStream(options);
+  const stream = textStream(options);
   return stream.isTTY && !options.plain && process.env['TERM'] !== 'dumb'
     ? liveView(stream, paintFor(stream, process.env))
     : plainView((line) => stream.write(line), Date.now());
 }
 
-function tell(options: DemoArguments, report: TourReport, keptFolder: string | null): void {
-  const stream = peopleStream(options);
+function printReport(options: DemoArguments, report: TourReport, keptFolder: string | null): void {
+  const stream = textStream(options);
   stream.write(renderTour(report, paintFor(stream, process.env)));
   if (keptFolder !== null) {
-    stream.write(`The state folder with data and logs is ${keptFolder}\n`);
+    stream.write(`The cluster's data and logs were kept in ${keptFolder}\n`);
   }
   const json = `${JSON.stringify(report, null, 2)}\n`;
   if (options.json === STDOUT) {

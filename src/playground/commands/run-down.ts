@@ -1,4 +1,4 @@
-/** What `quorate down` does once its command line is read. */
+/** The implementation of `quorate down`. */
 import { existsSync, readdirSync, rmdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -21,64 +21,63 @@ export type DownArguments = {
   readonly output: OutputFormat;
 };
 
-type Ended = {
-  /** Whether a supervisor ran and stopped everything in order. */
+type StopResult = {
+  /** Whether a supervisor was running and shut the cluster down gracefully. */
   readonly stopped: boolean;
-  /** How many processes were ended that a killed supervisor had left behind. */
+  /** The number of orphaned processes of a killed supervisor that were stopped. */
   readonly orphansEnded: number;
 };
 
 /**
- * Gives the exit code.
- *
- * @throws LocalClusterError `CLUSTER_NOT_RUNNING` when there is nothing to do, and as `sendCommand`
+ * Stops the cluster and returns the exit code.
+ * @throws LocalClusterError `CLUSTER_NOT_RUNNING` if there is nothing to do, and the errors of `sendCommand`
  */
 export function runDown(options: DownArguments): Promise<number> {
   const folder = stateFolderOf(options.state, process.env);
   return interruptible(async (signal) => {
-    const ended = await endCluster(folder, signal);
-    const isThere = existsSync(pathsOf(folder).clusterFile);
-    if (!ended.stopped && ended.orphansEnded === 0 && !(options.purge && isThere)) {
+    const result = await endCluster(folder, signal);
+    const exists = existsSync(pathsOf(folder).clusterFile);
+    if (!result.stopped && result.orphansEnded === 0 && !(options.purge && exists)) {
       throw new LocalClusterError(
         'CLUSTER_NOT_RUNNING',
-        `no cluster is running in ${folder}; start one with \`quorate up\`, or give the state folder of the one you mean`,
+        `no cluster is running in ${folder}; start one with \`quorate up\`, or select another state directory with --state`,
       );
     }
-    if (options.purge && isThere) {
+    if (options.purge && exists) {
       await purge(folder);
     }
     printResult(
       options.output,
-      { stateFolder: folder, ...ended, purged: options.purge },
-      textOf(folder, ended, options),
+      { stateFolder: folder, ...result, purged: options.purge },
+      textOf(folder, result, options),
     );
     return EXIT.ok;
   });
 }
 
-/** Ends whatever runs of the cluster in `folder`. */
-export async function endCluster(folder: string, signal: AbortSignal): Promise<Ended> {
+/** Stops all running processes of the cluster in `folder`. */
+export async function endCluster(folder: string, signal: AbortSignal): Promise<StopResult> {
   const { lockFile } = pathsOf(folder);
   const supervisor = runningSupervisor(lockFile);
   if (supervisor === undefined) {
     return { stopped: false, orphansEnded: await endOrphans(folder, signal) };
   }
   await sendCommand(folder, { command: 'down' }, signal);
-  await untilGone(supervisor, within(signal, GONE_MS_MAX));
+  await waitForExit(supervisor, within(signal, EXIT_MS_MAX));
   return { stopped: true, orphansEnded: 0 };
 }
 
-/** It has stopped everything when it answers, and ends itself right after. */
-const GONE_MS_MAX = 5_000;
-const LOOK_MS = 20;
+/** The supervisor responds after it has stopped everything, and exits immediately afterward. */
+const EXIT_MS_MAX = 5_000;
+const POLL_MS = 20;
 
-async function untilGone(supervisor: ProcessIdentity, signal: AbortSignal): Promise<void> {
+async function waitForExit(supervisor: ProcessIdentity, signal: AbortSignal): Promise<void> {
   while (isAlive(supervisor) && !signal.aborted) {
-    await pause(LOOK_MS, signal);
+    await pause(POLL_MS, signal);
   }
 }
 
-/** Removes what a local cluster keeps in its folder, and nothing a person may have put there. */
+/** Removes the cluster's files from its state directory, and leaves any other files in place. */
 async function purge(folder: string): Promise<void> {
   const paths = pathsOf(folder);
   const own = [
@@ -89,7 +88,7 @@ async function purge(folder: string): Promise<void> {
     paths.lockFile,
     paths.apiFile,
     join(folder, 'supervisor.log'),
-    // Last: as long as it is there, the rest can be removed by another try.
+    // Remove cluster.json last, so that an interrupted purge can be repeated.
     paths.clusterFile,
   ];
   for (const path of own) {
@@ -100,11 +99,11 @@ async function purge(folder: string): Promise<void> {
   }
 }
 
-function textOf(folder: string, { stopped, orphansEnded }: Ended, { purge }: DownArguments): string {
+function textOf(folder: string, { stopped, orphansEnded }: StopResult, { purge }: DownArguments): string {
   const what = stopped
-    ? 'The cluster is stopped'
+    ? 'Stopped the cluster'
     : orphansEnded > 0
-      ? `Ended ${orphansEnded} processes that a killed supervisor had left behind`
-      : 'Nothing was running';
-  return purge ? `${what}; ${folder} is purged.\n` : `${what}; its data stays in ${folder}.\n`;
+      ? `Stopped ${orphansEnded} process(es) that a killed supervisor had left running`
+      : 'The cluster was not running';
+  return purge ? `${what}. Deleted its data in ${folder}.\n` : `${what}. Its data remains in ${folder}.\n`;
 }

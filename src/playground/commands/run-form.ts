@@ -14,29 +14,28 @@ export type FormArguments = {
 };
 
 /**
- * What `quorate form` does; gives the exit code.
- *
- * @throws LocalClusterError as `sendCommand`
+ * Implements `quorate form` and returns the exit code.
+ * @throws LocalClusterError the same errors as `sendCommand`
  */
 export function runForm(options: FormArguments, command: Command): Promise<number> {
   const folder = stateFolderOf(options.state, process.env);
   return interruptible(async (signal) => {
     const { name } = await fetchSnapshot(folder, signal);
-    const ordinals = options.without.map((who) => ordinalMeant(who, name, command));
+    const ordinals = options.without.map((member) => parseOrdinal(member, name, command));
     await sendCommand(folder, { command: 'form', without: ordinals }, signal);
     const without = ordinals.map((ordinal) => `${name}-${ordinal}`);
-    const text = `A new cluster is formed without the word of ${without.join(', ')}; one that was formed stays as it is.\n`;
+    const text = `The cluster can now form without waiting for ${without.join(', ')}. This has no effect if it has already formed.\n`;
     printResult(options.output, { without }, text);
     return EXIT.ok;
   });
 }
 
-function ordinalMeant(who: string, cluster: string, command: Command): number {
-  const ordinal = ordinalOfPodName(cluster, /^[0-9]$/.test(who) ? `${cluster}-${who}` : who);
+function parseOrdinal(member: string, cluster: string, command: Command): number {
+  const ordinal = ordinalOfPodName(cluster, /^[0-9]$/.test(member) ? `${cluster}-${member}` : member);
   return (
     ordinal ??
     command.error(
-      `"${who}" is nobody; give an ordinal from 0 to ${ORDINAL_MAX}, or a name such as ${cluster}-2.`,
+      `"${member}" is not a valid member; specify an ordinal from 0 to ${ORDINAL_MAX}, or a name such as ${cluster}-2.`,
       { exitCode: EXIT.usage },
     )
   );

@@ -19,21 +19,20 @@ export type KillArguments = {
 const answerSchema = v.object({ pid: v.number() });
 
 /**
- * What `quorate kill` does; gives the exit code.
- *
- * @throws LocalClusterError as `sendCommand`, and `ORDINAL_INVALID`
+ * Implements `quorate kill` and returns the exit code.
+ * @throws LocalClusterError `ORDINAL_INVALID` and the errors of `sendCommand`
  */
 export function runKill(
-  who: string,
+  member: string,
   container: 'etcd' | 'agent',
   options: KillArguments,
   command: Command,
 ): Promise<number> {
-  checkWho(who, command);
+  checkWho(member, command);
   const folder = stateFolderOf(options.state, process.env);
   const signalName = KILL_SIGNALS.find((name) => name === `SIG${options.signal}`) ?? 'SIGKILL';
   return interruptible(async (signal) => {
-    const { ordinal, name } = await memberMeant(who, await fetchSnapshot(folder, signal), signal);
+    const { ordinal, name } = await memberMeant(member, await fetchSnapshot(folder, signal), signal);
     const answer = v.safeParse(
       answerSchema,
       await sendCommand(folder, { command: 'kill', ordinal, container, signal: signalName }, signal),
@@ -41,11 +40,11 @@ export function runKill(
     if (!answer.success) {
       throw new LocalClusterError(
         'CONTROL_FAILED',
-        `the supervisor of ${folder} does not say what it killed`,
+        `the supervisor of the cluster in ${folder} did not report which process it signaled`,
       );
     }
     const { pid } = answer.output;
-    const text = `${name}: ${signalName} to its ${container}, process ${pid}\n`;
+    const text = `${name}: sent ${signalName} to ${container} (process ${pid})\n`;
     printResult(options.output, { name, ordinal, container, signal: signalName, pid }, text);
     return EXIT.ok;
   });

@@ -1,4 +1,4 @@
-/** What `quorate recover` does once its command line is read. */
+/** The implementation of `quorate recover`. */
 import type { Command } from 'commander';
 import type { Survivor } from '../../model/survivor.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
@@ -18,7 +18,10 @@ import { stateFolderOf } from './state-folder.ts';
 
 export type RecoverArguments = { readonly state?: string; readonly output: OutputFormat };
 
-/** Returns the exit code. @throws LocalClusterError if the cluster cannot be recovered; its data is unchanged then */
+/**
+ * Recovers the cluster and returns the exit code.
+ * @throws LocalClusterError if the cluster cannot be recovered, in which case its data is unchanged
+ */
 export function runRecover(options: RecoverArguments, command: Command): Promise<number> {
   const folder = stateFolderOf(options.state, process.env);
   return interruptible(async (signal) => {
@@ -35,11 +38,11 @@ export function runRecover(options: RecoverArguments, command: Command): Promise
     }
     const build = async (data: NewData, ordinal: number): Promise<bigint> => {
       const { survivors } = await localClusterFacts(folder, stored, 'stopped');
-      const chosen = `${data.memberName} has the newest log: the new cluster begins with its data.\n`;
+      const chosen = `Recovering from ${data.memberName}, which has the newest raft log.\n`;
       process.stderr.write(`${survivors.map(textOf).join('')}${chosen}`);
       const source = { dataDirectory: paths.dataOf(ordinal), maxLearners: stored.formation.maxLearners };
       const revision = await buildOfSurvivor(etcd, version, source, data, signal);
-      process.stderr.write(`The data is that of revision ${revision}.\n`);
+      process.stderr.write(`Prepared the data at revision ${revision}.\n`);
       return revision;
     };
     await restoreData(
@@ -53,6 +56,6 @@ export function runRecover(options: RecoverArguments, command: Command): Promise
 
 function textOf({ name, last }: Survivor): string {
   return last !== undefined && 'index' in last
-    ? `${name}: its log ends with entry ${last.index} of term ${last.term}\n`
-    : `${name}: its log cannot be read (${last?.unreadable})\n`;
+    ? `${name}: the raft log ends at index ${last.index}, term ${last.term}\n`
+    : `${name}: the raft log cannot be read (${last?.unreadable})\n`;
 }

@@ -1,4 +1,4 @@
-/** What `quorate restore` does once its command line is read. */
+/** The implementation of `quorate restore`. */
 
 import { statSync } from 'node:fs';
 import type { Command } from 'commander';
@@ -21,30 +21,38 @@ import { stateFolderOf } from './state-folder.ts';
 
 export type RestoreArguments = {
   readonly revision?: number;
-  /** In milliseconds since 1970. */
+  /** In milliseconds since the epoch. */
   readonly time?: number;
   readonly history?: string;
   readonly state?: string;
   readonly output: OutputFormat;
 };
 
-/** Gives the exit code. @throws whatever makes the backup unusable; the cluster is as it was then */
+/**
+ * Restores the cluster and returns the exit code.
+ * @throws if the backup is unusable, in which case the cluster is unchanged
+ */
 export async function runRestore(text: string, options: RestoreArguments, command: Command): Promise<number> {
   const { revision, time, history } = options;
-  const isPoint = revision !== undefined || time !== undefined || history !== undefined;
+  const isPointInTime = revision !== undefined || time !== undefined || history !== undefined;
   const backup = backupPlaceOf(text, process.env);
-  const settings = isPoint ? storeOfUrl(text, process.env) : backup?.settings;
+  const settings = isPointInTime ? storeOfUrl(text, process.env) : backup?.settings;
   if (settings === undefined) {
-    command.error(`"${text}" names no backup; give a file, or s3://BUCKET/NAME`, { exitCode: EXIT.usage });
-  }
-  if (!isPoint && statSync(text, { throwIfNoEntry: false })?.isDirectory() === true) {
-    command.error(`"${text}" is a folder: say which moment of it with --revision or --time`, {
+    command.error(`"${text}" is not a valid backup location; specify a file path or s3://BUCKET/NAME`, {
       exitCode: EXIT.usage,
     });
   }
+  if (!isPointInTime && statSync(text, { throwIfNoEntry: false })?.isDirectory() === true) {
+    command.error(
+      `"${text}" is a directory; specify the point in time to restore with --revision or --time`,
+      {
+        exitCode: EXIT.usage,
+      },
+    );
+  }
   const folder = stateFolderOf(options.state, process.env);
   const pickFor = (cluster: string): BackupPick =>
-    isPoint || backup === undefined
+    isPointInTime || backup === undefined
       ? {
           kind: 'newest',
           folder: folderOf({ namespace: null, name: cluster }),
@@ -77,7 +85,7 @@ async function restore(
   try {
     const build = async (data: NewData): Promise<bigint> => {
       const revision = await buildLocalData({ store, version, etcd }, pickFor(file.name), data, signal);
-      process.stderr.write(`The data is that of revision ${revision}.\n`);
+      process.stderr.write(`Prepared the data at revision ${revision}.\n`);
       return revision;
     };
     await restoreData(folder, { kind: 'Replace', build, ...controls }, signal);

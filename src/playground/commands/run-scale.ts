@@ -14,9 +14,8 @@ export type ScaleArguments = {
 };
 
 /**
- * What `quorate scale` does; gives the exit code.
- *
- * @throws LocalClusterError as `sendCommand`
+ * Implements `quorate scale` and returns the exit code.
+ * @throws LocalClusterError the same errors as `sendCommand`
  */
 export function runScale(replicas: number, options: ScaleArguments): Promise<number> {
   const folder = stateFolderOf(options.state, process.env);
@@ -26,18 +25,22 @@ export function runScale(replicas: number, options: ScaleArguments): Promise<num
     await sendCommand(folder, { command: 'scale', replicas }, signal);
     const result = { replicasBefore: before.replicas, replicas };
     if (!options.wait) {
-      printResult(options.output, result, `wanted size ${before.replicas} → ${replicas}\n`);
+      printResult(
+        options.output,
+        result,
+        `Changed the desired size from ${before.replicas} to ${replicas}.\n`,
+      );
       return EXIT.ok;
     }
     const waited = await waitForMembers(folder, signal);
-    if (waited.kind === 'gave-up') {
+    if (waited.kind === 'timed-out') {
       process.stderr.write(
         `quorate scale: ${gaveUpText(waited, `quorate status${stateFlagOf(options.state)}`)}`,
       );
       return EXIT.failure;
     }
     const seconds = Math.round(performance.now() - startedMs) / 1000;
-    const text = `${before.replicas} → ${replicas} in ${seconds.toFixed(1)} s\n`;
+    const text = `Scaled from ${before.replicas} to ${replicas} in ${seconds.toFixed(1)} s.\n`;
     printResult(options.output, { ...result, seconds, status: statusReportOf(waited.snapshot) }, text);
     return EXIT.ok;
   });

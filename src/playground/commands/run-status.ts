@@ -24,9 +24,8 @@ export type StatusArguments = {
 const WATCH_MS = 1_000;
 
 /**
- * What `quorate status` does; gives the exit code.
- *
- * @throws LocalClusterError as `fetchSnapshot`
+ * Implements `quorate status` and returns the exit code.
+ * @throws LocalClusterError the same errors as `fetchSnapshot`
  */
 export function runStatus(options: StatusArguments): Promise<number> {
   const folder = stateFolderOf(options.state, process.env);
@@ -34,30 +33,33 @@ export function runStatus(options: StatusArguments): Promise<number> {
   const textOf = (report: StatusReport): string => renderStatus(report, paint, stateFlagOf(options.state));
   return interruptible(async (signal) => {
     if (options.watch) {
-      await watch(async () => textOf(statusReportOf(await lookAt(folder, signal))), signal);
+      await watch(async () => textOf(statusReportOf(await loadSnapshot(folder, signal))), signal);
       return EXIT.ok;
     }
-    const report = statusReportOf(await lookAt(folder, signal));
+    const report = statusReportOf(await loadSnapshot(folder, signal));
     printResult(options.json ? 'json' : options.output, report, textOf(report));
     return report.isUnsupervised ? EXIT.failure : EXIT.ok;
   });
 }
 
-/** The word of the supervisor, or, where it has died and its processes have not, what they say themselves. */
-async function lookAt(folder: string, signal: AbortSignal): Promise<ClusterSnapshot> {
+/** Fetches a snapshot from the supervisor. If the supervisor has died, inspects the orphaned processes directly. */
+async function loadSnapshot(folder: string, signal: AbortSignal): Promise<ClusterSnapshot> {
   try {
     return await fetchSnapshot(folder, signal);
   } catch (error) {
     const isGone = error instanceof LocalClusterError && error.code === 'SUPERVISOR_GONE';
-    const left = isGone ? await lookAtUnsupervised(folder, signal) : undefined;
-    if (left === undefined) {
+    const unsupervised = isGone ? await lookAtUnsupervised(folder, signal) : undefined;
+    if (unsupervised === undefined) {
       throw error;
     }
-    return left;
+    return unsupervised;
   }
 }
 
-/** In place on a terminal, one after another elsewhere; a cluster that is not there now may come back. */
+/**
+ * Shows the status repeatedly: in place on a terminal, and appended otherwise. Errors are shown but do not end the
+ * loop, because a stopped cluster may be started again.
+ */
 async function watch(render: () => Promise<string>, signal: AbortSignal): Promise<void> {
   const screen = process.stdout.isTTY ? new LiveScreen(process.stdout) : undefined;
   screen?.open();
@@ -76,7 +78,7 @@ async function watch(render: () => Promise<string>, signal: AbortSignal): Promis
   }
 }
 
-/** As many lines as the terminal has, so that what was there before is erased. */
+/** Returns exactly one line for each terminal row, so that the previous content is erased. */
 function linesFor(text: string, rows: number): readonly string[] {
   const lines = text.split('\n');
   return Array.from({ length: rows }, (_, row) => lines[row] ?? '');

@@ -1,4 +1,4 @@
-/** What `quorate up` does once its command line is read. */
+/** The implementation of `quorate up`. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -39,9 +39,8 @@ export type UpArguments = {
 };
 
 /**
- * Gives the exit code; never returns when the command line is wrong.
- *
- * @throws LocalClusterError when the state folder cannot be used
+ * Starts the cluster and returns the exit code. Exits with a usage error if the command line is invalid.
+ * @throws LocalClusterError if the state directory cannot be used
  */
 export async function runUp(options: UpArguments, command: Command): Promise<number> {
   if (options.etcd !== undefined) {
@@ -51,8 +50,8 @@ export async function runUp(options: UpArguments, command: Command): Promise<num
     }
   }
   const folder = stateFolderOf(options.state, process.env);
-  const wish = wishOf(options, command);
-  const { version, name } = clusterIn(folder, wish);
+  const settings = settingsOf(options, command);
+  const { version, name } = inspectStateDirectory(folder, settings);
   const etcd = await interruptible((signal) => ensureEtcd(version, process.stderr, signal));
   if (isInstallProblem(etcd)) {
     process.stderr.write(`quorate up: ${etcd.code}: ${etcd.message}\n`);
@@ -62,12 +61,12 @@ export async function runUp(options: UpArguments, command: Command): Promise<num
     await rollBackAbandonedRestore(folder);
   }
   if (options.foreground) {
-    return supervise({ folder, name, ...wish }, etcd);
+    return supervise({ folder, name, ...settings }, etcd);
   }
   return interruptible((signal) => startInBackground(folder, etcd, options, signal));
 }
 
-function wishOf(options: UpArguments, command: Command): ClusterWish {
+function settingsOf(options: UpArguments, command: Command): ClusterWish {
   const { size, etcd } = options;
   return {
     ...(size === undefined ? {} : { size }),
@@ -76,25 +75,25 @@ function wishOf(options: UpArguments, command: Command): ClusterWish {
   };
 }
 
-/** Reads and judges what is in the folder before anything is started; see `openState`. */
-function clusterIn(
+/** Reads and validates the state directory before anything is started. See `openState`. */
+function inspectStateDirectory(
   folder: string,
-  wish: ClusterWish,
+  settings: ClusterWish,
 ): { readonly version: EtcdVersion; readonly name: string } {
   const paths = pathsOf(folder);
   const supervisor = runningSupervisor(paths.lockFile);
   if (supervisor !== undefined) {
     throw new LocalClusterError(
       'CLUSTER_RUNNING',
-      `a cluster is already running in ${folder} (process ${supervisor.pid}); see \`quorate status\`, or use another --state folder`,
+      `a cluster is already running in ${folder} (process ${supervisor.pid}); inspect it with \`quorate status\`, or select another state directory with --state`,
     );
   }
-  const { file } = openState(paths, wish, Date.now());
+  const { file } = openState(paths, settings, Date.now());
   const version = parseEtcdVersion(file.etcdVersion);
   if (version === undefined) {
     throw new LocalClusterError(
       'STATE_UNREADABLE',
-      `${paths.clusterFile} names "${file.etcdVersion}" where an etcd version belongs; repair it, or begin anew in another state folder`,
+      `${paths.clusterFile} has the invalid etcd version "${file.etcdVersion}"; repair the file, or create a new cluster in another state directory`,
     );
   }
   return { version, name: file.name };
@@ -108,40 +107,40 @@ async function startInBackground(
 ): Promise<number> {
   const logFile = join(folder, 'supervisor.log');
   const child = spawnSupervisor(folder, logFile, options);
-  const over = new AbortController();
-  const ended = once(child, 'exit', { signal: over.signal }).then(() => 'ended' as const);
-  ended.catch(() => undefined);
+  const finished = new AbortController();
+  const exited = once(child, 'exit', { signal: finished.signal }).then(() => 'exited' as const);
+  exited.catch(() => undefined);
   try {
-    await Promise.race([untilServed(folder, AbortSignal.any([signal, over.signal])), ended]);
-    const waited = await Promise.race([waitForMembers(folder, signal), ended]);
-    if (waited === 'ended') {
-      process.stderr.write(`quorate up: the supervisor ended: ${lastWords(logFile)}\n`);
+    await Promise.race([waitForSupervisor(folder, AbortSignal.any([signal, finished.signal])), exited]);
+    const waited = await Promise.race([waitForMembers(folder, signal), exited]);
+    if (waited === 'exited') {
+      process.stderr.write(`quorate up: the supervisor exited: ${readLastError(logFile)}\n`);
       return EXIT.failure;
     }
-    if (waited.kind === 'gave-up') {
+    if (waited.kind === 'timed-out') {
       process.stderr.write(
         `quorate up: ${gaveUpText(waited, `quorate status${stateFlagOf(options.state)}`)}`,
       );
       return EXIT.failure;
     }
     const report = statusReportOf(waited.snapshot);
-    printResult(options.output, report, welcome(report, etcd, stateFlagOf(options.state)));
+    printResult(options.output, report, formatWelcome(report, etcd, stateFlagOf(options.state)));
     return EXIT.ok;
   } catch (error) {
     if (!signal.aborted) {
       throw error;
     }
     child.kill('SIGTERM');
-    await ended;
-    process.stderr.write('quorate up: interrupted; the cluster is stopped, its data stays\n');
+    await exited;
+    process.stderr.write('quorate up: interrupted; the cluster was stopped and its data was kept\n');
     return EXIT.failure;
   } finally {
-    over.abort();
+    finished.abort();
     child.unref();
   }
 }
 
-/** The same command, but in the foreground of a session of its own: Ctrl-C here does not reach it. */
+/** Starts `quorate up --foreground` in a separate session, so that Ctrl-C in this terminal does not reach it. */
 function spawnSupervisor(folder: string, logFile: string, options: UpArguments): ChildProcess {
   let log: number;
   try {
@@ -150,62 +149,62 @@ function spawnSupervisor(folder: string, logFile: string, options: UpArguments):
   } catch (error) {
     throw new LocalClusterError(
       'STATE_UNWRITABLE',
-      `${folder} cannot be written (${errorText(error)}); free space or choose a state folder you may write to`,
+      `${folder} cannot be written (${errorText(error)}); free up disk space, or use a state directory that you can write to`,
       error,
     );
   }
   const { size, etcd, network } = options;
-  const wish = Object.entries({ size, etcd, network }).flatMap(([name, value]) =>
+  const settings = Object.entries({ size, etcd, network }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, String(value)],
   );
-  const args = [...process.execArgv, thisProgram(), 'up', '--foreground', '--state', folder, ...wish];
+  const args = [...process.execArgv, thisProgram(), 'up', '--foreground', '--state', folder, ...settings];
   const child = spawn(process.execPath, args, { cwd: folder, detached: true, stdio: ['ignore', log, log] });
   closeSync(log);
   return child;
 }
 
-/** The supervisor opens its socket a few tenths of a second after its start. */
-const LOOK_MS = 50;
+/** The supervisor opens its socket a few tenths of a second after it starts. */
+const POLL_MS = 50;
 
-/** The new supervisor first ends what one that died has left. */
-const NOT_YET_SERVED: ReadonlySet<string> = new Set(['CLUSTER_NOT_RUNNING', 'SUPERVISOR_GONE']);
+/** SUPERVISOR_GONE is expected while the new supervisor is killing the orphans of a previous one. */
+const STARTUP_ERROR_CODES: ReadonlySet<string> = new Set(['CLUSTER_NOT_RUNNING', 'SUPERVISOR_GONE']);
 
-async function untilServed(folder: string, signal: AbortSignal): Promise<void> {
+async function waitForSupervisor(folder: string, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     try {
       await fetchSnapshot(folder, signal);
       return;
     } catch (error) {
-      if (!(error instanceof LocalClusterError && NOT_YET_SERVED.has(error.code))) {
+      if (!(error instanceof LocalClusterError && STARTUP_ERROR_CODES.has(error.code))) {
         throw error;
       }
     }
-    await pause(LOOK_MS, signal);
+    await pause(POLL_MS, signal);
   }
 }
 
-/** Why the supervisor ended, as it said itself. */
-function lastWords(logFile: string): string {
+/** Returns the supervisor's last error message from its log. */
+function readLastError(logFile: string): string {
   const lines = readFileSync(logFile, 'utf8').trim().split('\n');
-  const words = lines.findLast((line) => line.startsWith('quorate')) ?? lines.at(-1) ?? '';
-  return `${words.replace(/^quorate[a-z ]*: /, '')} (all of it is in ${logFile})`;
+  const message = lines.findLast((line) => line.startsWith('quorate')) ?? lines.at(-1) ?? '';
+  return `${message.replace(/^quorate[a-z ]*: /, '')} (full log: ${logFile})`;
 }
 
-function welcome(report: StatusReport, etcd: EtcdBinaries, flag: string): string {
+function formatWelcome(report: StatusReport, etcd: EtcdBinaries, flag: string): string {
   const { name, replicas, endpoints, stateFolder, etcdVersion } = report;
   if (replicas === 0) {
-    return `Cluster ${name} hibernates; wake it with: quorate scale 3${flag}\n`;
+    return `Cluster ${name} is hibernated. To resume it, run: quorate scale 3${flag}\n`;
   }
-  return `Cluster ${name} runs: ${replicas} ${replicas === 1 ? 'member' : 'members'} of etcd ${etcdVersion}.
+  return `Cluster ${name} is running with ${replicas} ${replicas === 1 ? 'member' : 'members'} (etcd ${etcdVersion}).
 
-  endpoints  ${endpoints.join(',')}
-  folder     ${stateFolder}
+  endpoints        ${endpoints.join(',')}
+  state directory  ${stateFolder}
 
-Talk to it:
+Connect with etcdctl:
   export ETCDCTL_ENDPOINTS=${endpoints.join(',')}
   ${join(dirname(etcd.etcdctl), 'etcdctl')} member list -w table
 
-Try:
+Try these commands:
   quorate scale ${Math.min(replicas + 2, 9)}${flag}
   quorate kill leader${flag}
   quorate wipe follower${flag}

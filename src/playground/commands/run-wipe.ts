@@ -10,17 +10,16 @@ import { stateFolderOf } from './state-folder.ts';
 export type WipeArguments = { readonly state?: string; readonly output: OutputFormat };
 
 /**
- * What `quorate wipe` does; gives the exit code.
- *
- * @throws LocalClusterError as `sendCommand`, and `ORDINAL_INVALID`
+ * Implements `quorate wipe` and returns the exit code.
+ * @throws LocalClusterError `ORDINAL_INVALID` and the errors of `sendCommand`
  */
-export function runWipe(who: string, options: WipeArguments, command: Command): Promise<number> {
-  checkWho(who, command);
+export function runWipe(member: string, options: WipeArguments, command: Command): Promise<number> {
+  checkWho(member, command);
   const folder = stateFolderOf(options.state, process.env);
   return interruptible(async (signal) => {
-    const { ordinal, name, volume } = await memberMeant(who, await fetchSnapshot(folder, signal), signal);
+    const { ordinal, name, volume } = await memberMeant(member, await fetchSnapshot(folder, signal), signal);
     await sendCommand(folder, { command: 'wipe', ordinal }, signal);
-    printResult(options.output, { name, ordinal, volume }, `${name}: lost its disk, ${volume}\n`);
+    printResult(options.output, { name, ordinal, volume }, `${name}: wiped the volume ${volume}\n`);
     return EXIT.ok;
   });
 }

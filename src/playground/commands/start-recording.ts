@@ -1,4 +1,6 @@
-/** Stores what becomes of a demo's cluster, as `quorate backup --continuous` does, and brings any moment of it back. */
+/**
+ * Runs a continuous backup of the demo cluster, like `quorate backup --continuous`, and restores any revision from it.
+ */
 
 import { join } from 'node:path';
 import { openStore } from '../../adapters/storage/open-store.ts';
@@ -13,26 +15,26 @@ import { fetchSnapshot } from '../local/control-client.ts';
 import { buildLocalData } from './build-local-data.ts';
 import { recordLocalCluster } from './record-local-cluster.ts';
 
-/** Whoever looks at a tour does not want to wait for the last changes. */
+/** Short, so that the demo does not pause while the last changes are archived. */
 const MAX_LAG_MS = 1_000;
 
-/** Beside the cluster's own things in its state folder. */
+/** The subdirectory of the cluster's state directory that contains the backup. */
 const BACKUPS = 'backups';
 
-/** Begins at once with the cluster that runs in `folder`. */
+/** Immediately starts a continuous backup of the cluster that is running in `folder`. */
 export function startRecording(folder: string, version: EtcdVersion, etcd: EtcdBinaries): Recording {
   const stopping = new AbortController();
   const { signal } = stopping;
   const begun = Promise.withResolvers<bigint>();
   let state = NO_ARCHIVE;
-  let news = Promise.withResolvers<void>();
+  let nextNotification = Promise.withResolvers<void>();
   const onNews = (each: ArchiveNews): void => {
     state = afterNews(state, each);
     if (each.kind === 'follows') {
       begun.resolve(state.newestRevision ?? 0n);
     }
-    news.resolve();
-    news = Promise.withResolvers();
+    nextNotification.resolve();
+    nextNotification = Promise.withResolvers();
   };
   const opened = openStore({ kind: 'folder', folder: join(folder, BACKUPS) });
   const named = fetchSnapshot(folder, signal).then(({ name }) => name);
@@ -42,17 +44,17 @@ export function startRecording(folder: string, version: EtcdVersion, etcd: EtcdB
   running.catch(begun.reject);
   return {
     begun: begun.promise,
-    dataAt: async (revision, wish, given) => {
+    dataAt: async (revision, target, callSignal) => {
       while ((state.newestRevision ?? 0n) < revision) {
         signal.throwIfAborted();
-        await unlessAborted(Promise.race([news.promise, running]), given);
+        await unlessAborted(Promise.race([nextNotification.promise, running]), callSignal);
       }
       const pick = {
         kind: 'newest',
         folder: folderOf({ namespace: null, name: await named }),
         untilRevision: Number(revision),
       } as const;
-      await buildLocalData({ store: await opened, version, etcd }, pick, wish, given);
+      await buildLocalData({ store: await opened, version, etcd }, pick, target, callSignal);
     },
     stop: async () => {
       stopping.abort();

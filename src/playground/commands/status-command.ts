@@ -9,14 +9,14 @@ Examples:
   quorate status --watch
   quorate status --json | jq '.members[] | {name, role, pids}'
 
-Exit status: 0 the cluster's supervisor told, 1 none runs, 2 wrong usage.`;
+Exit status: 0 if the cluster's supervisor responded, 1 if no supervisor is running, 2 for a usage error.`;
 
-/** `quorate status`: who is what in a local cluster. */
+/** Defines `quorate status`, which shows the members of a local cluster. */
 export function statusCommand(): Command {
   return new Command('status')
-    .description('show the members of the local cluster, with the last decision of each')
-    .option('-w, --watch', 'show it again every second, until Ctrl-C', false)
-    .addOption(new Option('--json', 'the same as --output json').default(false).conflicts('watch'))
+    .description("show the members of the local cluster and each agent's latest decision")
+    .option('-w, --watch', 'refresh every second until you press Ctrl-C', false)
+    .addOption(new Option('--json', 'shorthand for --output json').default(false).conflicts('watch'))
     .addOption(stateOption())
     .addOption(outputOption())
     .addHelpText('after', HELP)

@@ -1,4 +1,4 @@
-/** A local cluster as `quorate status` tells of it. */
+/** The status of a local cluster, as `quorate status` reports it. */
 
 import type { AgentStatus } from '../../model/agent-status.ts';
 import { type MissingVoters, missingVoters } from '../../model/missing-voters.ts';
@@ -12,19 +12,21 @@ export type StatusReport = {
   readonly namespace: string;
   readonly stateFolder: string;
   readonly etcdVersion: string;
-  /** The wanted size. */
+  /** The desired size. */
   readonly replicas: number;
-  /** Why there are not as many Pods as are wanted, in a sentence; null when there are. */
+  /** A sentence that explains why the number of Pods differs from the desired size. Null if they are equal. */
   readonly held: string | null;
-  /** Voters without a Pod that a quorum needs, and the size that brings them back; null when none is missing. */
+  /** The voters that are needed for quorum but have no Pod, and the size that restores them. Null if there are none. */
   readonly missing: MissingVoters | null;
-  /** Whether the process that restarts members and answers their agents has died, and they run on without it. */
+  /**
+   * Whether the members are still running although the supervisor, which restarts them and serves the API, has died.
+   */
   readonly isUnsupervised: boolean;
-  /** Hexadecimal; null while no etcd tells. */
+  /** In hexadecimal. Null if no etcd reports a cluster ID. */
   readonly clusterId: string | null;
-  /** Phase of the formation record as last seen by an agent; null when none tells. */
+  /** The phase of the formation record that an agent last saw. Null if no agent reports a phase. */
   readonly formation: string | null;
-  /** Client URLs of the members whose Pods are there and not being deleted. */
+  /** The client URLs of the members whose Pods exist and are not being deleted. */
   readonly endpoints: readonly string[];
   readonly members: readonly MemberReport[];
 };
@@ -37,7 +39,7 @@ export type MemberReport = {
   readonly peerUrl: string;
   readonly clientUrl: string;
   readonly agentUrl: string;
-  /** Null while no such process runs. */
+  /** A PID is null if the process is not running. */
   readonly pids: { readonly agent: number | null; readonly etcd: number | null };
   readonly restarts: { readonly agent: number; readonly etcd: number };
   readonly podUid: string;
@@ -46,14 +48,14 @@ export type MemberReport = {
   readonly logs: { readonly agent: string; readonly etcd: string };
   readonly memberId: string | null;
   readonly version: string | null;
-  /** Decimal; null while its etcd does not tell. */
+  /** In decimal. Null if etcd does not report it. */
   readonly raftIndex: string | null;
-  /** The agent's last decision; these four are null while the agent does not answer. */
+  /** The agent's latest decision. These four fields are null if the agent does not respond. */
   readonly stage: string | null;
   readonly decision: string | null;
   readonly reason: string | null;
   readonly message: string | null;
-  /** Why the agent does not answer; null when it does. */
+  /** Why the agent did not respond. Null if it responded. */
   readonly silent: string | null;
 };
 
@@ -67,7 +69,7 @@ export function statusReportOf(snapshot: ClusterSnapshot): StatusReport {
     etcdVersion,
     replicas,
     held: snapshot.held ?? null,
-    missing: missingIn(snapshot, statuses) ?? null,
+    missing: findMissingVoters(snapshot, statuses) ?? null,
     isUnsupervised: snapshot.isUnsupervised === true,
     clusterId: statuses.find(({ etcd }) => etcd.clusterId !== null)?.etcd.clusterId ?? null,
     formation: statuses.find(({ formation }) => formation !== null)?.formation ?? null,
@@ -76,8 +78,10 @@ export function statusReportOf(snapshot: ClusterSnapshot): StatusReport {
   };
 }
 
-/** By the words of those that are there, as they last saw the list; where one of them serves nobody is missing. */
-function missingIn(
+/**
+ * Finds the missing voters from the member lists that the agents last saw. None are missing if any member is serving.
+ */
+function findMissingVoters(
   { name, members }: ClusterSnapshot,
   statuses: readonly AgentStatus[],
 ): MissingVoters | undefined {
@@ -92,9 +96,9 @@ function missingIn(
   );
 }
 
-/** The snapshot as the demo's rules for a whole cluster read it. */
+/** Converts a snapshot to the input of the demo's health check. */
 export function boardOf(snapshot: ClusterSnapshot): MemberBoard {
-  return new Map(snapshot.members.map((member) => [member.ordinal, seenMemberOf(member)]));
+  return new Map(snapshot.members.map((member) => [member.ordinal, memberStateOf(member)]));
 }
 
 function memberReportOf(member: MemberSnapshot, statuses: readonly AgentStatus[]): MemberReport {
@@ -105,7 +109,7 @@ function memberReportOf(member: MemberSnapshot, statuses: readonly AgentStatus[]
   return {
     name,
     ordinal,
-    role: status === null ? roleByOthers(member, statuses) : roleOf(seenMemberOf(member)),
+    role: status === null ? inferRole(member, statuses) : roleOf(memberStateOf(member)),
     address,
     peerUrl,
     clientUrl,
@@ -127,8 +131,11 @@ function memberReportOf(member: MemberSnapshot, statuses: readonly AgentStatus[]
   };
 }
 
-/** A member whose agent is silent may well serve, if its port is open: what the others' member lists say of it. */
-function roleByOthers(member: MemberSnapshot, statuses: readonly AgentStatus[]): MemberRole {
+/**
+ * Returns the role of a member whose agent does not respond. Its etcd may still be serving, so if the peer port is
+ * open, the role is taken from the member lists of the other agents.
+ */
+function inferRole(member: MemberSnapshot, statuses: readonly AgentStatus[]): MemberRole {
   if (member.etcd.pid === null) {
     return 'down';
   }
@@ -156,7 +163,7 @@ function roleByOthers(member: MemberSnapshot, statuses: readonly AgentStatus[]):
   }
 }
 
-function seenMemberOf({ ordinal, podUid, isDeleting, agent, etcd, word }: MemberSnapshot): SeenMember {
+function memberStateOf({ ordinal, podUid, isDeleting, agent, etcd, word }: MemberSnapshot): SeenMember {
   return {
     ordinal,
     podUid,

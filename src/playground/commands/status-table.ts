@@ -16,35 +16,37 @@ const STYLES: Readonly<Record<MemberRole, Style>> = {
   unknown: 'bad',
 };
 
-/** A status for people; ends with a newline. */
+/** Renders the status as human-readable text that ends with a newline. */
 export function renderStatus(report: StatusReport, paint: Paint, stateFlag = ''): string {
   const { name, etcdVersion, replicas, clusterId, stateFolder } = report;
-  const wanted = replicas === 1 ? '1 member' : `${replicas} members`;
+  const size = replicas === 1 ? '1 member' : `${replicas} members`;
   const identity = clusterId === null ? '' : ` · cluster ${clusterId}`;
   return [
-    `${paint('title', name)} · etcd ${etcdVersion} · ${wanted} wanted${identity}`,
+    `${paint('title', name)} · etcd ${etcdVersion} · ${size} desired${identity}`,
     paint('dim', stateFolder),
-    ...(report.isUnsupervised ? [paint('bad', unsupervised(stateFlag))] : []),
+    ...(report.isUnsupervised ? [paint('bad', unsupervisedText(stateFlag))] : []),
     ...(report.held === null ? [] : [paint('busy', report.held)]),
     ...(report.missing === null ? [] : [paint('bad', missingVotersText(report.missing, stateFlag))]),
     '',
-    ...(report.members.length === 0 ? [paint('dim', noMembers(replicas))] : [membersTable(report, paint)]),
+    ...(report.members.length === 0
+      ? [paint('dim', noMembersText(replicas))]
+      : [membersTable(report, paint)]),
     '',
   ].join('\n');
 }
 
 function missingVotersText(missing: MissingVoters, stateFlag: string): string {
-  return `No member serves: ${missingText(missing)} (\`quorate scale ${missing.size}${stateFlag}\`).`;
+  return `No member is serving: ${missingText(missing)} (\`quorate scale ${missing.size}${stateFlag}\`).`;
 }
 
-function unsupervised(stateFlag: string): string {
-  return `Its supervisor has died: what still runs is not restarted and cannot be scaled. Start it anew with \`quorate up${stateFlag}\`, or end it with \`quorate down${stateFlag}\`.`;
+function unsupervisedText(stateFlag: string): string {
+  return `The supervisor has died, so members are not restarted and the cluster cannot be scaled. Restart the cluster with \`quorate up${stateFlag}\`, or stop it with \`quorate down${stateFlag}\`.`;
 }
 
-function noMembers(replicas: number): string {
+function noMembersText(replicas: number): string {
   return replicas === 0
-    ? 'No member: the cluster hibernates, its disks stay. Wake it with `quorate scale N`.'
-    : 'No Pod yet.';
+    ? 'No members are running: the cluster is hibernated and its volumes are kept. Resume it with `quorate scale N`.'
+    : 'No Pods yet.';
 }
 
 const TITLES = ['NAME', 'ROLE', 'ETCD', 'AGENT', 'ADDRESS', 'INDEX', 'DECISION', 'REASON'] as const;
@@ -66,6 +68,6 @@ function rowOf(member: MemberReport, paint: Paint): string[] {
     address,
     raftIndex ?? '-',
     decision ?? '-',
-    reason ?? paint('bad', silent === null ? '-' : `agent silent: ${silent}`),
+    reason ?? paint('bad', silent === null ? '-' : `agent not responding: ${silent}`),
   ];
 }

@@ -9,19 +9,18 @@ import { agentProgram } from './this-program.ts';
 
 type SuperviseOptions = ClusterWish & {
   readonly folder: string;
-  /** Name of the cluster in the folder. */
+  /** The name of the cluster in the state directory. */
   readonly name: string;
 };
 
 /**
- * Runs the cluster of a state folder in this process and prints what happens, until `quorate down`, Ctrl-C
- * or a polite kill; gives the exit code.
- *
- * @throws LocalClusterError those of `startLocalCluster`
+ * Runs the cluster of a state directory in this process, and prints its events until `quorate down`, Ctrl-C or SIGTERM.
+ * Returns the exit code.
+ * @throws LocalClusterError the same errors as `startLocalCluster`
  */
 export async function supervise(options: SuperviseOptions, etcd: EtcdBinaries): Promise<number> {
   const view = plainView((line) => process.stdout.write(line), Date.now());
-  const tell = (entry: TimelineEntry | undefined): void => {
+  const print = (entry: TimelineEntry | undefined): void => {
     if (entry !== undefined) {
       view.noteEntry(entry);
     }
@@ -33,8 +32,8 @@ export async function supervise(options: SuperviseOptions, etcd: EtcdBinaries): 
       ...start,
       keep: true,
       agentEntry: [agentProgram()],
-      onEvent: (event) => tell(entryOfEvent(event, name)),
-      onAgentLine: (ordinal, line) => tell(entryOfLine(`${name}-${ordinal}`, line, Date.now())),
+      onEvent: (event) => print(entryOfEvent(event, name)),
+      onAgentLine: (ordinal, line) => print(entryOfLine(`${name}-${ordinal}`, line, Date.now())),
     },
     { findEtcd: () => Promise.resolve(etcd.etcd), environment: process.env },
     stopping.signal,

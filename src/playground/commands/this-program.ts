@@ -2,23 +2,21 @@ import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /**
- * What Node runs now: the bundle, or `src/playground/main.ts` of a checkout. A supervisor is started from it,
- * whatever its working directory is.
- *
- * @throws Error when Node runs no file, as with `node -e`
+ * Returns the absolute path of the running script: the bundle, or `src/playground/main.ts` in a checkout. The
+ * supervisor is started from this path, in any working directory.
+ * @throws Error if Node is not running a file, as with `node -e`
  */
 export function thisProgram(): string {
   const entry = process.argv[1];
   if (entry === undefined) {
-    throw new Error('Node runs no file that supervisors and agents could be started from');
+    throw new Error('cannot start the supervisor or agents, because Node is not running a script file');
   }
   return realpathSync(entry);
 }
 
 /**
- * What agents are started from: the product's own program, as it is in the image.
- *
- * @throws as `thisProgram`
+ * Returns the script that runs the agents, which is the same program as in the container image.
+ * @throws the same error as `thisProgram`
  */
 export function agentProgram(): string {
   const here = thisProgram();

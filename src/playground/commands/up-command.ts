@@ -6,28 +6,36 @@ import type { UpArguments } from './run-up.ts';
 import { stateOption } from './state-folder.ts';
 
 const HELP = `
-Starts the cluster that is in the state folder, or makes one there. It runs in the background, with its own
-DNS server and stand-in for the Kubernetes API, on loopback addresses alone, until \`quorate down\`.
+Starts the cluster in the state directory, or creates a new cluster there. You do not need Kubernetes: a supervisor
+process runs the members, a DNS server and a fake Kubernetes API server. The cluster listens only on loopback
+addresses, and runs in the background until you run \`quorate down\`.
 
 Examples:
   quorate up
   quorate up --size 5 --etcd 3.7.3 --state /tmp/five
 
-Over IPv6, once all addresses of a network lead to this machine:
+To use IPv6, first route all addresses of a network to this machine:
   sudo ip -6 route add local fd71:7:7:7::/64 dev lo
   sudo sysctl net.ipv6.ip_nonlocal_bind=1
   quorate up --network fd71:7:7:7
 
-Exit status: 0 all members serve, 1 they do not, 2 wrong usage.`;
+Exit status: 0 if all members are serving, 1 if they are not, 2 for a usage error.`;
 
-/** `quorate up`: a local cluster that stays. */
+/** Defines `quorate up`, which starts a persistent local cluster. */
 export function upCommand(): Command {
   return new Command('up')
-    .description('start a real etcd cluster on this machine, to play with')
-    .option('--size <n>', 'members (default: 3, or as many as it had)', wholeNumber(0, SIZE_MAX))
-    .option('--etcd <version>', `etcd release of a new cluster (default: ${DEFAULT_ETCD_VERSION})`)
-    .option('--network <groups>', 'IPv6 addresses for a new cluster, such as fd71:7:7:7')
-    .option('--foreground', 'run here and print events, until Ctrl-C', false)
+    .description('start a real etcd cluster on this machine to experiment with')
+    .option(
+      '--size <n>',
+      "number of members (default: 3, or an existing cluster's previous size)",
+      wholeNumber(0, SIZE_MAX),
+    )
+    .option('--etcd <version>', `etcd version for a new cluster (default: ${DEFAULT_ETCD_VERSION})`)
+    .option(
+      '--network <prefix>',
+      'use IPv6 addresses with this /64 prefix for a new cluster, such as fd71:7:7:7',
+    )
+    .option('--foreground', 'run in the foreground and print events until you press Ctrl-C', false)
     .addOption(stateOption())
     .addOption(outputOption())
     .addHelpText('after', HELP)

@@ -3,9 +3,8 @@ import type { ClusterSnapshot } from '../local/cluster-snapshot.ts';
 import { awaitWhole, type Waited } from './await-whole.ts';
 
 /**
- * Waits as `awaitWhole` does, and shows on stderr what is being waited for.
- *
- * @throws as `awaitWhole`
+ * Waits like `pollUntilHealthy`, and shows the progress on stderr.
+ * @throws the same errors as `pollUntilHealthy`
  */
 export async function waitForMembers(folder: string, signal: AbortSignal): Promise<Waited> {
   const line = waitLine(process.stderr);
@@ -24,7 +23,7 @@ export async function waitForMembers(folder: string, signal: AbortSignal): Promi
   }
 }
 
-/** Such as `2 of 3 members serve; demo-2: wait (JoinTurn): …`. */
+/** Returns a line such as `2 of 3 members are serving; demo-2: wait (JoinTurn): …`. */
 function progressText({ members, replicas }: ClusterSnapshot, missing: readonly string[]): string {
   const serving = members.filter(
     ({ word, etcd, ordinal }) =>
@@ -33,13 +32,13 @@ function progressText({ members, replicas }: ClusterSnapshot, missing: readonly 
       word.kind === 'answers' &&
       word.status.decision.stage === 'serving',
   ).length;
-  return `${serving} of ${replicas} members serve; ${missing[0] ?? ''}`;
+  return `${serving} of ${replicas} members are serving; ${missing[0] ?? ''}`;
 }
 
-/** What to tell when it was waited in vain; ends with a newline. */
+/** Returns the message for a wait that timed out. It ends with a newline. */
 export function gaveUpText(
-  waited: Extract<Waited, { readonly kind: 'gave-up' }>,
+  waited: Extract<Waited, { readonly kind: 'timed-out' }>,
   statusCommand: string,
 ): string {
-  return `not there after ${waited.limitSeconds} s: ${waited.missing.join('; ')}; it goes on by itself, see \`${statusCommand}\`\n`;
+  return `timed out after ${waited.limitSeconds} s waiting for the members: ${waited.missing.join('; ')}; the cluster keeps trying in the background, so check its progress with \`${statusCommand}\`\n`;
 }

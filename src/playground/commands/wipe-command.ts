@@ -4,25 +4,28 @@ import type { WipeArguments } from './run-wipe.ts';
 import { stateOption } from './state-folder.ts';
 
 const HELP = `
-WHO is leader, follower, an ordinal, or a name such as demo-2. Its Pod is deleted and its volume emptied, as
-when a disk is lost. A cluster that loses a majority of its disks has lost its data: it waits for a human.
+Deletes the member's Pod and empties its volume. Select the member by its role (leader or follower), its ordinal,
+or its name, such as demo-2.
+
+If a majority of the members lose their volumes, the cluster loses quorum and does not recover automatically. You
+must then run \`quorate recover\` or \`quorate restore\`.
 
 Examples:
   quorate wipe follower
   quorate wipe 2 --output json
 
-Exit status: 0 the disk is empty, 1 it is not, 2 wrong usage.`;
+Exit status: 0 if the volume was erased, 1 if it was not, 2 for a usage error.`;
 
-/** `quorate wipe`: a lost disk. */
+/** Defines `quorate wipe`, which simulates the loss of a disk. */
 export function wipeCommand(): Command {
   return new Command('wipe')
-    .description('lose the disk of a member of the local cluster')
-    .argument('<who>', 'leader, follower, an ordinal, or a name')
+    .description("erase a member's volume in the local cluster to simulate a lost disk")
+    .argument('<member>', 'leader, follower, an ordinal, or a member name')
     .addOption(stateOption())
     .addOption(outputOption())
     .addHelpText('after', HELP)
-    .action(async (who: string, options: WipeArguments, command: Command) => {
+    .action(async (member: string, options: WipeArguments, command: Command) => {
       const { runWipe } = await import('./run-wipe.ts');
-      process.exitCode = await runWipe(who, options, command);
+      process.exitCode = await runWipe(member, options, command);
     });
 }

@@ -6,8 +6,8 @@ import { backupPlaceOf } from '../../../src/playground/commands/backup-place.ts'
 
 const ENVIRONMENT = { AWS_REGION: 'eu-central-1', AWS_ENDPOINT_URL: 'https://minio:9000' };
 
-describe('a place for backups', () => {
-  it('is a file, or an object in a bucket, whatever ending is written', () => {
+describe('a backup location', () => {
+  it('is a file or an object in a bucket, regardless of the file extension', () => {
     const file = backupPlaceOf('some/before.db.zst', {});
     assert.deepEqual(file, { settings: { kind: 'folder', folder: resolve('some') }, name: 'before' });
     const object = backupPlaceOf('s3://bucket/etcd/before.json', ENVIRONMENT);
@@ -19,7 +19,7 @@ describe('a place for backups', () => {
     assert.equal(backupPlaceOf('s3://bucket', {}), undefined);
   });
 
-  it('is a folder, or a part of a bucket, for all changes', () => {
+  it('is a directory or a bucket prefix for a continuous backup', () => {
     assert.deepEqual(storeOfUrl('backups/', {}), { kind: 'folder', folder: resolve('backups') });
     for (const [text, path] of [
       ['s3://bucket', ''],

@@ -4,26 +4,14 @@ import { test } from 'node:test';
 import { temporaryFolder } from '../../support/local-cluster-kit.ts';
 import { runProgram, SOURCES } from '../../support/run-program.ts';
 
-test('a wrong command line is one clear line, exit code 2, and nothing is done', async (t) => {
+test('an invalid command line prints one line, exits with 2 and creates nothing', async (t) => {
   const temporary = temporaryFolder(t);
   const cases: readonly (readonly [readonly string[], RegExp])[] = [
-    [
-      ['--size', '0'],
-      /^quorate demo: option '--size <n>' argument '0' is invalid\. Give a whole number from 1 to 9\.\n$/,
-    ],
-    [
-      ['--etcd', '3.4.1'],
-      /^quorate demo: --etcd "3\.4\.1" is not an etcd version this quorate runs; give .*\n$/,
-    ],
-    [['--etcd', 'all'], /^quorate demo: --etcd "all" is not an etcd version this quorate runs; give .*\n$/],
-    [
-      ['--steps', 'form,jump'],
-      /^quorate demo: --steps step 2, "jump": there is no such step; there are .*\n$/,
-    ],
-    [
-      ['--steps', 'form,kill:5'],
-      /^quorate demo: --steps step 2, "kill:5": the cluster has the members 0 to 2 then\.\n$/,
-    ],
+    [['--size', '0'], /^quorate demo: option '--size <n>' argument '0' is invalid\. .*\b1 to 9\b.*\n$/],
+    [['--etcd', '3.4.1'], /^quorate demo: --etcd "3\.4\.1" .*supported.*3\.6\.x.*\n$/],
+    [['--etcd', 'all'], /^quorate demo: --etcd "all" .*supported.*3\.6\.x.*\n$/],
+    [['--steps', 'form,jump'], /^quorate demo: --steps step 2, "jump": .*form, scale:N.*\n$/],
+    [['--steps', 'form,kill:5'], /^quorate demo: --steps step 2, "kill:5": .*ordinal.* 2\.\n$/],
     [
       ['--json', '/no/such/folder/x.json'],
       /^quorate demo: --json "\/no\/such\/folder\/x\.json" cannot be written: .*\n$/,
@@ -40,8 +28,8 @@ test('a wrong command line is one clear line, exit code 2, and nothing is done',
   assert.deepEqual(readdirSync(temporary), []);
 });
 
-test('help says what the steps are', async () => {
+test('the help describes the steps', async () => {
   const { code, stdout } = await runProgram(SOURCES, ['demo', '--help']);
   assert.equal(code, 0);
-  assert.match(stdout, /^ {2}wipe:WHO +a member loses its disk$/m);
+  assert.match(stdout, /^ {2}wipe:MEMBER +\S.*volume/m);
 });

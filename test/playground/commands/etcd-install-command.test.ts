@@ -22,10 +22,10 @@ const SCRIPT = `
 
 type Outcome = { readonly code: number | null; readonly stdout: string; readonly stderr: string };
 
-/** The command in a process of its own, as a user runs it. */
+/** Runs the command in a separate process, as a user would. */
 function start(fixture: InstallFixture, args: readonly string[]): { pid: number; outcome: Promise<Outcome> } {
   const child = spawn(process.execPath, ['--input-type=module', '-e', SCRIPT, '--', ...args], {
-    // No release is ever fetched: the proxy's port is one that nobody listens on.
+    // No release can be downloaded, because nothing listens on the proxy's port.
     env: { ...fixture.environment, HTTPS_PROXY: 'http://127.0.0.1:9' },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -35,7 +35,7 @@ function start(fixture: InstallFixture, args: readonly string[]): { pid: number;
   return { pid: child.pid ?? 0, outcome };
 }
 
-test('prints where the versions are, and nothing on stderr when all were there', async (t) => {
+test('prints the directory of each version, and nothing on stderr if all are already installed', async (t) => {
   const fixture = await anInstallFixture(t);
   await writeFakeEtcd(join(fixture.deps.cacheDirectory, '3.6.16'), '3.6.16');
   const { code, stdout, stderr } = await start(fixture, []).outcome;
@@ -57,11 +57,11 @@ test('prints JSON on stdout and progress on stderr', async (t) => {
     etcdutl: `${directory}/${version}/etcdutl`,
   }));
   assert.deepEqual(JSON.parse(stdout), expected);
-  assert.match(stderr, /^etcd 3\.5\.35: building it from its Go modules …$/m);
+  assert.match(stderr, /^etcd 3\.5\.35: .*Go modules …$/m);
   assert.equal(code, 0);
 });
 
-test('exits with 1 and says what to do when a version is not to be had', async (t) => {
+test('exits with 1 and prints a remedy if a version is unavailable', async (t) => {
   const fixture = await anInstallFixture(t);
   await writeFakeEtcd(join(fixture.deps.cacheDirectory, '3.5.35'), '3.5.35');
   const { code, stdout, stderr } = await start(fixture, ['3.6.16', '3.5.35', '-o', 'json']).outcome;
@@ -69,24 +69,24 @@ test('exits with 1 and says what to do when a version is not to be had', async (
     JSON.parse(stdout).map(({ version }: { version: string }) => version),
     ['3.5.35'],
   );
-  assert.match(stderr, /^etcd 3\.6\.16 is not to be had: .*ETCD_BIN\.$/m);
+  assert.match(stderr, /^etcd 3\.6\.16 is not available: .*set ETCD_BIN/m);
   assert.equal(code, 1);
 });
 
-test('exits with 2 on a version it does not run', async (t) => {
+test('exits with 2 for an unsupported version', async (t) => {
   const { code, stdout, stderr } = await start(await anInstallFixture(t), ['3.4.23']).outcome;
-  assert.match(stderr, /^"3\.4\.23" is not an etcd version this quorate runs; give .*\.\n$/);
+  assert.match(stderr, /^"3\.4\.23" .*supported.*3\.6\.x.*\n$/);
   assert.equal(stdout, '');
   assert.equal(code, 2);
 });
 
-test('exits with 2 on an output format it does not know', async (t) => {
+test('exits with 2 for an unknown output format', async (t) => {
   const { code, stderr } = await start(await anInstallFixture(t), ['-o', 'yaml']).outcome;
   assert.match(stderr, /'yaml' is invalid\. Allowed choices are text, json/);
   assert.equal(code, 2);
 });
 
-test('exits with 0 after its help', async (t) => {
+test('exits with 0 after printing its help', async (t) => {
   const { code, stdout } = await start(await anInstallFixture(t), ['--help']).outcome;
   assert.match(stdout, /ETCD_BIN/);
   assert.equal(code, 0);
@@ -101,7 +101,7 @@ test('leaves nothing behind when it is interrupted in the middle of a build', as
   await readFile(started);
   process.kill(pid, 'SIGINT');
   const { code, stderr } = await outcome;
-  assert.match(stderr, /^Interrupted; nothing half-made was kept\.$/m);
+  assert.match(stderr, /^Interrupted\b/m);
   assert.equal(code, 1);
   assert.deepEqual(await readdir(fixture.deps.cacheDirectory), []);
 });

@@ -13,26 +13,23 @@ function namesOf(args: readonly string[]): readonly string[] {
   return versions.map(formatEtcdVersion);
 }
 
-test('means the default version when none is given', () => {
+test('selects the default version if there are no arguments', () => {
   assert.deepEqual(namesOf([]), [DEFAULT_ETCD_VERSION]);
 });
 
-test('means the tested versions by "all"', () => {
+test('expands "all" to the tested versions', () => {
   assert.deepEqual(namesOf(['all']), TESTED_ETCD_VERSIONS);
 });
 
-test('keeps the order and takes each version once', () => {
+test('preserves the order and removes duplicates', () => {
   assert.deepEqual(namesOf(['v3.7.3', '3.5.1', 'all']), ['3.7.3', '3.5.1', '3.5.35', '3.6.16']);
 });
 
 for (const text of ['3.4.23', '3.8.0', '4.0.0', '3.6', 'latest', '']) {
-  test(`refuses "${text}" in one sentence with the remedy`, () => {
+  test(`rejects "${text}" and lists the valid values`, () => {
     const versions = etcdVersionsOf(['3.6.16', text]);
     assert.ok('invalid' in versions);
-    assert.equal(
-      versions.invalid,
-      `"${text}" is not an etcd version this quorate runs; ` +
-        'give a full version of 3.5.x, 3.6.x, 3.7.x, such as 3.6.16, or "all".',
-    );
+    assert.ok(versions.invalid.startsWith(`"${text}" `), versions.invalid);
+    assert.match(versions.invalid, /3\.5\.x, 3\.6\.x, 3\.7\.x.*3\.6\.16.*"all"/);
   });
 }

@@ -6,8 +6,8 @@ import type { ProgressStream } from '../../../src/runtime/terminal/wait-line.ts'
 
 const version = '3.6.16';
 const EVENTS: readonly InstallEvent[] = [
-  { kind: 'refused', version, source: 'cache', why: 'there is no /c/3.6.16', next: 'go-build' },
-  { kind: 'step', version, source: 'go-build', text: 'building it from its Go modules' },
+  { kind: 'refused', version, source: 'cache', why: 'not cached in /c/3.6.16', next: 'go-build' },
+  { kind: 'step', version, source: 'go-build', text: 'building from Go modules' },
   { kind: 'found', version, source: 'go-build', directory: '/c/3.6.16' },
 ];
 
@@ -34,37 +34,37 @@ function textOf(
   return text();
 }
 
-test('writes plain lines, one per step, where there is no terminal', () => {
+test('writes one plain line per step if the stream is not a terminal', () => {
   const lines = [
-    'etcd 3.6.16: there is no /c/3.6.16; trying its Go modules',
-    'etcd 3.6.16: building it from its Go modules …',
+    'etcd 3.6.16: not cached in /c/3.6.16; trying to build from Go modules',
+    'etcd 3.6.16: building from Go modules …',
     'etcd 3.6.16: installed in /c/3.6.16',
   ];
   assert.equal(textOf({}, {}), `${lines.join('\n')}\n`);
   assert.equal(textOf({ isTTY: true }, { TERM: 'dumb' }), `${lines.join('\n')}\n`);
 });
 
-test('colours lines on a terminal', () => {
-  assert.match(textOf({ isTTY: true }, {}), /\u001b\[33metcd 3\.6\.16: there is no .*\u001b\[0m\n/);
+test('colors lines on a terminal', () => {
+  assert.match(textOf({ isTTY: true }, {}), /\u001b\[33metcd 3\.6\.16: not cached .*\u001b\[0m\n/);
 });
 
-test('shows no colours where NO_COLOR is set, but still the seconds', () => {
+test('shows the elapsed seconds without colors if NO_COLOR is set', () => {
   const text = textOf({ isTTY: true }, { NO_COLOR: '1' });
   assert.doesNotMatch(text, /\u001b\[3/);
-  assert.match(text, /building it from its Go modules … 0 s/);
+  assert.match(text, /building from Go modules … 0 s/);
 });
 
-test('says nothing of what was found ready', () => {
+test('prints nothing for a version that is already installed', () => {
   const { stream, text } = aStream();
   installProgress(stream, {}).report({ kind: 'found', version, source: 'cache', directory: '/c/3.6.16' });
   assert.equal(text(), '');
 });
 
-test('draws the step under way again each second, in one line that never wraps', (t) => {
+test('redraws the current step every second, on one line that never wraps', (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });
   const { stream, text } = aStream({ isTTY: true, columns: 30 });
   const progress = installProgress(stream, {});
-  progress.report({ kind: 'step', version, source: 'go-build', text: 'building it from its Go modules' });
+  progress.report({ kind: 'step', version, source: 'go-build', text: 'building from Go modules' });
   t.mock.timers.tick(2000);
   progress.stop();
   t.mock.timers.tick(2000);

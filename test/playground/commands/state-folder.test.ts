@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { stateFlagOf, stateFolderOf } from '../../../src/playground/commands/state-folder.ts';
 
-test('takes the folder asked for, then the variable, then the XDG state folder, then the home folder', () => {
+test('prefers --state, then QUORATE_STATE, then XDG_STATE_HOME, then the home directory', () => {
   const env = { QUORATE_STATE: '/var/q', XDG_STATE_HOME: '/xdg', HOME: '/home/me' };
   assert.equal(stateFolderOf('/here', env), '/here');
   assert.equal(stateFolderOf(undefined, env), '/var/q');
@@ -11,7 +11,7 @@ test('takes the folder asked for, then the variable, then the XDG state folder, 
   assert.equal(stateFolderOf(undefined, { HOME: '/home/me' }), '/home/me/.local/state/quorate/local');
 });
 
-test('makes a relative folder absolute, and ignores a relative XDG_STATE_HOME', () => {
+test('resolves a relative directory, and ignores a relative XDG_STATE_HOME', () => {
   assert.equal(stateFolderOf('here', {}), join(process.cwd(), 'here'));
   assert.equal(
     stateFolderOf(undefined, { XDG_STATE_HOME: 'state', HOME: '/home/me' }),
@@ -19,7 +19,7 @@ test('makes a relative folder absolute, and ignores a relative XDG_STATE_HOME', 
   );
 });
 
-test('repeats the flag in hints only where it was given', () => {
+test('adds --state to suggested commands only if the user set it', () => {
   assert.equal(stateFlagOf('/here'), ' --state /here');
   assert.equal(stateFlagOf(undefined), '');
 });

@@ -6,7 +6,7 @@ import type { ClusterSnapshot, MemberSnapshot } from '../../../src/playground/lo
 import { noPaint } from '../../../src/runtime/terminal/paint.ts';
 import { anAgentStatus } from '../../support/an-agent-status.ts';
 
-/** A member that serves; the first one leads. */
+/** Returns a serving member. Member 0 is the leader. */
 function aMember(ordinal: number, change: Partial<MemberSnapshot> = {}): MemberSnapshot {
   const status = anAgentStatus({ ordinal });
   return {
@@ -42,9 +42,9 @@ function report(members: readonly MemberSnapshot[], replicas = members.length): 
   return statusReportOf(snapshot);
 }
 
-const SILENT = { kind: 'silent', why: 'nobody listens on its port' } as const;
+const SILENT = { kind: 'silent', why: 'connection refused' } as const;
 
-test('tells of each member what it is, where it is, and what it decided last', () => {
+test('reports the role, location and latest decision of each member', () => {
   const { members, clusterId, endpoints } = report([aMember(0), aMember(1)]);
   assert.equal(clusterId, 'c1');
   assert.deepEqual(endpoints, [
@@ -71,7 +71,7 @@ test('tells of each member what it is, where it is, and what it decided last', (
   );
 });
 
-test('takes the word of others for a member whose agent is silent', () => {
+test("takes the role from the other agents if a member's agent does not respond", () => {
   const silent = aMember(0, { word: SILENT, agent: { ...aMember(0).agent, state: 'waiting', pid: null } });
   const { peerUrl, clientUrl } = silent;
   const members = [{ id: 'a0', name: 'demo-0', peerUrl, clientUrl, role: 'Leader' as const }];
@@ -85,7 +85,7 @@ test('takes the word of others for a member whose agent is silent', () => {
   assert.equal(report([down, aMember(1)]).members[0]?.role, 'down');
 });
 
-test('does not believe the list of others where the port of etcd is shut, or does not answer', () => {
+test("ignores the other agents' lists if etcd's peer port is closed or does not respond", () => {
   const { peerUrl, clientUrl } = aMember(0);
   const members = [{ id: 'a0', name: 'demo-0', peerUrl, clientUrl, role: 'Voter' as const }];
   const other = aMember(1, {
@@ -99,38 +99,38 @@ test('does not believe the list of others where the port of etcd is shut, or doe
   );
 });
 
-test('does not repeat what was said of the etcd before the one that runs now', () => {
+test('ignores a status that was observed before the current etcd process started', () => {
   const restarted = aMember(0, { etcd: { ...aMember(0).etcd, startedAtMs: Date.parse('2030-01-01') } });
   const [first] = report([restarted]).members;
   assert.deepEqual([first?.role, first?.raftIndex], ['starting', null]);
 });
 
-test('a Pod that is being deleted is no endpoint', () => {
+test('a Pod that is being deleted is not an endpoint', () => {
   const { endpoints, members } = report([aMember(0), aMember(1, { isDeleting: true })]);
   assert.equal(endpoints.length, 1);
   assert.equal(members[1]?.role, 'leaving');
 });
 
-test('prints a table that is as wide as its words', () => {
+test('prints a table whose columns fit their content', () => {
   const silent = aMember(1, { word: SILENT, etcd: { ...aMember(1).etcd, pid: null } });
   assert.equal(
     renderStatus(report([aMember(0), silent], 3), noPaint),
-    `demo · etcd 3.6.16 · 3 members wanted · cluster c1
+    `demo · etcd 3.6.16 · 3 members desired · cluster c1
 /s
 
 NAME    ROLE    ETCD  AGENT  ADDRESS      INDEX                 DECISION  REASON
 demo-0  leader  200   100    127.80.7.10  18446744073709551615  settled   Serving
-demo-1  down    -     101    127.80.7.11  -                     -         agent silent: nobody listens on its port
+demo-1  down    -     101    127.80.7.11  -                     -         agent not responding: connection refused
 `,
   );
 });
 
-test('says what it means that there is no member', () => {
-  assert.match(renderStatus(report([], 0), noPaint), /the cluster hibernates, its disks stay/);
-  assert.match(renderStatus(report([], 1), noPaint), /1 member wanted\n\/s\n\nNo Pod yet\./);
+test('explains why there are no members', () => {
+  assert.match(renderStatus(report([], 0), noPaint), /hibernated.*`quorate scale N`/);
+  assert.match(renderStatus(report([], 1), noPaint), /1 member desired\n\/s\n\nNo Pods/);
 });
 
-test('names the voters that a quorum lacks and the size that brings them back, and why a size has to wait', () => {
+test('shows the voters that are missing for quorum, the size that restores them, and why scaling waits', () => {
   const { word } = aMember(0);
   const status = word.kind === 'answers' ? word.status : assert.fail();
   const listed = [0, 1].map((ordinal) => ({
@@ -140,16 +140,16 @@ test('names the voters that a quorum lacks and the size that brings them back, a
     clientUrl: '',
     role: 'Voter' as const,
   }));
-  const alone = { ...status, etcd: { ...status.etcd, leaderId: null }, members: listed };
-  const lost = report([aMember(0, { word: { kind: 'answers', status: alone } })]);
+  const leaderless = { ...status, etcd: { ...status.etcd, leaderId: null }, members: listed };
+  const lost = report([aMember(0, { word: { kind: 'answers', status: leaderless } })]);
   assert.deepEqual(lost.missing, { names: ['demo-1'], size: 2 });
   assert.match(
     renderStatus(lost, noPaint, ' --state /s'),
-    /^No member serves: the quorum lacks demo-1, which has no Pod: size 2 brings it back \(`quorate scale 2 --state \/s`\)\.$/m,
+    /^No member is serving: .*demo-1.*\(`quorate scale 2 --state \/s`\)\.$/m,
   );
   assert.equal(report([aMember(0)]).missing, null);
   assert.match(
-    renderStatus({ ...report([aMember(0)]), held: 'Going on soon.' }, noPaint),
-    /^Going on soon\.$/m,
+    renderStatus({ ...report([aMember(0)]), held: 'Scaling is waiting.' }, noPaint),
+    /^Scaling is waiting\.$/m,
   );
 });

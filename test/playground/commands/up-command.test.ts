@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { temporaryFolder } from '../../support/local-cluster-kit.ts';
 import { runProgram, SOURCES, startProgram } from '../../support/run-program.ts';
 
-test('runs in the foreground, obeys the other commands, and ends with the cluster', async (t) => {
+test('runs in the foreground, responds to the other commands, and exits with the cluster', async (t) => {
   const folder = temporaryFolder(t);
   const state = ['--state', folder];
   const run = async (...args: readonly string[]): Promise<string> => {
@@ -17,28 +17,28 @@ test('runs in the foreground, obeys the other commands, and ends with the cluste
   t.after(() => child.kill('SIGKILL'));
   const serving = Promise.withResolvers<void>();
   child.stdout?.on('data', (chunk: Buffer) => {
-    if (chunk.toString().includes('Serving as')) {
+    if (/\bserving as\b/i.test(chunk.toString())) {
       serving.resolve();
     }
   });
   await serving.promise;
-  assert.match(await run('scale', '1'), /^1 → 1 in \d+\.\d s$/m);
+  assert.match(await run('scale', '1'), /^Scaled from 1 to 1 in \d+\.\d s/m);
   assert.match(await run('status'), /^demo-0 +leader /m);
   const killed = JSON.parse(await run('kill', 'leader', 'agent', '--signal', 'TERM', '-o', 'json'));
   assert.deepEqual([killed.name, killed.container, killed.signal], ['demo-0', 'agent', 'SIGTERM']);
-  assert.match(await run('scale', '0', '--no-wait'), /^wanted size 1 → 0$/m);
-  assert.match(await run('down'), /^The cluster is stopped; its data stays in /);
+  assert.match(await run('scale', '0', '--no-wait'), /desired size from 1 to 0/);
+  assert.match(await run('down'), /^Stopped the cluster\b.* remains in /);
   const { code, stdout } = await outcome;
   assert.equal(code, 0);
   assert.match(stdout, /demo-0 +etcd started \(process \d+\)/);
   for (const [, pid] of stdout.matchAll(/\(process (\d+)\)/g)) {
     assert.equal(existsSync(`/proc/${pid}`), false);
   }
-  assert.match(await run('down', '--purge'), /^Nothing was running; .* is purged\.$/m);
+  assert.match(await run('down', '--purge'), /not running\b.*Deleted/);
   assert.equal(existsSync(folder), false);
 });
 
-test('refuses a state folder it cannot use, before anything is started', async (t) => {
+test('rejects an unusable state directory before it starts anything', async (t) => {
   const parent = temporaryFolder(t);
   const broken = join(parent, 'broken');
   mkdirSync(broken);
@@ -56,18 +56,18 @@ test('refuses a state folder it cannot use, before anything is started', async (
   }
 });
 
-test('a wrong command line is one clear line and exit code 2', async () => {
+test('an invalid command line prints one line and exits with 2', async () => {
   const cases: readonly (readonly [readonly string[], RegExp])[] = [
     [['up', '--size', 'ten'], /^quorate up: option '--size <n>' argument 'ten' is invalid\./],
-    [['up', '--etcd', '3.4.1'], /^quorate up: --etcd "3\.4\.1" is not an etcd version this quorate runs;/],
-    [['scale', '10'], /^quorate scale: .*'10' is invalid.* Give a whole number from 0 to 9\.\n$/],
+    [['up', '--etcd', '3.4.1'], /^quorate up: --etcd "3\.4\.1" .*supported/],
+    [['scale', '10'], /^quorate scale: .*'10' is invalid.*\b0 to 9\b.*\n$/],
     [['scale'], /^quorate scale: missing required argument 'n'\n$/],
-    [['kill', '../x'], /^quorate kill: "\.\.\/x" is nobody; give leader, follower, /],
+    [['kill', '../x'], /^quorate kill: "\.\.\/x" .*leader, follower, /],
     [
       ['kill', '0', 'kubelet'],
       /^quorate kill: .*'kubelet' is invalid.* Allowed choices are etcd, agent\.\n$/,
     ],
-    [['wipe', '9'], /^quorate wipe: "9" is nobody;/],
+    [['wipe', '9'], /^quorate wipe: "9" .*0 to 8/],
     [['status', '--json', '--watch'], /^quorate status: .*cannot be used with/],
     [['nothing'], /^quorate: unknown command 'nothing'\n$/],
   ];
@@ -78,12 +78,12 @@ test('a wrong command line is one clear line and exit code 2', async () => {
   }
 });
 
-test('refuses a network that is not of one site alone', async (t) => {
+test('rejects a network that is not a unique local IPv6 prefix', async (t) => {
   const folder = temporaryFolder(t);
   const up = ['up', '--state', folder, '--foreground', '--network'];
   for (const network of ['::1', '10.0.0', '2001:db8:0:1']) {
     const { code, stderr } = await runProgram(SOURCES, [...up, network]);
     assert.equal(code, 2);
-    assert.match(stderr, /: --network ".*" is no network; give the first four groups/);
+    assert.match(stderr, /: --network ".*" .*four groups/);
   }
 });
