@@ -2,8 +2,8 @@ import type { FormationRecord } from '../../../model/formation-record.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 
 /**
- * The phase of the formation record. Where the record cannot be read, the last status counts, and `unknown` if that
- * does not tell either.
+ * The phase of the formation record. If the record is missing or unreadable, the phase is derived from the last status,
+ * and is `unknown` if that status has no cluster ID.
  */
 type Formation = FormationRecord['phase'] | 'unknown';
 
@@ -14,7 +14,9 @@ export function formationOf({ record, cluster }: ObservedCluster): Formation {
   return cluster.status?.clusterID === undefined ? 'unknown' : 'Formed';
 }
 
-/** The cluster ID from the record, or else from the last status; undefined before the cluster is formed. */
+/**
+ * Returns the cluster ID from the record, or else from the last status. Returns undefined before the cluster is formed.
+ */
 export function clusterIdOf({ record, cluster }: ObservedCluster): string | undefined {
   if (record.kind !== 'present') {
     return cluster.status?.clusterID;
@@ -22,7 +24,7 @@ export function clusterIdOf({ record, cluster }: ObservedCluster): string | unde
   return record.record.phase === 'Formed' ? record.record.clusterId : undefined;
 }
 
-/** The generation of the data from the record, or else from the last status. */
+/** Returns the data generation from the record, or else from the last status. */
 export function generationOf({ record, cluster }: ObservedCluster): number | undefined {
   return record.kind === 'present' ? record.record.generation : cluster.status?.generation;
 }

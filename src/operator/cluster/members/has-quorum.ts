@@ -3,7 +3,7 @@ import type { ObservedCluster } from '../../../resources/read/observed-cluster.t
 import { isHealthyVoter } from './member-health.ts';
 import { mayVote, membershipOf } from './membership.ts';
 
-/** Whether a quorum of healthy voters exists now, so that the cluster can do without others. */
+/** Returns whether the healthy voters form a quorum now, so that the cluster does not depend on the other members. */
 export function hasQuorum(observed: ObservedCluster): boolean {
   const voters = membershipOf(observed).members.filter(mayVote).length;
   return observed.pods.filter((pod) => isHealthyVoter(observed, pod)).length >= quorumOf(voters);

@@ -1,4 +1,4 @@
-/** Who is a member: etcd's own member list, from the report that is most likely to be current. */
+/** The cluster's membership: etcd's member list, taken from the report that is most likely to be current. */
 import type { MemberRole, MemberStatus } from '../../../api/types/cluster-status.ts';
 import type { AgentStatus, AgentStatusMember } from '../../../model/agent-status.ts';
 import { ordinalOfPodName } from '../../../model/naming.ts';
@@ -7,27 +7,29 @@ import { clusterIdOf, generationOf } from './formation.ts';
 import { freshStatus, lastStatus, raftNumber, saysItServes } from './member-health.ts';
 
 export type ListedMember = {
-  /** Name of its Pod, or the name it has in the list. */
+  /** The name of the member's Pod, or the member's name in the list. */
   readonly name: string;
-  /** Undefined for a member that has no Pod of this StatefulSet. */
+  /** Undefined if the name is not a Pod name of this StatefulSet. */
   readonly ordinal: number | undefined;
   readonly id: string;
   readonly peerURL: string;
   readonly clientURL: string;
-  /** Undefined where the list was taken from a status that does not say. */
+  /** Undefined if the list was taken from a status that has no role for this member. */
   readonly role: MemberRole | undefined;
 };
 
 type Membership = {
   readonly members: readonly ListedMember[];
   /**
-   * Where the list comes from: `voter`, a voter that serves now; `agent`, the last report of another agent; `status`,
-   * the last status; or `nobody`.
+   * The source of the list: a voter that is serving now (`voter`), the last report of another agent (`agent`), the last
+   * status (`status`), or no source (`none`).
    */
-  readonly source: 'voter' | 'agent' | 'status' | 'nobody';
+  readonly source: 'voter' | 'agent' | 'status' | 'none';
 };
 
-/** The members as they were last listed. While no agent answers, as in hibernation, the last status counts. */
+/**
+ * Returns the last known member list. If no agent has reported, as in hibernation, the list comes from the last status.
+ */
 export function membershipOf(observed: ObservedCluster): Membership {
   const report = bestReport(observed);
   if (report !== undefined) {
@@ -37,25 +39,28 @@ export function membershipOf(observed: ObservedCluster): Membership {
     };
   }
   const members = rememberedRows(observed).flatMap((row) => fromStatus(observed, row));
-  return { members, source: members.length > 0 ? 'status' : 'nobody' };
+  return { members, source: members.length > 0 ? 'status' : 'none' };
 }
 
-/** Whether the member may vote. One that never started may be a voter. */
+/** Returns whether the member may be a voter. A member that never started may be one. */
 export function mayVote({ role }: ListedMember): boolean {
   return role !== 'Learner';
 }
 
-/** Whether the member may have voted. One that never started has not, and is no voter either: agents only add learners. */
+/**
+ * Returns whether the member may have voted. A member that never started has not voted, and is not a voter either,
+ * because agents add only learners.
+ */
 export function mayHaveVoted(member: ListedMember): boolean {
   return mayVote(member) && member.role !== 'Unstarted';
 }
 
-/** Whether a member called `name` is listed that may vote. */
+/** Returns whether the member list has a member with this name that may be a voter. */
 export function isListedVoter(observed: ObservedCluster, name: string): boolean {
   return membershipOf(observed).members.some((member) => member.name === name && mayVote(member));
 }
 
-/** The members in the last status, if that is about the same etcd cluster. */
+/** Returns the members in the last status, if that status describes the same etcd cluster. */
 export function rememberedRows(observed: ObservedCluster): readonly MemberStatus[] {
   const { status } = observed.cluster;
   return status?.clusterID !== undefined && status.clusterID === clusterIdOf(observed)
@@ -66,14 +71,14 @@ export function rememberedRows(observed: ObservedCluster): readonly MemberStatus
 type Report = {
   readonly status: AgentStatus;
   readonly serves: boolean;
-  /** Index up to which it has applied the raft log, if it serves. */
+  /** The applied raft index if the member is serving, otherwise 0. */
   readonly applied: bigint;
   readonly heardAtMs: number;
 };
 
 /**
- * Among voters that serve, the one that has applied most has the newest list. Others only repeat what they saw, so
- * the latest of their reports counts.
+ * Returns the report with the newest member list. Among serving voters, that is the report with the highest applied
+ * index. Other agents only repeat the list that they last saw, so the most recent of their reports is used.
  */
 function bestReport(observed: ObservedCluster): Report | undefined {
   const reports = observed.pods.flatMap((pod): readonly Report[] => {
@@ -98,7 +103,9 @@ function bestReport(observed: ObservedCluster): Report | undefined {
   )[0];
 }
 
-/** After a restore, an agent may still repeat the member list of the cluster that was replaced. */
+/**
+ * Returns whether the report describes the cluster that a restore replaced. An agent may still report that member list.
+ */
 function isOfReplacedCluster(observed: ObservedCluster, { data }: AgentStatus): boolean {
   return (generationOf(observed) ?? 1) > 1 && data?.clusterId !== clusterIdOf(observed);
 }
@@ -130,7 +137,9 @@ function fromStatus(observed: ObservedCluster, row: MemberStatus): readonly List
       ];
 }
 
-/** A member that never started has no name yet. In Kubernetes its host begins with the name of its Pod. */
+/**
+ * Derives a name for a member that never started and so has none. In Kubernetes, its hostname begins with the Pod name.
+ */
 function nameOfUnstarted({ id, peerUrl }: AgentStatusMember): string {
   const label = URL.parse(peerUrl)?.hostname.split('.')[0] ?? '';
   return /^[a-z]/.test(label) ? label : id;

@@ -4,7 +4,7 @@ import type { ObservedCluster, ObservedPod } from '../../../resources/read/obser
 import { freshStatus, saysItServes } from './member-health.ts';
 
 /**
- * What is known about a Pod, in a sentence: a problem that Kubernetes reports, or the agent's last decision;
+ * Describes a Pod in a sentence: the problem that Kubernetes reports, or else the agent's last decision. Returns
  * undefined if neither is known.
  */
 export function podReport(observed: ObservedCluster, pod: ObservedPod): string | undefined {
@@ -16,11 +16,11 @@ export function podReport(observed: ObservedCluster, pod: ObservedPod): string |
     return undefined;
   }
   return !pod.ready && saysItServes(observed, status)
-    ? `${pod.name}: its agent reports that it serves, but its Pod is not ready yet.`
-    : `${pod.name}: ${status.decision.reason}: ${withRemedy(status.decision.message)}`;
+    ? `${pod.name}: the agent reports that etcd is serving, but the Pod is not ready yet.`
+    : `${pod.name}: ${status.decision.reason}: ${withRemedy(status.decision.message, status.decision.reason)}`;
 }
 
-/** The report of one of these Pods; Pods that are stuck come first. */
+/** Returns the description of one of these Pods, preferring a Pod that is stuck. */
 export function firstReport(observed: ObservedCluster, pods: readonly ObservedPod[]): string | undefined {
   return pods
     .toSorted((a, b) => Number(isStuck(observed, b)) - Number(isStuck(observed, a)))
@@ -28,7 +28,7 @@ export function firstReport(observed: ObservedCluster, pods: readonly ObservedPo
     .find((text) => text !== undefined);
 }
 
-/** Whether a Pod needs help to go on. */
+/** Returns whether a Pod requires manual intervention. */
 export function isStuck(observed: ObservedCluster, pod: ObservedPod): boolean {
   const reason = freshStatus(observed, pod)?.decision.reason;
   return pod.problem !== undefined || (reason !== undefined && needsHuman(reason));

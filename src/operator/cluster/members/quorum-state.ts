@@ -1,4 +1,4 @@
-/** Tells members that are starting from a quorum that is lost. */
+/** Distinguishes members that are still starting from a lost quorum. */
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import { quorumOf } from '../../../model/member.ts';
@@ -8,10 +8,10 @@ import { generationOf } from './formation.ts';
 import { freshStatus, isSilent, waitsWithoutData } from './member-health.ts';
 import { mayHaveVoted, membershipOf } from './membership.ts';
 
-/** Voters that start find each other within seconds. After this time the quorum counts as lost. */
+/** Starting voters find each other within seconds. After this time, quorum is considered lost. */
 const START_MS_MAX = 30_000;
 
-/** Returns the current reports that are about the generation of the formation record. */
+/** Returns the recent agent reports, except those about a later generation than the formation record's. */
 export function currentReports(observed: ObservedCluster): readonly AgentStatus[] {
   const generation = generationOf(observed) ?? 1;
   return observed.pods
@@ -19,7 +19,7 @@ export function currentReports(observed: ObservedCluster): readonly AgentStatus[
     .filter((status) => (status.generation ?? generation) <= generation);
 }
 
-/** Returns a report that says that there is no quorum, unless the members may only be starting. */
+/** Returns an agent report that shows a lost quorum, unless the members may only be starting. */
 export function quorumComplaint(observed: ObservedCluster): AgentStatus | undefined {
   const reports = currentReports(observed);
   return (
@@ -28,22 +28,25 @@ export function quorumComplaint(observed: ObservedCluster): AgentStatus | undefi
   );
 }
 
-/** Returns whether members that do not serve yet may form a quorum without any help. */
+/** Returns whether members that are not serving yet may form a quorum without intervention. */
 export function mayQuorumReturn(observed: ObservedCluster): boolean {
   const { pods, statefulSet } = observed;
   const arePodsComing = pods.length < (statefulSet?.replicas ?? 0) && statefulSet?.problem === undefined;
   return quorumComplaint(observed) === undefined && (arePodsComing || canFormQuorum(observed));
 }
 
-/** When the first member that misses a quorum as it starts has waited too long; its agent reports nothing new then. */
+/**
+ * Returns when the first starting member without a quorum exceeds the startup timeout. The caller must reconcile at
+ * that time, because the agent's report does not change.
+ */
 export function startOverAtMs(observed: ObservedCluster): number | undefined {
-  const ends = currentReports(observed)
+  const deadlines = currentReports(observed)
     .filter((status) => missesQuorum(status.decision.reason) && isStarting(observed, status))
     .map(({ decision }) => Date.parse(decision.since) + START_MS_MAX + 1);
-  return ends.length === 0 ? undefined : Math.min(...ends);
+  return deadlines.length === 0 ? undefined : Math.min(...deadlines);
 }
 
-/** While no member serves yet, a member without a quorum may only be waiting for others that start as well. */
+/** Returns whether a member without a quorum may only be waiting for other members that are also starting. */
 function isStarting(observed: ObservedCluster, { etcd, decision }: AgentStatus): boolean {
   const before = observed.cluster.status?.conditions?.find(({ type }) => type === 'QuorumLost');
   const served = before?.status === 'True' || before?.reason === ('QuorumServes' satisfies ConditionReason);
@@ -53,14 +56,15 @@ function isStarting(observed: ObservedCluster, { etcd, decision }: AgentStatus):
 
 function canFormQuorum(observed: ObservedCluster): boolean {
   const { members, source } = membershipOf(observed);
-  const coming = observed.pods.filter((pod) => mayCome(observed, pod)).map(({ name }) => name);
-  // If only the record says that the cluster is formed, a Pod that waits without data is not a voter yet.
-  const voters = source === 'nobody' ? coming : members.filter(mayHaveVoted).map(({ name }) => name);
+  const coming = observed.pods.filter((pod) => mayServeSoon(observed, pod)).map(({ name }) => name);
+  // Without a member list, only the record shows that the cluster is formed, and a Pod that waits without data is not a
+  // voter yet.
+  const voters = source === 'none' ? coming : members.filter(mayHaveVoted).map(({ name }) => name);
   return voters.filter((name) => coming.includes(name)).length >= quorumOf(voters.length);
 }
 
-/** Whether the voter in this Pod may serve soon: it has data, or has not reported yet whether it has. */
-function mayCome(observed: ObservedCluster, pod: ObservedPod): boolean {
+/** Returns whether the voter in this Pod may serve soon: it has data, or has not yet reported whether it has data. */
+function mayServeSoon(observed: ObservedCluster, pod: ObservedPod): boolean {
   if (pod.deleting) {
     return false;
   }
@@ -71,8 +75,8 @@ function mayCome(observed: ObservedCluster, pod: ObservedPod): boolean {
 }
 
 /**
- * Whether the Pod needs help. A warning about a new Pod, such as a mount that the kubelet tries again, does not count
- * yet.
+ * Returns whether the Pod requires intervention. A warning about a new Pod, such as a failed mount that the kubelet
+ * retries, does not count yet.
  */
 function isStuck({ nowMs }: ObservedCluster, { problem, createdAtMs }: ObservedPod): boolean {
   return problem !== undefined && (problem.warned !== true || nowMs - createdAtMs > START_MS_MAX);

@@ -1,4 +1,4 @@
-/** The members that are left of a cluster whose quorum is lost. Pure. */
+/** The surviving members of a cluster that has lost quorum. */
 
 import { rolledBackFrom } from '../../../model/applied-note.ts';
 import type { LogEnd } from '../../../model/last-entry.ts';
@@ -6,7 +6,7 @@ import type { Survivor } from '../../../model/survivor.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { freshStatus, raftNumber } from './member-health.ts';
 
-/** Those whose agents answer, and whose volumes hold data of the cluster. */
+/** Returns the members whose agents respond and whose volumes hold data of this cluster. */
 export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
   const { record } = observed;
   const formed = record.kind === 'present' && record.record.phase === 'Formed' ? record.record : undefined;
@@ -29,12 +29,15 @@ export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
   });
 }
 
-type Said = { readonly term: string; readonly index: string } | { readonly unreadable: string } | undefined;
+type ReportedEntry =
+  | { readonly term: string; readonly index: string }
+  | { readonly unreadable: string }
+  | undefined;
 
-function logEndOf(said: Said): LogEnd | undefined {
-  if (said === undefined || 'unreadable' in said) {
-    return said;
+function logEndOf(entry: ReportedEntry): LogEnd | undefined {
+  if (entry === undefined || 'unreadable' in entry) {
+    return entry;
   }
-  const [term, index] = [raftNumber(said.term), raftNumber(said.index)];
+  const [term, index] = [raftNumber(entry.term), raftNumber(entry.index)];
   return term === undefined || index === undefined ? undefined : { term, index };
 }

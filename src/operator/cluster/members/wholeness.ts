@@ -3,54 +3,55 @@ import type { ObservedCluster, ObservedPod } from '../../../resources/read/obser
 import { freshStatus, isHealthyVoter, whyUnhealthy } from './member-health.ts';
 import { membershipOf } from './membership.ts';
 
-/** One reason why a cluster is not whole. */
+/** A member or Pod that keeps the cluster from being fully healthy. */
 export type Gap = {
-  /** Name of the Pod or of the member. */
+  /** The name of the Pod or the member. */
   readonly name: string;
   readonly pod: ObservedPod | undefined;
-  /** In a clause. */
+  /** The cause, as a clause or a reason. */
   readonly why: string;
 };
 
 /**
- * Why a running cluster is not whole; empty if it is. In a whole cluster every Pod of the StatefulSet exists and is a
- * healthy voter, and there are no other Pods or members. Only a whole cluster can do without one voter for a while.
+ * Returns why a running cluster is not fully healthy, or an empty list. In a fully healthy cluster, every Pod of the
+ * StatefulSet exists and is a healthy voter, and there are no other Pods or members. Only such a cluster can spare a
+ * voter temporarily.
  */
 export function gapsOf(observed: ObservedCluster): readonly Gap[] {
   const replicas = observed.statefulSet?.replicas ?? 0;
   const gaps = [...ordinalsOf(replicas).flatMap((ordinal) => gapAt(observed, ordinal))];
   for (const pod of observed.pods) {
     if (pod.ordinal >= replicas) {
-      gaps.push({ name: pod.name, pod, why: 'its Pod is leaving' });
+      gaps.push({ name: pod.name, pod, why: 'Pod is being removed by a scale-down' });
     }
   }
   const accounted = new Set([...gaps.map(({ name }) => name), ...observed.pods.map(({ name }) => name)]);
   for (const { name } of membershipOf(observed).members) {
     if (!accounted.has(name)) {
-      gaps.push({ name, pod: undefined, why: 'it is in the member list and has no Pod' });
+      gaps.push({ name, pod: undefined, why: 'in the member list, but has no Pod' });
     }
   }
   return gaps;
 }
 
-/** Why the member of this ordinal is not a healthy voter; empty if it is one. */
+/** Returns why the member with this ordinal is not a healthy voter, or an empty list. */
 export function gapAt(observed: ObservedCluster, ordinal: number): readonly Gap[] {
   const pod = observed.pods.find((each) => each.ordinal === ordinal);
   if (pod === undefined) {
     const name = podNameOf(observed.cluster.metadata.name, ordinal);
-    return [{ name, pod, why: 'it has no Pod' }];
+    return [{ name, pod, why: 'Pod does not exist' }];
   }
   if (!isHealthyVoter(observed, pod)) {
     return [{ name: pod.name, pod, why: whyUnhealthy(observed, pod) }];
   }
   return isListedOtherwise(observed, pod)
-    ? [{ name: pod.name, pod, why: 'the member list still has its old peer URL' }]
+    ? [{ name: pod.name, pod, why: 'member list still has the old peer URL' }]
     : [];
 }
 
 /**
- * Whether the member list has another peer URL than the member goes by. When a member switches to TLS or back, or gets
- * another name, its URL is changed once it serves under the new one.
+ * Returns whether the member list has a different peer URL than the member uses. When a member switches to or from TLS,
+ * or gets a new DNS name, the list is updated after the member serves under the new URL.
  */
 export function isListedOtherwise(observed: ObservedCluster, pod: ObservedPod): boolean {
   const scheme = pod.tls.peer === 'tls' ? 'https://' : 'http://';
@@ -64,17 +65,20 @@ export function isListedOtherwise(observed: ObservedCluster, pod: ObservedPod): 
   );
 }
 
-/** The name of the Service in a member's URL, which follows that of the Pod; undefined in a URL that has an address. */
+/**
+ * Returns the part of a member URL's hostname that follows the Pod name, which starts with the Service name. Returns
+ * undefined if the host is an IP address.
+ */
 export function serviceOf(url: string): string | undefined {
   return /^https?:\/\/[^.:/]*[a-z][^.:/]*\.([^:/]+)/.exec(url)?.[1];
 }
 
-/** 0, 1, … up to, but not including, `size`. */
+/** Returns the ordinals from 0 to `size - 1`. */
 export function ordinalsOf(size: number): readonly number[] {
   return Array.from({ length: size }, (_, ordinal) => ordinal);
 }
 
-/** Such as `demo-1 (its agent does not answer), demo-2 (EtcdStarting)`. */
+/** Formats a list such as `demo-1 (agent is not responding), demo-2 (EtcdStarting)`. */
 export function nameGaps(gaps: readonly Gap[]): string {
   return gaps.map(({ name, why }) => `${name} (${why})`).join(', ');
 }

@@ -1,7 +1,4 @@
-/**
- * What the agents report, by long-polling: a change is known within a second, and a quiet cluster costs no processor
- * time.
- */
+/** Long-polls the agents for their status. A change is seen within a second, and an idle cluster uses no CPU time. */
 
 import { parseAgentStatus } from '../../../model/agent-status.ts';
 import type { AgentReport } from '../../../resources/read/observed-cluster.ts';
@@ -12,69 +9,73 @@ import type { HttpAnswer, HttpClient } from '../../../runtime/http-client.ts';
 import { urlHostOf } from '../../../runtime/ip-address.ts';
 import { parseJson } from '../../../runtime/parse-json.ts';
 
-/** A Pod whose agent is asked for its status. */
+/** A Pod whose agent is polled for its status. */
 export type FollowedPod = {
   readonly uid: string;
   readonly address: string;
-  /** The name in the agent's certificate, where it is asked over TLS. */
+  /** The name in the agent's certificate, if the agent is polled over TLS. */
   readonly secureName?: string;
 };
 
-type Heard = Extract<AgentReport, { kind: 'heard' }>;
+type ReceivedReport = Extract<AgentReport, { kind: 'heard' }>;
 
 type AgentWatchDeps = {
   readonly http: HttpClient;
-  /** Asks agents over TLS; undefined while there is no certificate to show to them. */
+  /**
+   * Returns the TLS client for a cluster's agents, or undefined while the operator has no client certificate for them.
+   */
   readonly secureHttp: (cluster: string) => HttpClient | undefined;
   readonly agentPort: number;
   readonly agentTlsPort: number;
   readonly clock: Clock;
   readonly random: () => number;
   /**
-   * Called when an agent of `cluster` reports something new, starts or stops answering, or has not answered at all.
+   * Called when an agent of `cluster` reports a change, starts or stops responding, or misses the first-response
+   * timeout.
    */
   readonly onChange: (cluster: string) => void;
 };
 
 /**
- * How long an agent may hold a request while nothing changes. A lost node closes no connection, so this is how long it
- * goes unnoticed, and a lost quorum is to be named within 30 s.
+ * How long an agent may hold a request open while nothing changes. A lost node does not close its connections, so the
+ * loss goes unnoticed for this long. A lost quorum must be reported within 30 s.
  */
 const WAIT_SECONDS = 20;
-/** On top of the wait; agents answer from memory. */
+/** The response timeout, in addition to the long-poll wait. Agents respond from memory. */
 const ANSWER_MS_MAX = 3_000;
 /**
- * The agent of a Pod that just got its address serves within a second; that of a Pod that is gone is soon no longer
- * asked.
+ * An agent responds within a second after its Pod gets an IP address, and polling stops soon after a Pod is deleted.
  */
-const BACK_OFF: BackOffRule = { baseMs: 100, capMs: 5_000 };
+const BACKOFF: BackOffRule = { baseMs: 100, capMs: 5_000 };
 
-/** An agent that is up answers the first request within this time; until then, no answer means nothing. */
+/** A running agent responds to the first request within this time. Until then, a missing response is not a failure. */
 export const FIRST_ANSWER_MS_MAX = 5_000;
-/** An agent with too many requests answers at once. It is not asked again sooner than this. */
-const NO_NEWS_MS_MIN = 1_000;
+/**
+ * The minimum interval between polls that return no change. An agent with too many open requests responds immediately.
+ */
+const UNCHANGED_POLL_MS_MIN = 1_000;
 
 type Followed = {
   readonly address: string;
   readonly secureName: string | undefined;
   readonly stop: AbortController;
   readonly sinceMs: number;
-  report: Heard | undefined;
+  report: ReceivedReport | undefined;
 };
 
-/** Follows the agents of every cluster it is told of. */
+/** Polls the agents of every cluster that is passed to `follow`. */
 export class AgentWatch {
   readonly #deps: AgentWatchDeps;
   readonly #signal: AbortSignal;
   readonly #followed = new Map<string, Map<string, Followed>>();
 
-  /** All requests end when `signal` fires. */
+  /** All requests are canceled when `signal` aborts. */
   constructor(deps: AgentWatchDeps, signal: AbortSignal) {
     this.#deps = deps;
     this.#signal = signal;
   }
 
-  /** From now on asks the agents of exactly these Pods of `cluster`; pass none for a cluster that is gone. */
+  /** Sets the Pods of `cluster` whose agents are polled. Pass an empty list for a deleted cluster. */
   follow(cluster: string, pods: readonly FollowedPod[]): void {
     const known = this.#followed.get(cluster) ?? new Map<string, Followed>();
     for (const [uid, followed] of known) {
@@ -97,7 +98,10 @@ export class AgentWatch {
     }
   }
 
-  /** What is known of the agent in a Pod of `cluster`, on the monotonic clock; undefined where it is not asked. */
+  /**
+   * Returns the last report of a Pod's agent, with monotonic-clock times, or undefined if the agent is not being
+   * polled.
+   */
   reportOf(cluster: string, podUid: string): AgentReport | undefined {
     const followed = this.#followed.get(cluster)?.get(podUid);
     if (followed === undefined) {
@@ -107,7 +111,9 @@ export class AgentWatch {
     return report ?? { kind: 'never', askedSinceMs: sinceMs };
   }
 
-  /** Asks an agent to read the formation record now. The caller repeats this until the agent's report changes. */
+  /**
+   * Asks an agent to read the formation record now. The caller repeats the request until the agent's report changes.
+   */
   async signal(cluster: string, podUid: string, signal: AbortSignal): Promise<void> {
     const followed = this.#followed.get(cluster)?.get(podUid);
     if (followed !== undefined) {
@@ -124,49 +130,51 @@ export class AgentWatch {
       report: undefined,
     };
     const signal = AbortSignal.any([this.#signal, followed.stop.signal]);
-    void this.#listen(cluster, pod, followed, signal);
-    void this.#tellOfSilence(cluster, followed, signal);
+    void this.#poll(cluster, pod, followed, signal);
+    void this.#notifyIfUnresponsive(cluster, followed, signal);
     return followed;
   }
 
-  /** No other event would tell that an agent has never answered. */
-  async #tellOfSilence(cluster: string, followed: Followed, signal: AbortSignal): Promise<void> {
+  /**
+   * Calls `onChange` if the agent misses the first-response timeout, because no other event would trigger a reconcile.
+   */
+  async #notifyIfUnresponsive(cluster: string, followed: Followed, signal: AbortSignal): Promise<void> {
     await pause(FIRST_ANSWER_MS_MAX + 1, signal);
     if (!signal.aborted && followed.report === undefined) {
       this.#deps.onChange(cluster);
     }
   }
 
-  async #listen(cluster: string, pod: FollowedPod, followed: Followed, signal: AbortSignal): Promise<void> {
+  async #poll(cluster: string, pod: FollowedPod, followed: Followed, signal: AbortSignal): Promise<void> {
     for (let failures = 0; !signal.aborted; ) {
-      const askedMs = this.#deps.clock.nowMs();
-      const answer = await this.#ask(cluster, pod, followed.report, signal);
+      const requestedMs = this.#deps.clock.nowMs();
+      const answer = await this.#requestStatus(cluster, pod, followed.report, signal);
       if (signal.aborted) {
         return;
       }
       const before = followed.report;
       followed.report = this.reportAfter(answer, pod.uid, before);
-      // Each answer is a new object; its etag changes only when something of interest has.
+      // Each response is a new object, so compare the ETags, which change only when something relevant changes.
       if (
         followed.report?.status.etag !== before?.status.etag ||
         followed.report?.reachable !== before?.reachable
       ) {
         this.#deps.onChange(cluster);
       }
-      const isHeard = followed.report?.reachable === true;
-      failures = isHeard ? 0 : failures + 1;
+      const isReachable = followed.report?.reachable === true;
+      failures = isReachable ? 0 : failures + 1;
       if (failures > 0) {
-        await pause(backOffDelayMs(BACK_OFF, failures, this.#deps.random), signal);
+        await pause(backOffDelayMs(BACKOFF, failures, this.#deps.random), signal);
       } else if (followed.report?.status.etag === before?.status.etag) {
-        await pause(Math.max(0, NO_NEWS_MS_MIN - (this.#deps.clock.nowMs() - askedMs)), signal);
+        await pause(Math.max(0, UNCHANGED_POLL_MS_MIN - (this.#deps.clock.nowMs() - requestedMs)), signal);
       }
     }
   }
 
-  #ask(
+  #requestStatus(
     cluster: string,
     pod: FollowedPod,
-    report: Heard | undefined,
+    report: ReceivedReport | undefined,
     signal: AbortSignal,
   ): Promise<HttpAnswer> {
     if (report?.reachable !== true) {
@@ -184,25 +192,32 @@ export class AgentWatch {
     signal: AbortSignal,
   ): Promise<HttpAnswer> {
     const { http, secureHttp, agentPort, agentTlsPort } = this.#deps;
-    const asks = secureName === undefined ? http : secureHttp(cluster);
-    if (asks === undefined) {
-      return { kind: 'unknown', why: 'the operator has no certificate for it yet' };
+    const client = secureName === undefined ? http : secureHttp(cluster);
+    if (client === undefined) {
+      return { kind: 'unknown', why: 'the operator has no client certificate for this agent yet' };
     }
     const host = urlHostOf(address);
     const origin =
       secureName === undefined ? `http://${host}:${agentPort}` : `https://${host}:${agentTlsPort}`;
     const named = secureName === undefined ? {} : { serverName: secureName };
-    return asks.send({ url: new URL(`${origin}${path}`).href, ...named, timeoutMs }, signal);
+    return client.send({ url: new URL(`${origin}${path}`).href, ...named, timeoutMs }, signal);
   }
 
-  /** The report after `answer`. By now the address may belong to another Pod. */
-  reportAfter(answer: HttpAnswer, podUid: string, before: Heard | undefined): Heard | undefined {
+  /**
+   * Returns the report that results from `answer`. A status from another Pod is ignored, because IP addresses are
+   * reused.
+   */
+  reportAfter(
+    answer: HttpAnswer,
+    podUid: string,
+    before: ReceivedReport | undefined,
+  ): ReceivedReport | undefined {
     const heardAtMs = this.#deps.clock.nowMs();
     if (answer.kind === 'answered' && answer.status === 304 && before !== undefined) {
       return { ...before, heardAtMs, reachable: true };
     }
-    const isPage = answer.kind === 'answered' && answer.status === 200;
-    const status = isPage ? parseAgentStatus(parseJson(answer.body)) : undefined;
+    const isOk = answer.kind === 'answered' && answer.status === 200;
+    const status = isOk ? parseAgentStatus(parseJson(answer.body)) : undefined;
     if (status !== undefined && !('invalid' in status) && status.podUid === podUid) {
       return { kind: 'heard', status, heardAtMs, reachable: true };
     }

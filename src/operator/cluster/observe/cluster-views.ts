@@ -1,4 +1,4 @@
-/** Copies in memory of the objects that the API server has, reduced to what is used of them. */
+/** The views: in-memory caches of the API server's objects, reduced to the fields that the operator uses. */
 
 import type { FollowNews } from '../../../adapters/controller-runtime/cache/follow-scope.ts';
 import { type Change, keyOf } from '../../../adapters/controller-runtime/cache/object-store.ts';
@@ -14,33 +14,33 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { type LiveMark, markOf } from '../../objects/live-mark.ts';
 import { type KeptPart, keepPart } from './keep-parts.ts';
 
-/** A child object: its cluster, a mark that shows changes, and what is kept of its content. */
+/** A cached child object: its cluster, a version marker that shows changes, and the cached part of its content. */
 type Child = LiveMark & {
-  /** Key of the cluster it belongs to. */
+  /** The key of the cluster that the object belongs to. */
   readonly cluster: string;
   readonly part: KeptPart;
 };
 
 type ClusterViewsOptions = {
   readonly reader: ObjectReader;
-  /** Undefined: all. */
+  /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly clock: Clock;
   readonly random: () => number;
-  /** Called with the key of a cluster whenever one of its objects has changed. */
+  /** Called with the key of a cluster whenever one of the cluster's objects changes. */
   readonly onChange: (cluster: string) => void;
   readonly onNews: (type: ResourceType, news: FollowNews) => void;
 };
 
 export type ClusterViews = {
-  /** Follows until `signal` fires; never rejects. */
+  /** Lists and watches until `signal` aborts. Never rejects. */
   run(signal: AbortSignal): Promise<void>;
   whenSynced(signal: AbortSignal): Promise<void>;
   cluster(key: string): TypedCluster | undefined;
   child(type: ResourceType, namespace: string, name: string): Child | undefined;
 };
 
-/** Follows all types at once. Before `whenSynced` resolves, nothing is known. */
+/** Creates caches for all resource types. The caches are incomplete until `whenSynced` resolves. */
 export function createClusterViews(options: ClusterViewsOptions): ClusterViews {
   const clusters = createReflector({
     ...options,
@@ -65,7 +65,7 @@ export function createClusterViews(options: ClusterViewsOptions): ClusterViews {
   };
 }
 
-/** People label NetworkPolicies of their own by the cluster that these are about. */
+/** Users put the cluster label on their own NetworkPolicies too, so also select by the managed-by label. */
 const OWN_POLICIES = `${CLUSTER_LABEL},app.kubernetes.io/managed-by=${MANAGED_BY}`;
 
 function followChildren(options: ClusterViewsOptions, type: ResourceType): Reflector<Child> {
@@ -87,13 +87,13 @@ function followChildren(options: ClusterViewsOptions, type: ResourceType): Refle
   });
 }
 
-/** Two where a label was edited, so that the object now belongs to another cluster. */
+/** Returns the clusters that a change affects. There are two if a label edit moved the object to another cluster. */
 function clustersOf(change: Change<Child>): ReadonlySet<string> {
-  const kept = [...('now' in change ? [change.now] : []), ...('old' in change ? [change.old] : [])];
-  return new Set(kept.map(({ value }) => value.cluster));
+  const entries = [...('now' in change ? [change.now] : []), ...('old' in change ? [change.old] : [])];
+  return new Set(entries.map(({ value }) => value.cluster));
 }
 
-/** The namespace and the name in a key of the views. */
+/** Splits a cache key into namespace and name. */
 export function splitKey(key: string): [namespace: string | undefined, name: string] {
   const [first = '', second] = key.split('/');
   return second === undefined ? [undefined, first] : [first, second];

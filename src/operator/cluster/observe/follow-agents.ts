@@ -5,14 +5,14 @@ import type { ClusterObservation } from './observe-cluster.ts';
 
 type FollowAgentsDeps = {
   readonly agents: Pick<AgentWatch, 'follow'>;
-  /** Gets the operator's own certificate for agents that are asked over TLS. */
+  /** Loads the operator's client certificate for agents that are polled over TLS. */
   readonly identities: {
     ensure(key: string, namespace: string, cluster: string, signal: AbortSignal): Promise<void>;
   };
   readonly clusterDomain: string;
 };
 
-/** From now on the agents of exactly these Pods are asked for their status. */
+/** Polls the agents of the cluster's current Pods, and stops polling all others. */
 export async function followAgents(
   { agents, identities, clusterDomain }: FollowAgentsDeps,
   observed: Pick<ClusterObservation, 'key' | 'namespace' | 'name' | 'pods' | 'cluster'>,
@@ -20,7 +20,7 @@ export async function followAgents(
 ): Promise<void> {
   const { key, namespace, name, pods, cluster } = observed;
   const names = objectNamesOf(name);
-  // While another cluster domain is rolled out, members go by their old names until they are replaced.
+  // While a new cluster domain is rolled out, each member keeps its old DNS name until its Pod is replaced.
   const nameOf = (pod: string): string => {
     const peerURL = cluster.status?.members?.find((member) => member.name === pod)?.peerURL ?? '';
     const known = URL.parse(peerURL)?.hostname;

@@ -1,18 +1,18 @@
 /**
- * Which object each name stood for last: a cluster may be deleted, and another one of its name created, between two
+ * Tracks the last UID of each cluster name. A cluster can be deleted and re-created under the same name between two
  * reconciles.
  */
 export class Incarnations {
   readonly #uids = new Map<string, string>();
 
-  /** Whether the cluster of `key` had another UID at the last call. */
+  /** Returns whether the cluster with this `key` had a different UID at the previous call. */
   isAnother(key: string, uid: string): boolean {
     const last = this.#uids.get(key);
     this.#uids.set(key, uid);
     return last !== undefined && last !== uid;
   }
 
-  /** For a cluster that is gone. */
+  /** Removes the entry of a deleted cluster. */
   forget(key: string): void {
     this.#uids.delete(key);
   }

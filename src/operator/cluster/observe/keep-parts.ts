@@ -1,4 +1,4 @@
-/** What is kept in memory of each kind of object: a thousand clusters have some twenty thousand of them. */
+/** The part of each kind of object that is cached in memory. A thousand clusters have about twenty thousand objects. */
 
 import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
@@ -20,15 +20,15 @@ import {
 } from '../../../resources/read/read-observed.ts';
 import { ownerUidOf } from '../../objects/is-ours.ts';
 
-/** The StatefulSet, with the claim templates that have to be repeated when it is applied again. */
-type KeptSet = {
+/** The StatefulSet, with the volumeClaimTemplates that must be repeated when it is applied again. */
+type CachedSet = {
   readonly set: ObservedStatefulSet;
   readonly claimTemplates: readonly PassThrough[] | undefined;
 };
 
-/** What is kept of one child, by its kind; `mark` where only changes by others matter. */
+/** The cached part of a child object, by kind. `mark` means that only the version marker is needed, to detect edits. */
 export type KeptPart =
-  | { readonly kind: 'set'; readonly value: KeptSet }
+  | { readonly kind: 'set'; readonly value: CachedSet }
   | { readonly kind: 'pod'; readonly value: PodFacts }
   | { readonly kind: 'claim'; readonly value: ObservedClaim; readonly createdAtMs: number }
   | { readonly kind: 'record'; readonly value: ObservedRecord; readonly ownerUid: string | undefined }
@@ -36,7 +36,7 @@ export type KeptPart =
 
 const MARK: KeptPart = { kind: 'mark' };
 
-/** Reduces `object`, which belongs to the cluster called `cluster`. */
+/** Reduces an object of the cluster named `cluster` to its cached part. */
 export function keepPart(type: ResourceType, cluster: string, object: LiveObject): KeptPart {
   const parts = { cluster, claims: `${DATA_VOLUME}-${cluster}`, etcdContainer: ETCD_CONTAINER };
   switch (type) {

@@ -1,16 +1,16 @@
-/** What is known of the schedules of backups, by their clusters: for status, and for metrics. */
+/** The last known state of each cluster's backup schedules, for the cluster status and for metrics. */
 import type { ObservedSchedule } from '../../../resources/read/observed-cluster.ts';
 
 export class KnownSchedules {
   readonly #byCluster = new Map<string, ReadonlyMap<string, ObservedSchedule>>();
   readonly #onChange: (cluster: string) => void;
 
-  /** `onChange` hears of each cluster whose schedules have news. */
+  /** `onChange` is called with the key of each cluster whose schedules have changed. */
   constructor(onChange: (cluster: string) => void) {
     this.#onChange = onChange;
   }
 
-  /** Of the cluster `namespace/name`. */
+  /** Returns the schedules of the cluster with the key `namespace/name`. */
   of(cluster: string): readonly ObservedSchedule[] {
     return [...(this.#byCluster.get(cluster)?.values() ?? [])];
   }
@@ -27,7 +27,7 @@ export class KnownSchedules {
     }
   }
 
-  /** A schedule that was deleted, or suspended. */
+  /** Removes a schedule that was deleted or suspended. */
   forget(cluster: string, name: string): void {
     const known = this.#byCluster.get(cluster);
     if (known?.has(name) === true) {

@@ -1,15 +1,18 @@
-/** Where a volume lies that cannot leave its node, and whether that node is gone for good. */
+/** Finds the node that a local volume is bound to, and checks whether that node is permanently gone. */
 import * as v from 'valibot';
 import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
 import { maybe } from '../../../resources/read/pod-problem.ts';
 
-/** Labels that each node has for itself; drivers of local volumes bind volumes to one of them. */
-const LABELS_OF_ONE_NODE: readonly string[] = [
+/** Labels with a unique value per node. Local volume drivers bind each volume to a node by one of these labels. */
+const PER_NODE_LABELS: readonly string[] = [
   'kubernetes.io/hostname',
   'openebs.io/nodename',
   'topology.topolvm.io/node',
 ];
-/** Set by people, and by clouds, on a node that is off and will not come back as it was (Kubernetes 1.28). */
+/**
+ * The taint that administrators and cloud providers set on a node that is shut down and will not recover (Kubernetes
+ * 1.28).
+ */
 const OUT_OF_SERVICE = 'node.kubernetes.io/out-of-service';
 
 const volumeSchema = v.object({
@@ -21,7 +24,7 @@ const volumeSchema = v.object({
           v.strictObject({
             matchExpressions: v.strictTuple([
               v.strictObject({
-                key: v.picklist(LABELS_OF_ONE_NODE),
+                key: v.picklist(PER_NODE_LABELS),
                 operator: v.literal('In'),
                 values: v.strictTuple([v.string()]),
               }),
@@ -33,7 +36,10 @@ const volumeSchema = v.object({
   }),
 });
 
-/** The label selector of the one node that has this claim's volume; undefined for volumes that can move, and where it is not clear. */
+/**
+ * Returns the label selector of the only node that has this PVC's volume. Returns undefined if the volume can move
+ * between nodes, or if its node affinity is ambiguous.
+ */
 export function nodeOfVolume(volume: LiveObject, claimUid: string): string | undefined {
   const parsed = v.safeParse(volumeSchema, volume);
   if (!parsed.success || parsed.output.spec.claimRef.uid !== claimUid) {
@@ -48,7 +54,7 @@ const nodeSchema = v.object({
   spec: v.object({ taints: maybe(v.array(v.object({ key: v.string() }))) }),
 });
 
-/** Whether somebody has said that this node does not come back as it was. */
+/** Returns whether the node has the out-of-service taint. */
 export function isOutOfService(node: LiveObject): boolean {
   const parsed = v.safeParse(nodeSchema, node);
   return parsed.success && parsed.output.spec.taints?.some(({ key }) => key === OUT_OF_SERVICE) === true;

@@ -1,4 +1,4 @@
-/** Everything known of one cluster at one instant, from the views and the agents' reports. */
+/** Builds a snapshot of one cluster from the cached objects and the agents' reports. */
 
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
 import type { PassThrough } from '../../../api/types/kubernetes.ts';
@@ -21,20 +21,23 @@ import type { KnownSchedules } from './known-schedules.ts';
 import type { OwnWrites } from './own-writes.ts';
 import type { Warnings } from './warnings.ts';
 
-/** A cluster as observed, with what is needed to change its objects. */
+/** An observed cluster, with the details that are needed to change its objects. */
 export type ClusterObservation = ObservedCluster & {
   /** `namespace/name`. */
   readonly key: string;
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** Of the StatefulSet as it exists. */
+  /** The volumeClaimTemplates of the live StatefulSet. */
   readonly claimTemplates: readonly PassThrough[] | undefined;
-  /** Names of claims whose volumes are older than the cluster, and so may hold data of another one. */
+  /** The names of bound PVCs that are older than the cluster, and so may hold another cluster's data. */
   readonly olderClaims: readonly string[];
-  /** Shows whether an object of this cluster was changed; undefined: it does not exist. */
+  /**
+   * Returns the version marker that shows whether a child object has changed, or undefined if the object does not
+   * exist.
+   */
   readonly markOf: (object: ObjectKey) => LiveMark | undefined;
-  /** Whether a Pod that was to stay goes, or is gone, by now. */
+  /** Returns whether any Pod has started terminating or has disappeared since this observation. */
   readonly hasPodLeft: () => boolean;
 };
 
@@ -43,7 +46,7 @@ export type ObserveDeps = {
   readonly agents: Pick<AgentWatch, 'reportOf'>;
   readonly clock: Clock;
   readonly applied: {
-    /** Whether `live`, as the views show the object, is older than what this operator applied last. */
+    /** Returns whether the cached object `live` is older than the version that this operator last applied. */
     isAheadOf(cluster: string, object: ObjectKey, live: LiveMark | undefined): boolean;
   };
   readonly own: OwnWrites;
@@ -56,8 +59,8 @@ export type ObserveDeps = {
 const ORDINALS: readonly number[] = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => ordinal);
 
 /**
- * The cluster of `key`; undefined if it does not exist (any more). Where this operator wrote something that the views
- * do not show yet, what it wrote counts.
+ * Observes the cluster with this `key`. Returns undefined if the cluster does not exist. The operator's own writes take
+ * precedence over a cache that does not show them yet.
  */
 export function observeCluster(deps: ObserveDeps, key: string): ClusterObservation | undefined {
   const { views, clock, own } = deps;
@@ -80,7 +83,7 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
     return pod?.kind === 'pod' ? [pod.value] : [];
   });
   const nowMs = Date.parse(clock.timestamp());
-  const bornAtMs = Date.parse(cluster.metadata.creationTimestamp ?? '');
+  const clusterCreatedAtMs = Date.parse(cluster.metadata.creationTimestamp ?? '');
   return {
     key,
     namespace,
@@ -103,7 +106,7 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
     advice: deps.advice,
     claimTemplates: set?.kind === 'set' ? set.value.claimTemplates : undefined,
     olderClaims: claims
-      .filter(({ value, createdAtMs }) => value.hasVolume && createdAtMs < bornAtMs)
+      .filter(({ value, createdAtMs }) => value.hasVolume && createdAtMs < clusterCreatedAtMs)
       .map(({ value }) => value.name),
     markOf: (object) => views.child(appliedKindOf(object), namespace, object.metadata.name),
     hasPodLeft: () =>
@@ -116,14 +119,17 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
 }
 
 /**
- * The formation record of the cluster with this `uid`. A record with another owner belongs to a deleted cluster of
- * the same name. It is about to be removed, and says nothing about this cluster.
+ * Returns the formation record of the cluster with this `uid`. A record with another owner belongs to a deleted cluster
+ * of the same name. That record is about to be garbage-collected, and is treated as absent.
  */
 function recordOf(part: KeptPart | undefined, uid: string): ObservedCluster['record'] {
   return part?.kind === 'record' && !isOfAnother(part.ownerUid, uid) ? part.value : { kind: 'absent' };
 }
 
-/** After a template was applied, its revision is unknown until the StatefulSet's controller has set it. */
+/**
+ * Returns the StatefulSet with its last warning. After a template is applied, the update revision is unknown until the
+ * StatefulSet controller sets it.
+ */
 function asApplied(
   { views, applied, warnings }: ObserveDeps,
   key: string,
@@ -140,7 +146,7 @@ function asApplied(
   };
 }
 
-/** The age of a report is measured by the monotonic clock; status dates it by the wall clock. */
+/** Returns the agent's report, with times converted from the monotonic clock to the wall clock that the status uses. */
 function agentReport(
   { agents, clock }: ObserveDeps,
   key: string,

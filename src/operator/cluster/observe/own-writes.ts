@@ -1,7 +1,7 @@
 /**
- * What this process wrote and the views may not show yet. Without it, a reconcile could act twice on the same state:
- * record an Event again, or replace a second Pod while the first is being deleted. It may be lost at any time, since
- * an operator that starts reads everything before it acts.
+ * Tracks writes of this process that the cache may not show yet. Otherwise a reconcile could act twice on the same
+ * state: record an Event again, or replace a second Pod while the first is being deleted. This state can be lost at any
+ * time, because a starting operator reads everything before it acts.
  */
 
 import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
@@ -12,33 +12,33 @@ type Written = {
   readonly uid: string;
   readonly resourceVersion: string;
   readonly status: EtcdClusterStatus;
-  /** On the wall clock. */
+  /** Wall-clock time. */
   readonly atMs: number;
 };
 
-/** Status and removals of each cluster, by its key. */
+/** The last written status and the Pod deletions of each cluster, by cluster key. */
 export class OwnWrites {
   readonly #statuses = new Map<string, Written>();
   readonly #removedPods = new Map<string, Set<string>>();
 
-  /** `object` is what the API server returned when `status` was written, at `atMs` of the wall clock. */
+  /** Records that `status` was written at wall-clock time `atMs`. The second argument is the API server's response. */
   noteStatus(cluster: string, { metadata }: LiveObject, status: EtcdClusterStatus, atMs: number): void {
     const { uid, resourceVersion } = metadata;
     this.#statuses.set(cluster, { uid, resourceVersion, status, atMs });
   }
 
-  /** When the status of `cluster` was last written by this process. */
+  /** Returns when this process last wrote the status of `cluster`. */
   statusWrittenMs(cluster: string): number | undefined {
     return this.#statuses.get(cluster)?.atMs;
   }
 
-  /** The API server has accepted the removal of this Pod. */
+  /** Records that the API server accepted the deletion of this Pod. */
   noteRemoval(cluster: string, podUid: string): void {
     const uids = this.#removedPods.get(cluster) ?? new Set<string>();
     this.#removedPods.set(cluster, uids.add(podUid));
   }
 
-  /** The cluster as the view shows it; if the view is older than the last write of its status, with that status. */
+  /** Returns the cached cluster, with the last written status if the cache is older than that write. */
   latest(key: string, cluster: TypedCluster): TypedCluster {
     const written = this.#statuses.get(key);
     const { uid, resourceVersion = '' } = cluster.metadata;
@@ -50,7 +50,7 @@ export class OwnWrites {
       : cluster;
   }
 
-  /** The Pods as the view shows them; those whose removal was accepted count as being deleted. */
+  /** Returns the cached Pods, and marks a Pod as deleting if its deletion was accepted. */
   withRemovals<P extends Pick<ObservedPod, 'uid' | 'deleting'>>(
     key: string,
     pods: readonly P[],
@@ -67,7 +67,7 @@ export class OwnWrites {
     return pods.map((pod) => (removed.has(pod.uid) ? { ...pod, deleting: true } : pod));
   }
 
-  /** For a cluster that is gone. */
+  /** Removes the entries of a deleted cluster. */
   forget(cluster: string): void {
     this.#statuses.delete(cluster);
     this.#removedPods.delete(cluster);
@@ -75,8 +75,8 @@ export class OwnWrites {
 }
 
 /**
- * Whether one resourceVersion of an object is older than another. They are numbers in every API server that stores in
- * etcd, and officially comparable since Kubernetes 1.35 (KEP-5504). Others are never called older.
+ * Returns whether one resourceVersion of an object is older than another. They are numbers in every API server that is
+ * backed by etcd, and are officially comparable since Kubernetes 1.35 (KEP-5504). Returns false for non-numeric values.
  */
 function isOlder(one: string, other: string): boolean {
   const isNumber = (text: string): boolean => /^[0-9]{1,20}$/.test(text);

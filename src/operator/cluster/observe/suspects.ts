@@ -1,22 +1,25 @@
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 
-/** An object that is stuck, whose Events may say why. */
+/** A stuck object whose Events may explain the cause. */
 export type Suspect = { readonly uid: string; readonly name: string };
 
-type Suspects = {
+type StuckObjects = {
   readonly stuck: readonly Suspect[];
-  /** When another object counts as stuck, unless it gets on; undefined: none may. */
+  /** When the next object counts as stuck unless it makes progress. Undefined if there is no such object. */
   readonly nextAtMs: number | undefined;
 };
 
-/** On a node that has the images, a Pod runs within this time; until then neither it nor its claim counts as stuck. */
+/**
+ * On a node that already has the images, a Pod starts within this time. Until then, neither the Pod nor its PVC is
+ * stuck.
+ */
 const POD_STARTS_MS = 5_000;
 
 /**
- * Some problems appear in Events alone: a quota that does not allow a StatefulSet's Pods, a StorageClass that does not
- * exist, a Secret or a volume that cannot be mounted. These are the objects whose Events are worth a look.
+ * Returns the stuck objects whose Events should be read. Some problems appear only in Events: a quota that rejects a
+ * StatefulSet's Pods, a StorageClass that does not exist, or a Secret or volume that cannot be mounted.
  */
-export function suspectsOf(observed: ObservedCluster): Suspects {
+export function suspectsOf(observed: ObservedCluster): StuckObjects {
   const { statefulSet, pods, nowMs } = observed;
   const hanging = pods.filter(
     ({ etcdRuns, deleting, problem }) =>
@@ -36,7 +39,9 @@ export function suspectsOf(observed: ObservedCluster): Suspects {
   };
 }
 
-/** Claims of one cluster are alike, so the first that lacks its volume stands for all. */
+/**
+ * Returns the first unbound PVC that a Pod needs. The PVCs of a cluster are alike, so the first represents them all.
+ */
 function claimWithoutVolume({ statefulSet, pods, claims }: ObservedCluster): ObservedCluster['claims'] {
   const isAwaited = (ordinal: number): boolean =>
     ordinal < (statefulSet?.replicas ?? Number.POSITIVE_INFINITY) &&

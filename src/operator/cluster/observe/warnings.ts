@@ -1,4 +1,4 @@
-/** Warnings of Kubernetes about objects that are stuck, from their Events. */
+/** Reads Kubernetes Events to find the warnings about stuck objects. */
 import { EVENT } from '../../../adapters/controller-runtime/events/event-record.ts';
 import type { ObjectReader } from '../../../adapters/kube/object-api.ts';
 import type { PodProblem } from '../../../resources/read/observed-cluster.ts';
@@ -6,22 +6,25 @@ import { readEvent } from '../../../resources/read/read-event.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Suspect } from './suspects.ts';
 
-/**
- * Events of a stuck object are read again after half the time that it has been stuck: often at first, then seldom.
- */
-const LOOK_MS_MIN = 2_000;
-const LOOK_MS_MAX = 30_000;
-/** Kubernetes may have written the Event a moment before the operator saw that the object is stuck. */
+/** Events are polled at an interval of half the time that the object has been stuck, within these limits. */
+const POLL_MS_MIN = 2_000;
+const POLL_MS_MAX = 30_000;
+/** Kubernetes may record the Event shortly before the operator sees that the object is stuck. */
 const WARNED_BEFORE_MS_MAX = 5_000;
-/** Of one object; Kubernetes counts those that say the same as one. */
+/** The limit per object. Kubernetes merges identical Events into one. */
 const EVENTS_MAX = 100;
 
 /**
- * Probes fail while etcd waits, restarts are in the container's own status, and that a volume is tried to be made again
- * does not tell whether it works.
+ * Event reasons that explain nothing: probes fail while etcd waits to start, restarts appear in the container status,
+ * and another provisioning attempt does not show whether provisioning works.
  */
-const NO_NEWS: ReadonlySet<string> = new Set(['Unhealthy', 'BackOff', 'ProbeWarning', 'Provisioning']);
-type Looked = {
+const IGNORED_REASONS: ReadonlySet<string> = new Set([
+  'Unhealthy',
+  'BackOff',
+  'ProbeWarning',
+  'Provisioning',
+]);
+type Lookup = {
   /** When the cluster first had a stuck object, on the monotonic clock. */
   readonly sinceMs: number;
   readonly dueMs: number;
@@ -31,9 +34,9 @@ type Looked = {
 export class Warnings {
   readonly #reader: Pick<ObjectReader, 'list'>;
   readonly #clock: Clock;
-  /** By cluster. */
-  readonly #looked = new Map<string, Looked>();
-  /** When nothing was stuck last, on the monotonic clock, by cluster. What was said before that is over. */
+  /** The last lookup, by cluster. */
+  readonly #lookups = new Map<string, Lookup>();
+  /** When each cluster last had no stuck object, on the monotonic clock. Earlier warnings are obsolete. */
   readonly #clearMs = new Map<string, number>();
 
   constructor(reader: Pick<ObjectReader, 'list'>, clock: Clock) {
@@ -41,22 +44,26 @@ export class Warnings {
     this.#clock = clock;
   }
 
-  /** The last warning about the object with this UID. */
+  /** Returns the last warning about the object with this UID. */
   of(cluster: string, uid: string): PodProblem | undefined {
-    return this.#looked.get(cluster)?.problems.get(uid);
+    return this.#lookups.get(cluster)?.problems.get(uid);
   }
 
-  /** Reads the Events of the suspects of `cluster`, unless that was done a moment ago. @returns when to look again */
+  /**
+   * Reads the Events of the stuck objects of `cluster`, unless the last lookup is still recent.
+   *
+   * @returns the delay until the next lookup
+   */
   async lookUp(
     cluster: string,
     namespace: string,
-    suspects: readonly Suspect[],
+    stuck: readonly Suspect[],
     signal: AbortSignal,
   ): Promise<{ readonly againAfterMs: number | undefined }> {
-    const before = this.#looked.get(cluster);
+    const before = this.#lookups.get(cluster);
     const nowMs = this.#clock.nowMs();
-    if (suspects.length === 0) {
-      this.#looked.delete(cluster);
+    if (stuck.length === 0) {
+      this.#lookups.delete(cluster);
       this.#clearMs.set(cluster, nowMs);
       return { againAfterMs: undefined };
     }
@@ -68,23 +75,23 @@ export class Warnings {
     const clearMs = this.#clearMs.get(cluster) ?? Number.NEGATIVE_INFINITY;
     const oldestMs = Date.parse(this.#clock.timestamp()) - (nowMs - clearMs) - WARNED_BEFORE_MS_MAX;
     const found = await Promise.all(
-      suspects.map(async ({ uid }) => [uid, await this.#newest(namespace, uid, oldestMs, signal)] as const),
+      stuck.map(async ({ uid }) => [uid, await this.#newest(namespace, uid, oldestMs, signal)] as const),
     );
-    const againAfterMs = Math.min(LOOK_MS_MAX, Math.max(LOOK_MS_MIN, stuckMs / 2));
+    const againAfterMs = Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, stuckMs / 2));
     const problems = new Map(
       found.flatMap(([uid, problem]) => (problem === undefined ? [] : [[uid, problem]])),
     );
-    this.#looked.set(cluster, { sinceMs, dueMs: nowMs + againAfterMs, problems });
+    this.#lookups.set(cluster, { sinceMs, dueMs: nowMs + againAfterMs, problems });
     return { againAfterMs };
   }
 
-  /** For a cluster that is gone. */
+  /** Removes the entries of a deleted cluster. */
   forget(cluster: string): void {
-    this.#looked.delete(cluster);
+    this.#lookups.delete(cluster);
     this.#clearMs.delete(cluster);
   }
 
-  /** What was said last, unless whoever said it has gone on since. */
+  /** Returns the newest warning, unless the component that reported it has recorded a later Event. */
   async #newest(
     namespace: string,
     uid: string,
@@ -96,12 +103,12 @@ export class Warnings {
     if (page.kind !== 'done') {
       return undefined;
     }
-    const said = page.value.items
+    const events = page.value.items
       .flatMap((item) => readEvent(item) ?? [])
-      .filter(({ reason, atMs }) => !NO_NEWS.has(reason) && atMs >= oldestMs)
+      .filter(({ reason, atMs }) => !IGNORED_REASONS.has(reason) && atMs >= oldestMs)
       .toSorted((a, b) => b.atMs - a.atMs || Number(b.isWarning) - Number(a.isWarning));
-    const newest = said.find(
-      (word, index) => word.isWarning && !said.slice(0, index).some(({ by }) => by === word.by),
+    const newest = events.find(
+      (event, index) => event.isWarning && !events.slice(0, index).some(({ by }) => by === event.by),
     );
     return newest === undefined
       ? undefined

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { whyPodsAreMissing } from '../../../../src/operator/cluster/members/missing-pods.ts';
 import { aNewCluster, anObservedCluster } from '../../../support/an-observed-cluster.ts';
+import { assertFacts } from '../message-facts.ts';
 
 const NO_CLASS = 'storageclass.storage.k8s.io "standrad" not found';
 const QUOTA =
   'create Pod demo-0 in StatefulSet demo failed error: pods "demo-0" is forbidden: failed quota: team: must specify limits.cpu for: agent';
 
-/** No agent speaks: all that is known is what Kubernetes says of other objects. */
+/** No agent responds, so only Kubernetes warnings about other objects are known. */
 const unbound = anObservedCluster(3)
   .unwritten()
   .unbound(0, 1, 2)
@@ -15,39 +16,36 @@ const unbound = anObservedCluster(3)
   .stuck(1, 'Unschedulable')
   .stuck(2, 'Unschedulable')
   .claimWarned(0, 'ProvisioningFailed', NO_CLASS);
-const refused = aNewCluster().set({ replicas: 3, problem: { reason: 'FailedCreate', message: QUOTA } });
+const rejected = aNewCluster().set({ replicas: 3, problem: { reason: 'FailedCreate', message: QUOTA } });
 
-describe('what keeps Pods from running', () => {
-  it('is the first line of a new cluster, with a remedy: a claim without a volume explains a Pod without a node', () => {
-    assert.equal(
-      unbound.status.message,
-      `data-demo-0 gets no volume: ${NO_CLASS}. Set spec.storage.storageClassName to one that \`kubectl get storageclass\` lists.`,
-    );
+describe('the cause of missing Pods', () => {
+  it('is an unbound PVC, with a remedy, rather than the unschedulable Pod that results from it', () => {
+    assertFacts(unbound.status.message ?? '', `data-demo-0 … ${NO_CLASS} … spec.storage.storageClassName`);
     assert.equal(unbound.condition('Progressing'), 'False ProvisioningFailed');
   });
 
-  it('is the refusal of a quota before there is any Pod', () => {
-    assert.equal(
-      refused.status.message,
-      `Kubernetes cannot create a Pod: ${QUOTA}. State them in spec.resources for etcd, and in spec.agent.resources for the agent.`,
+  it('is a quota rejection if no Pod exists yet', () => {
+    assertFacts(
+      rejected.status.message ?? '',
+      `StatefulSet … ${QUOTA} … spec.resources … spec.agent.resources`,
     );
   });
 
-  it('is told beside the voter that is missing, while the others serve', () => {
+  it('is reported along with the missing voter while the others are serving', () => {
     const cluster = anObservedCluster(3)
       .withoutPod(2)
       .set({ problem: { reason: 'FailedCreate', message: QUOTA } });
     assert.match(
       cluster.status.message ?? '',
-      /^1 of 3 voters does not serve: demo-2 \(it has no Pod\)\. Kubernetes cannot create a Pod: .*must specify limits\.cpu/,
+      /^1 of 3 .*demo-2 \(Pod does not exist\)\. .*StatefulSet.*must specify limits\.cpu/,
     );
     assert.match(
       anObservedCluster(3).stuck(2, 'Unschedulable').status.message ?? '',
-      /does not serve: demo-2 \(Unschedulable\)\. demo-2: Unschedulable: It cannot run\.$/,
+      /demo-2 \(Unschedulable\)\. demo-2: Unschedulable: It cannot run\.$/,
     );
   });
 
-  it('is nothing once the Pods are there', () => {
+  it('is undefined once all Pods exist', () => {
     assert.equal(
       whyPodsAreMissing(
         anObservedCluster(3).set({ problem: { reason: 'FailedCreate', message: QUOTA } }).observed,

@@ -20,27 +20,27 @@ type Followed = {
   readonly voices: PlayedVoices;
   readonly clock: ManualClock;
   readonly pod: FollowedPod;
-  /** How often a change was told so far. */
+  /** The number of `onChange` calls so far. */
   readonly changes: () => number;
-  /** Resolves when it holds; asked again at each change that is told. */
+  /** Resolves when the predicate is true. The predicate is checked again after each change. */
   readonly until: (holds: () => boolean) => Promise<void>;
-  /** What the agent says that is heard now, and whether it answers. */
-  readonly heard: () => { readonly etag: string; readonly reachable: boolean } | undefined;
+  /** The ETag of the agent's last report, and whether the agent is reachable. */
+  readonly lastReport: () => { readonly etag: string; readonly reachable: boolean } | undefined;
 };
 
-/** A watch that follows the one Pod `pod-0` of a cluster. */
+/** Creates a watch for a cluster with the single Pod `pod-0`. */
 async function follow(t: TestContext): Promise<Followed> {
   const addresses = await claimLoopbackAddresses();
   const voices = createPlayedVoices(PORT);
   const http = createHttpClient();
   const stop = new AbortController();
   const clock = aManualClock();
-  const told = new EventTarget();
+  const notifications = new EventTarget();
   let changes = 0;
   const onChange = (cluster: string): void => {
     assert.equal(cluster, CLUSTER);
     changes += 1;
-    told.dispatchEvent(new Event('change'));
+    notifications.dispatchEvent(new Event('change'));
   };
   const secureHttp = () => undefined;
   const deps = {
@@ -69,31 +69,29 @@ async function follow(t: TestContext): Promise<Followed> {
     changes: () => changes,
     until: async (holds) => {
       while (!holds()) {
-        await once(told, 'change', { signal: t.signal });
+        await once(notifications, 'change', { signal: t.signal });
       }
     },
-    heard: () => {
-      const hearing = watch.reportOf(CLUSTER, pod.uid);
-      return hearing?.kind === 'heard'
-        ? { etag: hearing.status.etag, reachable: hearing.reachable }
-        : undefined;
+    lastReport: () => {
+      const report = watch.reportOf(CLUSTER, pod.uid);
+      return report?.kind === 'heard' ? { etag: report.status.etag, reachable: report.reachable } : undefined;
     },
   };
 }
 
-const says = (etag: string, fields: Partial<AgentStatus> = {}): AgentStatus => ({
+const statusWith = (etag: string, fields: Partial<AgentStatus> = {}): AgentStatus => ({
   ...anAgentStatus(),
   etag,
   ...fields,
 });
 
-async function speak({ voices, pod }: Followed, status: AgentStatus): Promise<PlayedVoice> {
-  const voice = await voices.open(pod.address, status);
-  assert.ok(voice !== undefined);
-  return voice;
+async function startAgent({ voices, pod }: Followed, status: AgentStatus): Promise<PlayedVoice> {
+  const agent = await voices.open(pod.address, status);
+  assert.ok(agent !== undefined);
+  return agent;
 }
 
-/** A server at the Pod's address that answers as `listener` does. */
+/** Starts a server at the Pod's address that responds with `listener`. */
 async function answer(t: TestContext, { pod }: Followed, listener: RequestListener): Promise<void> {
   const server = createServer(listener).listen(PORT, pod.address);
   await once(server, 'listening');
@@ -103,93 +101,90 @@ async function answer(t: TestContext, { pod }: Followed, listener: RequestListen
   });
 }
 
-/** So many exchanges with the voice as show that the watch had the time for as many. */
-async function meanwhile(address: string, rounds: number): Promise<void> {
+/** Sends this many requests to the fake agent, which gives the watch time for as many requests. */
+async function sendRequests(address: string, rounds: number): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     await (await fetch(`http://${address}:${PORT}/status`)).text();
   }
 }
 
-describe('an agent that is followed', () => {
-  it('is heard with its first word, and with each that is new', async (t) => {
+describe('a polled agent', () => {
+  it('triggers a change with its first report and with each new report', async (t) => {
     const followed = await follow(t);
-    const voice = await speak(followed, says('e1'));
-    assert.equal(followed.watch.reportOf(CLUSTER, 'pod-0'), undefined, 'nobody asks it yet');
+    const agent = await startAgent(followed, statusWith('e1'));
+    assert.equal(followed.watch.reportOf(CLUSTER, 'pod-0'), undefined, 'the agent is not polled yet');
     followed.watch.follow(CLUSTER, [followed.pod]);
     assert.equal(followed.watch.reportOf(CLUSTER, 'pod-0')?.kind, 'never');
-    await followed.until(() => followed.heard()?.etag === 'e1');
-    voice.show(says('e2'));
-    await followed.until(() => followed.heard()?.etag === 'e2');
+    await followed.until(() => followed.lastReport()?.etag === 'e1');
+    agent.show(statusWith('e2'));
+    await followed.until(() => followed.lastReport()?.etag === 'e2');
     assert.equal(followed.changes(), 2);
   });
 
-  it('brings nothing new by saying the same again, but its word is of now', async (t) => {
+  it('triggers no change with an identical report, but refreshes the report time', async (t) => {
     const followed = await follow(t);
-    const voice = await speak(followed, says('e1'));
+    const agent = await startAgent(followed, statusWith('e1'));
     followed.watch.follow(CLUSTER, [followed.pod]);
-    await followed.until(() => followed.heard() !== undefined);
+    await followed.until(() => followed.lastReport() !== undefined);
     const changes = followed.changes();
-    const askedBefore = voice.asked();
+    const askedBefore = agent.asked();
     followed.clock.advance(30_000);
-    while (voice.asked() < askedBefore + 3) {
-      voice.confirm();
-      await meanwhile(followed.pod.address, 1);
+    while (agent.asked() < askedBefore + 3) {
+      agent.confirm();
+      await sendRequests(followed.pod.address, 1);
     }
-    const hearing = followed.watch.reportOf(CLUSTER, 'pod-0');
-    assert.ok(hearing?.kind === 'heard');
-    assert.equal(hearing.heardAtMs, followed.clock.nowMs());
-    assert.equal(followed.changes(), changes, 'nobody is to look at the cluster because of that');
+    const report = followed.watch.reportOf(CLUSTER, 'pod-0');
+    assert.ok(report?.kind === 'heard');
+    assert.equal(report.heardAtMs, followed.clock.nowMs());
+    assert.equal(followed.changes(), changes, 'an identical report must not trigger a reconcile');
   });
 
-  it('is not hurried where it answers at once and has no news', async (t) => {
+  it('is not polled in a tight loop if it responds immediately without changes', async (t) => {
     const followed = await follow(t);
     let asked = 0;
     await answer(t, followed, (_request, response) => {
       asked += 1;
-      response.end(JSON.stringify(says('e1')));
+      response.end(JSON.stringify(statusWith('e1')));
     });
     followed.watch.follow(CLUSTER, [followed.pod]);
-    await followed.until(() => followed.heard() !== undefined);
+    await followed.until(() => followed.lastReport() !== undefined);
     const before = asked;
-    await meanwhile(followed.pod.address, 100);
-    assert.ok(
-      asked - before - 100 < 50,
-      `asked ${asked - before - 100} times in as many answers as 100 take`,
-    );
+    await sendRequests(followed.pod.address, 100);
+    assert.ok(asked - before - 100 < 50, `polled ${asked - before - 100} times during 100 other requests`);
   });
 
-  it('keeps its last word when it falls silent, and is told of again when it speaks', async (t) => {
+  it('keeps its last report when it stops responding, and triggers a change when it responds again', async (t) => {
     const followed = await follow(t);
-    const voice = await speak(followed, says('e1'));
+    const agent = await startAgent(followed, statusWith('e1'));
     followed.watch.follow(CLUSTER, [followed.pod]);
-    await followed.until(() => followed.heard()?.reachable === true);
-    await voice.silence();
-    await followed.until(() => followed.heard()?.reachable === false);
-    assert.equal(followed.heard()?.etag, 'e1');
-    await voice.speak();
-    await followed.until(() => followed.heard()?.reachable === true);
+    await followed.until(() => followed.lastReport()?.reachable === true);
+    await agent.silence();
+    await followed.until(() => followed.lastReport()?.reachable === false);
+    assert.equal(followed.lastReport()?.etag, 'e1');
+    await agent.speak();
+    await followed.until(() => followed.lastReport()?.reachable === true);
     assert.equal(followed.changes(), 3);
   });
 
-  it('is not believed under an address that is another Pod’s by now', async (t) => {
+  it('is ignored if its address now belongs to another Pod', async (t) => {
     const followed = await follow(t);
-    const voice = await speak(followed, says('e1'));
+    const agent = await startAgent(followed, statusWith('e1'));
     followed.watch.follow(CLUSTER, [followed.pod]);
-    await followed.until(() => followed.heard() !== undefined);
-    voice.show(says('e2', { podUid: 'another' }));
-    await followed.until(() => followed.heard()?.reachable === false);
-    assert.equal(followed.heard()?.etag, 'e1');
+    await followed.until(() => followed.lastReport() !== undefined);
+    agent.show(statusWith('e2', { podUid: 'another' }));
+    await followed.until(() => followed.lastReport()?.reachable === false);
+    assert.equal(followed.lastReport()?.etag, 'e1');
   });
 
-  const nonsense: readonly (readonly [name: string, RequestListener])[] = [
+  const invalidResponses: readonly (readonly [name: string, RequestListener])[] = [
     ['an error', (_request, response) => void response.writeHead(500).end('oops')],
     ['no JSON', (_request, response) => void response.end('<html>')],
-    ['no status', (_request, response) => void response.end('{"etag":"e1"}')],
+    ['an invalid status', (_request, response) => void response.end('{"etag":"e1"}')],
     ['a redirect', (_request, response) => void response.writeHead(302, { location: '/' }).end()],
-    ['an answer that breaks off', (_request, response) => void response.destroy()],
+    ['a truncated response', (_request, response) => void response.destroy()],
   ];
-  for (const [name, listener] of nonsense) {
-    it(`has said nothing by ${name}`, async (t) => {
+  for (const [name, listener] of invalidResponses) {
+    it(`has no report after ${name}`, async (t) => {
       const followed = await follow(t);
       const asked = Promise.withResolvers<void>();
       let times = 0;
@@ -207,23 +202,23 @@ describe('an agent that is followed', () => {
     });
   }
 
-  it('is told of when it does not say its first word in time', async (t) => {
+  it('triggers a change if its first response times out', async (t) => {
     const followed = await follow(t);
     const since = followed.clock.nowMs();
     followed.watch.follow(CLUSTER, [followed.pod]);
     await followed.until(() => followed.changes() === 1);
-    const hearing = followed.watch.reportOf(CLUSTER, 'pod-0');
-    assert.deepEqual(hearing, { kind: 'never', askedSinceMs: since });
+    const report = followed.watch.reportOf(CLUSTER, 'pod-0');
+    assert.deepEqual(report, { kind: 'never', askedSinceMs: since });
   });
 });
 
-describe('whom to follow', () => {
-  it('is exactly who was named last: others are asked no more, and nothing is known of them', async (t) => {
+describe('the set of polled Pods', () => {
+  it('is replaced by each call: other Pods are no longer polled and have no report', async (t) => {
     const followed = await follow(t);
     const { watch, voices, addresses } = followed;
     const pods = [0, 1].map((ordinal) => ({ uid: `pod-${ordinal}`, address: addresses.of(ordinal) }));
     const [first, second] = await Promise.all(
-      pods.map(({ address, uid }) => voices.open(address, says('e1', { podUid: uid }))),
+      pods.map(({ address, uid }) => voices.open(address, statusWith('e1', { podUid: uid }))),
     );
     assert.ok(first !== undefined && second !== undefined);
     watch.follow(CLUSTER, pods);
@@ -231,42 +226,42 @@ describe('whom to follow', () => {
     watch.follow(CLUSTER, pods.slice(0, 1));
     assert.equal(watch.reportOf(CLUSTER, 'pod-1'), undefined);
     const asked = second.asked();
-    second.show(says('e2', { podUid: 'pod-1' }));
-    first.show(says('e2'));
-    await followed.until(() => followed.heard()?.etag === 'e2');
+    second.show(statusWith('e2', { podUid: 'pod-1' }));
+    first.show(statusWith('e2'));
+    await followed.until(() => followed.lastReport()?.etag === 'e2');
     assert.equal(second.asked(), asked);
     watch.follow(CLUSTER, []);
     assert.equal(watch.reportOf(CLUSTER, 'pod-0'), undefined);
   });
 
-  it('may have another address: then nothing is known until it has spoken from there', async (t) => {
+  it('drops the report of a Pod whose address changed, until the agent responds at the new address', async (t) => {
     const followed = await follow(t);
     const { watch, voices, addresses, pod } = followed;
-    await speak(followed, says('e1'));
+    await startAgent(followed, statusWith('e1'));
     watch.follow(CLUSTER, [pod]);
-    await followed.until(() => followed.heard() !== undefined);
+    await followed.until(() => followed.lastReport() !== undefined);
     watch.follow(CLUSTER, [{ ...pod, address: addresses.of(1) }]);
     assert.equal(watch.reportOf(CLUSTER, 'pod-0')?.kind, 'never');
-    await voices.open(addresses.of(1), says('e7'));
-    await followed.until(() => followed.heard()?.etag === 'e7');
+    await voices.open(addresses.of(1), statusWith('e7'));
+    await followed.until(() => followed.lastReport()?.etag === 'e7');
   });
 
-  it('may have an IPv6 address', { skip: NO_SIX_ON_LOOPBACK }, async (t) => {
+  it('may include an IPv6 address', { skip: NO_SIX_ON_LOOPBACK }, async (t) => {
     const followed = await follow(t);
-    await followed.voices.open('::1', says('e6'));
+    await followed.voices.open('::1', statusWith('e6'));
     followed.watch.follow(CLUSTER, [{ ...followed.pod, address: '::1' }]);
-    await followed.until(() => followed.heard()?.etag === 'e6');
+    await followed.until(() => followed.lastReport()?.etag === 'e6');
   });
 
-  it('goes on as it is where the same are named again', async (t) => {
+  it('keeps its open requests if the same Pods are passed again', async (t) => {
     const followed = await follow(t);
-    const voice = await speak(followed, says('e1'));
+    const agent = await startAgent(followed, statusWith('e1'));
     followed.watch.follow(CLUSTER, [followed.pod]);
-    await followed.until(() => followed.heard() !== undefined);
-    const asked = voice.asked();
+    await followed.until(() => followed.lastReport() !== undefined);
+    const asked = agent.asked();
     followed.watch.follow(CLUSTER, [followed.pod]);
-    await meanwhile(followed.pod.address, 3);
-    assert.ok(voice.asked() - asked <= 4, 'no second question is under way');
-    assert.equal(followed.heard()?.etag, 'e1');
+    await sendRequests(followed.pod.address, 3);
+    assert.ok(agent.asked() - asked <= 4, 'no second request is open');
+    assert.equal(followed.lastReport()?.etag, 'e1');
   });
 });

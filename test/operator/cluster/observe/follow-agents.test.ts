@@ -6,7 +6,7 @@ import { type AnObservedCluster, anObservedCluster } from '../../../support/an-o
 
 const TLS = { client: 'tls', peer: 'tls' } as const;
 
-/** By what names agents are asked, and for how many clusters a certificate was got. */
+/** Returns the TLS names under which agents are polled, and checks that a certificate is loaded only for TLS. */
 async function namesIn({ observed }: AnObservedCluster): Promise<readonly (string | undefined)[]> {
   let followed: readonly FollowedPod[] = [];
   let ensured = 0;
@@ -30,11 +30,11 @@ async function namesIn({ observed }: AnObservedCluster): Promise<readonly (strin
 }
 
 describe('agents', () => {
-  it('are asked by their addresses alone in plain text', async () => {
+  it('are polled by IP address only, without TLS', async () => {
     assert.deepEqual(await namesIn(anObservedCluster(2)), [undefined, undefined]);
   });
 
-  it('are asked over TLS by the names that they go by, also while those change', async () => {
+  it('are polled over TLS under their current DNS names, also while the names are changing', async () => {
     const members = [
       { name: 'demo-1', peerURL: 'https://demo-1.demo-peer.default.svc.corp.internal:2380' },
       { name: 'demo-2', peerURL: 'https://adopted-from-elsewhere:2380' },

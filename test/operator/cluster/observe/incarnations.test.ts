@@ -2,15 +2,19 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Incarnations } from '../../../../src/operator/cluster/observe/incarnations.ts';
 
-describe('a cluster that is looked at', () => {
-  it('is another one where its name now stands for another object, however often', () => {
+describe('an observed cluster', () => {
+  it('counts as re-created each time its name has a different UID', () => {
     const incarnations = new Incarnations();
     const answers = ['a', 'a', 'b', 'b', 'c', 'a'].map((uid) => incarnations.isAnother('shop/demo', uid));
     assert.deepEqual(answers, [false, false, true, false, true, true]);
-    assert.equal(incarnations.isAnother('shop-2/demo', 'x'), false, 'a namesake is itself');
+    assert.equal(
+      incarnations.isAnother('shop-2/demo', 'x'),
+      false,
+      'the same name in another namespace is tracked separately',
+    );
   });
 
-  it('is the first of its name once the one before was seen to be gone', () => {
+  it('does not count as re-created if the deletion of the previous cluster was observed', () => {
     const incarnations = new Incarnations();
     incarnations.isAnother('shop/demo', 'a');
     incarnations.forget('shop/demo');

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { KnownSchedules } from '../../../../src/operator/cluster/observe/known-schedules.ts';
 
-it('tells a cluster of its schedules, and of each change once', () => {
-  const told: string[] = [];
-  const known = new KnownSchedules((cluster) => void told.push(cluster));
+it('stores the schedules of a cluster, and reports each change once', () => {
+  const notified: string[] = [];
+  const known = new KnownSchedules((cluster) => void notified.push(cluster));
   const nightly = { name: 'nightly', lastSuccessMs: 1, lastVerifiedMs: undefined, late: undefined };
   known.note('shop/demo', nightly);
   known.note('shop/demo', { ...nightly });
@@ -16,5 +16,5 @@ it('tells a cluster of its schedules, and of each change once', () => {
   assert.deepEqual(known.of('shop/other'), []);
   known.forget('shop/demo', 'nightly');
   known.forget('shop/demo', 'nightly');
-  assert.deepEqual(told, ['shop/demo', 'shop/demo', 'shop/demo']);
+  assert.deepEqual(notified, ['shop/demo', 'shop/demo', 'shop/demo']);
 });

@@ -7,7 +7,7 @@ import { ownerReferenceOf } from '../../../../src/resources/object-metadata.ts';
 import { aManualClock } from '../../../support/a-clock.ts';
 import { aWorld, viewsOf, type World } from '../../any-world.ts';
 
-/** What is seen of the record where it goes with the object that has this UID. */
+/** Returns how the formation record is observed if its owner has this UID. */
 function recordOf(ownerUid: string | undefined): unknown {
   const world = aWorld();
   const children: World['children'] = world.children.map(([type, child]) =>
@@ -32,13 +32,13 @@ function recordOf(ownerUid: string | undefined): unknown {
   return observeCluster(deps, 'shop/demo')?.record.kind;
 }
 
-describe('what is seen of the formation record', () => {
-  it('is that of this cluster, or one that a human has put there', () => {
+describe('the observed formation record', () => {
+  it('is present if this cluster owns it, or if a user created it without an owner', () => {
     assert.equal(recordOf('cluster'), 'present');
     assert.equal(recordOf(undefined), 'present');
   });
 
-  it('is nothing of the one before it, which views may show a moment longer: it would be taken for formed', () => {
+  it('is absent if it belongs to a deleted cluster, so that the new cluster is not considered formed', () => {
     assert.equal(recordOf('cluster-before'), 'absent');
   });
 });

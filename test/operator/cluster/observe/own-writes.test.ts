@@ -21,34 +21,34 @@ function written(own: OwnWrites, resourceVersion: string, status: EtcdClusterSta
   own.noteStatus(KEY, { metadata: { name: 'demo', uid, resourceVersion } }, status, WRITTEN_AT_MS);
 }
 
-describe('a status that was written', () => {
-  it('stands in for that of an older view, and of no newer one', () => {
+describe('a written status', () => {
+  it('replaces the status of an older cached object, but not of a newer one', () => {
     const own = new OwnWrites();
     written(own, '20', { phase: 'Running' });
     assert.equal(own.latest(KEY, aCluster('9', { phase: 'Creating' })).status?.phase, 'Running');
     assert.equal(own.latest(KEY, aCluster('20', { phase: 'Running' })).status?.phase, 'Running');
   });
 
-  it('leaves spec and metadata as the view has them', () => {
+  it('leaves the cached spec and metadata unchanged', () => {
     const own = new OwnWrites();
     written(own, '20', { phase: 'Running' });
     const { metadata, spec } = own.latest(KEY, { ...aCluster('9'), spec: { size: 5 } });
     assert.deepEqual([metadata.resourceVersion, spec.size], ['9', 5]);
   });
 
-  it('says nothing of a cluster of the same name that is another one', () => {
+  it('does not apply to another cluster with the same name', () => {
     const own = new OwnWrites();
     written(own, '20', { phase: 'Running' });
     assert.equal(own.latest(KEY, aCluster('9', undefined, 'uid-2')).status, undefined);
   });
 
-  it('does not count where versions are no numbers, which nobody can compare', () => {
+  it('is ignored if the resource versions are not numbers and so cannot be compared', () => {
     const own = new OwnWrites();
     written(own, 'b', { phase: 'Running' });
     assert.equal(own.latest(KEY, aCluster('a', { phase: 'Creating' })).status?.phase, 'Creating');
   });
 
-  it('compares versions as numbers, however long', () => {
+  it('compares resource versions as numbers of any length', () => {
     const own = new OwnWrites();
     written(own, '10000000000000000001', { phase: 'Running' });
     assert.equal(own.latest(KEY, aCluster('10000000000000000000', {})).status?.phase, 'Running');
@@ -65,10 +65,10 @@ describe('a status that was written', () => {
   });
 });
 
-describe('a Pod whose removal was accepted', () => {
+describe('a Pod whose deletion was accepted', () => {
   const pod = (uid: string, deleting = false) => ({ uid, deleting });
 
-  it('counts as being deleted until its view says so, and no other Pod does', () => {
+  it('counts as deleting until the cache shows the deletion, and does not affect other Pods', () => {
     const own = new OwnWrites();
     own.noteRemoval(KEY, 'b');
     assert.deepEqual(own.withRemovals(KEY, [pod('a'), pod('b')]), [pod('a'), pod('b', true)]);
@@ -76,11 +76,11 @@ describe('a Pod whose removal was accepted', () => {
     assert.deepEqual(own.withRemovals('ns/other', [pod('b')]), [pod('b')]);
   });
 
-  it('is forgotten once it is gone: the next of its name has another UID', () => {
+  it('is forgotten once it is gone, because its replacement has another UID', () => {
     const own = new OwnWrites();
     own.noteRemoval(KEY, 'b');
     assert.deepEqual(own.withRemovals(KEY, [pod('a'), pod('c')]), [pod('a'), pod('c')]);
-    assert.deepEqual(own.withRemovals(KEY, [pod('b')]), [pod('b')], 'nothing is remembered of it');
+    assert.deepEqual(own.withRemovals(KEY, [pod('b')]), [pod('b')], 'the deletion is no longer recorded');
   });
 
   it('is forgotten with its cluster', () => {

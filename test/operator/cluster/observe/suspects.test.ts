@@ -7,58 +7,58 @@ function named(cluster: AnObservedCluster): readonly string[] {
   return suspectsOf(cluster.observed).stuck.map(({ name }) => name);
 }
 
-describe('objects whose Events are worth a look', () => {
-  it('are none in a cluster that runs', () => {
+describe('stuck objects, whose Events are read,', () => {
+  it('do not exist in a running cluster', () => {
     assert.deepEqual(named(anObservedCluster(3)), []);
   });
 
-  it('are Pods in which etcd does not run after a while', () => {
+  it('include Pods in which etcd is still not running after the startup time', () => {
     const hanging = anObservedCluster(3).pod(1, { etcdRuns: false, ready: false });
     assert.deepEqual(named(hanging), ['demo-1']);
-    assert.deepEqual(named(hanging.pod(1, { createdAtMs: NOW_MS - 1_000 })), [], 'it was just made');
-    assert.deepEqual(named(hanging.pod(1, { deleting: true })), [], 'it is stopping');
+    assert.deepEqual(named(hanging.pod(1, { createdAtMs: NOW_MS - 1_000 })), [], 'the Pod was just created');
+    assert.deepEqual(named(hanging.pod(1, { deleting: true })), [], 'the Pod is terminating');
   });
 
-  it('are looked for again when the youngest should have got on, and never where all have', () => {
+  it('are checked again when the newest Pod should have started, and not at all if every Pod is running', () => {
     const young = anObservedCluster(3).pod(1, { etcdRuns: false, ready: false, createdAtMs: NOW_MS - 1_000 });
     assert.equal(suspectsOf(young.observed).nextAtMs, NOW_MS + 4_001);
     assert.equal(suspectsOf(anObservedCluster(3).observed).nextAtMs, undefined);
   });
 
-  it('are Pods of which an Event warned, for as long as they do not get on: else each look would take back the last', () => {
+  it('include Pods with a warning until they start, or else each lookup would clear the previous result', () => {
     const problem = { reason: 'FailedMount', message: 'not yet', warned: true } as const;
     const warned = anObservedCluster(3).pod(1, { etcdRuns: false, ready: false, problem });
     assert.deepEqual(named(warned), ['demo-1']);
     assert.deepEqual(named(warned.pod(1, { etcdRuns: true })), []);
   });
 
-  it('are no Pods of which Kubernetes says by itself what is wrong', () => {
+  it('exclude Pods whose status already shows the problem', () => {
     assert.deepEqual(named(anObservedCluster(3).stuck(1, 'ErrImagePull')), []);
   });
 
-  it('are the first claim without a volume, as long as its Pod needs one', () => {
+  it('include the first unbound PVC, as long as its Pod needs it', () => {
     const waiting = anObservedCluster(3).unbound(1, 2).stuck(1, 'Unschedulable').stuck(2, 'Unschedulable');
     assert.deepEqual(named(waiting), ['data-demo-1']);
-    assert.deepEqual(named(waiting.set({ replicas: 1 })), [], 'nobody waits for it');
-    assert.deepEqual(named(anObservedCluster(3).unbound(1)), [], 'its Pod runs');
+    assert.deepEqual(named(waiting.set({ replicas: 1 })), [], 'no Pod needs the PVC');
+    assert.deepEqual(named(anObservedCluster(3).unbound(1)), [], 'the Pod is running');
   });
 
-  it('is the set that lacks Pods', () => {
+  it('include a StatefulSet with missing Pods', () => {
     assert.deepEqual(named(anObservedCluster(3).withoutPod(2)), ['StatefulSet demo']);
     assert.deepEqual(named(anObservedCluster(3).withoutPod(2).set({ deleting: true })), []);
   });
 });
 
-describe('what Kubernetes warned of', () => {
+describe('a warning about the StatefulSet', () => {
   const quota = { reason: 'FailedCreate', message: 'exceeded quota: few' };
 
-  it('is why no Pod is made', () => {
+  it('explains why no Pod is created', () => {
     const cluster = anObservedCluster(3).wanting({ size: 5 }).set({ replicas: 5, problem: quota });
     assert.equal(cluster.condition('Progressing'), 'False FailedCreate');
     assert.match(cluster.status.message ?? '', /exceeded quota: few/);
   });
 
-  it('is old news once all Pods are there', () => {
+  it('is ignored once all Pods exist', () => {
     assert.equal(anObservedCluster(3).set({ problem: quota }).condition('Progressing'), 'False Settled');
   });
 });

@@ -12,7 +12,7 @@ const SET = { uid: 'set-1', name: 'StatefulSet demo' };
 const POD = { uid: 'pod-1', name: 'demo-1' };
 const signal = new AbortController().signal;
 
-type Said = {
+type FakeEvent = {
   readonly reason: string;
   readonly ageMs?: number;
   readonly uid?: string;
@@ -20,159 +20,166 @@ type Said = {
   readonly by?: string;
 };
 
-/** Events of an API server that selects by UID, as a real one does. */
+/** A fake API server that selects Events by UID, as a real one does. */
 class Events {
-  readonly asked: PageQuery[] = [];
+  readonly queries: PageQuery[] = [];
   readonly clock: ManualClock = aManualClock(START_MS);
-  said: readonly Said[] = [];
+  recorded: readonly FakeEvent[] = [];
   failure: Outcome<ObjectPage> | undefined;
 
   async list(_type: unknown, query: PageQuery): Promise<Outcome<ObjectPage>> {
-    this.asked.push(query);
+    this.queries.push(query);
     if (this.failure !== undefined) {
       return this.failure;
     }
-    const items = this.said
+    const items = this.recorded
       .filter(({ uid = SET.uid }) => query.fieldSelector === `involvedObject.uid=${uid}`)
-      .map((said, index) => this.#event(said, index));
+      .map((recorded, index) => this.#event(recorded, index));
     return { kind: 'done', value: { items, resourceVersion: '1', continueToken: undefined } };
   }
 
-  #event({ reason, ageMs = 0, type, by = 'one' }: Said, index: number): LiveObject {
+  #event({ reason, ageMs = 0, type, by = 'one' }: FakeEvent, index: number): LiveObject {
     const lastTimestamp = new Date(this.clock.nowMs() - ageMs).toISOString();
     const metadata = { name: `event-${index}`, uid: `event-${index}`, resourceVersion: '1' };
     const source = { component: by };
-    return { metadata, type: type ?? 'Warning', reason, message: `said ${reason}`, source, lastTimestamp };
+    return {
+      metadata,
+      type: type ?? 'Warning',
+      reason,
+      message: `message of ${reason}`,
+      source,
+      lastTimestamp,
+    };
   }
 }
 
-function aLook(said: readonly Said[]) {
+function setUp(recorded: readonly FakeEvent[]) {
   const events = new Events();
-  events.said = said;
+  events.recorded = recorded;
   const warnings = new Warnings(events, events.clock);
   return {
     events,
     warnings,
-    look: (suspects = [SET]) => warnings.lookUp(KEY, 'ns', suspects, signal),
+    lookUp: (stuck = [SET]) => warnings.lookUp(KEY, 'ns', stuck, signal),
     reasonOf: (uid = SET.uid) => warnings.of(KEY, uid)?.reason,
   };
 }
 
-describe('what Kubernetes has warned of', () => {
-  it('is not asked for where nobody is suspected', async () => {
-    const { events, look } = aLook([{ reason: 'FailedCreate' }]);
-    assert.deepEqual(await look([]), { againAfterMs: undefined });
-    assert.deepEqual(events.asked, []);
+describe('the warning about a stuck object', () => {
+  it('is not looked up if no object is stuck', async () => {
+    const { events, lookUp } = setUp([{ reason: 'FailedCreate' }]);
+    assert.deepEqual(await lookUp([]), { againAfterMs: undefined });
+    assert.deepEqual(events.queries, []);
   });
 
-  it('is looked up for each suspect, by its UID', async () => {
-    const { events, look, reasonOf } = aLook([
+  it('is looked up by UID for each stuck object', async () => {
+    const { events, lookUp, reasonOf } = setUp([
       { reason: 'FailedCreate' },
       { reason: 'FailedMount', uid: POD.uid },
     ]);
-    await look([SET, POD]);
+    await lookUp([SET, POD]);
     assert.deepEqual([reasonOf(), reasonOf(POD.uid)], ['FailedCreate', 'FailedMount']);
     assert.deepEqual(
-      events.asked.map(({ namespace, fieldSelector }) => [namespace, fieldSelector]),
+      events.queries.map(({ namespace, fieldSelector }) => [namespace, fieldSelector]),
       [SET, POD].map(({ uid }) => ['ns', `involvedObject.uid=${uid}`]),
     );
   });
 
-  it('is the newest of what matters: probes fail while etcd waits, and restarts are told elsewhere', async () => {
-    const { look, reasonOf } = aLook([
+  it('is the newest relevant Event, ignoring probe failures and restarts', async () => {
+    const { lookUp, reasonOf } = setUp([
       { reason: 'FailedCreate', ageMs: 3_000 },
       { reason: 'FailedMount', ageMs: 2_000 },
       { reason: 'Unhealthy' },
       { reason: 'BackOff' },
     ]);
-    await look();
+    await lookUp();
     assert.equal(reasonOf(), 'FailedMount');
   });
 
-  it('is nothing that was said long before anything was amiss', async () => {
-    const { look, reasonOf } = aLook([{ reason: 'FailedCreate', ageMs: 60_000 }]);
-    await look([]);
-    await look();
+  it('ignores Events from long before the object became stuck', async () => {
+    const { lookUp, reasonOf } = setUp([{ reason: 'FailedCreate', ageMs: 60_000 }]);
+    await lookUp([]);
+    await lookUp();
     assert.equal(reasonOf(), undefined);
   });
 
-  it('is what was said long ago where this process never saw the cluster well: a controller tries ever more seldom', async () => {
-    const { look, reasonOf } = aLook([{ reason: 'FailedCreate', ageMs: 900_000 }]);
-    await look();
+  it('uses old Events if this process never saw the cluster healthy, because controllers retry with backoff', async () => {
+    const { lookUp, reasonOf } = setUp([{ reason: 'FailedCreate', ageMs: 900_000 }]);
+    await lookUp();
     assert.equal(reasonOf(), 'FailedCreate');
   });
 
-  it('is over once whoever said it has got further, and not for what others say', async () => {
+  it('is cleared by a later Event from the same component, but not from another component', async () => {
     const mounted = { reason: 'Pulling', type: 'Normal' } as const;
-    const { events, look, reasonOf } = aLook([{ reason: 'FailedMount', ageMs: 3_000 }, mounted]);
-    await look();
+    const { events, lookUp, reasonOf } = setUp([{ reason: 'FailedMount', ageMs: 3_000 }, mounted]);
+    await lookUp();
     assert.equal(reasonOf(), undefined);
-    events.said = [
+    events.recorded = [
       { reason: 'FailedMount', ageMs: 3_000 },
       { ...mounted, by: 'another' },
     ];
     events.clock.advance(2_000);
-    await look();
+    await lookUp();
     assert.equal(reasonOf(), 'FailedMount');
   });
 
-  it('is of a StatefulSet that gets one Pod and not the next in the same second', async () => {
-    const { look, reasonOf } = aLook([
+  it('is found if a StatefulSet creates one Pod and fails to create the next in the same second', async () => {
+    const { lookUp, reasonOf } = setUp([
       { reason: 'SuccessfulCreate', type: 'Normal' },
       { reason: 'FailedCreate' },
     ]);
-    await look();
+    await lookUp();
     assert.equal(reasonOf(), 'FailedCreate');
   });
 
-  it('is also that there is no volume and no class, which Kubernetes does not call a warning', async () => {
-    const { look, reasonOf } = aLook([{ reason: 'FailedBinding', type: 'Normal' }]);
-    await look();
+  it('includes FailedBinding, although Kubernetes records it as a Normal Event', async () => {
+    const { lookUp, reasonOf } = setUp([{ reason: 'FailedBinding', type: 'Normal' }]);
+    await lookUp();
     assert.equal(reasonOf(), 'FailedBinding');
   });
 
-  it('is looked up again soon at first, and ever more seldom', async () => {
-    const { events, look } = aLook([]);
+  it('is looked up at growing intervals', async () => {
+    const { events, lookUp } = setUp([]);
     const waits: (number | undefined)[] = [];
     for (let round = 0; round < 8; round++) {
-      const { againAfterMs = 0 } = await look();
+      const { againAfterMs = 0 } = await lookUp();
       waits.push(againAfterMs);
       events.clock.advance(againAfterMs);
     }
     assert.deepEqual(waits, [2_000, 2_000, 2_000, 3_000, 4_500, 6_750, 10_125, 15_187.5]);
   });
 
-  it('is not looked up before its time, and what was found stays', async () => {
-    const { events, look, reasonOf } = aLook([{ reason: 'FailedCreate' }]);
-    await look();
-    events.said = [];
+  it('is cached until the next lookup is due', async () => {
+    const { events, lookUp, reasonOf } = setUp([{ reason: 'FailedCreate' }]);
+    await lookUp();
+    events.recorded = [];
     events.clock.advance(500);
-    assert.deepEqual(await look(), { againAfterMs: 1_500 });
+    assert.deepEqual(await lookUp(), { againAfterMs: 1_500 });
     assert.equal(reasonOf(), 'FailedCreate');
-    assert.equal(events.asked.length, 1);
+    assert.equal(events.queries.length, 1);
     events.clock.advance(1_500);
-    await look();
+    await lookUp();
     assert.equal(reasonOf(), undefined);
   });
 
-  it('is forgotten once nothing is amiss, and with the cluster', async () => {
-    const { look, reasonOf, warnings } = aLook([{ reason: 'FailedCreate' }]);
-    await look();
-    await look([]);
+  it('is forgotten when nothing is stuck, and when the cluster is deleted', async () => {
+    const { lookUp, reasonOf, warnings } = setUp([{ reason: 'FailedCreate' }]);
+    await lookUp();
+    await lookUp([]);
     assert.equal(reasonOf(), undefined);
-    await look();
+    await lookUp();
     warnings.forget(KEY);
     assert.equal(reasonOf(), undefined);
   });
 
-  it('is unknown where the API server does not answer, and is asked for again', async () => {
-    const { events, look, reasonOf } = aLook([{ reason: 'FailedCreate' }]);
+  it('is unknown if the API server does not respond, and is looked up again', async () => {
+    const { events, lookUp, reasonOf } = setUp([{ reason: 'FailedCreate' }]);
     events.failure = { kind: 'unknown', why: 'no answer in time' };
-    assert.deepEqual(await look(), { againAfterMs: 2_000 });
+    assert.deepEqual(await lookUp(), { againAfterMs: 2_000 });
     assert.equal(reasonOf(), undefined);
     events.failure = undefined;
     events.clock.advance(2_000);
-    await look();
+    await lookUp();
     assert.equal(reasonOf(), 'FailedCreate');
   });
 });
