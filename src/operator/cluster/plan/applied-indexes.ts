@@ -1,4 +1,6 @@
-/** When the note of what the voters have applied is written anew, by which agents know a volume that was rolled back. Pure. */
+/**
+ * Decides when to record the voters' applied indexes. Agents use this record to detect a volume that was rolled back.
+ */
 import { type AppliedNote, appliedBy } from '../../../model/applied-note.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
@@ -9,14 +11,20 @@ import { survivorsOf } from '../members/survivors.ts';
 
 type AppliedPlan =
   | { readonly kind: 'none' }
-  | { readonly kind: 'note'; readonly note: AppliedNote }
-  /** All volumes were rolled back to one entry: there is nothing newer, and no two logs differ. */
-  | { readonly kind: 'forget'; readonly note: AppliedNote; readonly index: bigint };
+  | { readonly kind: 'record'; readonly note: AppliedNote }
+  /** All volumes were rolled back to the same entry, so no newer data exists and the WALs agree. Clear the indexes. */
+  | { readonly kind: 'reset'; readonly note: AppliedNote; readonly index: bigint };
 
-/** Between two notes while all serve. They count only where a member's end goes unseen, and snapshots are seldom younger. */
+/**
+ * The minimum interval between updates while all members serve. These updates matter only if the operator does not see
+ * a member stop, and volume snapshots are rarely newer than this.
+ */
 export const NOTE_MS_MIN = 15 * 60_000;
 
-/** A member that stops serving is noted at once, by its last report: no volume is rolled back under a running etcd. */
+/**
+ * Plans the update of the applied indexes. When a member stops serving, its last reported index is recorded
+ * immediately, because a volume is never rolled back while etcd is running.
+ */
 export function planAppliedNote(observed: ObservedCluster): AppliedPlan {
   const { record, nowMs } = observed;
   const voters = membershipOf(observed).members.filter(mayHaveVoted);
@@ -27,12 +35,14 @@ export function planAppliedNote(observed: ObservedCluster): AppliedPlan {
   const before = record.applied?.clusterId === clusterId ? record.applied : undefined;
   const blank: AppliedNote = { clusterId, notedAt: timestampOf(nowMs), indexes: {} };
   if (voters.length === 1) {
-    // Whoever rolls back the only copy means it.
-    return Object.keys(before?.indexes ?? {}).length === 0 ? { kind: 'none' } : { kind: 'note', note: blank };
+    // A rollback of the only copy of the data is assumed to be intentional.
+    return Object.keys(before?.indexes ?? {}).length === 0
+      ? { kind: 'none' }
+      : { kind: 'record', note: blank };
   }
-  const index = commonOldEnd(observed, voters.length);
+  const index = commonRollbackIndex(observed, voters.length);
   if (index !== undefined) {
-    return { kind: 'forget', note: blank, index };
+    return { kind: 'reset', note: blank, index };
   }
   const reports = observed.pods
     .flatMap((pod) => reportOf(pod, clusterId) ?? [])
@@ -45,14 +55,14 @@ export function planAppliedNote(observed: ObservedCluster): AppliedPlan {
   if (!changed.some(({ pod }) => isOld || !mayServe(observed, pod))) {
     return { kind: 'none' };
   }
-  const kept = Object.entries(before?.indexes ?? {}).filter(([memberId]) =>
+  const unchanged = Object.entries(before?.indexes ?? {}).filter(([memberId]) =>
     voters.some(({ id }) => id === memberId),
   );
   const indexes = Object.fromEntries([
-    ...kept,
+    ...unchanged,
     ...changed.map((each) => [each.memberId, String(each.index)]),
   ]);
-  return { kind: 'note', note: { ...blank, indexes } };
+  return { kind: 'record', note: { ...blank, indexes } };
 }
 
 type Report = {
@@ -62,7 +72,7 @@ type Report = {
   readonly index: bigint;
 };
 
-/** What the etcd in `pod` had applied when it was last heard running in this cluster. */
+/** Returns the applied index from the last report in which this Pod's etcd was running in this cluster. */
 function reportOf(pod: ObservedPod, clusterId: EtcdId): Report | undefined {
   const { etcd, data } = lastStatus(pod) ?? {};
   const index = etcd?.state === 'running' ? raftNumber(etcd.raftAppliedIndex) : undefined;
@@ -71,8 +81,8 @@ function reportOf(pod: ObservedPod, clusterId: EtcdId): Report | undefined {
     : { pod, clusterId, memberId: data.memberId, index };
 }
 
-/** The entry at which the logs of all voters end, where all of them are old copies and equally long. */
-function commonOldEnd(observed: ObservedCluster, voters: number): bigint | undefined {
+/** Returns the index at which all voters' WALs end, if all were rolled back and end at the same entry. */
+function commonRollbackIndex(observed: ObservedCluster, voters: number): bigint | undefined {
   const ends = survivorsOf(observed).flatMap(({ last, rolledBackFrom }) =>
     rolledBackFrom !== undefined && last !== undefined && 'index' in last ? [last] : [],
   );

@@ -1,4 +1,4 @@
-/** Whether etcd's authentication is to be on, and whether it may be on now. */
+/** Determines whether etcd authentication should be enabled, and whether it may be enabled now. */
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Condition } from '../../../api/types/kubernetes.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
@@ -6,14 +6,14 @@ import { clusterIdOf, formationOf, generationOf } from '../members/formation.ts'
 
 const OFF: ConditionReason = 'AuthDisabled';
 
-/** Whether the spec asks for authentication. */
+/** Returns whether the spec enables authentication. */
 export function isAuthWanted({ cluster }: ObservedCluster): boolean {
   return cluster.spec.security?.auth?.enabled === true;
 }
 
 /**
- * Whether etcd's authentication may be on now. Status says so if nobody has turned it on. If status says nothing
- * about a cluster that is formed, etcd has to be asked. It is never on without TLS for clients.
+ * Returns whether authentication may currently be enabled in etcd. It is known to be off if the AuthReady condition
+ * reports that, or if client TLS is off. If a formed cluster has no such condition, etcd must be queried.
  */
 export function mayAuthBeOn(observed: ObservedCluster): boolean {
   const { statefulSet } = observed;
@@ -25,15 +25,15 @@ export function mayAuthBeOn(observed: ObservedCluster): boolean {
 }
 
 /**
- * Whether status says already that authentication is to be on. If this operator is replaced, the next one needs to
- * know, in order to turn it off again.
+ * Returns whether the status already shows that authentication is being enabled. If this operator is replaced, its
+ * successor needs that information to disable authentication again.
  */
 export function isAuthAnnounced(observed: ObservedCluster): boolean {
   const last = lastAuthCondition(observed);
   return last !== undefined && last.reason !== OFF;
 }
 
-/** Returns the last condition AuthReady, unless it is about another cluster ID: restored data has its own users. */
+/** Returns the last AuthReady condition, unless it describes another cluster ID: restored data has its own users. */
 export function lastAuthCondition(observed: ObservedCluster): Condition | undefined {
   const { cluster, record } = observed;
   const isRestored =
@@ -43,7 +43,7 @@ export function lastAuthCondition(observed: ObservedCluster): Condition | undefi
     : cluster.status?.conditions?.find(({ type }) => type === 'AuthReady');
 }
 
-/** Returns whether authentication was checked for the current cluster ID, and is on or off as the spec asks. */
+/** Returns whether authentication was checked for the current cluster ID and matches the spec. */
 export function isAuthSettled(observed: ObservedCluster): boolean {
   const reason = lastAuthCondition(observed)?.reason;
   return isAuthWanted(observed)

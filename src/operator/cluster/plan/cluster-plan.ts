@@ -1,4 +1,4 @@
-/** What the objects of one cluster are to be, and which Pod is to be replaced: all that one reconcile carries out. */
+/** The plan for one reconcile: the desired state of a cluster's objects, and the Pod to replace. */
 
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem.ts';
@@ -10,14 +10,14 @@ import { isSameVersion, isVersionRolling, planVersion, type VersionPlan } from '
 import { whyBlocked } from './why-blocked.ts';
 
 export type ClusterPlan = {
-  /** Why nothing is changed. The rest of the plan then only repeats what there is. */
+  /** Why no changes are applied. If set, the rest of the plan only repeats the current state. */
   readonly blocked: Problem<ConditionReason> | undefined;
   readonly size: SizePlan;
   readonly version: VersionPlan;
   readonly rollout: RolloutPlan;
 };
 
-/** Plans one reconcile; `unbuildable` is why no object can be built from this spec. */
+/** Plans one reconcile. `unbuildable` is the problem that prevents building objects from the spec, if there is one. */
 export function planCluster(observed: ObservedCluster, unbuildable?: Problem<ConditionReason>): ClusterPlan {
   const blocked = whyBlocked(observed, unbuildable);
   const version = planVersion(observed);
@@ -26,7 +26,7 @@ export function planCluster(observed: ObservedCluster, unbuildable?: Problem<Con
     return {
       blocked,
       size: { replicas: observed.statefulSet?.replicas ?? 0 },
-      version: asItIs(observed, version),
+      version: unchangedVersion(observed, version),
       rollout: withoutReplacing(rollout, blocked?.message ?? 'Waiting for the restore to finish.'),
     };
   }
@@ -37,7 +37,9 @@ export function planCluster(observed: ObservedCluster, unbuildable?: Problem<Con
     size: planSize(observed, isVersionRolling(observed)),
     version,
     // A Pod that is created now could still get the old template.
-    rollout: isRevised ? withoutReplacing(rollout, 'The template gets another version first.') : rollout,
+    rollout: isRevised
+      ? withoutReplacing(rollout, 'Waiting for the Pod template to be updated to the new etcd version.')
+      : rollout,
   };
 }
 
@@ -45,6 +47,9 @@ function withoutReplacing(rollout: RolloutPlan, message: string): RolloutPlan {
   return rollout.kind === 'replace' ? { kind: 'waiting', message } : rollout;
 }
 
-function asItIs({ statefulSet }: ObservedCluster, { version, wanted, running }: VersionPlan): VersionPlan {
-  return { version: statefulSet?.templateVersion ?? running ?? version, wanted, running };
+function unchangedVersion(
+  { statefulSet }: ObservedCluster,
+  { version, wanted: desired, running }: VersionPlan,
+): VersionPlan {
+  return { version: statefulSet?.templateVersion ?? running ?? version, wanted: desired, running };
 }

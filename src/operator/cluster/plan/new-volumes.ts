@@ -1,7 +1,7 @@
 /**
- * A new cluster is formed once each member has reported that its volume is empty. If a member cannot report, such as one
- * whose Pod finds no node, the operator may know it: a volume that was created for this very cluster holds no earlier
- * data.
+ * A new cluster is formed after every member has reported that its volume is empty. If a member cannot report, for
+ * example because its Pod cannot be scheduled, the operator can confirm it instead: a volume that was created for this
+ * cluster holds no earlier data.
  */
 import type { UnformedRecord } from '../../../model/formation-record.ts';
 import { podNameOf } from '../../../model/naming.ts';
@@ -11,20 +11,20 @@ import { ordinalsOf } from '../members/wholeness.ts';
 
 type NewVolumesPlan =
   | { readonly kind: 'none' }
-  /** Members are late, as some are at every first start. */
+  /** Some members have not reported yet, which is normal at every first start. */
   | { readonly kind: 'early'; readonly afterMs: number }
-  /** The members to be formed without, to be written beside the record with this resourceVersion. */
+  /** The members that formation does not wait for, to be written to the ConfigMap with this resourceVersion. */
   | {
-      readonly kind: 'vouch';
+      readonly kind: 'confirm';
       readonly names: readonly string[];
       readonly record: UnformedRecord;
       readonly resourceVersion: string;
     };
 
-/** Long enough for a node to pull an image, and for an existing volume to be bound to its claim. */
-const LATE_MS = 10_000;
+/** Long enough for a node to pull an image, and for an existing volume to be bound to its PVC. */
+const REPORT_TIMEOUT_MS = 10_000;
 
-/** The members without which a new cluster may be formed, since their volumes are known to be new. */
+/** Returns the members that a new cluster can be formed without, because their volumes are known to be new. */
 export function planNewVolumes(observed: ObservedCluster): NewVolumesPlan {
   const { record, cluster, nowMs } = observed;
   const sinceMs = waitingSinceMs(observed);
@@ -40,14 +40,14 @@ export function planNewVolumes(observed: ObservedCluster): NewVolumesPlan {
   if (names.length === 0) {
     return { kind: 'none' };
   }
-  const leftMs = sinceMs + LATE_MS - nowMs;
+  const leftMs = sinceMs + REPORT_TIMEOUT_MS - nowMs;
   const { resourceVersion } = record;
   return leftMs > 0
     ? { kind: 'early', afterMs: leftMs }
-    : { kind: 'vouch', names: [...known, ...names], record: record.record, resourceVersion };
+    : { kind: 'confirm', names: [...known, ...names], record: record.record, resourceVersion };
 }
 
-/** Since when an agent has waited for others to report, on the wall clock. */
+/** Returns the earliest wall-clock time at which an agent started waiting for the other members to report. */
 function waitingSinceMs(observed: ObservedCluster): number | undefined {
   const waiting = observed.pods.flatMap((pod) => {
     const decision = freshStatus(observed, pod)?.decision;
@@ -68,7 +68,7 @@ function newWithoutReport(observed: ObservedCluster): readonly string[] {
     .filter(
       (ordinal) =>
         isEphemeral ||
-        isMadeFor(
+        wasCreatedFor(
           claims.find((claim) => claim.ordinal === ordinal),
           cluster,
         ),
@@ -76,7 +76,7 @@ function newWithoutReport(observed: ObservedCluster): readonly string[] {
     .map((ordinal) => podNameOf(cluster.metadata.name, ordinal));
 }
 
-function isMadeFor(claim: ObservedClaim | undefined, { metadata }: ObservedCluster['cluster']): boolean {
-  const bornAtMs = Date.parse(metadata.creationTimestamp ?? '');
-  return claim?.isNew === true && (claim.createdAtMs >= bornAtMs || !claim.hasVolume);
+function wasCreatedFor(claim: ObservedClaim | undefined, { metadata }: ObservedCluster['cluster']): boolean {
+  const clusterCreatedAtMs = Date.parse(metadata.creationTimestamp ?? '');
+  return claim?.isNew === true && (claim.createdAtMs >= clusterCreatedAtMs || !claim.hasVolume);
 }

@@ -1,4 +1,4 @@
-/** What to do with data that is older than the cluster. A human decides, by an annotation. */
+/** What to do with data that is older than the cluster. The user decides by setting an annotation. */
 
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../../api/annotations.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
@@ -10,14 +10,14 @@ import { freshStatus } from '../members/member-health.ts';
 import { ordinalsOf } from '../members/wholeness.ts';
 
 export type OldDataPlan =
-  /** The formation is not blocked by old data. */
+  /** Formation is not blocked by old data. */
   | { readonly kind: 'none' }
-  /** There is no annotation, or it cannot be followed; `message` says what to do. */
+  /** The annotation is missing or cannot be applied. `message` explains what to do. */
   | { readonly kind: 'waiting'; readonly message: string }
-  /** The formation record to write, in place of the one with this resourceVersion. */
+  /** The formation record to write, replacing the record with this resourceVersion. */
   | { readonly kind: 'decided'; readonly record: FormationRecord; readonly resourceVersion: string };
 
-/** What the formation record of a cluster that is blocked by old data is to say. */
+/** Plans the next formation record of a cluster that is blocked by old data. */
 export function planOldData(observed: ObservedCluster): OldDataPlan {
   const { record, cluster } = observed;
   if (record.kind !== 'present' || record.record.phase !== 'Blocked') {
@@ -27,7 +27,7 @@ export function planOldData(observed: ObservedCluster): OldDataPlan {
   const discard = cluster.metadata.annotations?.[DISCARD_ANNOTATION];
   if (adopt !== undefined && discard !== undefined) {
     return waiting(
-      `Both ${ADOPT_ANNOTATION} and ${DISCARD_ANNOTATION} are set, and they contradict each other: remove one.`,
+      `The annotations ${ADOPT_ANNOTATION} and ${DISCARD_ANNOTATION} are both set and conflict with each other. Remove one of them.`,
     );
   }
   const survey = surveyOf(observed);
@@ -35,19 +35,19 @@ export function planOldData(observed: ObservedCluster): OldDataPlan {
   if (discard !== undefined) {
     const problem = whyNotDiscard(survey, discard);
     return problem === undefined
-      ? { kind: 'decided', record: discarding(record.record), resourceVersion }
+      ? { kind: 'decided', record: discardingRecord(record.record), resourceVersion }
       : waiting(`${survey.text} ${problem}`);
   }
   if (adopt === undefined && survey.isAllEmpty) {
-    return { kind: 'decided', record: startingEmpty(record.record), resourceVersion };
+    return { kind: 'decided', record: unformedRecord(record.record), resourceVersion };
   }
   if (adopt === undefined) {
     return waiting(
-      `${survey.text} To go on with that data, annotate the EtcdCluster ${cluster.metadata.name} with ${ADOPT_ANNOTATION}=true; to set it aside and start empty, with ${DISCARD_ANNOTATION}=true.`,
+      `${survey.text} To use the existing data, annotate the EtcdCluster ${cluster.metadata.name} with ${ADOPT_ANNOTATION}=true. To quarantine the data and start empty, annotate it with ${DISCARD_ANNOTATION}=true.`,
     );
   }
-  const meant = whichToAdopt(survey, adopt);
-  const next = 'problem' in meant ? meant : adopted(record.record, meant.clusterId, survey);
+  const chosen = whichToAdopt(survey, adopt);
+  const next = 'problem' in chosen ? chosen : adoptedRecord(record.record, chosen.clusterId, survey);
   return 'problem' in next
     ? waiting(`${survey.text} ${next.problem}`)
     : { kind: 'decided', record: next, resourceVersion };
@@ -57,19 +57,19 @@ type Found = { readonly pod: string; readonly data: NonNullable<AgentStatus['dat
 
 type Survey = {
   readonly found: readonly Found[];
-  /** Pods whose agents have not reported yet what is on their volume. */
-  readonly unheard: readonly string[];
-  /** Pods whose volume holds something that cannot be read as data of etcd. */
+  /** Pods whose agents have not yet reported the contents of their volume. */
+  readonly unreported: readonly string[];
+  /** Pods whose volume holds files that cannot be read as etcd data. */
   readonly unreadable: readonly string[];
-  /** Whether every volume is known to hold nothing, so that there is nothing to decide about. */
+  /** Whether every volume is known to be empty, so that no decision is needed. */
   readonly isAllEmpty: boolean;
   readonly text: string;
 };
 
-/** What the agents report of their volumes while etcd waits to be started. */
+/** Collects what the agents report about their volumes while etcd waits to be started. */
 function surveyOf(observed: ObservedCluster): Survey {
   const found: Found[] = [];
-  const unheard: string[] = [];
+  const unreported: string[] = [];
   const unreadable: string[] = [];
   const empty: string[] = [];
   const replicas = observed.statefulSet?.replicas ?? 0;
@@ -79,7 +79,7 @@ function surveyOf(observed: ObservedCluster): Survey {
     const pod = observed.pods.find((each) => each.ordinal === ordinal);
     const status = pod === undefined ? undefined : freshStatus(observed, pod);
     if (status === undefined || status.etcd.state !== 'at-gate') {
-      unheard.push(name);
+      unreported.push(name);
     } else if (status.data !== null) {
       found.push({ pod: name, data: status.data });
     } else {
@@ -88,62 +88,70 @@ function surveyOf(observed: ObservedCluster): Survey {
     }
   }
   const text = [
-    ...found.map(({ pod, data }) => `${pod} holds member ${data.memberId} of cluster ${data.clusterId}.`),
-    ...saying(unreadable, 'holds data that cannot be read', 'hold data that cannot be read'),
-    ...saying(empty, 'is empty', 'are empty'),
-    ...saying(unheard, 'has not reported yet what it holds', 'have not reported yet what they hold'),
+    ...found.map(
+      ({ pod, data }) => `${pod} has the data of member ${data.memberId} in cluster ${data.clusterId}.`,
+    ),
+    ...describePods(unreadable, 'has unreadable data', 'have unreadable data'),
+    ...describePods(empty, 'has an empty volume', 'have empty volumes'),
+    ...describePods(
+      unreported,
+      'has not reported its volume contents yet',
+      'have not reported their volume contents yet',
+    ),
   ].join(' ');
   const hasOthers = observed.claims.some(({ ordinal, deleting }) => ordinal >= replicas && !deleting);
   return {
     found,
-    unheard,
+    unreported,
     unreadable,
     isAllEmpty: seenEmpty > 0 && seenEmpty === replicas && !hasOthers,
     text,
   };
 }
 
-function saying(names: readonly string[], one: string, many: string): readonly string[] {
+function describePods(names: readonly string[], one: string, many: string): readonly string[] {
   return names.length === 0 ? [] : [`${names.join(', ')} ${names.length === 1 ? one : many}.`];
 }
 
-/** All data is set aside, so an ID only has to match what is there. */
-function whyNotDiscard({ found, unheard, unreadable }: Survey, value: string): string | undefined {
+/**
+ * Returns why the discard annotation cannot be applied. All data is quarantined, so a cluster ID must match all of it.
+ */
+function whyNotDiscard({ found, unreported, unreadable }: Survey, value: string): string | undefined {
   if (value === 'true') {
     return undefined;
   }
   const clusterId = etcdIdOfHex(value);
   if (clusterId === undefined) {
-    return illegible(DISCARD_ANNOTATION, value);
+    return invalidValueText(DISCARD_ANNOTATION, value);
   }
   const isAllThereIs =
-    unheard.length === 0 &&
+    unreported.length === 0 &&
     unreadable.length === 0 &&
     found.every(({ data }) => data.clusterId === clusterId);
   return isAllThereIs
     ? undefined
-    : `All data would be set aside, not only that of cluster ${clusterId}. If you want that, set ${DISCARD_ANNOTATION}=true.`;
+    : `Discarding would quarantine the data on all volumes, which may include more than the data of cluster ${clusterId}. To discard all data, set ${DISCARD_ANNOTATION}=true.`;
 }
 
 type Problem = { readonly problem: string };
 
-/** The value `true` is enough only when all volumes are known to hold data of one cluster. */
+/** Returns the cluster to adopt. The value `true` is sufficient only if all data is known to belong to one cluster. */
 function whichToAdopt(
-  { found, unheard, unreadable }: Survey,
+  { found, unreported, unreadable }: Survey,
   value: string,
 ): { readonly clusterId: EtcdId } | Problem {
   const ids = [...new Set(found.map(({ data }) => data.clusterId))];
   if (value !== 'true') {
     const clusterId = etcdIdOfHex(value);
     if (clusterId === undefined) {
-      return { problem: illegible(ADOPT_ANNOTATION, value) };
+      return { problem: invalidValueText(ADOPT_ANNOTATION, value) };
     }
     return ids.includes(clusterId)
       ? { clusterId }
-      : { problem: `No volume is known to hold data of cluster ${clusterId}.` };
+      : { problem: `Cannot adopt cluster ${clusterId}: no volume is known to hold its data.` };
   }
-  if (unheard.length > 0) {
-    return { problem: `Waiting for ${unheard.join(', ')}.` };
+  if (unreported.length > 0) {
+    return { problem: `Waiting for ${unreported.join(', ')} to report before adopting the data.` };
   }
   const [clusterId] = ids;
   if (clusterId === undefined) {
@@ -151,40 +159,40 @@ function whichToAdopt(
   }
   return ids.length > 1 || unreadable.length > 0
     ? {
-        problem: `It may be the data of more than one cluster. Name the one to adopt, such as ${ADOPT_ANNOTATION}=${clusterId}.`,
+        problem: `The volumes may hold data of more than one cluster. Specify the cluster ID to adopt, for example ${ADOPT_ANNOTATION}=${clusterId}.`,
       }
     : { clusterId };
 }
 
-function illegible(annotation: string, value: string): string {
-  return `${annotation} is "${value}". Set it to true, or to the ID of a cluster in hexadecimal.`;
+function invalidValueText(annotation: string, value: string): string {
+  return `The annotation ${annotation} has the invalid value "${value}". Set it to true or to a hexadecimal cluster ID.`;
 }
 
-function discarding(record: BlockedRecord): FormationRecord {
-  return { ...startingEmpty(record), discarding: true };
+function discardingRecord(record: BlockedRecord): FormationRecord {
+  return { ...unformedRecord(record), discarding: true };
 }
 
-function startingEmpty({ clusterUid, generation, maxLearners }: BlockedRecord): UnformedRecord {
+function unformedRecord({ clusterUid, generation, maxLearners }: BlockedRecord): UnformedRecord {
   return { phase: 'Unformed', clusterUid, generation, maxLearners };
 }
 
 /**
- * Generation and learner limit are taken from what the volumes note. A member of another generation belongs to
- * another cluster, and members with different limits can end up with different member lists. Data without notes was
- * written by plain etcd.
+ * Returns the record for adopted data, with the generation and the learner limit from the volume markers. A member of
+ * another generation belongs to another cluster, and members with different limits can end up with different member
+ * lists. Data without a marker was written by plain etcd.
  */
-function adopted(
+function adoptedRecord(
   { clusterUid }: BlockedRecord,
   clusterId: EtcdId,
   { found }: Survey,
 ): FormationRecord | Problem {
-  const of = found.filter(({ data }) => data.clusterId === clusterId);
-  const generation = Math.max(1, ...of.map(({ data }) => data.generation ?? 1));
-  const limits = new Set(of.map(({ data }) => data.maxLearners ?? 1));
+  const matching = found.filter(({ data }) => data.clusterId === clusterId);
+  const generation = Math.max(1, ...matching.map(({ data }) => data.generation ?? 1));
+  const limits = new Set(matching.map(({ data }) => data.maxLearners ?? 1));
   const [maxLearners = 1] = limits;
   return limits.size > 1
     ? {
-        problem: `The volumes of cluster ${clusterId} were written with different limits of learners (${[...limits].join(', ')}). Their member lists could diverge, so they are not started together.`,
+        problem: `Cannot adopt cluster ${clusterId}: its volumes were written with different learner limits (${[...limits].join(', ')}). If these members were started together, their member lists could diverge.`,
       }
     : { phase: 'Formed', clusterUid, generation, maxLearners, clusterId };
 }

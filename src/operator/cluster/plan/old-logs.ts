@@ -1,6 +1,7 @@
 /**
- * Log entries that etcd 3.5 wrote: 3.7 crashes on them, and a start on 3.6 converts them. A member that went to 3.6
- * while others still ran 3.5 may have received such entries after its start, so it has to be started once more.
+ * Finds WAL entries that etcd 3.5 wrote. etcd 3.7 crashes on them, and a start on 3.6 converts them. A member that was
+ * upgraded to 3.6 while others still ran 3.5 may have received such entries after its start, so it must be restarted
+ * once more.
  */
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import type { EtcdVersion } from '../../../model/etcd-version.ts';
@@ -9,26 +10,30 @@ import type { ObservedCluster, ObservedPod } from '../../../resources/read/obser
 import { freshStatus } from '../members/member-health.ts';
 import { membershipOf } from '../members/membership.ts';
 
-type OldLogs = {
-  /** Pods whose agent reports such entries in the log. */
+type OldWalEntries = {
+  /** Pods whose agent reports such entries in the WAL. */
   readonly old: readonly ObservedPod[];
   /**
-   * Pods whose agent has not reported yet. Pods that Kubernetes cannot run are left out: for them, the version is
-   * being corrected.
+   * Pods whose agent has not reported yet. Pods that Kubernetes cannot run are excluded, because the version change is
+   * meant to fix them.
    */
   readonly unknown: readonly ObservedPod[];
 };
 
-/** The Pods that hold back the step from `running` to `wanted`. */
-export function oldLogs(observed: ObservedCluster, running: EtcdVersion, wanted: EtcdVersion): OldLogs {
-  if (running.minor > CONVERTS_MINOR || wanted.minor < UNREADABLE_SINCE_MINOR) {
+/** Returns the Pods that block the upgrade from `running` to `desired`. */
+export function oldLogs(
+  observed: ObservedCluster,
+  running: EtcdVersion,
+  desired: EtcdVersion,
+): OldWalEntries {
+  if (running.minor > CONVERTS_MINOR || desired.minor < UNREADABLE_SINCE_MINOR) {
     return { old: [], unknown: [] };
   }
   const { members, source } = membershipOf(observed);
   const listed = new Set(members.map(({ name }) => name));
-  // A Pod that is no member joins as a new one, whatever is on its volume.
+  // A Pod that is not a member joins as a new member, regardless of what its volume holds.
   const logs = observed.pods
-    .filter(({ name }) => source === 'nobody' || listed.has(name))
+    .filter(({ name }) => source === 'none' || listed.has(name))
     .map((pod) => ({ pod, status: freshStatus(observed, pod) }));
   return {
     old: logs.filter(({ status }) => status?.log === 'old').map(({ pod }) => pod),

@@ -1,6 +1,7 @@
 /**
- * Pods that a correction may replace although members are not well: a correction never waits for what only it can mend.
- * Nor does a template that does not work cost more than the first member that got it.
+ * Selects Pods that a rollout may replace although the cluster is not fully healthy. A corrected template must not wait
+ * for the Pods that only the correction can fix. A broken template must not take down more than the first member that
+ * receives it.
  */
 
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
@@ -10,68 +11,73 @@ import { isListedVoter, mayHaveVoted, membershipOf } from '../members/membership
 import { isStuck } from '../members/pod-report.ts';
 import { gapsOf, isListedOtherwise } from '../members/wholeness.ts';
 
-/** With fewer voters, nothing can be written while one of them restarts. */
+/** With fewer voters, the cluster cannot accept writes while one of them restarts. */
 export const VOTERS_THAT_SPARE_ONE = 3;
 
-/** Members that start, or lose each other for a moment, serve again within this time. */
+/** Members that are starting, or that briefly lose contact, serve again within this time. */
 const DOWN_MS = 60_000;
 
 /**
- * The first of the `outdated` Pods that may be replaced now:
- * - a newcomer that does not run, since nothing is lost by it;
- * - a Pod that is all that is wrong with the cluster;
- * - a voter that needs help or has been down for long, unless a Pod that was replaced already needs help, too.
+ * Returns the first of the `outdated` Pods that may be replaced now:
+ * - a joining member that is not running, because nothing is lost;
+ * - the only unhealthy Pod in the cluster;
+ * - a voter that is stuck or has been down for a long time, unless an already replaced Pod is also stuck.
  *
- * A volume that goes with its Pod may hold the last copy of a voter's data, so there the last does not hold.
+ * The last case does not apply to ephemeral storage, because the volume may hold the last copy of a voter's data.
  */
 export function outOfTurn(
   observed: ObservedCluster,
   outdated: readonly ObservedPod[],
 ): ObservedPod | undefined {
-  const there = outdated.filter((pod) => !pod.deleting).toReversed();
-  const newcomer = there.find((pod) => !isListedVoter(observed, pod.name) && isIdle(observed, pod));
+  const candidates = outdated.filter((pod) => !pod.deleting).toReversed();
+  const newcomer = candidates.find((pod) => !isListedVoter(observed, pod.name) && isIdle(observed, pod));
   if (newcomer !== undefined) {
     return newcomer;
   }
   const gaps = gapsOf(observed);
-  const only = gaps.length === 1 ? there.find((pod) => pod === gaps[0]?.pod) : undefined;
+  const only = gaps.length === 1 ? candidates.find((pod) => pod === gaps[0]?.pod) : undefined;
   if (only !== undefined && isBroken(observed, only) && !isTooSmallToRoll(observed)) {
     return only;
   }
   const replaced = observed.pods.filter((pod) => !outdated.includes(pod));
   return isEphemeral(observed) || replaced.some((pod) => isStuck(observed, pod))
     ? undefined
-    : there.find((pod) => (goneAtMs(observed, pod) ?? Number.POSITIVE_INFINITY) <= observed.nowMs);
+    : candidates.find(
+        (pod) => (recoveryDeadlineMs(observed, pod) ?? Number.POSITIVE_INFINITY) <= observed.nowMs,
+      );
 }
 
-/** When time alone lets one of the `outdated` Pods be replaced out of turn. */
+/** Returns when a timeout next allows one of the `outdated` Pods to be replaced early. */
 export function nextOutOfTurnMs(
   observed: ObservedCluster,
   outdated: readonly ObservedPod[],
 ): number | undefined {
   const laterMs = outdated
-    .flatMap((pod) => goneAtMs(observed, pod) ?? [])
+    .flatMap((pod) => recoveryDeadlineMs(observed, pod) ?? [])
     .filter((ms) => ms > observed.nowMs);
   return laterMs.length === 0 ? undefined : Math.min(...laterMs);
 }
 
-/** From when on a member that does not serve is not expected to come back by itself. */
-function goneAtMs(observed: ObservedCluster, pod: ObservedPod): number | undefined {
+/** Returns the time after which a member that is not serving is no longer expected to recover on its own. */
+function recoveryDeadlineMs(observed: ObservedCluster, pod: ObservedPod): number | undefined {
   if (isIdle(observed, pod) && isStuck(observed, pod)) {
     return observed.nowMs;
   }
   const status = freshStatus(observed, pod);
-  // An agent that has just started has not looked yet.
+  // A newly started agent reports `absent` until it has checked etcd.
   if (pod.ready || status === undefined || status.etcd.state === 'absent' || saysItServes(observed, status)) {
     return undefined;
   }
   const available = observed.cluster.status?.conditions?.find(({ type }) => type === 'Available');
-  const nobodyServesSince = available?.status === 'False' ? available.lastTransitionTime : undefined;
-  // Members that cannot agree on a leader change their minds all the time.
-  return Date.parse(nobodyServesSince ?? status.decision.since) + DOWN_MS;
+  const unavailableSince = available?.status === 'False' ? available.lastTransitionTime : undefined;
+  // While members cannot elect a leader, their decisions keep changing, so prefer the time of the Available condition.
+  return Date.parse(unavailableSince ?? status.decision.since) + DOWN_MS;
 }
 
-/** Whether etcd does not run, or waits for its configuration, so that replacing the Pod stops nothing. */
+/**
+ * Returns whether etcd is not running or is waiting for its configuration, so that replacing the Pod interrupts
+ * nothing.
+ */
 function isIdle(observed: ObservedCluster, pod: ObservedPod): boolean {
   const state = freshStatus(observed, pod)?.etcd.state;
   return !pod.ready && (!pod.etcdRuns || state === 'at-gate' || state === 'gate-unusable');
@@ -81,14 +87,17 @@ export function isEphemeral({ cluster }: ObservedCluster): boolean {
   return cluster.spec.storage?.medium === 'Ephemeral';
 }
 
-/** A single failed probe or a restarting agent is no reason to replace a Pod out of turn. */
+/**
+ * Returns whether the Pod is unhealthy. A single failed probe or a restarting agent does not justify an early
+ * replacement.
+ */
 function isBroken(observed: ObservedCluster, pod: ObservedPod): boolean {
   const status = freshStatus(observed, pod);
   const seemsToServe = pod.ready || (status !== undefined && saysItServes(observed, status));
   return pod.problem !== undefined || !seemsToServe || isListedOtherwise(observed, pod);
 }
 
-/** Returns whether replacing a voter's Pod would delete data that no quorum could give back. */
+/** Returns whether replacing a voter's Pod would delete data that no remaining quorum could restore. */
 export function isTooSmallToRoll(observed: ObservedCluster): boolean {
   const voters = membershipOf(observed).members.filter(mayHaveVoted).length;
   return isEphemeral(observed) && formationOf(observed) === 'Formed' && voters < VOTERS_THAT_SPARE_ONE;

@@ -6,25 +6,24 @@ import { isListedVoter } from '../members/membership.ts';
 import { type Gap, gapsOf, nameGaps, serviceOf } from '../members/wholeness.ts';
 import { isTooSmallToRoll, nextOutOfTurnMs, outOfTurn, VOTERS_THAT_SPARE_ONE } from './out-of-turn.ts';
 
-/** The Pod to replace next, so that it gets the current template. */
+/** The Pod to replace next so that it gets the current template. */
 export type RolloutPlan =
   | { readonly kind: 'complete' }
-  /** Kubernetes does not report the revision of the current template yet. */
+  /** Kubernetes has not reported the revision of the current template yet. */
   | { readonly kind: 'unseen' }
   | { readonly kind: 'replace'; readonly pod: ObservedPod; readonly message: string }
   | {
       readonly kind: 'waiting';
       readonly message: string;
-      /** When time alone may change that. */
+      /** When a timeout may change this plan. */
       readonly againAtMs?: number;
     };
 
 /**
- * Replaces one Pod at a time: followers first, the leader last, and the next one only when the cluster is whole
- * again.
+ * Replaces one Pod at a time: followers first and the leader last, each only when the cluster is fully healthy again. A
+ * corrected template does not wait for the Pods that the previous template broke (see `findEarlyReplacement`), or for
+ * members that cannot join until the others are replaced.
  *
- * A template that does not work can be corrected without waiting for the Pods that it broke (see `outOfTurn`), nor for
- * members that cannot join before the others are replaced.
  * @param restart Pods to replace although they have the current template
  */
 export function planRollout(observed: ObservedCluster, restart: readonly ObservedPod[] = []): RolloutPlan {
@@ -39,7 +38,11 @@ export function planRollout(observed: ObservedCluster, restart: readonly Observe
   const outdated = pods.filter((pod) => pod.ordinal < replicas && pod.revision !== updateRevision);
   const broken = outOfTurn(observed, outdated);
   if (broken !== undefined) {
-    return replace(broken, OUTDATED, 'it does not serve as it is');
+    return replace(
+      broken,
+      OUTDATED,
+      'The Pod is unhealthy, so the rollout does not wait for the other members',
+    );
   }
   const [due, why] = outdated.length > 0 ? [outdated, OUTDATED] : [restart, TOO_OLD];
   const next = followersFirst(observed, due)[0];
@@ -52,56 +55,65 @@ export function planRollout(observed: ObservedCluster, restart: readonly Observe
   }
   const againAtMs = nextOutOfTurnMs(observed, due);
   const again = againAtMs === undefined ? {} : { againAtMs };
-  return { kind: 'waiting', message: `${count(due)} to be replaced; ${waits}.`, ...again };
+  return { kind: 'waiting', message: `${pendingText(due)} to be replaced; ${waits}.`, ...again };
 }
 
-/** What is wrong with a Pod, in a clause. */
-const OUTDATED = 'whose template is outdated';
-const TOO_OLD = 'whose log has entries of etcd 3.5';
+/** The purpose of a replacement, as a phrase that follows the Pod name. */
+const OUTDATED = 'to apply the current Pod template';
+const TOO_OLD = 'to convert the etcd 3.5 entries in its WAL';
 
-/** Whether some Pods have an outdated template. */
+/** Returns whether some Pods still have to be replaced. */
 export function isRollingOut({ kind }: RolloutPlan): boolean {
   return kind === 'replace' || kind === 'waiting';
 }
 
-/** Why no voter may be restarted now, in a clause. */
+/** Returns why no voter may be restarted now, as a clause. */
 function whyNotNext(observed: ObservedCluster, due: readonly ObservedPod[]): string | undefined {
-  const gaps = gapsOf(observed).filter((gap) => !isKeptOut(observed, gap, due));
+  const gaps = gapsOf(observed).filter((gap) => !cannotJoinYet(observed, gap, due));
   if (gaps.length > 0) {
     return `waiting for ${nameGaps(gaps)}`;
   }
   if (isTooSmallToRoll(observed)) {
-    return `that would delete the ephemeral data of a cluster this small, so set spec.size to ${VOTERS_THAT_SPARE_ONE} first`;
+    return `the rollout is blocked because a cluster this small would lose its ephemeral data. Set spec.size to ${VOTERS_THAT_SPARE_ONE} first`;
   }
   const decisions = observed.pods.flatMap((pod) => freshStatus(observed, pod)?.decision ?? []);
   const differs = decisions.find(({ reason }) => saysDataDiffers(reason));
   if (differs !== undefined) {
-    return `members hold different data, so none is restarted (${differs.reason})`;
+    return `the rollout is blocked because the members have inconsistent data (${differs.reason})`;
   }
-  return leadersNamed(observed).size > 1 ? 'waiting for the members to agree on a leader' : undefined;
+  return reportedLeaders(observed).size > 1 ? 'waiting for the members to agree on a leader' : undefined;
 }
 
 /**
- * Whether a newcomer can join only once the Pods that are `due` are replaced: they go by names of another domain, which
- * nobody resolves. Its own names are good, since an agent registers its member only once they are published.
+ * Returns whether a new member can join only after the `due` Pods are replaced, because those Pods use DNS names in
+ * another domain that does not resolve. The new member's own names are valid, because an agent registers its member
+ * only after they are published.
  */
-function isKeptOut(observed: ObservedCluster, { name, pod }: Gap, due: readonly ObservedPod[]): boolean {
+function cannotJoinYet(observed: ObservedCluster, { name, pod }: Gap, due: readonly ObservedPod[]): boolean {
   const status = pod === undefined || due.includes(pod) ? undefined : freshStatus(observed, pod);
-  if (status === undefined || isListedVoter(observed, name) || !REGISTERS.has(status.decision.reason)) {
+  if (
+    status === undefined ||
+    isListedVoter(observed, name) ||
+    !REGISTERING_REASONS.has(status.decision.reason)
+  ) {
     return false;
   }
   const services = due.flatMap((each) => lastStatus(each)?.peerUrl ?? []).map(serviceOf);
   return services.some((service) => service !== serviceOf(status.peerUrl));
 }
 
-/** What an agent says whose member is about to register with a leader. */
-const REGISTERS: ReadonlySet<string> = new Set<Reason>(['PeerUrlDiffers', 'NotListed', 'LeaderDisagrees']);
+/** The reasons that an agent reports when its member is about to register with a leader. */
+const REGISTERING_REASONS: ReadonlySet<string> = new Set<Reason>([
+  'PeerUrlDiffers',
+  'NotListed',
+  'LeaderDisagrees',
+]);
 
-function leadersNamed(observed: ObservedCluster): ReadonlySet<string | null> {
+function reportedLeaders(observed: ObservedCluster): ReadonlySet<string | null> {
   return new Set(observed.pods.flatMap((pod) => freshStatus(observed, pod)?.etcd.leaderId ?? []));
 }
 
-/** Followers first, the highest ordinal before the others. */
+/** Sorts followers by descending ordinal, with the leader last. */
 function followersFirst(observed: ObservedCluster, pods: readonly ObservedPod[]): readonly ObservedPod[] {
   const leader = leaderIdOf(observed);
   const rank = (pod: ObservedPod): number => (isMember(observed, pod, leader) ? -1 : pod.ordinal);
@@ -110,15 +122,17 @@ function followersFirst(observed: ObservedCluster, pods: readonly ObservedPod[])
 
 function whyIsNext(observed: ObservedCluster, pod: ObservedPod): string {
   if (observed.pods.length < VOTERS_THAT_SPARE_ONE) {
-    return 'with so few members there is no quorum until it is back';
+    return 'With so few members, the cluster has no quorum until the Pod is back';
   }
-  return isMember(observed, pod, leaderIdOf(observed)) ? 'it leads, so it is the last' : 'it follows';
+  return isMember(observed, pod, leaderIdOf(observed))
+    ? 'This member is the leader, which is replaced last'
+    : 'Followers are replaced before the leader';
 }
 
-function replace(pod: ObservedPod, wrong: string, whyNow: string): RolloutPlan {
-  return { kind: 'replace', pod, message: `Replacing ${pod.name}, ${wrong}: ${whyNow}.` };
+function replace(pod: ObservedPod, purpose: string, whyNow: string): RolloutPlan {
+  return { kind: 'replace', pod, message: `Replacing Pod ${pod.name} ${purpose}. ${whyNow}.` };
 }
 
-function count({ length }: readonly ObservedPod[]): string {
-  return length === 1 ? '1 Pod is' : `${length} Pods are`;
+function pendingText({ length }: readonly ObservedPod[]): string {
+  return length === 1 ? '1 Pod still needs' : `${length} Pods still need`;
 }

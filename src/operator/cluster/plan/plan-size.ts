@@ -9,11 +9,11 @@ import { type ListedMember, mayVote, membershipOf } from '../members/membership.
 import { gapAt, nameGaps, ordinalsOf } from '../members/wholeness.ts';
 import { isTooSmallToRoll } from './out-of-turn.ts';
 
-/** How many Pods the StatefulSet shall have, and why not as many as the spec asks for. */
+/** The replica count for the StatefulSet, and the reason if it differs from the spec. */
 export type SizePlan = {
   readonly replicas: number;
   readonly blocked?: Problem<SizeReason>;
-  /** When time alone changes this plan. */
+  /** When a timeout changes this plan. */
   readonly againAtMs?: number;
 };
 
@@ -26,98 +26,107 @@ type SizeReason =
   | 'SurveyingVolumes';
 
 /**
- * When a kubelet has stopped a Pod, it sets the end of the grace period to now, in whole seconds, and then removes
- * the Pod.
+ * After a kubelet has stopped a Pod, it sets the end of the grace period to the current time, in whole seconds, and
+ * then removes the Pod. This margin covers that interval.
  */
-const LAST_MOMENTS_MS = 5_000;
+const POD_REMOVAL_MS = 5_000;
 
-/** On a busy node an etcd that serves may answer its agent late; only after this time is that a reason for alarm. */
-const LATE_MS_MAX = 10_000;
+/**
+ * On a busy node, a serving etcd may respond slowly to its agent. The delay is reported as a problem only after this
+ * time.
+ */
+const SLOW_RESPONSE_MS_MAX = 10_000;
 
-/** The size if the spec does not name one. */
+/** The size if the spec does not set one. */
 const SIZE_DEFAULT = 3;
 
-/** The size that the spec asks for. */
+/** Returns the size that the spec requests. */
 export function wantedSize({ cluster }: Pick<ObservedCluster, 'cluster'>): number {
   return cluster.spec.size ?? SIZE_DEFAULT;
 }
 
 /**
- * The StatefulSet gets the wanted size at once, and the agents join and leave in turn. Exceptions:
- * - It does not shrink while a voter that stays is not healthy, because quorum could be lost with each member that
- *   leaves; nor while a member that leaves might not be removed and so keep its vote.
- * - It does not shrink below a quorum of the listed voters in one step. If no preStop hook could remove its member,
- *   the members that stay must be able to do it.
- * - It does not change while members run two versions, unless the rollout waits for a member that leaves.
- * - After hibernation all members start again before a smaller size takes effect.
- * - While a human has yet to decide about old data, every volume keeps its Pod, so that its content is known.
+ * Plans the replica count. The StatefulSet normally gets the desired size immediately, and the agents join and leave
+ * one at a time. The exceptions are:
+ * - No scale-down while a remaining voter is unhealthy, because each departure could lose quorum, or while a departing
+ *   member might not be removed from the member list and so would keep its vote.
+ * - No single step below a quorum of the listed voters. If the preStop hooks fail to remove their members, the
+ *   remaining members must be able to remove them.
+ * - No scaling while members run two versions, unless the rollout is waiting for a departing member.
+ * - After hibernation, all members start again before a smaller size takes effect.
+ * - Until the user has decided what to do with old data, every volume has a Pod that reports its contents.
  *
- * Size 0 is hibernation: no member is removed, so it is always safe.
+ * Size 0 is hibernation. It removes no member, so it is always safe.
  */
 export function planSize(observed: ObservedCluster, isVersionRolling: boolean): SizePlan {
-  const wanted = wantedSize(observed);
+  const desired = wantedSize(observed);
   const current = observed.statefulSet?.replicas ?? 0;
-  if (wanted > 0 && formationOf(observed) === 'Blocked') {
-    return planSurvey(observed, wanted);
+  if (desired > 0 && formationOf(observed) === 'Blocked') {
+    return planSurvey(observed, desired);
   }
-  if (wanted === 0 || wanted === current) {
-    return { replicas: wanted };
+  if (desired === 0 || desired === current) {
+    return { replicas: desired };
   }
   if (current === 0) {
-    return planStart(observed, wanted);
+    return planStart(observed, desired);
   }
-  const shrunk = wanted < current ? planShrink(observed, current, wanted) : { replicas: wanted };
+  const shrunk = desired < current ? planShrink(observed, current, desired) : { replicas: desired };
   if (shrunk.blocked !== undefined && shrunk.replicas === current) {
     return shrunk;
   }
-  const mixes = isVersionRolling && formationOf(observed) === 'Formed';
-  if (mixes && !freesRollout(observed, wanted)) {
+  const hasMixedVersions = isVersionRolling && formationOf(observed) === 'Formed';
+  if (hasMixedVersions && !unblocksRollout(observed, desired)) {
     return blocked(
       current,
       'UpgradeUnderWay',
-      `Going from ${current} to ${wanted} once all members run the same version.`,
+      `Waiting for all members to run the same etcd version before scaling from ${current} to ${desired}.`,
     );
   }
   return shrunk;
 }
 
 /**
- * Shrinks to a quorum of the listed voters first, and on from there. If a member that would stay in that step is not
- * healthy, all members leave at once, provided that a quorum is there for their hooks to remove them.
+ * Scales down to a quorum of the listed voters first, and continues from there. If a member that would remain in that
+ * step is unhealthy, all departing members leave at once, provided that a quorum exists so that their preStop hooks can
+ * remove them.
  */
-function planShrink(observed: ObservedCluster, current: number, wanted: number): SizePlan {
-  const next = stepTo(observed, current, wanted);
-  const unsafe = whyNotShrink(observed, wanted);
-  const unsafeStep = next === wanted || next === current ? unsafe : whyNotShrink(observed, next);
+function planShrink(observed: ObservedCluster, current: number, desired: number): SizePlan {
+  const next = stepTo(observed, current, desired);
+  const unsafe = whyNotShrink(observed, desired);
+  const unsafeStep = next === desired || next === current ? unsafe : whyNotShrink(observed, next);
   if (unsafeStep === undefined) {
-    return next === wanted
-      ? { replicas: wanted }
-      : blocked(next, 'ScalingInSteps', whyStep(current, next, wanted));
+    return next === desired
+      ? { replicas: desired }
+      : blocked(next, 'ScalingInSteps', stepText(current, next, desired));
   }
   if (unsafe === undefined && hasQuorum(observed)) {
-    return { replicas: wanted };
+    return { replicas: desired };
   }
   return (
-    waitForLate(observed, current, wanted, unsafe === undefined ? next : wanted) ??
-    blocked(current, 'ScaleInUnsafe', `Not going from ${current} to ${wanted}: ${unsafe ?? unsafeStep}`)
+    waitForSlowMembers(observed, current, desired, unsafe === undefined ? next : desired) ??
+    blocked(
+      current,
+      'ScaleInUnsafe',
+      `Cannot safely scale down from ${current} to ${desired}: ${unsafe ?? unsafeStep}`,
+    )
   );
 }
 
-/** The plan while the members that stay at `size` would all be healthy, had those answered that are late. */
-function waitForLate(
+/** Returns a plan that waits, if slow responses are the only problem of the members that remain at `size`. */
+function waitForSlowMembers(
   observed: ObservedCluster,
   current: number,
-  wanted: number,
+  desired: number,
   size: number,
 ): SizePlan | undefined {
   const gaps = ordinalsOf(size).flatMap((ordinal) => gapAt(observed, ordinal));
-  const untilMs = gaps.map(({ pod }) => (pod === undefined ? 0 : lateUntilMs(observed, pod)));
+  const untilMs = gaps.map(({ pod }) => (pod === undefined ? 0 : slowUntilMs(observed, pod)));
   return gaps.length > 0 && untilMs.every((ms) => ms > observed.nowMs)
     ? {
         ...blocked(
           current,
           'MembersBusy',
-          `Going from ${current} to ${wanted} once ${nameGaps(gaps)} ${gaps.length === 1 ? 'answers' : 'answer'} again.`,
+          `Waiting for ${nameGaps(gaps)} to respond before scaling down from ${current} to ${desired}.`,
         ),
         againAtMs: Math.min(...untilMs),
       }
@@ -125,98 +134,99 @@ function waitForLate(
 }
 
 /**
- * Until when an etcd that serves by its kubelet's word, and not by its agent's, may be no more than late; 0 if anything
- * else is wrong.
+ * Returns until when an etcd that passes its readiness probe, but does not respond to its agent, counts as merely slow.
+ * Returns 0 if the Pod has any other problem.
  */
-function lateUntilMs(observed: ObservedCluster, pod: ObservedPod): number {
+function slowUntilMs(observed: ObservedCluster, pod: ObservedPod): number {
   const status = freshStatus(observed, pod);
-  const isUnheard = status?.etcd.state === 'unresponsive' || status?.etcd.state === 'absent';
-  return isUnheard && pod.ready && !pod.deleting ? Date.parse(status.decision.since) + LATE_MS_MAX : 0;
+  const isUnresponsive = status?.etcd.state === 'unresponsive' || status?.etcd.state === 'absent';
+  return isUnresponsive && pod.ready && !pod.deleting
+    ? Date.parse(status.decision.since) + SLOW_RESPONSE_MS_MAX
+    : 0;
 }
 
-/**
- * The smallest size that leaves a quorum of the listed voters. Two voters need each other, so there is no step
- * between.
- */
-function stepTo(observed: ObservedCluster, current: number, wanted: number): number {
+/** Returns the smallest size that leaves a quorum of the listed voters. Two voters have no intermediate step. */
+function stepTo(observed: ObservedCluster, current: number, desired: number): number {
   const ordinals = membershipOf(observed)
     .members.filter(mayVote)
     .map(({ ordinal }) => ordinal ?? Number.POSITIVE_INFINITY);
   const needed = ordinals.length <= 2 ? 0 : quorumOf(ordinals.length);
   const isEnough = (size: number): boolean => ordinals.filter((ordinal) => ordinal < size).length >= needed;
-  return ordinalsOf(current).slice(wanted).find(isEnough) ?? current;
+  return ordinalsOf(current).slice(desired).find(isEnough) ?? current;
 }
 
-function whyStep(current: number, next: number, wanted: number): string {
+function stepText(current: number, next: number, desired: number): string {
   return next < current
-    ? `Going from ${current} to ${wanted} by way of ${next}, so that the members that stay are always a quorum of those in the member list.`
-    : `Going from ${current} to ${wanted} once the members that have left are removed from the member list.`;
+    ? `Scaling down from ${current} to ${desired} in steps, first to ${next}, so that the remaining members always form a quorum of the member list.`
+    : `Waiting for the departed members to be removed from the member list before scaling down from ${current} to ${desired}.`;
 }
 
-/** A human who decides about old data has to know all of it, and only a Pod can look at a volume. */
-function planSurvey(observed: ObservedCluster, wanted: number): SizePlan {
+/**
+ * Gives every old volume a Pod. The user must know all old data to decide about it, and only a Pod can read a volume.
+ */
+function planSurvey(observed: ObservedCluster, desired: number): SizePlan {
   const claimed = sizeOfClaims(observed);
-  return claimed > wanted
+  return claimed > desired
     ? blocked(
         claimed,
         'SurveyingVolumes',
-        `There are volumes up to that of ${observed.cluster.metadata.name}-${claimed - 1}. Each gets a Pod whose agent reads it, without starting etcd.`,
+        `Inspecting the existing volumes, up to the volume of ${observed.cluster.metadata.name}-${claimed - 1}. Each volume gets a Pod whose agent reads it without starting etcd.`,
       )
-    : { replicas: wanted };
+    : { replicas: desired };
 }
 
 function sizeOfClaims({ claims }: ObservedCluster): number {
   return Math.max(-1, ...claims.filter(({ deleting }) => !deleting).map(({ ordinal }) => ordinal)) + 1;
 }
 
-/** A first start, or the end of hibernation, where too few Pods would never reach a quorum. */
-function planStart(observed: ObservedCluster, wanted: number): SizePlan {
+/** Plans a first start, or the end of hibernation, when too few Pods would never reach a quorum. */
+function planStart(observed: ObservedCluster, desired: number): SizePlan {
   const before = formationOf(observed) === 'Formed' ? sizeBefore(observed) : 0;
-  return before > wanted
+  return before > desired
     ? blocked(
         before,
         'ResumingMembers',
-        `The cluster has members up to ${observed.cluster.metadata.name}-${before - 1}: all of them resume, then it shrinks to ${wanted}.`,
+        `Resuming all existing members, up to ${observed.cluster.metadata.name}-${before - 1}, before scaling down to ${desired}.`,
       )
-    : { replicas: wanted };
+    : { replicas: desired };
 }
 
-/** The size at which every voter has its Pod. Without a member list, the volumes tell. */
+/** Returns the size at which every voter has a Pod. Without a member list, the PVCs determine the size. */
 function sizeBefore(observed: ObservedCluster): number {
   const { members, source } = membershipOf(observed);
-  return source === 'nobody'
+  return source === 'none'
     ? sizeOfClaims(observed)
     : Math.max(-1, ...members.filter(mayVote).map(({ ordinal }) => ordinal ?? -1)) + 1;
 }
 
-/** Why a smaller size is not safe now, in a sentence. */
-function whyNotShrink(observed: ObservedCluster, wanted: number): string | undefined {
+/** Returns why a smaller size is not safe now, as text that follows a colon. */
+function whyNotShrink(observed: ObservedCluster, desired: number): string | undefined {
   const { record } = observed;
   if (record.kind === 'present' && record.record.phase === 'Unformed') {
     return undefined;
   }
   if (record.kind === 'present' && record.record.phase === 'Forming') {
     const { ordinal } = record.record.seed;
-    return ordinal < wanted
+    return ordinal < desired
       ? undefined
-      : `${podNameOf(observed.cluster.metadata.name, ordinal)} would be removed, and it is just forming the cluster.`;
+      : `${podNameOf(observed.cluster.metadata.name, ordinal)} would be removed while it is bootstrapping the cluster.`;
   }
   const { members, source } = membershipOf(observed);
-  const leaving = members.filter((member) => mayVote(member) && (member.ordinal ?? wanted) >= wanted);
-  if (source === 'voter' && leaving.length === 0 && !anyVoterFrom(observed, wanted)) {
+  const leaving = members.filter((member) => mayVote(member) && (member.ordinal ?? desired) >= desired);
+  if (source === 'voter' && leaving.length === 0 && !anyVoterFrom(observed, desired)) {
     return undefined;
   }
-  const sick = ordinalsOf(wanted).flatMap((ordinal) => gapAt(observed, ordinal));
-  if (sick.length > 0) {
-    return `of the members that stay, ${nameGaps(sick)} ${sick.length === 1 ? 'is' : 'are'} not a healthy voter.`;
+  const unhealthy = ordinalsOf(desired).flatMap((ordinal) => gapAt(observed, ordinal));
+  if (unhealthy.length > 0) {
+    return `all remaining members must be healthy voters, but ${nameGaps(unhealthy)} ${unhealthy.length === 1 ? 'is' : 'are'} not.`;
   }
-  const lingering = leaving.filter((member) => mayLinger(observed, member)).map(({ name }) => name);
-  return lingering.length < wanted
+  const lingering = leaving.filter((member) => mayKeepVote(observed, member)).map(({ name }) => name);
+  return lingering.length < desired
     ? undefined
-    : `${lingering.join(', ')} would keep its vote, since its agent does not answer, and the ${wanted} that stay would be no quorum. Once its node is certainly off, delete its Pod by force.`;
+    : `${lingering.join(', ')} would stay in the member list because the agent is not responding, so the remaining members would not have quorum. After you confirm that the node is powered off, force-delete the Pod.`;
 }
 
-/** Whether the agent of a Pod at this ordinal or above reports that its etcd votes. */
+/** Returns whether the agent of any Pod at or above this ordinal reports that its etcd is a voter. */
 function anyVoterFrom(observed: ObservedCluster, ordinal: number): boolean {
   return observed.pods.some((pod) => {
     const etcd = freshStatus(observed, pod)?.etcd;
@@ -225,27 +235,27 @@ function anyVoterFrom(observed: ObservedCluster, ordinal: number): boolean {
 }
 
 /**
- * Whether a member that leaves might keep its vote. Normally the leader's agent removes it once its Pod is gone. But
- * a Pod on a lost node may stay for ever; that is assumed if its agent does not answer after the grace period. A
- * member that has no Pod of this StatefulSet is removed by no agent.
+ * Returns whether a departing member might keep its vote. Normally the leader's agent removes the member after its Pod
+ * is gone. But a Pod on a lost node can stay indefinitely, which is assumed if its agent does not respond after the
+ * grace period. No agent removes a member that is not a Pod of this StatefulSet.
  */
-function mayLinger(observed: ObservedCluster, member: ListedMember): boolean {
+function mayKeepVote(observed: ObservedCluster, member: ListedMember): boolean {
   const pod = observed.pods.find((each) => each.ordinal === member.ordinal);
   if (pod === undefined) {
     return member.ordinal === undefined;
   }
-  const isJustEnding = (pod.endsByMs ?? 0) + LAST_MOMENTS_MS >= observed.nowMs;
-  return pod.nodeName !== undefined && freshStatus(observed, pod) === undefined && !isJustEnding;
+  const isTerminating = (pod.endsByMs ?? 0) + POD_REMOVAL_MS >= observed.nowMs;
+  return pod.nodeName !== undefined && freshStatus(observed, pod) === undefined && !isTerminating;
 }
 
-/** Whether the rollout waits for a member that is about to leave, or for more members. */
-function freesRollout(observed: ObservedCluster, wanted: number): boolean {
+/** Returns whether scaling unblocks the rollout, which is waiting for a departing member or for more members. */
+function unblocksRollout(observed: ObservedCluster, desired: number): boolean {
   const current = observed.statefulSet?.replicas ?? 0;
-  if (wanted > current && isTooSmallToRoll(observed)) {
+  if (desired > current && isTooSmallToRoll(observed)) {
     return true;
   }
   return ordinalsOf(current)
-    .slice(wanted)
+    .slice(desired)
     .some((ordinal) => {
       const pod = observed.pods.find((each) => each.ordinal === ordinal);
       return pod === undefined || !isHealthyVoter(observed, pod);

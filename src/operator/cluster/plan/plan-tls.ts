@@ -1,4 +1,4 @@
-/** How a cluster switches to TLS and back: in steps, each of which is rolled out to all Pods. */
+/** Plans the switch to or from TLS. The switch takes several steps, and each step is rolled out to all Pods. */
 
 import type { SecuritySpec } from '../../../api/types/security-spec.ts';
 import { isClientTlsOn, isPeerTlsOn } from '../../../api/validation/security-rules.ts';
@@ -6,34 +6,37 @@ import { isPlain, type TlsMode } from '../../../resources/tls-mode.ts';
 
 export type TlsView = {
   readonly security: SecuritySpec | undefined;
-  /** The mode of the current template; null while there is no StatefulSet. */
+  /** The mode of the current template. Null if there is no StatefulSet. */
   readonly template: TlsMode | null;
-  /** Whether every Pod has the current template, and every member serves under the URL in the member list. */
+  /** Whether every Pod has the current template, and every member serves under its URL in the member list. */
   readonly isSettled: boolean;
-  /** Those of the Pods that exist. */
+  /** The modes of the existing Pods. */
   readonly modes: readonly TlsMode[];
-  /** Whether every member has accepted both TLS and plain text long enough for clients to switch. */
+  /** Whether every member has accepted both TLS and plaintext for long enough for clients to switch. */
   readonly haveClientsHadTime: boolean;
-  /** Whether etcd's authentication may be on. Agents prove who they are by certificate, so TLS then has to stay. */
+  /**
+   * Whether etcd authentication may be enabled. Agents authenticate by certificate, so client TLS must then stay on.
+   */
   readonly mayAuthBeOn: boolean;
 };
 
 export type TlsPlan = {
   /** The mode for the template. */
   readonly mode: TlsMode;
-  /** The mode that the spec asks for. */
+  /** The mode that the spec requests. */
   readonly goal: TlsMode;
-  /** Whether the next step waits for clients to switch. */
+  /** Whether the next step is waiting for clients to switch. */
   readonly isForClients: boolean;
 };
 
-const CLIENT_WAY: readonly TlsMode['client'][] = ['plain', 'both', 'tls'];
-const PEER_WAY: readonly TlsMode['peer'][] = ['plain', 'prepared', 'tls'];
+const CLIENT_STEPS: readonly TlsMode['client'][] = ['plain', 'both', 'tls'];
+const PEER_STEPS: readonly TlsMode['peer'][] = ['plain', 'prepared', 'tls'];
 
 /**
- * A new cluster starts in the wanted mode. A running one takes the next step only when every member has taken the
- * last one and clients had time to switch. Then every member accepts connections from the first member that goes on
- * (F82). A step that not every member has taken can be taken back at once, since it may be what members fail of.
+ * Plans the next TLS mode. A new cluster starts in the desired mode. A running cluster takes the next step only after
+ * every member has completed the previous step and clients have had time to switch. That way, every member accepts
+ * connections from the first member that advances (F82). An incomplete step can be rolled back immediately, because the
+ * step may be the reason that members fail.
  */
 export function planTls(view: TlsView): TlsPlan {
   const { security, template } = view;
@@ -43,12 +46,14 @@ export function planTls(view: TlsView): TlsPlan {
     return { mode: goal, goal, isForClients };
   }
   const next = nextMode(view, template, goal);
-  const mayGo = view.isSettled || isWayBack(view.modes, template, next);
+  const mayGo = view.isSettled || isRollback(view.modes, template, next);
   return { mode: mayGo && !isForClients ? next : template, goal, isForClients };
 }
 
-/** Whether some Pods are still as they were before the last step, and all others have just taken it. */
-function isWayBack(modes: readonly TlsMode[], template: TlsMode, next: TlsMode): boolean {
+/**
+ * Returns whether `next` undoes an incomplete step: some Pods still have that mode, and all others have the template's.
+ */
+function isRollback(modes: readonly TlsMode[], template: TlsMode, next: TlsMode): boolean {
   return (
     modes.some((mode) => isSameMode(mode, next)) &&
     modes.every((mode) => isSameMode(mode, next) || isSameMode(mode, template))
@@ -64,12 +69,12 @@ function nextMode({ mayAuthBeOn }: TlsView, template: TlsMode, goal: TlsMode): T
     client:
       mayAuthBeOn && goal.client === 'plain'
         ? template.client
-        : stepTowards(CLIENT_WAY, template.client, goal.client),
-    peer: stepTowards(PEER_WAY, template.peer, goal.peer),
+        : stepTowards(CLIENT_STEPS, template.client, goal.client),
+    peer: stepTowards(PEER_STEPS, template.peer, goal.peer),
   };
 }
 
-/** The mode that the spec asks for. */
+/** Returns the mode that the spec requests. */
 export function tlsGoalOf(security: SecuritySpec | undefined): TlsMode {
   return {
     client: isClientTlsOn(security) ? 'tls' : 'plain',
@@ -77,12 +82,12 @@ export function tlsGoalOf(security: SecuritySpec | undefined): TlsMode {
   };
 }
 
-/** Whether nothing is encrypted now, nor will be. */
+/** Returns whether both the planned and the desired mode are plaintext. */
 export function needsNoCertificates({ mode, goal }: Pick<TlsPlan, 'mode' | 'goal'>): boolean {
   return isPlain(mode) && isPlain(goal);
 }
 
-function stepTowards<T>(way: readonly T[], from: T, to: T): T {
-  const [at, end] = [way.indexOf(from), way.indexOf(to)];
-  return way[at + Math.sign(end - at)] ?? to;
+function stepTowards<T>(steps: readonly T[], from: T, to: T): T {
+  const [at, end] = [steps.indexOf(from), steps.indexOf(to)];
+  return steps[at + Math.sign(end - at)] ?? to;
 }

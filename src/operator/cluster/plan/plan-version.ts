@@ -15,80 +15,86 @@ import { type Gap, gapsOf, nameGaps } from '../members/wholeness.ts';
 import { oldLogs } from './old-logs.ts';
 import { wantedSize } from './plan-size.ts';
 
-/** The version of etcd for the Pod template, and why not the one that the spec asks for. */
+/** The etcd version for the Pod template, and the reason if it differs from the spec. */
 export type VersionPlan = {
   readonly version: EtcdVersion;
   readonly wanted: EtcdVersion;
-  /** The lowest version that any member runs or ran last; undefined while no member has reported one. */
+  /** The lowest version that any member runs or last ran. Undefined until a member has reported a version. */
   readonly running: EtcdVersion | undefined;
-  /** `StepNotSupported` has to be corrected by a human; the others pass by themselves. */
+  /** `StepNotSupported` requires a change to the spec. The other reasons resolve on their own. */
   readonly blocked?: Problem<VersionReason>;
-  /** Pods to restart with the same version before the step. */
+  /** Pods to restart with their current version before the upgrade. */
   readonly restart?: readonly ObservedPod[];
 };
 
 type VersionReason = 'StepNotSupported' | 'ScalingUnderWay' | 'MembersUnhealthy' | 'LogsTooOld';
 
-/** Pods that find no node are not caused by the version, so another version does not help. */
-const NO_ROOM = 'Unschedulable';
+/** The version does not cause a Pod to be unschedulable, so another version does not help. */
+const UNSCHEDULABLE = 'Unschedulable';
 
 /**
- * Another version goes into the template once the step is allowed and the cluster is whole and has the wanted size.
- * It does not have to wait if nothing was ever formed, if no Pod is wanted, if another version is just being rolled
- * out, or if the only missing members are Pods that Kubernetes cannot run: then the version is being corrected.
+ * Plans the template's version. The version changes when etcd supports the step and the cluster is fully healthy at its
+ * desired size. The change does not wait if the cluster was never formed, if it is hibernated, if another version is
+ * being rolled out, or if the only missing members are Pods that Kubernetes cannot run. In the last two cases, the new
+ * version is treated as a correction.
  */
 export function planVersion(observed: ObservedCluster): VersionPlan {
   const template = observed.statefulSet?.templateVersion;
   const running = lowestVersion(observed);
   const from = dataVersion(observed, running);
-  const asked = parseEtcdVersion(observed.cluster.spec.version ?? DEFAULT_ETCD_VERSION);
-  const kept = keptVersion(template, from) ?? asked ?? NO_MATTER;
-  const wanted = asked ?? kept;
-  const step = from === undefined ? { kind: 'none' as const } : versionStep(from, wanted);
+  const requested = parseEtcdVersion(observed.cluster.spec.version ?? DEFAULT_ETCD_VERSION);
+  const current = usableTemplateVersion(template, from) ?? requested ?? PLACEHOLDER_VERSION;
+  const desired = requested ?? current;
+  const step = from === undefined ? { kind: 'none' as const } : versionStep(from, desired);
   if (step.kind === 'blocked') {
     const blocked = { reason: 'StepNotSupported' as const, message: step.message };
-    return { version: kept, wanted, running, blocked };
+    return { version: current, wanted: desired, running, blocked };
   }
-  if (from === undefined || isSameVersion(kept, wanted)) {
-    return { version: wanted, wanted, running };
+  if (from === undefined || isSameVersion(current, desired)) {
+    return { version: desired, wanted: desired, running };
   }
-  const blocked = whyNotNow(observed, wanted, running !== undefined);
+  const blocked = whyNotNow(observed, desired, running !== undefined);
   return blocked === undefined
-    ? cleanFirst(observed, { version: kept, wanted, running })
-    : { version: kept, wanted, running, blocked };
-}
-
-/** Takes the step, or first restarts members whose logs the new version could not read (see `oldLogs`). */
-function cleanFirst(observed: ObservedCluster, plan: VersionPlan): VersionPlan {
-  const { version, wanted } = plan;
-  const { old, unknown } = oldLogs(observed, version, wanted);
-  const to = formatEtcdVersion(wanted);
-  const names = (pods: readonly ObservedPod[]): string => pods.map(({ name }) => name).join(', ');
-  if (old.length > 0) {
-    const message = `Going to ${to} once no log has entries of etcd 3.5: ${names(old)} first restart${old.length === 1 ? 's' : ''} on ${formatEtcdVersion(version)}, which converts them.`;
-    return { ...plan, restart: old, blocked: { reason: 'LogsTooOld', message } };
-  }
-  if (unknown.length > 0) {
-    const message = `Going to ${to} once the agents of ${names(unknown)} have reported that their logs have no entries of etcd 3.5.`;
-    return { ...plan, blocked: { reason: 'LogsTooOld', message } };
-  }
-  return { ...plan, version: wanted };
+    ? convertWalsFirst(observed, { version: current, wanted: desired, running })
+    : { version: current, wanted: desired, running, blocked };
 }
 
 /**
- * The version in the template, unless the data can no longer run with it. That happens when a rollout is taken back
- * at the very moment in which its last member comes up.
+ * Changes the version, or first restarts the members whose WALs the new version could not read (see
+ * `findOldWalEntries`).
  */
-function keptVersion(
+function convertWalsFirst(observed: ObservedCluster, plan: VersionPlan): VersionPlan {
+  const { version, wanted: desired } = plan;
+  const { old, unknown } = oldLogs(observed, version, desired);
+  const to = formatEtcdVersion(desired);
+  const names = (pods: readonly ObservedPod[]): string => pods.map(({ name }) => name).join(', ');
+  if (old.length > 0) {
+    const message = `Preparing the upgrade to ${to}: restarting ${names(old)} on ${formatEtcdVersion(version)} to convert WAL entries written by etcd 3.5.`;
+    return { ...plan, restart: old, blocked: { reason: 'LogsTooOld', message } };
+  }
+  if (unknown.length > 0) {
+    const message = `Waiting to upgrade to ${to} until ${names(unknown)} ${unknown.length === 1 ? 'reports' : 'report'} that no WAL entries written by etcd 3.5 remain.`;
+    return { ...plan, blocked: { reason: 'LogsTooOld', message } };
+  }
+  return { ...plan, version: desired };
+}
+
+/**
+ * Returns the template's version, unless that version can no longer run the data. This happens when a rollout is
+ * reverted just as its last member starts.
+ */
+function usableTemplateVersion(
   template: EtcdVersion | undefined,
   from: EtcdVersion | undefined,
 ): EtcdVersion | undefined {
-  const isPassable =
+  const isSupported =
     template === undefined || from === undefined || versionStep(from, template).kind !== 'blocked';
-  return isPassable ? (template ?? from) : from;
+  return isSupported ? (template ?? from) : from;
 }
 
-/** Whether some Pods were created for another version than the template's, so that members run two versions. */
+/**
+ * Returns whether some Pods were created for a different version than the template's, so that members run two versions.
+ */
 export function isVersionRolling({ statefulSet, pods }: ObservedCluster): boolean {
   const template = statefulSet?.templateVersion;
   return (
@@ -104,74 +110,80 @@ export function isSameVersion(a: EtcdVersion, b: EtcdVersion): boolean {
   return a.minor === b.minor && a.patch === b.patch;
 }
 
-/** Only to have a value: with an invalid version, nothing is created (see `whyBlocked`). */
-const NO_MATTER: EtcdVersion = { major: 3, minor: SUPPORTED_MINORS[0], patch: 0 };
+/** A placeholder that is never deployed: if the version is invalid, no objects are created (see `whyBlocked`). */
+const PLACEHOLDER_VERSION: EtcdVersion = { major: 3, minor: SUPPORTED_MINORS[0], patch: 0 };
 
-function whyNotNow(observed: ObservedCluster, wanted: EtcdVersion, isKnown: boolean): VersionPlan['blocked'] {
+function whyNotNow(
+  observed: ObservedCluster,
+  desired: EtcdVersion,
+  isKnown: boolean,
+): VersionPlan['blocked'] {
   const size = wantedSize(observed);
   const replicas = observed.statefulSet?.replicas ?? 0;
-  const isAsleep = size === 0 && replicas === 0;
+  const isHibernated = size === 0 && replicas === 0;
   const gaps = gapsOf(observed);
-  if (isVersionRolling(observed) || (isAsleep && isKnown) || isForVersionToCure(gaps)) {
+  if (isVersionRolling(observed) || (isHibernated && isKnown) || mayVersionFixPods(gaps)) {
     return undefined;
   }
-  const to = formatEtcdVersion(wanted);
-  if (isAsleep) {
-    const message = `Going to ${to} once the members run again and have reported their version.`;
+  const to = formatEtcdVersion(desired);
+  if (isHibernated) {
+    const message = `Waiting to change the version to ${to} until the cluster resumes from hibernation and the members report their current version.`;
     return { reason: 'MembersUnhealthy', message };
   }
   if (size !== replicas || observed.pods.some(({ ordinal }) => ordinal >= size)) {
-    const message = `Going to ${to} once the cluster has ${size} members, as spec.size wants.`;
+    const message = `Waiting for the cluster to scale to size ${size} before changing the version to ${to}.`;
     return { reason: 'ScalingUnderWay', message };
   }
   return gaps.length === 0
     ? undefined
     : {
         reason: 'MembersUnhealthy',
-        message: `Going to ${to} once every member is a healthy voter; waiting for ${nameGaps(gaps)}.`,
+        message: `Waiting for ${nameGaps(gaps)} before changing the version to ${to}. Every member must be a healthy voter first.`,
       };
 }
 
 /**
- * Members without a Pod are left out, since they wait for the others: the StatefulSet for its Pods, or the leader for
- * removing them.
+ * Returns whether a version change may fix the unhealthy Pods. Members without a Pod are ignored, because they are
+ * waiting for the StatefulSet to create their Pods or for the leader to remove them.
  */
-function isForVersionToCure(gaps: readonly Gap[]): boolean {
+function mayVersionFixPods(gaps: readonly Gap[]): boolean {
   const pods = gaps.flatMap(({ pod }) => pod ?? []);
   return (
     pods.length > 0 &&
-    pods.every(({ problem, ready }) => problem !== undefined && problem.reason !== NO_ROOM && !ready)
+    pods.every(({ problem, ready }) => problem !== undefined && problem.reason !== UNSCHEDULABLE && !ready)
   );
 }
 
 /**
- * The lowest version that any member runs. A member that is down may have data of the lowest version that was known
- * before, so the result only rises once all listed members run: then etcd raises its own cluster version, which is
- * final.
+ * Returns the lowest version that any member runs. A member that is down may have data of the lowest previously known
+ * version, so the result rises only when all listed members are running. At that point etcd raises its cluster version,
+ * which cannot be undone.
  */
 function lowestVersion(observed: ObservedCluster): EtcdVersion | undefined {
   const { pods, cluster } = observed;
-  const spoken = pods.flatMap((pod) => versionOf(pod) ?? []);
+  const reportedVersions = pods.flatMap((pod) => versionOf(pod) ?? []);
   const { members, source } = membershipOf(observed);
   const allRun =
     (source === 'voter' || source === 'agent') &&
     members.every(({ name }) => pods.some((pod) => pod.name === name && versionOf(pod) !== undefined));
   const before = parseEtcdVersion(cluster.status?.version ?? '');
   const counts = before === undefined || allRun || formationOf(observed) === 'Unformed';
-  return oldest(counts ? spoken : [...spoken, before]);
+  return oldest(counts ? reportedVersions : [...reportedVersions, before]);
 }
 
 /**
- * The version that etcd reports through its agent; if the agent does not answer and etcd serves, the version its Pod
- * was created for.
+ * Returns the version that the agent reports for etcd. Without a report, a ready Pod counts as the version it was
+ * created for.
  */
 function versionOf(pod: ObservedPod): EtcdVersion | undefined {
   const etcd = lastStatus(pod)?.etcd;
-  const said = etcd?.state === 'running' ? parseEtcdVersion(etcd.version) : undefined;
-  return said ?? (pod.ready ? pod.version : undefined);
+  const reported = etcd?.state === 'running' ? parseEtcdVersion(etcd.version) : undefined;
+  return reported ?? (pod.ready ? pod.version : undefined);
 }
 
-/** The version that wrote the data, from which the next step starts; undefined if this cluster has no data yet. */
+/**
+ * Returns the version that wrote the data, from which the next upgrade starts, or undefined if there is no data yet.
+ */
 function dataVersion(observed: ObservedCluster, running: EtcdVersion | undefined): EtcdVersion | undefined {
   switch (formationOf(observed)) {
     case 'Unformed':
@@ -182,8 +194,8 @@ function dataVersion(observed: ObservedCluster, running: EtcdVersion | undefined
       return running;
     case 'Formed': {
       const template = observed.statefulSet?.templateVersion;
-      const madeFor = [template, ...observed.pods.map(({ version }) => version)];
-      return running ?? oldest(madeFor.filter((version) => version !== undefined));
+      const createdFor = [template, ...observed.pods.map(({ version }) => version)];
+      return running ?? oldest(createdFor.filter((version) => version !== undefined));
     }
   }
 }

@@ -5,23 +5,23 @@ import type { Expiry } from '../../tls/expiry.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import type { TlsPlan } from './plan-tls.ts';
 
-/** A plan, and what came of carrying it out, as far as that went. Status is derived from it. */
+/** A plan, with the results of applying it as far as possible. The status is derived from this value. */
 export type Reconciled = ClusterPlan & {
   readonly tls?: TlsResult;
-  /** Undefined if no member could be asked. */
+  /** Undefined if no member could be queried. */
   readonly auth?: AuthResult;
-  /** What stopped the reconcile and may need a human. */
+  /** The problem that stopped the reconcile, which may require manual intervention. */
   readonly problem?: Problem<ConditionReason>;
-  /** What the reconcile waits for before it goes on. */
+  /** What the reconcile is waiting for. */
   readonly awaited?: Problem<ConditionReason>;
 };
 
 export type TlsResult = TlsPlan & {
-  /** Why the certificates are not as wanted, and what to do. */
+  /** Why the certificates do not match the spec, and what to do. */
   readonly problem: Problem<ConditionReason> | undefined;
-  /** What the replacement of a CA waits for, in a clause; undefined if none is under way. */
+  /** The current stage of a CA rotation, as a clause. Undefined if no rotation is in progress. */
   readonly rotation: string | undefined;
-  /** Of every stored certificate. */
+  /** The expiry of every stored certificate. */
   readonly expiries: readonly Expiry[];
 };
 
@@ -29,7 +29,7 @@ export type AuthResult =
   | Exclude<AuthEnd, { kind: 'unknown' | 'forbidden' | 'name-taken' }>
   | { readonly kind: 'blocked'; readonly problem: Problem<ConditionReason> };
 
-/** Hears, in a sentence, of what a step has done and what nobody could see afterwards; it becomes an Event. */
+/** Records an Event for an action of a reconcile step that would leave no other trace. */
 export type Announce = (
   reason: 'WithoutBackup' | 'VolumeGivenUp' | 'ClusterRolledBack',
   message: string,

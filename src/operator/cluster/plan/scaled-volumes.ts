@@ -1,7 +1,7 @@
 /**
- * Volumes of members that are scaled away, if the spec wants them deleted. Kubernetes would delete them together with
- * the Pods, even where a member could not leave and holds the last copy of the data. So it is told to keep them, and the
- * operator deletes them once it is safe.
+ * Plans the deletion of the volumes of members that a scale-down removed, if the spec requests it. Kubernetes would
+ * delete the volumes together with the Pods, even if a member failed to leave and holds the last copy of the data. So
+ * the StatefulSet retains them, and the operator deletes them when it is safe.
  */
 
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
@@ -11,8 +11,8 @@ import { gapsOf, ordinalsOf } from '../members/wholeness.ts';
 import { wantedSize } from './plan-size.ts';
 
 /**
- * The ordinals to be noted on a StatefulSet that gets `replicas` Pods: those that go now, and those noted before.
- * Hibernation removes no member, and data that is there before the cluster is formed is left for the user to judge.
+ * Returns the ordinals to mark for deletion on a StatefulSet that is scaled to `replicas`: those removed now and those
+ * marked earlier. Hibernation removes no member, and the user decides about data that predates formation.
  */
 export function volumesToDelete(observed: ObservedCluster, replicas: number): readonly number[] {
   const { cluster, statefulSet, claims } = observed;
@@ -21,28 +21,28 @@ export function volumesToDelete(observed: ObservedCluster, replicas: number): re
   }
   const isLeaving = replicas > 0 && formationOf(observed) === 'Formed';
   const leaving = isLeaving ? ordinalsOf(statefulSet.replicas).slice(replicas) : [];
-  const noted = new Set([...statefulSet.volumesToDelete, ...leaving]);
+  const marked = new Set([...statefulSet.volumesToDelete, ...leaving]);
   return claims
-    .filter(({ ordinal, deleting }) => noted.has(ordinal) && ordinal >= replicas && !deleting)
+    .filter(({ ordinal, deleting }) => marked.has(ordinal) && ordinal >= replicas && !deleting)
     .map(({ ordinal }) => ordinal);
 }
 
 /**
- * The claims that are deleted now. None is until the cluster is whole at the wanted size: each Pod runs a healthy voter,
- * no other Pod is left, and the member list names nobody else.
+ * Returns the PVCs to delete now. Nothing is deleted until the cluster is fully healthy at the desired size: every Pod
+ * runs a healthy voter, no other Pod remains, and the member list has no other member.
  */
 export function claimsToDelete(observed: ObservedCluster): readonly ObservedClaim[] {
   const { statefulSet, claims } = observed;
   const size = wantedSize(observed);
-  const isWhole =
+  const isFullyHealthy =
     size > 0 &&
     statefulSet?.replicas === size &&
     !statefulSet.deleting &&
     formationOf(observed) === 'Formed' &&
     membershipOf(observed).source === 'voter' &&
     gapsOf(observed).length === 0;
-  const noted = isWhole ? volumesToDelete(observed, size) : [];
+  const marked = isFullyHealthy ? volumesToDelete(observed, size) : [];
   return claims.filter(
-    ({ ordinal }) => noted.includes(ordinal) && statefulSet?.volumesToDelete.includes(ordinal),
+    ({ ordinal }) => marked.includes(ordinal) && statefulSet?.volumesToDelete.includes(ordinal),
   );
 }

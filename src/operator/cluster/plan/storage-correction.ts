@@ -1,6 +1,6 @@
 /**
- * Storage can be corrected until a cluster is formed. The claim templates of a StatefulSet are immutable and a claim
- * keeps the StorageClass it was made with, so both are made anew. Only claims that never got a volume are removed.
+ * Storage settings can be corrected until a cluster is formed. A StatefulSet's volumeClaimTemplates and a PVC's
+ * StorageClass are immutable, so both objects are re-created. Only PVCs that were never bound are deleted.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -11,41 +11,47 @@ import type { ObservedClaim, ObservedCluster } from '../../../resources/read/obs
 
 type StorageCorrection =
   | { readonly kind: 'none' }
-  /** The StatefulSet goes first, with its Pods: a claim that a Pod names stays. */
+  /** The StatefulSet and its Pods are deleted first, because a PVC is not removed while a Pod refers to it. */
   | { readonly kind: 'remove-set' }
-  /** Those that are being removed already are waited for. */
+  /** Includes PVCs that are already being deleted, so that the reconcile waits for them. */
   | { readonly kind: 'remove-claims'; readonly claims: readonly ObservedClaim[] };
 
-/** Fields that every API server keeps as they were sent; one that it drops would be corrected for ever. */
+/**
+ * Fields that every API server stores unchanged. A field that the server drops would trigger corrections indefinitely.
+ */
 const COMPARED = ['accessModes', 'selector', 'storageClassName'] as const;
 
 /**
- * What is made anew.
- * @param live the claim templates of the StatefulSet
- * @param wanted undefined where members have no claims
+ * Returns the objects to re-create.
+ *
+ * @param live the volumeClaimTemplates of the StatefulSet
+ * @param desired undefined if members have no PVCs
  */
 export function planStorageCorrection(
   observed: ObservedCluster,
   live: readonly PassThrough[] | undefined,
-  wanted: ClaimTemplate | undefined,
+  desired: ClaimTemplate | undefined,
 ): StorageCorrection {
   const { statefulSet, claims } = observed;
   if (!wasNeverFormed(observed)) {
     return { kind: 'none' };
   }
-  // Of claims that are alike, an Event about one is looked up.
+  // Events are read for only one of the PVCs, so apply its result to every PVC of the same StorageClass.
   const missing = claims.filter(({ problem }) => /storageclass/i.test(problem?.message ?? '')).map(classOf);
-  const misfits = claims.filter(
-    (claim) => !claim.hasVolume && (claim.deleting || isMisfit(claim, wanted, missing)),
+  const mismatched = claims.filter(
+    (claim) => !claim.hasVolume && (claim.deleting || isMismatched(claim, desired, missing)),
   );
   if (statefulSet !== undefined) {
-    const isOther = misfits.length > 0 || !isSameTemplate(live?.[0], wanted);
+    const isOther = mismatched.length > 0 || !isSameTemplate(live?.[0], desired);
     return isOther ? { kind: 'remove-set' } : { kind: 'none' };
   }
-  return misfits.length === 0 ? { kind: 'none' } : { kind: 'remove-claims', claims: misfits };
+  return mismatched.length === 0 ? { kind: 'none' } : { kind: 'remove-claims', claims: mismatched };
 }
 
-/** A restore makes another generation of the data, whose record says Unformed for a while. */
+/**
+ * Returns whether the cluster never had data. During a restore, the record of the new generation is briefly Unformed
+ * too.
+ */
 function wasNeverFormed({ record, cluster }: ObservedCluster): boolean {
   return (
     record.kind === 'present' &&
@@ -58,48 +64,54 @@ function wasNeverFormed({ record, cluster }: ObservedCluster): boolean {
 }
 
 /**
- * Whether a claim asks for something else than the spec does. One with a source was made by somebody for its data.
- * @param missing classes that do not exist
+ * Returns whether a PVC's request differs from the spec. A PVC with a data source is left alone, because a user created
+ * it for that data.
+ *
+ * @param missing StorageClasses that do not exist
  */
-function isMisfit(
+function isMismatched(
   claim: ObservedClaim,
-  wanted: ClaimTemplate | undefined,
+  desired: ClaimTemplate | undefined,
   missing: readonly unknown[],
 ): boolean {
   const { asked, isNew } = claim;
   if (asked === undefined || !isNew) {
     return false;
   }
-  // The API server fills in the default class, so a claim of any class may be as wanted where none is named.
-  const isOfDefault = wanted?.spec.storageClassName === undefined && !missing.includes(classOf(claim));
+  // The API server fills in the default StorageClass, so if the spec names none, a PVC of any existing class may be
+  // correct.
+  const isOfDefault = desired?.spec.storageClassName === undefined && !missing.includes(classOf(claim));
   const spec = isOfDefault ? { ...asked, storageClassName: undefined } : asked;
-  return wanted === undefined || !isSameSpec(spec, wanted);
+  return desired === undefined || !isSameSpec(spec, desired);
 }
 
 function classOf({ asked }: ObservedClaim): unknown {
   return asked?.['storageClassName'];
 }
 
-function isSameTemplate(live: PassThrough | undefined, wanted: ClaimTemplate | undefined): boolean {
+function isSameTemplate(live: PassThrough | undefined, desired: ClaimTemplate | undefined): boolean {
   const spec = live?.['spec'];
-  return spec === undefined || wanted === undefined
-    ? spec === wanted
-    : isSameSpec(Object(spec) as PassThrough, wanted);
+  return spec === undefined || desired === undefined
+    ? spec === desired
+    : isSameSpec(Object(spec) as PassThrough, desired);
 }
 
-/** A claim that asks for less grows once it has a volume. */
-function isSameSpec(spec: PassThrough, { spec: wanted }: ClaimTemplate): boolean {
+/**
+ * Returns whether a PVC spec matches the template. A smaller request matches, because the PVC is expanded after
+ * binding.
+ */
+function isSameSpec(spec: PassThrough, { spec: desired }: ClaimTemplate): boolean {
   const requests = Object(Object(spec['resources'])['requests']) as PassThrough;
-  const [bytes = 0, wantedBytes = 0] = [requests, wanted.resources.requests].map(({ storage }) =>
+  const [bytes = 0, desiredBytes = 0] = [requests, desired.resources.requests].map(({ storage }) =>
     Math.floor(numberOf(String(storage)) ?? 0),
   );
   return (
-    bytes <= wantedBytes &&
-    COMPARED.every((field) => isDeepStrictEqual(withoutEmpty(spec[field]), withoutEmpty(wanted[field])))
+    bytes <= desiredBytes &&
+    COMPARED.every((field) => isDeepStrictEqual(withoutEmpty(spec[field]), withoutEmpty(desired[field])))
   );
 }
 
-/** Kubernetes leaves out empty fields. */
+/** Removes empty fields, as Kubernetes does. */
 function withoutEmpty(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return value ?? undefined;

@@ -1,6 +1,6 @@
 /**
- * Members whose Pods no node can take, as where their volumes lie on the disk of a node that is lost. The rest of the
- * cluster holds all that they had for as long as a quorum serves without them.
+ * Finds members whose Pods cannot be scheduled, for example because their volumes are on a lost node's local disk.
+ * While a quorum serves without these members, the rest of the cluster has all of their data.
  */
 
 import type {
@@ -13,7 +13,10 @@ import { hasQuorum } from '../members/has-quorum.ts';
 
 export type StrandedMember = { readonly pod: ObservedPod; readonly claim: ObservedClaim };
 
-/** Empty while no quorum serves: then each volume may hold the last copy. */
+/**
+ * Returns the stranded members. Returns none without a quorum, because each volume may then hold the last copy of the
+ * data.
+ */
 export function strandedMembers(observed: ObservedCluster): readonly StrandedMember[] {
   const { statefulSet, pods, claims } = observed;
   if (statefulSet === undefined || statefulSet.deleting) {
@@ -28,6 +31,6 @@ export function strandedMembers(observed: ObservedCluster): readonly StrandedMem
       pod.problem?.reason === 'Unschedulable';
     return isStranded && claim?.hasVolume === true && !claim.deleting ? [{ pod, claim }] : [];
   });
-  // Asked last: hardly any cluster has such a Pod.
+  // Check the quorum last, because very few clusters have such a Pod.
   return stranded.length > 0 && formationOf(observed) === 'Formed' && hasQuorum(observed) ? stranded : [];
 }

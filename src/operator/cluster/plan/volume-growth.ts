@@ -1,41 +1,44 @@
-/** Volumes grow through their claims, since the claim templates of a StatefulSet are immutable. */
+/** Volumes are expanded through their PVCs, because a StatefulSet's volumeClaimTemplates are immutable. */
 import { numberOf } from '../../../api/quantity.ts';
 import { volumeSizeOf } from '../../../api/validation/storage-rules.ts';
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 
 type VolumeGrowth = {
-  /** As in the spec, such as `20Gi`. */
+  /** The size from the spec, such as `20Gi`. */
   readonly size: string;
-  /** Claims that request less. Only a bound claim may request more (Kubernetes 1.24 and later). */
+  /** PVCs that request less than `size`. Only a bound PVC can be expanded (Kubernetes 1.24 and later). */
   readonly claims: readonly ObservedClaim[];
 };
 
-/** Which claims have to request more. */
+/** Returns the PVCs to expand. */
 export function planVolumeGrowth({ cluster, claims }: ObservedCluster): VolumeGrowth {
   const { storage } = cluster.spec;
   const size = String(volumeSizeOf(storage));
-  const wanted = storage?.medium === 'Ephemeral' ? 0 : (numberOf(size) ?? 0);
+  const desired = storage?.medium === 'Ephemeral' ? 0 : (numberOf(size) ?? 0);
   return {
     size,
     claims: claims.filter(
       ({ deleting, requestedBytes, capacityBytes }) =>
-        !deleting && capacityBytes !== undefined && requestedBytes !== undefined && requestedBytes < wanted,
+        !deleting && capacityBytes !== undefined && requestedBytes !== undefined && requestedBytes < desired,
     ),
   };
 }
 
-/** What a member's smallest volume has, in bytes, as long as the spec wants more; undefined after that. */
+/** Returns the capacity of the smallest member volume in bytes while it is below the spec, otherwise undefined. */
 export function bytesWhileGrowing({ cluster, claims, statefulSet }: ObservedCluster): number | undefined {
-  const wanted = numberOf(volumeSizeOf(cluster.spec.storage)) ?? 0;
-  // Volumes of members that were scaled away may grow only when they are used again.
+  const desired = numberOf(volumeSizeOf(cluster.spec.storage)) ?? 0;
+  // The volumes of members that a scale-down removed may not be expanded until they are used again.
   const used = claims.filter(({ ordinal }) => ordinal < (statefulSet?.replicas ?? 0));
-  const smaller = used.flatMap(({ capacityBytes = wanted }) =>
-    capacityBytes < wanted ? [capacityBytes] : [],
+  const smaller = used.flatMap(({ capacityBytes = desired }) =>
+    capacityBytes < desired ? [capacityBytes] : [],
   );
   return smaller.length === 0 ? undefined : Math.min(...smaller);
 }
 
-/** Which volumes are still smaller than their claims request, in a sentence; undefined: none. */
+/**
+ * Returns a sentence that names the volumes that are still smaller than their PVCs request, or undefined if there are
+ * none.
+ */
 export function volumesGrowing({ claims }: ObservedCluster): string | undefined {
   const small = claims.filter(
     ({ deleting, requestedBytes, capacityBytes }) =>
@@ -46,5 +49,5 @@ export function volumesGrowing({ claims }: ObservedCluster): string | undefined 
   );
   return small.length === 0
     ? undefined
-    : `Waiting for Kubernetes to enlarge ${small.map(({ name }) => name).join(', ')}; etcd runs on meanwhile.`;
+    : `Waiting for Kubernetes to expand PVC ${small.map(({ name }) => name).join(', ')}. etcd keeps running during the expansion.`;
 }

@@ -6,8 +6,9 @@ import type { Problem } from '../../../model/problem.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 
 /**
- * Why nothing of the cluster is changed, while its members run on; undefined if the plan is to be carried out.
- * @param unbuildable why no objects can be built from a spec that keeps all rules
+ * Returns why no changes are applied to the cluster, or undefined if the plan can be applied. Members keep running.
+ *
+ * @param unbuildable why no objects can be built from a spec that passes validation
  */
 export function whyBlocked(
   { cluster, statefulSet }: ObservedCluster,
@@ -18,9 +19,9 @@ export function whyBlocked(
   }
   const { fault } = cluster;
   if (fault !== undefined) {
-    return invalid(`${fault.field} ${fault.message}; correct the spec`);
+    return invalid(`${fault.field} ${fault.message}`);
   }
-  // What runs is not let go for a rule that came later.
+  // A running cluster is not blocked by a validation rule that was added after its creation.
   const rules = CLUSTER_RULES.filter(({ ofNew }) => ofNew !== true || statefulSet === undefined);
   const broken = brokenRule(rules, cluster);
   if (broken !== undefined) {
@@ -29,17 +30,24 @@ export function whyBlocked(
   const { version = DEFAULT_ETCD_VERSION } = cluster.spec;
   if (parseEtcdVersion(version) === undefined) {
     return invalid(
-      `spec.version: "${version}" is no version of etcd; name one such as ${DEFAULT_ETCD_VERSION}`,
+      `spec.version: "${version}" is not a valid etcd version; use a version such as ${DEFAULT_ETCD_VERSION}`,
     );
   }
   if (unbuildable !== undefined) {
     return unbuildable;
   }
   return cluster.spec.pause === true
-    ? { reason: 'Paused', message: 'spec.pause is true: nothing is changed until it is false.' }
+    ? {
+        reason: 'Paused',
+        message:
+          'Reconciliation is paused because spec.pause is true. Set it to false to apply changes again.',
+      }
     : undefined;
 }
 
 function invalid(why: string): Problem<ConditionReason> {
-  return { reason: 'SpecInvalid', message: `${why}. Until then nothing is changed.` };
+  return {
+    reason: 'SpecInvalid',
+    message: `${why}. The operator applies no changes until the spec is corrected.`,
+  };
 }

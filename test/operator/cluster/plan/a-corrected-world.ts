@@ -8,18 +8,20 @@ import {
   SETTINGS,
 } from '../../../support/an-observed-cluster.ts';
 
-/** What is wrong with the members' template; each shows in another way. */
+/** Defects of the Pod template. Each has different symptoms. */
 export const DEFECTS = {
   /** An image, a Secret or a node that does not exist. */
   'cannot start': (cluster, ordinal) => cluster.stuck(ordinal, 'ImagePullBackOff'),
-  /** An option that etcd dies of, or too little memory. */
-  'ends at once': (cluster, ordinal) => cluster.gated(ordinal, 'EtcdFails', { peerUrl: urlOf(ordinal) }),
-  /** Too little processor time for anybody to lead. */
+  /** An option that crashes etcd, or too little memory. */
+  'crashes on start': (cluster, ordinal) => cluster.gated(ordinal, 'EtcdFails', { peerUrl: urlOf(ordinal) }),
+  /** Too little CPU time to elect a leader. */
   starves: (cluster, ordinal) =>
     cluster
       .pod(ordinal, { ready: false })
       .word(ordinal, { etcd: { leaderId: null }, decision: { reason: 'QuorumLost' } }),
-  /** Names that nobody resolves: members with data go on under their old ones, others find nobody. */
+  /**
+   * DNS names that do not resolve: members with data keep running under their old names, and the others find no peer.
+   */
   'is misnamed': (cluster, ordinal, isVoter) =>
     isVoter
       ? cluster.word(ordinal, { peerUrl: urlOf(ordinal, 'corp.internal') })
@@ -32,22 +34,22 @@ export type Defect = keyof typeof DEFECTS;
 type Template = Defect | 'is right';
 
 const SIZE = 3;
-/** Patience runs out within a few. */
+/** Long enough that every timeout expires within a few ticks. */
 const TICK_MS = 20_000;
 
 function urlOf(ordinal: number, domain = 'cluster.local'): string {
   return `http://demo-${ordinal}.demo-peer.default.svc.${domain}:2380`;
 }
 
-/** A cluster of three whose template is edited, with Kubernetes and the agents in a few lines. */
+/** A minimal simulation of Kubernetes and the agents, for a cluster of three whose template is edited. */
 export class ACorrectedWorld {
   #template: Template;
   #last: AnObservedCluster | undefined;
   #ticks = 0;
   #restarting: number | undefined;
-  /** By ordinal: what the Pod was made of. */
+  /** The template that each Pod was created from, by ordinal. */
   readonly #pods = new Map<number, Template>();
-  /** By ordinal: the URL that is listed. */
+  /** The peer URL in the member list, by ordinal. */
   readonly #voters = new Map<number, string>();
 
   constructor(template: Template) {
@@ -58,17 +60,17 @@ export class ACorrectedWorld {
     this.#template = template;
   }
 
-  /** How many Pods are as the template is now. */
+  /** The number of Pods that have the current template. */
   get renewed(): number {
     return [...this.#pods.values()].filter((each) => each === this.#template).length;
   }
 
-  /** Its etcd has ended for a moment, and is let start again. */
+  /** Simulates an etcd that has just exited and is being restarted. */
   restart(ordinal: number): void {
     this.#restarting = ordinal;
   }
 
-  /** Ordinals of the members that serve clients. */
+  /** The ordinals of the members that are serving clients. */
   get serving(): readonly number[] {
     const pods = this.#last?.observed.pods ?? [];
     return pods.filter(({ ready }) => ready).map(({ ordinal }) => ordinal);
@@ -78,7 +80,9 @@ export class ACorrectedWorld {
     return this.serving.length === SIZE && [...this.#pods.values()].every((each) => each === this.#template);
   }
 
-  /** Kubernetes makes the Pods that are missing, the members do what they can, and the operator reconciles once. */
+  /**
+   * Advances one tick: Kubernetes creates missing Pods, the members make progress, and the operator reconciles once.
+   */
   tick(): void {
     this.#ticks += 1;
     for (let ordinal = 0; ordinal < SIZE; ordinal++) {
@@ -95,7 +99,10 @@ export class ACorrectedWorld {
     }
   }
 
-  /** One joins at a time, where somebody serves whom it can reach; whose name is published is listed under it. */
+  /**
+   * Adds one member at a time, if it can reach a serving member. A member whose name resolves is listed under that
+   * name.
+   */
   #join(): void {
     const able = [...this.#pods].filter(
       ([, template]) => template === 'is right' || template === 'is misnamed',
@@ -139,17 +146,17 @@ export class ACorrectedWorld {
 
   #observePod(cluster: AnObservedCluster, ordinal: number, template: Template): AnObservedCluster {
     const isVoter = this.#voters.has(ordinal);
-    const heard = cluster.heardNow(ordinal).pod(ordinal, { revision: template });
+    const reporting = cluster.heardNow(ordinal).pod(ordinal, { revision: template });
     if (template !== 'is right') {
-      return DEFECTS[template](heard, ordinal, isVoter);
+      return DEFECTS[template](reporting, ordinal, isVoter);
     }
     if (!isVoter) {
-      return heard.joining(ordinal);
+      return reporting.joining(ordinal);
     }
     if (this.#restarting === ordinal) {
       const since = new Date(cluster.observed.nowMs).toISOString();
-      return heard.gated(ordinal, 'OwnData').word(ordinal, { decision: { since } });
+      return reporting.gated(ordinal, 'OwnData').word(ordinal, { decision: { since } });
     }
-    return this.#hasQuorum() ? heard : DEFECTS.starves(heard, ordinal);
+    return this.#hasQuorum() ? reporting : DEFECTS.starves(reporting, ordinal);
   }
 }

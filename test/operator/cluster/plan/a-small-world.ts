@@ -16,39 +16,39 @@ import {
   version,
 } from '../../../support/an-observed-cluster.ts';
 
-/** What a user can do to a cluster. */
+/** A user's edit of the spec. */
 export type Edit = { readonly size: number; readonly version: string };
 
 type Pod = {
   readonly uid: string;
   readonly revision: string;
   readonly version: string;
-  /** A Pod comes up, or learns, in one tick, and serves in the next. */
+  /** A Pod starts, or catches up as a learner, in one tick and serves in the next. */
   state: 'made' | 'stuck' | 'learning' | 'serving';
 };
 
 const TICK_MS = 1_000;
 
 /**
- * Kubernetes and the agents in a few lines, without faults of their own: enough to see whether plans, carried
- * out one after another, get a cluster where it shall be, and what they put at risk on the way.
+ * A minimal, fault-free simulation of Kubernetes and the agents. It is sufficient to check that successive plans bring
+ * a cluster to its desired state, and that they do not put the cluster at risk on the way.
  */
 export class ASmallWorld {
-  /** Images that exist. */
+  /** The images that exist. */
   readonly #images: ReadonlySet<string>;
   #edit: Edit;
   #status: EtcdClusterStatus | undefined;
   #set: { replicas: number; version: string; revision: number } | undefined;
   #isFormed = false;
   readonly #pods = new Map<number, Pod>();
-  /** Ordinals of voters. */
+  /** The ordinals of the voters. */
   readonly #voters = new Set<number>();
-  /** etcd's cluster version: the lowest minor that all members had at once. */
+  /** etcd's cluster version: the lowest minor version that all members have run at the same time. */
   #clusterMinor = 0;
   #ticks = 0;
   #uids = 0;
-  #wasHurt = false;
-  /** Reasons of all Events so far. */
+  #wasPodKilled = false;
+  /** The reasons of all Events so far. */
   readonly events: string[] = [];
 
   constructor(edit: Edit, images: readonly string[]) {
@@ -60,9 +60,9 @@ export class ASmallWorld {
     this.#edit = edit;
   }
 
-  /** Somebody deletes a Pod; from then on nobody says that a quorum is always there. */
+  /** Deletes a Pod as a user would. After that, the simulation no longer asserts that a quorum always exists. */
   kill(ordinal: number): void {
-    this.#wasHurt ||= this.#pods.delete(ordinal);
+    this.#wasPodKilled ||= this.#pods.delete(ordinal);
   }
 
   get status(): EtcdClusterStatus | undefined {
@@ -77,17 +77,17 @@ export class ASmallWorld {
     return [...new Set([...this.#pods.values()].map((pod) => pod.version))];
   }
 
-  /** One reconcile of the operator, and then what Kubernetes and the agents do about it. */
+  /** Runs one reconcile, and then the reactions of Kubernetes and the agents. */
   tick(): void {
     this.#ticks += 1;
     this.#reconcile();
     this.#stopPods();
     this.#makePods();
     this.#runPods();
-    this.#judge();
+    this.#checkInvariants();
   }
 
-  /** Ticks until nothing is left to do, at most so often. */
+  /** Ticks until the cluster is in its desired state, and fails after `ticksMax` ticks. */
   settle(ticksMax: number): void {
     for (let tick = 0; tick < ticksMax; tick++) {
       this.tick();
@@ -105,13 +105,13 @@ export class ASmallWorld {
     const { plan } = seen;
     const change = statusChange(this.#status, seen.status, seen.observed.nowMs);
     const events = clusterEvents(this.#status, seen.status);
-    assert.ok(events.length === 0 || change.kind === 'write', 'what is told is written');
+    assert.ok(events.length === 0 || change.kind === 'write', 'every Event comes with a status write');
     this.events.push(...events.map(({ reason }) => reason));
     this.#status = change.kind === 'write' ? change.status : this.#status;
     const { minor, patch } = plan.version.version;
-    const wanted = `3.${minor}.${patch}`;
-    const revision = (this.#set?.revision ?? 0) + (this.#set?.version === wanted ? 0 : 1);
-    this.#set = { replicas: plan.size.replicas, version: wanted, revision };
+    const desired = `3.${minor}.${patch}`;
+    const revision = (this.#set?.revision ?? 0) + (this.#set?.version === desired ? 0 : 1);
+    this.#set = { replicas: plan.size.replicas, version: desired, revision };
     if (plan.rollout.kind === 'replace') {
       this.#pods.delete(plan.rollout.pod.ordinal);
     }
@@ -168,7 +168,7 @@ export class ASmallWorld {
     };
   }
 
-  /** Whoever is scaled away leaves first, unless it is hibernation. */
+  /** Stops surplus Pods. Their members leave the cluster first, except in hibernation. */
   #stopPods(): void {
     const { replicas } = this.#set ?? { replicas: 0 };
     for (const ordinal of [...this.#pods.keys()].toSorted((a, b) => b - a)) {
@@ -220,11 +220,14 @@ export class ASmallWorld {
     }
   }
 
-  /** etcd lets nobody join who is of an older minor, or two newer; a member that has come along never goes back. */
+  /**
+   * etcd rejects a joining member with an older minor version, or one that is two minor versions newer. An upgraded
+   * member is never downgraded.
+   */
   #stateOfStarted(ordinal: number, minor: number): Pod['state'] {
     const isOld = minor < this.#clusterMinor;
     if (this.#voters.has(ordinal)) {
-      assert.ok(!isOld, 'no member is taken back a minor');
+      assert.ok(!isOld, 'no member is downgraded to an older minor version');
       return 'serving';
     }
     if (this.#serving().length === 0) {
@@ -237,23 +240,25 @@ export class ASmallWorld {
     return [...this.#voters].filter((voter) => this.#pods.get(voter)?.state === 'serving');
   }
 
-  /** Nobody but the operator takes anything away here, so from three voters on a quorum is always there. */
-  #judge(): void {
+  /**
+   * Checks the invariants. Only the operator removes anything here, so three or more voters must always have a quorum.
+   */
+  #checkInvariants(): void {
     const { size } = this.#voters;
-    const isAwake = this.#set !== undefined && this.#set.replicas > 0;
+    const isRunning = this.#set !== undefined && this.#set.replicas > 0;
     const up = [...this.#voters].filter(
       (voter) => this.#pods.get(voter)?.state !== 'stuck' && this.#pods.has(voter),
     );
-    if (isAwake && size >= 3 && !this.#isWaking) {
-      assert.ok(this.#wasHurt || up.length >= quorumOf(size), `${up.length} of ${size} voters are up`);
+    if (isRunning && size >= 3 && !this.#isResuming) {
+      assert.ok(this.#wasPodKilled || up.length >= quorumOf(size), `${up.length} of ${size} voters are up`);
       const minors = this.#serving().map((voter) => version(this.#pods.get(voter)?.version ?? '').minor);
       assert.ok(Math.max(...minors) - Math.min(...minors) <= 1, 'members are one minor apart at most');
     }
-    this.#isWaking = (this.#isWaking || !isAwake) && this.#serving().length < size;
+    this.#isResuming = (this.#isResuming || !isRunning) && this.#serving().length < size;
   }
 
-  /** From hibernation until all have resumed, images may be missing. */
-  #isWaking = false;
+  /** True from hibernation until all members have resumed. Images may be missing during that time. */
+  #isResuming = false;
 }
 
 function nowAt(ticks: number): number {

@@ -11,14 +11,14 @@ import {
   NOW_MS,
 } from '../../../support/an-observed-cluster.ts';
 
-const NOTED = { a0: '800', a1: '800', a2: '800' };
+const RECORDED = { a0: '800', a1: '800', a2: '800' };
 
-/** A cluster whose members have applied entry 900, with a note of entry 800 that is `ageMs` old. */
-function noted(ageMs = 0, fields: Partial<AppliedNote> = {}, size = 3): AnObservedCluster {
+/** A cluster whose members have applied index 900, with a record of index 800 that is `ageMs` old. */
+function withRecordedIndexes(ageMs = 0, fields: Partial<AppliedNote> = {}, size = 3): AnObservedCluster {
   const applied = {
     clusterId: CLUSTER,
     notedAt: new Date(NOW_MS - ageMs).toISOString(),
-    indexes: NOTED,
+    indexes: RECORDED,
     ...fields,
   };
   return anObservedCluster(size)
@@ -29,12 +29,12 @@ function noted(ageMs = 0, fields: Partial<AppliedNote> = {}, size = 3): AnObserv
     .withRecord({ kind: 'present', record: formed(), resourceVersion: '7', applied });
 }
 
-/** The members wait with logs that end at these entries. */
+/** A cluster whose members are waiting with WALs that end at these indexes. */
 function ending(...ends: readonly number[]): AnObservedCluster {
   return ends.reduce(
     (cluster, index, ordinal) =>
       cluster.gated(ordinal, 'QuorumLost', { lastEntry: { term: '2', index: String(index) } }),
-    noted(),
+    withRecordedIndexes(),
   );
 }
 
@@ -43,65 +43,65 @@ function planOf({ observed }: AnObservedCluster) {
   return plan.kind === 'none' ? 'none' : { [plan.kind]: plan.note.indexes };
 }
 
-describe('what the voters have applied is noted', () => {
-  const all = { note: { a0: '900', a1: '900', a2: '900' } };
+describe('the applied indexes of the voters are recorded', () => {
+  const all = { record: { a0: '900', a1: '900', a2: '900' } };
 
-  it('now and then while all serve, and only where it has changed', () => {
-    assert.equal(planOf(noted(NOTE_MS_MIN - 1_000)), 'none');
-    assert.deepEqual(planOf(noted(NOTE_MS_MIN)), all);
-    assert.equal(planOf(noted(NOTE_MS_MIN, { indexes: all.note })), 'none');
+  it('periodically while all members serve, and only if they have changed', () => {
+    assert.equal(planOf(withRecordedIndexes(NOTE_MS_MIN - 1_000)), 'none');
+    assert.deepEqual(planOf(withRecordedIndexes(NOTE_MS_MIN)), all);
+    assert.equal(planOf(withRecordedIndexes(NOTE_MS_MIN, { indexes: all.record })), 'none');
   });
 
-  it('at once where a member stops serving, by its last report', () => {
-    assert.deepEqual(planOf(noted().pod(1, { deleting: true })), all);
-    assert.deepEqual(planOf(noted().pod(1, { ready: false }).silent(1)), all);
+  it('immediately when a member stops serving, from its last report', () => {
+    assert.deepEqual(planOf(withRecordedIndexes().pod(1, { deleting: true })), all);
+    assert.deepEqual(planOf(withRecordedIndexes().pod(1, { ready: false }).silent(1)), all);
   });
 
-  it('as before of a member that has no Pod or waits, and no more of one that was removed', () => {
-    const kept = { note: { ...all.note, a1: '800' } };
-    assert.deepEqual(planOf(noted(NOTE_MS_MIN).withoutPod(1)), kept);
-    assert.deepEqual(planOf(noted(NOTE_MS_MIN).gated(1, 'QuorumLost')), kept);
-    assert.deepEqual(planOf(noted(NOTE_MS_MIN).listing(aRow(0), aRow(2))), {
-      note: { a0: '900', a2: '900' },
+  it('unchanged for a member that has no Pod or is waiting, and dropped for a removed member', () => {
+    const unchanged = { record: { ...all.record, a1: '800' } };
+    assert.deepEqual(planOf(withRecordedIndexes(NOTE_MS_MIN).withoutPod(1)), unchanged);
+    assert.deepEqual(planOf(withRecordedIndexes(NOTE_MS_MIN).gated(1, 'QuorumLost')), unchanged);
+    assert.deepEqual(planOf(withRecordedIndexes(NOTE_MS_MIN).listing(aRow(0), aRow(2))), {
+      record: { a0: '900', a2: '900' },
     });
   });
 
-  it('of nothing but the cluster that is formed', () => {
-    assert.equal(planOf(noted(NOTE_MS_MIN).recorded(unformed())), 'none');
-    const earlier = noted(NOTE_MS_MIN, { clusterId: FOREIGN_CLUSTER }).withoutPod(1);
-    assert.deepEqual(planOf(earlier), { note: { a0: '900', a2: '900' } });
+  it('only for the formed cluster', () => {
+    assert.equal(planOf(withRecordedIndexes(NOTE_MS_MIN).recorded(unformed())), 'none');
+    const earlier = withRecordedIndexes(NOTE_MS_MIN, { clusterId: FOREIGN_CLUSTER }).withoutPod(1);
+    assert.deepEqual(planOf(earlier), { record: { a0: '900', a2: '900' } });
     const stranger = { clusterId: FOREIGN_CLUSTER, memberId: memberId(1), generation: 1, maxLearners: 8 };
-    assert.deepEqual(planOf(noted(NOTE_MS_MIN).word(1, { data: stranger })), {
-      note: { ...all.note, a1: '800' },
+    assert.deepEqual(planOf(withRecordedIndexes(NOTE_MS_MIN).word(1, { data: stranger })), {
+      record: { ...all.record, a1: '800' },
     });
   });
 
-  it('not of a single voter', () => {
-    assert.deepEqual(planOf(noted(0, {}, 1)), { note: {} });
-    assert.equal(planOf(noted(NOTE_MS_MIN, { indexes: {} }, 1)), 'none');
+  it('not for a single voter', () => {
+    assert.deepEqual(planOf(withRecordedIndexes(0, {}, 1)), { record: {} });
+    assert.equal(planOf(withRecordedIndexes(NOTE_MS_MIN, { indexes: {} }, 1)), 'none');
   });
 });
 
 describe('volumes that were rolled back', () => {
-  it('go on where all of them end at one entry', () => {
-    assert.deepEqual(planOf(ending(70, 70, 70)), { forget: {} });
+  it('are accepted if all of them end at the same index', () => {
+    assert.deepEqual(planOf(ending(70, 70, 70)), { reset: {} });
   });
 
-  it('wait where they differ, where one is whole, and where one is not heard', () => {
+  it('are not accepted if they differ, if one is up to date, or if one agent does not respond', () => {
     assert.equal(planOf(ending(70, 70, 71)), 'none');
     assert.equal(planOf(ending(70, 70, 800)), 'none');
     assert.equal(planOf(ending(70, 70, 70).silent(2)), 'none');
     assert.equal(planOf(ending(800, 800, 800)), 'none');
   });
 
-  it('are named among what is left of a quorum', () => {
+  it('are listed among the survivors of a lost quorum', () => {
     const waiting = [0, 1, 2].reduce(
       (cluster, ordinal) => cluster.heardNow(ordinal),
       ending(70, 71, 812).later(40_000),
     );
     assert.match(
       quorumLost(waiting.observed).message,
-      /Left: demo-0 \(term 2, entry 70, rolled back from entry 800\), demo-1 .*, demo-2 \(term 2, entry 812\)\./,
+      /demo-0 \([^)]*\b70\b[^)]*rolled back[^)]*\b800\)[^.]*demo-2 \([^)]*\b812\)/,
     );
   });
 });

@@ -10,24 +10,24 @@ import {
 import fc from '../../../support/fast-check.ts';
 import { aTroubledCluster } from './a-troubled-cluster.ts';
 
-/** Everything that could be changed is wanted otherwise. */
+/** A cluster whose size, version and template all differ from the spec. */
 const edited = anObservedCluster(5).wanting({ size: 3, version: '3.6.17' }).set({ updateRevision: 'r2' });
 
-const BLOCKED: readonly (readonly [behaviour: string, AnObservedCluster, reason: string])[] = [
+const BLOCKED: readonly (readonly [behavior: string, AnObservedCluster, reason: string])[] = [
   [
     'a cluster that is being deleted',
     edited.called({ deletionTimestamp: '2026-01-01T00:00:00Z' }),
     'Deleting',
   ],
-  ['a version that is none', edited.wanting({ version: '3.6.1000' }), 'SpecInvalid'],
+  ['an invalid version', edited.wanting({ version: '3.6.1000' }), 'SpecInvalid'],
   ['an even size', edited.wanting({ size: 4 }), 'SpecInvalid'],
-  ['an option the agent owns', edited.wanting({ etcd: { extraArgs: { name: 'x' } } }), 'SpecInvalid'],
+  ['an option that the agent manages', edited.wanting({ etcd: { extraArgs: { name: 'x' } } }), 'SpecInvalid'],
   ['a pause', edited.wanting({ pause: true }), 'Paused'],
 ];
 
 describe('the plan of a cluster', () => {
-  for (const [behaviour, { plan }, reason] of BLOCKED) {
-    it(`touches nothing because of ${behaviour}`, () => {
+  for (const [behavior, { plan }, reason] of BLOCKED) {
+    it(`changes nothing because of ${behavior}`, () => {
       assert.equal(plan.blocked?.reason, reason);
       assert.deepEqual(plan.size, { replicas: 5 });
       assert.deepEqual(plan.version.version, version('3.6.16'));
@@ -36,30 +36,30 @@ describe('the plan of a cluster', () => {
     });
   }
 
-  it('touches nothing because its objects cannot be built', () => {
+  it('changes nothing if its objects cannot be built', () => {
     const unbuildable = { reason: 'OptionsInvalid', message: 'No.' } as const;
     assert.equal(planCluster(edited.observed, unbuildable).blocked?.reason, 'OptionsInvalid');
   });
 
-  it('makes nothing of a new cluster that is blocked', () => {
+  it('creates no Pods for a new cluster that is blocked', () => {
     const { plan } = aNewCluster().wanting({ size: 4 });
     assert.deepEqual(plan.size, { replicas: 0 });
     assert.deepEqual(plan.version.version, version('3.6.16'));
   });
 
-  it('goes on where TLS is asked for, and where the pause is over', () => {
+  it('is not blocked by a request for TLS, or after a pause has ended', () => {
     assert.equal(edited.wanting({ security: { tls: {} } }).plan.blocked, undefined);
     assert.equal(edited.wanting({ pause: false }).plan.blocked, undefined);
   });
 
-  it('says which rule is broken, where, and what to do', () => {
+  it('names the invalid field and the rule, and says that no changes are applied', () => {
     assert.match(
       anObservedCluster().wanting({ size: 2 }).plan.blocked?.message ?? '',
-      /^spec\.size: size must be odd .* use the next odd number\. Until then nothing is changed\.$/,
+      /^spec\.size: .*\bodd\b.*no changes/,
     );
   });
 
-  it('lets neither wait for the other where size and version are edited together', () => {
+  it('does not deadlock if size and version are edited together', () => {
     const both = anObservedCluster(3).wanting({ size: 5, version: '3.7.3' });
     assert.deepEqual(both.plan.size, { replicas: 5 });
     assert.equal(both.plan.version.blocked?.reason, 'ScalingUnderWay');
@@ -69,7 +69,7 @@ describe('the plan of a cluster', () => {
     assert.equal(rolling.plan.rollout.kind, 'replace');
   });
 
-  it('never holds the size for the version and the version for the size at once', () => {
+  it('never lets the size and the version wait for each other', () => {
     fc.assert(
       fc.property(aTroubledCluster(), ({ plan }) => {
         assert.ok(

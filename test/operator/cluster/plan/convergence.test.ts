@@ -11,22 +11,22 @@ const anEdit: fc.Arbitrary<Edit> = fc.record({
   version: fc.constantFrom('3.6.15', '3.6.16', '3.6.99', '3.7.3', '3.7.99', '3.5.35'),
 });
 
-/** A user who changes their mind, and how soon. */
-const aMind = fc.array(fc.record({ edit: anEdit, ticks: fc.nat(6) }), { maxLength: 8 });
+/** A series of spec edits, each with the number of ticks between edits. */
+const anEditSeries = fc.array(fc.record({ edit: anEdit, ticks: fc.nat(6) }), { maxLength: 8 });
 
-/** A Pod that somebody deletes after so many ticks. */
-const aBlow = fc.record({ ordinal: fc.nat(6), ticks: fc.nat(3) });
+/** A Pod deletion after a number of ticks. */
+const aPodDeletion = fc.record({ ordinal: fc.nat(6), ticks: fc.nat(3) });
 
-describe('plans carried out one after another', () => {
-  it('get a cluster of any history where it shall be in the end, and never cost it a quorum', () => {
+describe('successive plans', () => {
+  it('bring a cluster to its desired state after any series of edits, without ever losing quorum', () => {
     fc.assert(
-      fc.property(anEdit, aMind, fc.constantFrom(1, 3, 5, 7), (first, mind, size) => {
+      fc.property(anEdit, anEditSeries, fc.constantFrom(1, 3, 5, 7), (first, edits, size) => {
         const world = new ASmallWorld(first, IMAGES);
-        for (const { edit, ticks } of mind) {
+        for (const { edit, ticks } of edits) {
           run(world, ticks);
           world.edit(edit);
         }
-        // Of a newer minor than anything before, so that it can follow whatever runs but 3.5.
+        // Use the newest minor version that can follow the running one.
         world.edit({ size, version: isOfMinor5(world) ? '3.6.16' : '3.7.3' });
         world.settle(TICKS_MAX);
         assert.deepEqual(
@@ -36,48 +36,53 @@ describe('plans carried out one after another', () => {
         assert.equal(world.versions.length, 1);
         const before = world.events.length;
         run(world, 2);
-        assert.equal(world.events.length, before, 'and then there is silence');
+        assert.equal(world.events.length, before, 'no further Events are recorded');
       }),
       { numRuns: 300 },
     );
   });
 
-  it('get it there although Pods are deleted on the way', () => {
+  it('converge although Pods are deleted on the way', () => {
     fc.assert(
-      fc.property(anEdit, aMind, fc.array(aBlow, { maxLength: 6 }), (first, mind, blows) => {
-        const world = new ASmallWorld(first, IMAGES);
-        for (const { edit, ticks } of mind) {
-          run(world, ticks);
-          world.edit(edit);
-        }
-        world.edit({ size: 3, version: isOfMinor5(world) ? '3.6.16' : '3.7.3' });
-        for (const { ordinal, ticks } of blows) {
-          run(world, ticks);
-          world.kill(ordinal);
-        }
-        world.settle(TICKS_MAX);
-        assert.deepEqual(world.voters, [0, 1, 2]);
-      }),
+      fc.property(
+        anEdit,
+        anEditSeries,
+        fc.array(aPodDeletion, { maxLength: 6 }),
+        (first, edits, deletions) => {
+          const world = new ASmallWorld(first, IMAGES);
+          for (const { edit, ticks } of edits) {
+            run(world, ticks);
+            world.edit(edit);
+          }
+          world.edit({ size: 3, version: isOfMinor5(world) ? '3.6.16' : '3.7.3' });
+          for (const { ordinal, ticks } of deletions) {
+            run(world, ticks);
+            world.kill(ordinal);
+          }
+          world.settle(TICKS_MAX);
+          assert.deepEqual(world.voters, [0, 1, 2]);
+        },
+      ),
     );
   });
 
-  it('go to 0 from wherever a cluster is', () => {
+  it('hibernate a cluster from any state', () => {
     fc.assert(
-      fc.property(anEdit, aMind, (first, mind) => {
+      fc.property(anEdit, anEditSeries, (first, edits) => {
         const world = new ASmallWorld(first, IMAGES);
-        for (const { edit, ticks } of mind) {
+        for (const { edit, ticks } of edits) {
           world.edit(edit);
           run(world, ticks);
         }
         const { voters } = world;
         world.edit({ size: 0, version: '3.6.16' });
         world.settle(3);
-        assert.deepEqual(world.voters, voters, 'nobody leaves');
+        assert.deepEqual(world.voters, voters, 'no member leaves');
       }),
     );
   });
 
-  it('tell a whole story in few words', () => {
+  it('record few Events over the lifecycle of a cluster', () => {
     const world = new ASmallWorld({ size: 1, version: '3.6.16' }, IMAGES);
     world.settle(TICKS_MAX);
     for (const edit of [
@@ -91,12 +96,15 @@ describe('plans carried out one after another', () => {
       world.tick();
       world.settle(TICKS_MAX);
     }
-    assert.deepEqual(world.events, STORY);
+    assert.deepEqual(world.events, LIFECYCLE_EVENTS);
   });
 });
 
-/** A cluster of one is created, grows, is upgraded, shrinks, hibernates and comes back with three. */
-const STORY = [
+/**
+ * The Events of a one-member cluster that is created, scaled up, upgraded, scaled down, hibernated and resumed with
+ * three.
+ */
+const LIFECYCLE_EVENTS = [
   'PhaseChanged',
   'MemberJoined',
   'PhaseChanged',

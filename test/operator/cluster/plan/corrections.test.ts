@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ACorrectedWorld, DEFECTS, type Defect } from './a-corrected-world.ts';
 
-/** Far more than any roll-out of three members takes. */
+/** Far more than any rollout of three members takes. */
 const TICKS = 30;
 
 function run(world: ACorrectedWorld, onTick: () => void = () => {}): void {
@@ -12,9 +12,9 @@ function run(world: ACorrectedWorld, onTick: () => void = () => {}): void {
   }
 }
 
-describe('a template that is wrong, and then corrected', () => {
+describe('a broken template that is then corrected', () => {
   for (const defect of Object.keys(DEFECTS) as readonly Defect[]) {
-    it(`makes a new cluster whole, whose etcd ${defect}`, () => {
+    it(`lets a new cluster become healthy (etcd ${defect})`, () => {
       const world = new ACorrectedWorld(defect);
       run(world);
       assert.equal(world.isRight, false);
@@ -23,20 +23,20 @@ describe('a template that is wrong, and then corrected', () => {
       assert.equal(world.isRight, true);
     });
 
-    it(`takes one member of a healthy cluster at most, whose etcd ${defect}, and gives it back`, () => {
+    it(`takes down at most one member of a healthy cluster, and then restores it (etcd ${defect})`, () => {
       const world = new ACorrectedWorld('is right');
       run(world);
       assert.equal(world.isRight, true);
       world.edit(defect);
-      const keepsQuorum = (): void => assert.ok(world.serving.length >= 2, world.serving.join());
-      run(world, keepsQuorum);
+      const assertQuorum = (): void => assert.ok(world.serving.length >= 2, world.serving.join());
+      run(world, assertQuorum);
       assert.equal(world.isRight, false);
       world.edit('is right');
-      run(world, keepsQuorum);
+      run(world, assertQuorum);
       assert.equal(world.isRight, true);
     });
 
-    it(`takes no second member that just restarts, whose etcd ${defect}`, () => {
+    it(`is not applied to a second member that is only restarting (etcd ${defect})`, () => {
       const world = new ACorrectedWorld('is right');
       run(world);
       world.edit(defect);
@@ -52,7 +52,7 @@ describe('a template that is wrong, and then corrected', () => {
     });
 
     for (const next of Object.keys(DEFECTS) as readonly Defect[]) {
-      it(`takes no second member where the first correction is wrong, too: ${defect}, then ${next}`, () => {
+      it(`takes down no second member if the first correction is also broken: ${defect}, then ${next}`, () => {
         const world = new ACorrectedWorld('is right');
         run(world);
         for (const template of [defect, next, 'is right'] as const) {

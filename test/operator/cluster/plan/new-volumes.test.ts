@@ -4,15 +4,15 @@ import { planNewVolumes } from '../../../../src/operator/cluster/plan/new-volume
 import { unformed } from '../../../support/a-member-view.ts';
 import { type AnObservedCluster, anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
 
-const BORN_AT = new Date(NOW_MS - 60_000).toISOString();
+const CREATED_AT = new Date(NOW_MS - 60_000).toISOString();
 
-/** Ordinals 0 and 1 have waited for this long for the word of ordinal 2, which no node takes. */
+/** Ordinals 0 and 1 have waited `forMs` for a report from ordinal 2, which cannot be scheduled. */
 function waiting(forMs = 10_000): AnObservedCluster {
   const empty = { hasData: false, isEmpty: true, data: null };
   const cluster = anObservedCluster(3)
     .unwritten()
     .recorded(unformed())
-    .called({ creationTimestamp: BORN_AT });
+    .called({ creationTimestamp: CREATED_AT });
   return [0, 1].reduce(
     (next, ordinal) =>
       next
@@ -27,42 +27,42 @@ function claimedAs(cluster: AnObservedCluster, fields: Partial<{ isNew: boolean;
   return { ...observed, claims: observed.claims.map((claim) => ({ ...claim, ...fields })) };
 }
 
-describe('a new cluster that waits for a member', () => {
-  it('is formed without it where its volume was made for this cluster', () => {
+describe('a new cluster that is waiting for a member', () => {
+  it('is formed without the member if its volume was created for this cluster', () => {
     const plan = planNewVolumes(waiting().observed);
-    assert.ok(plan.kind === 'vouch');
+    assert.ok(plan.kind === 'confirm');
     assert.deepEqual([plan.names, plan.resourceVersion], [['demo-2'], '7']);
-    assert.equal(planNewVolumes(waiting().withoutPod(2).observed).kind, 'vouch');
+    assert.equal(planNewVolumes(waiting().withoutPod(2).observed).kind, 'confirm');
   });
 
-  it('is given time: most members are there soon', () => {
+  it('waits for a short time first, because most members report soon', () => {
     assert.deepEqual(planNewVolumes(waiting(4_000).observed), { kind: 'early', afterMs: 6_000 });
   });
 
-  it('waits on where earlier data may be on that volume', () => {
+  it('keeps waiting if the volume may hold earlier data', () => {
     assert.equal(planNewVolumes(claimedAs(waiting(), { isNew: false })).kind, 'none');
     assert.equal(planNewVolumes(claimedAs(waiting(), { createdAtMs: NOW_MS - 61_000 })).kind, 'none');
-    assert.equal(planNewVolumes(waiting().claiming(0, 1).observed).kind, 'none', 'no claim is known');
+    assert.equal(planNewVolumes(waiting().claiming(0, 1).observed).kind, 'none', 'no PVC is known');
     assert.equal(planNewVolumes(waiting().word(2, { hasData: true, isEmpty: false }).observed).kind, 'none');
   });
 
-  it('has no earlier data in memory', () => {
+  it('assumes that ephemeral storage holds no earlier data', () => {
     const ephemeral = waiting()
       .claiming()
       .wanting({ storage: { medium: 'Ephemeral' } });
-    assert.equal(planNewVolumes(ephemeral.observed).kind, 'vouch');
+    assert.equal(planNewVolumes(ephemeral.observed).kind, 'confirm');
   });
 
-  it('is left alone once it was formed, be its record reset by hand', () => {
+  it('is left alone if it was formed before, even if its record was reset manually', () => {
     assert.equal(planNewVolumes(waiting().remembering({ clusterID: 'c1' }).observed).kind, 'none');
   });
 
-  it('is told once, beside what a human has said', () => {
+  it('records each member once, and keeps the names that a user added', () => {
     const record = { kind: 'present', record: unformed(), resourceVersion: '8' } as const;
-    const told = (...formWithout: readonly string[]) =>
+    const planWith = (...formWithout: readonly string[]) =>
       planNewVolumes(waiting().withRecord({ ...record, formWithout }).observed);
-    assert.equal(told('demo-2').kind, 'none');
-    const plan = told('demo-1');
-    assert.deepEqual(plan.kind === 'vouch' && plan.names, ['demo-1', 'demo-2']);
+    assert.equal(planWith('demo-2').kind, 'none');
+    const plan = planWith('demo-1');
+    assert.deepEqual(plan.kind === 'confirm' && plan.names, ['demo-1', 'demo-2']);
   });
 });

@@ -21,7 +21,7 @@ function data(clusterId: string, fields: Partial<Data> = {}): Data {
   return { clusterId, memberId: 'a1', generation: 2, maxLearners: 8, ...fields } as Data;
 }
 
-/** Three members at their gates; what each volume holds, null for an empty one. */
+/** Members that are waiting at the gate, with the contents of each volume. Null is an empty volume. */
 function holding(...volumes: readonly (Data | null | 'unreadable')[]): AnObservedCluster {
   return volumes.reduce<AnObservedCluster>(
     (cluster, volume, ordinal) =>
@@ -33,45 +33,42 @@ function holding(...volumes: readonly (Data | null | 'unreadable')[]): AnObserve
   );
 }
 
-function told(cluster: AnObservedCluster, annotations: Readonly<Record<string, string>>): OldDataPlan {
+function planWith(cluster: AnObservedCluster, annotations: Readonly<Record<string, string>>): OldDataPlan {
   return planOldData(cluster.called({ annotations }).observed);
 }
 
-function adopt(cluster: AnObservedCluster, word = 'true'): OldDataPlan {
-  return told(cluster, { [ADOPT_ANNOTATION]: word });
+function adopt(cluster: AnObservedCluster, value = 'true'): OldDataPlan {
+  return planWith(cluster, { [ADOPT_ANNOTATION]: value });
 }
 
-function discard(cluster: AnObservedCluster, word = 'true'): OldDataPlan {
-  return told(cluster, { [DISCARD_ANNOTATION]: word });
+function discard(cluster: AnObservedCluster, value = 'true'): OldDataPlan {
+  return planWith(cluster, { [DISCARD_ANNOTATION]: value });
 }
 
 function assertWaits(plan: OldDataPlan, message: RegExp): void {
   assert.match(plan.kind === 'waiting' ? plan.message : plan.kind, message);
 }
 
-describe('old data that nobody has decided about', () => {
-  it('is described, with what can be done', () => {
+describe('old data without a decision', () => {
+  it('is described, along with the available options', () => {
     assertWaits(
       planOldData(holding(data('c7'), data('c7'), null).observed),
-      /^demo-0 holds member a1 of cluster c7\. demo-1 holds .* demo-2 is empty\. To go on with that data, annotate the EtcdCluster demo with .*\/adopt=true; to set it aside .*\/discard=true\.$/,
+      /^demo-0 .*\ba1\b.*\bc7\. demo-1 .* demo-2 .*empty.* EtcdCluster demo .*\/adopt=true.*\/discard=true/,
     );
   });
 
-  it('is not described by agents that were not heard', () => {
+  it('is reported as unknown for an agent that does not respond', () => {
     const unheard = holding(data('c7'), null, null).silent(1);
-    assertWaits(planOldData(unheard.observed), /demo-1 has not reported yet what it holds\./);
+    assertWaits(planOldData(unheard.observed), /demo-1 has not reported/);
   });
 
-  it('makes the cluster fail, with that description', () => {
+  it('fails the cluster with that description', () => {
     const { phase, message } = holding(data('c7'), null, null).status;
     assert.equal(phase, 'Failed');
-    assert.match(
-      message ?? '',
-      /^The volumes are older than this cluster\. demo-0 holds member a1 of cluster c7\./,
-    );
+    assert.match(message ?? '', /^The volumes are older than this cluster\. demo-0 .*\ba1\b.*\bc7\b/);
   });
 
-  it('is none where every volume is known to be empty, as after members that never ran', () => {
+  it('needs no decision if every volume is known to be empty, as with members that never ran', () => {
     const empty = [0, 1, 2].reduce(
       (cluster, ordinal) => cluster.word(ordinal, { isEmpty: true }),
       holding(null, null, null),
@@ -82,19 +79,19 @@ describe('old data that nobody has decided about', () => {
       record: { phase, clusterUid, generation, maxLearners },
       resourceVersion: '7',
     });
-    assertWaits(planOldData(holding(null, null, null).observed), /are empty/);
+    assertWaits(planOldData(holding(null, null, null).observed), /demo-0, demo-1, demo-2 .*empty/);
     assertWaits(planOldData(empty.silent(1).observed), /demo-1 has not reported/);
-    assertWaits(planOldData(empty.claiming(0, 1, 2, 4).observed), /are empty/);
-    assertWaits(adopt(empty), /There is no data to adopt\.$/);
+    assertWaits(planOldData(empty.claiming(0, 1, 2, 4).observed), /demo-0, demo-1, demo-2 .*empty/);
+    assertWaits(adopt(empty), /no data to adopt/);
   });
 
-  it('is no matter where formation is not blocked', () => {
+  it('is ignored if formation is not blocked', () => {
     assert.deepEqual(adopt(anObservedCluster(3)), { kind: 'none' });
   });
 });
 
-describe('old data that is adopted', () => {
-  it('gets a record of its cluster, its generation and its limit of learners, under the new UID', () => {
+describe('adopted old data', () => {
+  it('gets a record with its cluster ID, generation and learner limit, under the new UID', () => {
     assert.deepEqual(adopt(holding(data('c7'), data('c7', { maxLearners: 8 }), null)), {
       kind: 'decided',
       resourceVersion: '7',
@@ -102,7 +99,7 @@ describe('old data that is adopted', () => {
     });
   });
 
-  it('is of generation 1 with one learner at a time where it was plain etcd’s', () => {
+  it('gets generation 1 and a learner limit of 1 if plain etcd wrote it', () => {
     const plain = data('c7', { generation: null, maxLearners: null });
     const plan = adopt(holding(plain, plain, plain));
     assert.deepEqual(plan.kind === 'decided' && plan.record, {
@@ -114,38 +111,35 @@ describe('old data that is adopted', () => {
     });
   });
 
-  it('has to be named where it may be of several clusters', () => {
-    assertWaits(adopt(holding(data('c7'), data('c8'), null)), /Name the one to adopt, such as .*adopt=c7/);
-    assertWaits(adopt(holding(data('c7'), 'unreadable', null)), /cannot be read\..* Name the one to adopt/);
+  it('requires a cluster ID if it may belong to several clusters', () => {
+    assertWaits(adopt(holding(data('c7'), data('c8'), null)), /more than one cluster.*adopt=c7/);
+    assertWaits(
+      adopt(holding(data('c7'), 'unreadable', null)),
+      /demo-1 [^.]*unreadable.*more than one cluster.*adopt=c7/,
+    );
     assert.equal(adopt(holding(data('c7'), data('c8'), null), 'c8').kind, 'decided');
   });
 
-  it('waits until every volume was looked at, unless it is named', () => {
+  it('waits until every volume is reported, unless a cluster ID is given', () => {
     const unheard = holding(data('c7'), null, null).silent(1, 2);
-    assertWaits(adopt(unheard), /Waiting for demo-1, demo-2\.$/);
+    assertWaits(adopt(unheard), /Waiting for demo-1, demo-2\b/);
     assert.equal(adopt(unheard, 'c7').kind, 'decided');
   });
 
-  it('must be there, and be named as etcd does', () => {
-    assertWaits(adopt(holding(null, null, null)), /There is no data to adopt\.$/);
-    assertWaits(
-      adopt(holding(data('c7'), null, null), 'c9'),
-      /No volume is known to hold data of cluster c9\.$/,
-    );
-    assertWaits(
-      adopt(holding(data('c7'), null, null), 'yes'),
-      /adopt is "yes"\. Set it to true, or to the ID/,
-    );
+  it('must exist, and its cluster ID must be in the format of etcd', () => {
+    assertWaits(adopt(holding(null, null, null)), /no data to adopt/);
+    assertWaits(adopt(holding(data('c7'), null, null), 'c9'), /\bc9\b.*no volume/);
+    assertWaits(adopt(holding(data('c7'), null, null), 'yes'), /adopt .*invalid.*"yes"/);
   });
 
-  it('does not start where its volumes note different limits of learners', () => {
+  it('is not started if its volumes have different learner limits', () => {
     const mixed = holding(data('c7'), data('c7', { maxLearners: 1 }), null);
-    assertWaits(adopt(mixed), /different limits of learners \(8, 1\)/);
+    assertWaits(adopt(mixed), /learner limits \(8, 1\)/);
   });
 });
 
-describe('old data that is discarded', () => {
-  it('makes the formation begin anew, with leave to set data aside', () => {
+describe('discarded old data', () => {
+  it('restarts formation with permission to quarantine the data', () => {
     assert.deepEqual(discard(holding(data('c7'), data('c8'), 'unreadable')), {
       kind: 'decided',
       resourceVersion: '7',
@@ -153,18 +147,15 @@ describe('old data that is discarded', () => {
     });
   });
 
-  it('is only what was named, or nothing is', () => {
+  it('is discarded by cluster ID only if all data belongs to that cluster', () => {
     assert.equal(discard(holding(data('c7'), null, null), 'c7').kind, 'decided');
-    assertWaits(
-      discard(holding(data('c7'), data('c8'), null), 'c7'),
-      /not only that of cluster c7\. If you want that, set .*discard=true/,
-    );
-    assertWaits(discard(holding(data('c7'), null, null).silent(1), 'c7'), /not only that of cluster c7/);
-    assertWaits(discard(holding(data('c7'), null, null), '1/2'), /discard is "1\/2"\. Set it to true/);
+    assertWaits(discard(holding(data('c7'), data('c8'), null), 'c7'), /more than .*\bc7\b.*discard=true/);
+    assertWaits(discard(holding(data('c7'), null, null).silent(1), 'c7'), /more than .*\bc7\b.*discard=true/);
+    assertWaits(discard(holding(data('c7'), null, null), '1/2'), /discard .*invalid.*"1\/2"/);
   });
 
-  it('is not adopted at the same time', () => {
+  it('cannot also be adopted', () => {
     const both = { [ADOPT_ANNOTATION]: 'true', [DISCARD_ANNOTATION]: 'true' };
-    assertWaits(told(holding(data('c7'), null, null), both), /contradict each other: remove one\.$/);
+    assertWaits(planWith(holding(data('c7'), null, null), both), /\/adopt and .*\/discard .*conflict/);
   });
 });

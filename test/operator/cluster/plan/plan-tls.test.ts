@@ -9,7 +9,7 @@ import {
 import { PLAIN, type TlsMode } from '../../../../src/resources/tls-mode.ts';
 
 const ON: TlsMode = { client: 'tls', peer: 'tls' };
-const ON_THE_WAY: TlsMode = { client: 'both', peer: 'prepared' };
+const INTERMEDIATE: TlsMode = { client: 'both', peer: 'prepared' };
 
 const SETTLED: Omit<TlsView, 'security' | 'template'> = {
   isSettled: true,
@@ -19,8 +19,8 @@ const SETTLED: Omit<TlsView, 'security' | 'template'> = {
 };
 const UNSETTLED: typeof SETTLED = { ...SETTLED, isSettled: false };
 
-/** Every mode that a settled cluster passes on its way. */
-function wayOf(security: SecuritySpec, from: TlsMode, state = SETTLED): readonly TlsMode[] {
+/** Returns every mode that a settled cluster passes through. */
+function modesFrom(security: SecuritySpec, from: TlsMode, state = SETTLED): readonly TlsMode[] {
   const modes: TlsMode[] = [];
   for (let template = from; ; ) {
     const { mode } = planTls({ security, template, ...state });
@@ -32,71 +32,71 @@ function wayOf(security: SecuritySpec, from: TlsMode, state = SETTLED): readonly
   }
 }
 
-describe('the way to TLS', () => {
-  it('is none for a new cluster', () => {
+describe('the switch to TLS', () => {
+  it('needs no intermediate step for a new cluster', () => {
     assert.deepEqual(planTls({ security: { tls: {} }, template: null, ...UNSETTLED }).mode, ON);
     assert.deepEqual(planTls({ security: {}, template: null, ...UNSETTLED }).mode, PLAIN);
   });
 
-  it('leads through a state in which every member takes what those before and behind it say, and so back', () => {
-    assert.deepEqual(wayOf({ tls: {} }, PLAIN), [ON_THE_WAY, ON]);
-    assert.deepEqual(wayOf({ tls: { enabled: false } }, ON), [ON_THE_WAY, PLAIN]);
-    assert.deepEqual(wayOf({ tls: { peerTLSEnabled: false } }, PLAIN), [
+  it('passes through a mode that is compatible with both ends, in either direction', () => {
+    assert.deepEqual(modesFrom({ tls: {} }, PLAIN), [INTERMEDIATE, ON]);
+    assert.deepEqual(modesFrom({ tls: { enabled: false } }, ON), [INTERMEDIATE, PLAIN]);
+    assert.deepEqual(modesFrom({ tls: { peerTLSEnabled: false } }, PLAIN), [
       { client: 'both', peer: 'plain' },
       { client: 'tls', peer: 'plain' },
     ]);
   });
 
-  it('stops where it is until every member has come as far', () => {
-    for (const template of [PLAIN, ON_THE_WAY, ON]) {
+  it('waits until every member has completed the current step', () => {
+    for (const template of [PLAIN, INTERMEDIATE, ON]) {
       for (const security of [{ tls: {} }, {}]) {
         assert.deepEqual(planTls({ security, template, ...UNSETTLED }).mode, template);
       }
     }
   });
 
-  it('stops halfway until clients had time to move, and only there', () => {
+  it('waits for clients to switch, but only in the intermediate mode', () => {
     const early = { ...SETTLED, haveClientsHadTime: false };
     for (const security of [{ tls: {} }, {}]) {
-      const { mode, isForClients } = planTls({ security, template: ON_THE_WAY, ...early });
-      assert.deepEqual([mode, isForClients], [ON_THE_WAY, true]);
+      const { mode, isForClients } = planTls({ security, template: INTERMEDIATE, ...early });
+      assert.deepEqual([mode, isForClients], [INTERMEDIATE, true]);
     }
-    assert.deepEqual(wayOf({ tls: {} }, PLAIN, early), [ON_THE_WAY]);
-    assert.deepEqual(wayOf({}, ON, early), [ON_THE_WAY]);
+    assert.deepEqual(modesFrom({ tls: {} }, PLAIN, early), [INTERMEDIATE]);
+    assert.deepEqual(modesFrom({}, ON, early), [INTERMEDIATE]);
     const peersAlone = { tls: { clientTLSEnabled: false } };
-    assert.deepEqual(wayOf(peersAlone, PLAIN, early), [
+    assert.deepEqual(modesFrom(peersAlone, PLAIN, early), [
       { client: 'plain', peer: 'prepared' },
       { client: 'plain', peer: 'tls' },
     ]);
   });
 
-  it('may be turned round halfway', () => {
-    assert.deepEqual(wayOf({}, ON_THE_WAY), [PLAIN]);
+  it('can be reversed halfway', () => {
+    assert.deepEqual(modesFrom({}, INTERMEDIATE), [PLAIN]);
   });
 
-  it('is taken back without waiting for a member that fails of it, and not taken on', () => {
-    const way = { ...UNSETTLED, template: ON_THE_WAY, modes: [PLAIN, PLAIN, ON_THE_WAY] };
+  it('is rolled back without waiting for a member that fails, but is not advanced', () => {
+    const way = { ...UNSETTLED, template: INTERMEDIATE, modes: [PLAIN, PLAIN, INTERMEDIATE] };
     assert.deepEqual(planTls({ security: {}, ...way }).mode, PLAIN);
-    assert.deepEqual(planTls({ security: { tls: {} }, ...way }).mode, ON_THE_WAY);
-    const last = { ...UNSETTLED, template: ON, modes: [ON, ON_THE_WAY] };
-    assert.deepEqual(planTls({ security: {}, ...last }).mode, ON_THE_WAY);
+    assert.deepEqual(planTls({ security: { tls: {} }, ...way }).mode, INTERMEDIATE);
+    const last = { ...UNSETTLED, template: ON, modes: [ON, INTERMEDIATE] };
+    assert.deepEqual(planTls({ security: {}, ...last }).mode, INTERMEDIATE);
   });
 
-  it('does not lead away from TLS for clients while etcd may ask who they are: agents show it by certificate', () => {
-    const asked = { ...SETTLED, mayAuthBeOn: true };
-    assert.deepEqual(wayOf({}, ON, asked), [
+  it('keeps client TLS while authentication may be enabled, because agents authenticate by certificate', () => {
+    const withAuth = { ...SETTLED, mayAuthBeOn: true };
+    assert.deepEqual(modesFrom({}, ON, withAuth), [
       { client: 'tls', peer: 'prepared' },
       { client: 'tls', peer: 'plain' },
     ]);
-    assert.deepEqual(wayOf({}, ON_THE_WAY, asked), [{ client: 'both', peer: 'plain' }]);
-    assert.deepEqual(wayOf({ tls: {} }, PLAIN, asked), [ON_THE_WAY, ON]);
+    assert.deepEqual(modesFrom({}, INTERMEDIATE, withAuth), [{ client: 'both', peer: 'plain' }]);
+    assert.deepEqual(modesFrom({ tls: {} }, PLAIN, withAuth), [INTERMEDIATE, ON]);
   });
 
   it('needs certificates from its first step to its last', () => {
     const needs = (security: SecuritySpec, template: TlsMode): boolean =>
       !needsNoCertificates(planTls({ security, template, ...SETTLED }));
     assert.deepEqual(
-      [needs({ tls: {} }, PLAIN), needs({}, ON), needs({}, ON_THE_WAY), needs({}, PLAIN)],
+      [needs({ tls: {} }, PLAIN), needs({}, ON), needs({}, INTERMEDIATE), needs({}, PLAIN)],
       [true, true, false, false],
     );
   });

@@ -14,50 +14,58 @@ import {
 import fc from '../../../support/fast-check.ts';
 import { aTroubledCluster } from './a-troubled-cluster.ts';
 
-type Case = readonly [behaviour: string, observed: AnObservedCluster, expected: string];
+type Case = readonly [behavior: string, observed: AnObservedCluster, expected: string];
 
 const stopped = anObservedCluster(3).written().withoutPods().set({ replicas: 0 });
 
 const CASES: readonly Case[] = [
-  ['takes what is wanted for a new cluster', aNewCluster().wanting({ version: 'v3.7.3' }), '3.7.3'],
-  ['takes the default where the spec says nothing', versionless(aNewCluster()), '3.6.16'],
-  ['stays where nothing changes', anObservedCluster(), '3.6.16 of 3.6.16'],
-  ['goes to a newer patch', wanting('3.6.17'), '3.6.17 of 3.6.16'],
-  ['goes back to an older patch', wanting('3.6.15'), '3.6.15 of 3.6.16'],
-  ['goes to the next minor', wanting('3.7.3'), '3.7.3 of 3.6.16'],
-  ['refuses to go back a minor', wanting('3.5.35'), '3.6.16 of 3.6.16 StepNotSupported'],
+  ['uses the desired version for a new cluster', aNewCluster().wanting({ version: 'v3.7.3' }), '3.7.3'],
+  ['uses the default if the spec has no version', versionless(aNewCluster()), '3.6.16'],
+  ['stays the same if the spec is unchanged', anObservedCluster(), '3.6.16 of 3.6.16'],
+  ['goes to a newer patch', withVersion('3.6.17'), '3.6.17 of 3.6.16'],
+  ['goes back to an older patch', withVersion('3.6.15'), '3.6.15 of 3.6.16'],
+  ['goes to the next minor', withVersion('3.7.3'), '3.7.3 of 3.6.16'],
   [
-    'judges by the lowest version that runs',
-    wanting('3.7.3').word(2, { etcd: { version: '3.6.10' } }),
+    'rejects a downgrade to an older minor version',
+    withVersion('3.5.35'),
+    '3.6.16 of 3.6.16 StepNotSupported',
+  ],
+  [
+    'checks the step from the lowest running version',
+    withVersion('3.7.3').word(2, { etcd: { version: '3.6.10' } }),
     '3.6.16 of 3.6.10 StepNotSupported',
   ],
-  ['keeps what there is while the spec makes no sense', wanting('3.6.1000'), '3.6.16 of 3.6.16'],
+  ['keeps the current version while the spec is invalid', withVersion('3.6.1000'), '3.6.16 of 3.6.16'],
   [
-    'takes any where nothing is known and nothing is made',
+    'uses a placeholder if no version is known and nothing is created',
     aNewCluster().wanting({ version: '3.6.x' }),
     '3.5.0',
   ],
-  // Only from a whole cluster of the wanted size
+  // Only when the cluster is fully healthy at its desired size
   [
-    'waits for a size that was edited with it',
-    wanting('3.7.3').wanting({ size: 5 }),
+    'waits for a size change in the same edit',
+    withVersion('3.7.3').wanting({ size: 5 }),
     '3.6.16 of 3.6.16 ScalingUnderWay',
   ],
   [
-    'waits while members still join',
-    wanting('3.7.3').wanting({ size: 5 }).set({ replicas: 5 }).starting(3, 4),
+    'waits while members are joining',
+    withVersion('3.7.3').wanting({ size: 5 }).set({ replicas: 5 }).starting(3, 4),
     '3.6.16 of 3.6.16 MembersUnhealthy',
   ],
   [
-    'waits while members still leave',
-    wanting('3.7.3').pod(3, { deleting: true }),
+    'waits while members are leaving',
+    withVersion('3.7.3').pod(3, { deleting: true }),
     '3.6.16 of 3.6.16 ScalingUnderWay',
   ],
-  ['waits while a voter is down', wanting('3.7.3').starting(1), '3.6.16 of 3.6.16 MembersUnhealthy'],
-  ['waits while an agent is silent', wanting('3.7.3').silent(1), '3.6.16 of 3.6.16 MembersUnhealthy'],
+  ['waits while a voter is down', withVersion('3.7.3').starting(1), '3.6.16 of 3.6.16 MembersUnhealthy'],
   [
-    'waits for a node that takes the Pod, which no version gives',
-    wanting('3.7.3').stuck(2, 'Unschedulable'),
+    'waits while an agent does not respond',
+    withVersion('3.7.3').silent(1),
+    '3.6.16 of 3.6.16 MembersUnhealthy',
+  ],
+  [
+    'waits for an unschedulable Pod, which no version fixes',
+    withVersion('3.7.3').stuck(2, 'Unschedulable'),
     '3.6.16 of 3.6.16 MembersUnhealthy',
   ],
   [
@@ -66,48 +74,48 @@ const CASES: readonly Case[] = [
     '3.6.16 of 3.6.16 ScalingUnderWay',
   ],
   [
-    'makes a set that somebody has deleted as it was',
+    're-creates a deleted StatefulSet with the previous version',
     stopped.withoutSet().wanting({ version: '3.7.3' }),
     '3.6.16 of 3.6.16 ScalingUnderWay',
   ],
-  ['changes at once in hibernation', stopped.wanting({ size: 0, version: '3.7.3' }), '3.7.3 of 3.6.16'],
+  ['changes immediately in hibernation', stopped.wanting({ size: 0, version: '3.7.3' }), '3.7.3 of 3.6.16'],
   [
-    'takes no second step in hibernation before anybody ran the first',
+    'takes no second step in hibernation before any member has run the first',
     stopped.remembering({ version: 'v3.5.35' }).wanting({ size: 0, version: '3.7.3' }),
     '3.6.16 of 3.5.35 StepNotSupported',
   ],
   [
-    'waits for members to wake where nobody knows what they ran',
+    'waits for the members to resume if their last version is unknown',
     stopped.unwritten().wanting({ size: 0, version: '3.7.3' }),
     '3.6.16 MembersUnhealthy',
   ],
-  // What 3.5 left in logs, 3.7 dies of
+  // etcd 3.7 crashes on WAL entries that 3.5 wrote
   [
-    'first has a log cleaned that 3.5 wrote in part',
-    wanting('3.7.3').word(1, { log: 'old' }),
+    'first converts a WAL that has entries from 3.5',
+    withVersion('3.7.3').word(1, { log: 'old' }),
     '3.6.16 of 3.6.16 LogsTooOld',
   ],
-  ['does not mind such a log on 3.6', wanting('3.6.17').word(1, { log: 'old' }), '3.6.17 of 3.6.16'],
+  ['ignores such a WAL on 3.6', withVersion('3.6.17').word(1, { log: 'old' }), '3.6.17 of 3.6.16'],
   [
-    'waits for agents to say that their logs are clean',
-    wanting('3.7.3').silentAboutLog(1),
+    'waits for the agents to report that their WALs are clean',
+    withVersion('3.7.3').silentAboutLog(1),
     '3.6.16 of 3.6.16 LogsTooOld',
   ],
   [
-    'does not wait for the log of one that is no member',
-    wanting('3.7.3').listing(aRow(0), aRow(1)).silentAboutLog(2),
+    'does not wait for the WAL of a Pod that is not a member',
+    withVersion('3.7.3').listing(aRow(0), aRow(1)).silentAboutLog(2),
     '3.7.3 of 3.6.16',
   ],
   [
-    'looks at logs in the middle of another rollout, too',
-    wanting('3.7.3')
+    'also checks the WALs during another rollout',
+    withVersion('3.7.3')
       .pod(2, { version: version('3.6.15') })
       .word(1, { log: 'old' }),
     '3.6.16 of 3.6.16 LogsTooOld',
   ],
   // Corrections do not wait
   [
-    'corrects an image that does not exist for a new cluster, whichever way',
+    'corrects a nonexistent image for a new cluster, in either direction',
     aNewCluster()
       .wanting({ version: '3.6.16' })
       .set({ templateVersion: version('3.7.99') })
@@ -132,36 +140,36 @@ const CASES: readonly Case[] = [
     '3.7.3 of 3.6.16',
   ],
   [
-    'does not step on before all members have come along',
+    'takes no further step until all members are upgraded',
     halfway('3.7.3').remembering({ version: 'v3.6.16' }).withoutPod(0, 1).wanting({ version: '3.8.0' }),
     '3.7.3 of 3.6.16 StepNotSupported',
   ],
   [
-    'corrects an image that is gone from its registry although members are missing',
-    wanting('3.6.17').stuck(2, 'ImagePullBackOff'),
+    'corrects an image that was removed from its registry, although members are missing',
+    withVersion('3.6.17').stuck(2, 'ImagePullBackOff'),
     '3.6.17 of 3.6.16',
   ],
   [
-    'corrects it although the cluster is to grow',
-    wanting('3.6.17').wanting({ size: 5 }).set({ replicas: 4 }).stuck(3, 'ImagePullBackOff'),
+    'corrects it during a scale-up',
+    withVersion('3.6.17').wanting({ size: 5 }).set({ replicas: 4 }).stuck(3, 'ImagePullBackOff'),
     '3.6.17 of 3.6.16',
   ],
   [
-    'corrects it after hibernation although others than those that come back are listed',
+    'corrects it after hibernation, although more members are listed than resume',
     stopped.wanting({ size: 1, version: '3.6.17' }).set({ replicas: 1 }).stuck(0, 'ImagePullBackOff'),
     '3.6.17 of 3.6.16',
   ],
-  // What nobody says
+  // Without agent reports
   [
-    'goes by the Pods of a formed cluster whose agents were never heard',
-    wanting('3.5.35')
+    'uses the Pod versions of a formed cluster whose agents do not respond',
+    withVersion('3.5.35')
       .silent(0, 1, 2)
       .remembering({})
       .pod(0, { agent: { kind: 'never' } }),
     '3.6.16 of 3.6.16 StepNotSupported',
   ],
   [
-    'goes by the template where not even Pods are ready',
+    'uses the template if no Pod is ready either',
     anObservedCluster(1)
       .remembering({})
       .starting(0)
@@ -170,25 +178,25 @@ const CASES: readonly Case[] = [
     '3.6.16 of 3.6.16 StepNotSupported',
   ],
   [
-    'has no version to judge by while data is nobody’s',
-    wanting('3.5.35').recorded(blocked()),
+    'does not check the step while old data has not been adopted',
+    withVersion('3.5.35').recorded(blocked()),
     '3.5.35 of 3.6.16',
   ],
   [
-    'has none while nobody knows whether anything was formed',
+    'does not check the step while it is unknown whether the cluster was formed',
     aNewCluster().withRecord({ kind: 'absent' }).wanting({ version: '3.5.35' }),
     '3.5.35',
   ],
   [
-    'judges a seed by what it runs',
-    wanting('3.5.35').recorded(forming()),
+    'checks the step from the version that the seed runs',
+    withVersion('3.5.35').recorded(forming()),
     '3.6.16 of 3.6.16 StepNotSupported',
   ],
 ];
 
 describe('the version of the template', () => {
-  for (const [behaviour, { observed }, expected] of CASES) {
-    it(`${behaviour}: ${expected}`, () => {
+  for (const [behavior, { observed }, expected] of CASES) {
+    it(`${behavior}: ${expected}`, () => {
       const plan = planVersion(observed);
       const running = plan.running === undefined ? [] : ['of', formatEtcdVersion(plan.running)];
       const because = plan.blocked === undefined ? [] : [plan.blocked.reason];
@@ -197,7 +205,7 @@ describe('the version of the template', () => {
     });
   }
 
-  it('falls back to what nobody has said only where the template says nothing', () => {
+  it('has no running version if no member reports one and the status has an invalid one', () => {
     const { observed } = anObservedCluster(1).remembering({ version: 'no version' }).starting(0);
     assert.equal(planVersion(observed).running, undefined);
   });
@@ -227,14 +235,14 @@ describe('the version of the template', () => {
   });
 });
 
-describe('members of two versions', () => {
-  it('are there while a Pod was made for another version than the template', () => {
+describe('mixed versions', () => {
+  it('are detected while a Pod was created for a different version than the template', () => {
     assert.equal(isVersionRolling(halfway('3.7.3').observed), true);
     assert.equal(isVersionRolling(anObservedCluster().observed), false);
     assert.equal(isVersionRolling(aNewCluster().observed), false);
   });
 
-  it('are not told by Pods that leave, or by those that do not say', () => {
+  it('ignore departing Pods and Pods without a version', () => {
     const leaving = anObservedCluster().pod(3, { version: version('3.7.3') });
     assert.equal(isVersionRolling(leaving.observed), false);
     assert.equal(isVersionRolling(anObservedCluster().pod(1, { version: undefined }).observed), false);
@@ -246,11 +254,11 @@ function versionless({ observed }: AnObservedCluster): AnObservedCluster {
   return new AnObservedCluster({ ...observed, cluster: { ...observed.cluster, spec } });
 }
 
-function wanting(text: string): AnObservedCluster {
+function withVersion(text: string): AnObservedCluster {
   return anObservedCluster(3).wanting({ version: text });
 }
 
-/** Ordinal 2 was replaced, and does not come up. */
+/** A cluster whose ordinal 2 was replaced and does not start. */
 function halfway(text: string): AnObservedCluster {
   return anObservedCluster(3)
     .set({ templateVersion: version(text), updateRevision: 'r2' })

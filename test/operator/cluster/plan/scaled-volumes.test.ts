@@ -6,7 +6,7 @@ import { type AnObservedCluster, anObservedCluster, aRow } from '../../../suppor
 
 const DELETE = { storage: { retentionPolicy: { whenScaled: 'Delete' } } } as const;
 const three = anObservedCluster(3).wanting(DELETE);
-/** Member 2 has left, and its volume is still there. */
+/** Member 2 has left, and its volume still exists. */
 const left = anObservedCluster(2)
   .wanting(DELETE)
   .claiming(0, 1, 2)
@@ -15,33 +15,36 @@ const left = anObservedCluster(2)
 const deleted = ({ observed }: AnObservedCluster): readonly number[] =>
   claimsToDelete(observed).map(({ ordinal }) => ordinal);
 
-describe('the volumes of members that are scaled away', () => {
-  it('are noted as they are sent away, and until they are wanted again or kept', () => {
+describe('the volumes of members that a scale-down removes', () => {
+  it('are marked during the scale-down, until they are needed again or the policy retains them', () => {
     assert.deepEqual(volumesToDelete(three.observed, 1), [1, 2]);
     assert.deepEqual(volumesToDelete(left.observed, 1), [1, 2]);
     assert.deepEqual(volumesToDelete(left.observed, 3), []);
     assert.deepEqual(volumesToDelete(anObservedCluster(3).observed, 1), []);
   });
 
-  it('are not noted where nobody leaves: in hibernation, and before there is a cluster', () => {
+  it('are not marked if no member leaves: in hibernation, and before formation', () => {
     assert.deepEqual(volumesToDelete(three.observed, 0), []);
     assert.deepEqual(volumesToDelete(three.recorded(unformed()).observed, 1), []);
   });
 
-  it('are deleted once their members have left a whole cluster', () => {
+  it('are deleted once their members have left a fully healthy cluster', () => {
     assert.deepEqual(deleted(left), [2]);
   });
 
   for (const [why, observed] of [
-    ['one that stays is no healthy voter', left.starting(0)],
-    ['one that stays is a learner', left.learner(0)],
-    ['one that left is still listed', left.listing(aRow(0), aRow(1), aRow(2))],
-    ['the way to the wanted size is not over', left.wanting({ ...DELETE, size: 1 })],
-    ['it is to grow again', left.wanting({ ...DELETE, size: 3 })],
-    ['no voter says who is a member', left.silent(0, 1)],
-    ['it is kept after all', left.wanting({ storage: { retentionPolicy: { whenScaled: 'Retain' } } })],
-    ['nobody noted it, since it was there before', left.set({ volumesToDelete: [] })],
+    ['a remaining member is not a healthy voter', left.starting(0)],
+    ['a remaining member is a learner', left.learner(0)],
+    ['a departed member is still listed', left.listing(aRow(0), aRow(1), aRow(2))],
+    ['the cluster has not reached the desired size', left.wanting({ ...DELETE, size: 1 })],
+    ['the cluster is scaling up again', left.wanting({ ...DELETE, size: 3 })],
+    ['no voter reports the member list', left.silent(0, 1)],
+    [
+      'the policy was changed to Retain',
+      left.wanting({ storage: { retentionPolicy: { whenScaled: 'Retain' } } }),
+    ],
+    ['they are not marked, because they predate the scale-down', left.set({ volumesToDelete: [] })],
   ] as const) {
-    it(`are kept while ${why}`, () => assert.deepEqual(deleted(observed), []));
+    it(`are retained while ${why}`, () => assert.deepEqual(deleted(observed), []));
   }
 });

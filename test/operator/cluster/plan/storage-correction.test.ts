@@ -7,17 +7,19 @@ import { aResolvedSpec } from '../../../resources/a-blueprint.ts';
 import { blocked, unformed } from '../../../support/a-member-view.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../support/an-observed-cluster.ts';
 
-const AS_MADE: StorageSpec = { size: '1Gi', storageClassName: 'standard' };
+const ORIGINAL: StorageSpec = { size: '1Gi', storageClassName: 'standard' };
 const NO_CLASS = 'storageclass.storage.k8s.io "standard" not found';
 
-/** Three claims that never got a volume, of which the spec now says `wanted`; the StatefulSet is as it was made. */
-function planned(cluster: AnObservedCluster, wanted: StorageSpec, made = AS_MADE): string {
+/**
+ * Plans the correction for a spec that now requests `desired`, while the StatefulSet still has the `original` storage.
+ */
+function planned(cluster: AnObservedCluster, desired: StorageSpec, original = ORIGINAL): string {
   const template = (storage: StorageSpec) => claimTemplateOf(aResolvedSpec({ storage }));
-  const live = template(made);
+  const live = template(original);
   const plan = planStorageCorrection(
     cluster.observed,
     live === undefined ? undefined : [live],
-    template(wanted),
+    template(desired),
   );
   return plan.kind === 'remove-claims' ? plan.claims.map(({ name }) => name).join() : plan.kind;
 }
@@ -26,57 +28,57 @@ const waiting = anObservedCluster(3).unwritten().recorded(unformed()).unbound(0,
 const without = waiting.withoutSet();
 const ALL = 'data-demo-0,data-demo-1,data-demo-2';
 
-describe('storage that is corrected before a cluster is formed', () => {
-  for (const [what, wanted] of Object.entries<StorageSpec>({
-    'another class': { ...AS_MADE, storageClassName: 'fast' },
-    'a smaller size': { ...AS_MADE, size: '512Mi' },
-    'another way to mount': {
-      ...AS_MADE,
+describe('a storage change before a cluster is formed', () => {
+  for (const [what, desired] of Object.entries<StorageSpec>({
+    'another class': { ...ORIGINAL, storageClassName: 'fast' },
+    'a smaller size': { ...ORIGINAL, size: '512Mi' },
+    'another access mode': {
+      ...ORIGINAL,
       volumeClaimTemplate: { spec: { accessModes: ['ReadWriteOncePod'] } },
     },
-    'no claims': { medium: 'Ephemeral' },
+    'no PVCs': { medium: 'Ephemeral' },
   })) {
-    it(`makes the StatefulSet anew, and then the claims: ${what}`, () => {
-      assert.equal(planned(waiting, wanted), 'remove-set');
-      assert.equal(planned(without, wanted), ALL);
-      assert.equal(planned(waiting.recorded(blocked()), wanted), 'remove-set');
+    it(`re-creates the StatefulSet and then the PVCs: ${what}`, () => {
+      assert.equal(planned(waiting, desired), 'remove-set');
+      assert.equal(planned(without, desired), ALL);
+      assert.equal(planned(waiting.recorded(blocked()), desired), 'remove-set');
     });
   }
 
-  it('is as it shall be where the server has only filled in what was left out, or volumes can grow', () => {
-    for (const wanted of [
-      AS_MADE,
-      { ...AS_MADE, size: '1024Mi' },
-      { ...AS_MADE, size: '2Gi' },
-      { ...AS_MADE, volumeClaimTemplate: { spec: { selector: { matchLabels: {} } } } },
+  it('is not needed if the API server only filled in defaults, or if the volumes can be expanded', () => {
+    for (const desired of [
+      ORIGINAL,
+      { ...ORIGINAL, size: '1024Mi' },
+      { ...ORIGINAL, size: '2Gi' },
+      { ...ORIGINAL, volumeClaimTemplate: { spec: { selector: { matchLabels: {} } } } },
     ]) {
-      assert.equal(planned(waiting, wanted), 'none');
-      assert.equal(planned(without, wanted), 'none');
+      assert.equal(planned(waiting, desired), 'none');
+      assert.equal(planned(without, desired), 'none');
     }
   });
 
-  it('may name no class any more: claims of one that does not exist go, others may be of the default', () => {
-    const wanted = { size: '1Gi' };
-    assert.equal(planned(waiting, wanted), 'remove-set');
-    assert.equal(planned(without, wanted), 'none');
-    assert.equal(planned(without.claimWarned(1, 'ProvisioningFailed', NO_CLASS), wanted), ALL);
+  it('to the default StorageClass deletes only PVCs whose class does not exist', () => {
+    const desired = { size: '1Gi' };
+    assert.equal(planned(waiting, desired), 'remove-set');
+    assert.equal(planned(without, desired), 'none');
+    assert.equal(planned(without.claimWarned(1, 'ProvisioningFailed', NO_CLASS), desired), ALL);
   });
 
-  it('takes no claim that ever got a volume, nor one that somebody made for data', () => {
-    const wanted = { ...AS_MADE, storageClassName: 'fast' };
+  it('deletes no PVC that was ever bound or that has a data source', () => {
+    const desired = { ...ORIGINAL, storageClassName: 'fast' };
     const bound = anObservedCluster(3).unwritten().recorded(unformed()).withoutSet();
-    assert.equal(planned(bound, wanted), 'none');
-    assert.equal(planned(bound.unbound(2), wanted), 'data-demo-2');
+    assert.equal(planned(bound, desired), 'none');
+    assert.equal(planned(bound.unbound(2), desired), 'data-demo-2');
     const { observed } = without;
     const sourced = observed.claims.map((claim) => ({ ...claim, isNew: false }));
     const plan = planStorageCorrection({ ...observed, claims: sourced }, undefined, undefined);
     assert.deepEqual(plan, { kind: 'none' });
   });
 
-  it('is no matter once there was data, also while a restore replaces it', () => {
-    const wanted = { ...AS_MADE, storageClassName: 'fast' };
-    assert.equal(planned(anObservedCluster(3).unbound(2), wanted), 'none');
-    assert.equal(planned(waiting.recorded({ ...unformed(), generation: 2 }), wanted), 'none');
-    assert.equal(planned(waiting.remembering({ clusterID: 'c1' }), wanted), 'none');
+  it('is ignored once the cluster has had data, also while a restore replaces the data', () => {
+    const desired = { ...ORIGINAL, storageClassName: 'fast' };
+    assert.equal(planned(anObservedCluster(3).unbound(2), desired), 'none');
+    assert.equal(planned(waiting.recorded({ ...unformed(), generation: 2 }), desired), 'none');
+    assert.equal(planned(waiting.remembering({ clusterID: 'c1' }), desired), 'none');
   });
 });

@@ -9,8 +9,8 @@ import { AnObservedCluster, anObservedCluster } from '../../../support/an-observ
 
 const GIB = 1024 ** 3;
 
-/** A cluster of three with volumes of 1 GiB whose spec wants `size`. */
-function wanting(size: string | undefined): AnObservedCluster {
+/** A cluster of three with 1 GiB volumes, whose spec requests `size`. */
+function withSize(size: string | undefined): AnObservedCluster {
   return anObservedCluster(3).wanting({ storage: size === undefined ? {} : { size } });
 }
 
@@ -29,48 +29,48 @@ function grown(cluster: AnObservedCluster): readonly string[] {
   return planVolumeGrowth(cluster.observed).claims.map(({ name }) => name);
 }
 
-describe('the growth of volumes', () => {
-  it('lets each claim ask for what the spec wants', () => {
-    assert.deepEqual(planVolumeGrowth(wanting('2Gi').observed).size, '2Gi');
-    assert.deepEqual(grown(wanting('2Gi')), ['data-demo-0', 'data-demo-1', 'data-demo-2']);
+describe('volume expansion', () => {
+  it('sets the size from the spec on each PVC', () => {
+    assert.deepEqual(planVolumeGrowth(withSize('2Gi').observed).size, '2Gi');
+    assert.deepEqual(grown(withSize('2Gi')), ['data-demo-0', 'data-demo-1', 'data-demo-2']);
   });
 
-  it('leaves claims alone that ask for as much, or for more', () => {
-    assert.deepEqual(grown(wanting('1Gi')), []);
-    assert.deepEqual(grown(claim(wanting('2Gi'), 1, { requestedBytes: 3 * GIB })), [
+  it('skips PVCs that request that size or more', () => {
+    assert.deepEqual(grown(withSize('1Gi')), []);
+    assert.deepEqual(grown(claim(withSize('2Gi'), 1, { requestedBytes: 3 * GIB })), [
       'data-demo-0',
       'data-demo-2',
     ]);
   });
 
-  it('waits for a claim to have its volume, and lets one go that is being deleted', () => {
-    const unbound = claim(wanting('2Gi'), 0, { capacityBytes: undefined });
+  it('skips PVCs that are unbound or being deleted', () => {
+    const unbound = claim(withSize('2Gi'), 0, { capacityBytes: undefined });
     assert.deepEqual(grown(claim(unbound, 2, { deleting: true })), ['data-demo-1']);
   });
 
-  it('has nothing to do where there are no claims', () => {
+  it('does nothing with ephemeral storage', () => {
     const ephemeral = anObservedCluster(3).wanting({ storage: { medium: 'Ephemeral', size: '2Gi' } });
     assert.deepEqual(grown(ephemeral), []);
   });
 
-  it('says which volumes Kubernetes has yet to enlarge', () => {
-    const asked = claim(wanting('2Gi'), 1, { requestedBytes: 2 * GIB });
-    assert.match(volumesGrowing(asked.observed) ?? '', /enlarge data-demo-1;/);
-    assert.equal(asked.condition('Progressing'), 'True VolumesGrowing');
+  it('reports the volumes that Kubernetes has not expanded yet', () => {
+    const requested = claim(withSize('2Gi'), 1, { requestedBytes: 2 * GIB });
+    assert.match(volumesGrowing(requested.observed) ?? '', /expand PVC data-demo-1\./);
+    assert.equal(requested.condition('Progressing'), 'True VolumesGrowing');
   });
 
-  it('tells etcd of more room once every member has it, and kept volumes of others do not count', () => {
-    const half = claim(wanting('2Gi'), 1, { requestedBytes: 2 * GIB, capacityBytes: 2 * GIB });
+  it('uses the smallest capacity until every member’s volume is expanded, and ignores retained volumes', () => {
+    const half = claim(withSize('2Gi'), 1, { requestedBytes: 2 * GIB, capacityBytes: 2 * GIB });
     assert.equal(bytesWhileGrowing(half.observed), GIB);
     const { statefulSet } = half.observed;
     assert.ok(statefulSet !== undefined);
     const alone = { ...half.observed, statefulSet: { ...statefulSet, replicas: 0 } };
     assert.equal(bytesWhileGrowing(alone), undefined);
-    assert.equal(bytesWhileGrowing(wanting('1Gi').observed), undefined);
+    assert.equal(bytesWhileGrowing(withSize('1Gi').observed), undefined);
   });
 
-  it('is over when every volume has what its claim asks for', () => {
-    const done = claim(wanting('2Gi'), 1, { requestedBytes: 2 * GIB, capacityBytes: 2 * GIB });
+  it('is complete when every volume has the size that its PVC requests', () => {
+    const done = claim(withSize('2Gi'), 1, { requestedBytes: 2 * GIB, capacityBytes: 2 * GIB });
     assert.equal(volumesGrowing(done.observed), undefined);
   });
 });
