@@ -1,4 +1,4 @@
-/** Reconciles one cluster: observe, plan, carry out, report. */
+/** Reconciles one cluster: observe, plan, apply, report. */
 
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ConditionReason } from '../../api/condition-reasons.ts';
@@ -33,12 +33,12 @@ export type ReconcileDeps = ObserveDeps &
     readonly logger: Logger;
   };
 
-/** Changes bring a reconcile at once; this is for changes that were missed. */
+/** Every change triggers a reconcile immediately. The periodic resync catches changes that were missed. */
 const SLOW_RESYNC_MS = 300_000;
-/** Nodes are not watched, so while a member has none, they are looked at again. */
-const NODES_AGAIN_MS = 10_000;
+/** Nodes are not watched, so they are polled at this interval while a member's Pod cannot be scheduled. */
+const NODE_POLL_MS = 10_000;
 
-/** Reconciles the cluster of `key`. An error only fails this cluster's reconcile. */
+/** Reconciles the cluster with this `key`. An error fails only the reconcile of this cluster. */
 export async function reconcileCluster(
   deps: ReconcileDeps,
   key: string,
@@ -61,7 +61,7 @@ export async function reconcileCluster(
   );
   return observed.cluster.metadata.deletionTimestamp === undefined
     ? reconcileSpec(deps, observed, signal)
-    : reconcileEnd(deps, observed, signal);
+    : reconcileDeletion(deps, observed, signal);
 }
 
 async function reconcileSpec(
@@ -73,21 +73,21 @@ async function reconcileSpec(
   const unbuildable = whyUnbuildable(observed, deps.settings);
   const plan = planCluster(observed, unbuildable);
   const announce = announcerOf(deps.report, observed);
-  const carried: CarriedOut =
+  const outcome: CarriedOut =
     plan.blocked === undefined
       ? await carryOut({ ...deps, announce }, observed, plan, signal)
-      : await standStill(deps, observed, plan, signal);
-  reportAuthChanges(deps.report, observed, carried.auth?.changes ?? []);
+      : await renewCertificatesOnly(deps, observed, plan, signal);
+  reportAuthChanges(deps.report, observed, outcome.auth?.changes ?? []);
   const suspects = suspectsOf(observed);
-  const look = await deps.warnings.lookUp(key, namespace, suspects.stuck, signal);
-  // Observed again, since the reconcile has just changed things.
+  const lookup = await deps.warnings.lookUp(key, namespace, suspects.stuck, signal);
+  // Observe again, because the reconcile may have changed objects.
   const after = observeCluster(deps, key) ?? observed;
-  if (!isOneSpec(after, observed)) {
-    // The spec has changed, or the cluster was replaced, while the old one was carried out. Status must not claim
-    // that the new one was.
+  if (!isSameGeneration(after, observed)) {
+    // The spec changed, or the cluster was replaced, while the previous spec was being applied. The status must not
+    // claim that the new spec was applied.
     return { kind: 'again', afterMs: 0 };
   }
-  const reconciled = { ...planCluster(after, unbuildable), ...resultsOf(carried) };
+  const reconciled = { ...planCluster(after, unbuildable), ...resultsOf(outcome) };
   const reported = await report(deps.report, after, reconciled, signal);
   if (reported.kind === 'failed') {
     return reported;
@@ -96,21 +96,21 @@ async function reconcileSpec(
     atMs === undefined ? undefined : Math.max(0, atMs - Date.parse(deps.clock.timestamp()));
   const dueMs = [
     reported.againAfterMs,
-    look.againAfterMs,
+    lookup.againAfterMs,
     untilMs(suspects.nextAtMs),
-    strandedMembers(after).length > 0 ? NODES_AGAIN_MS : undefined,
+    strandedMembers(after).length > 0 ? NODE_POLL_MS : undefined,
     ...after.pods.map((pod) => untilMs(readinessDoubtedUntilMs(after, pod))),
     untilMs(startOverAtMs(after)),
     untilMs(reconciled.size.againAtMs),
     untilMs('againAtMs' in reconciled.rollout ? reconciled.rollout.againAtMs : undefined),
-    untilMs(carried.tls?.againAtMs),
-    untilMs(carried.auth?.againAtMs),
+    untilMs(outcome.tls?.againAtMs),
+    untilMs(outcome.auth?.againAtMs),
   ].filter((ms) => ms !== undefined);
-  return workResultOf(deps, key, carried, dueMs.length === 0 ? SLOW_RESYNC_MS : Math.min(...dueMs));
+  return workResultOf(deps, key, outcome, dueMs.length === 0 ? SLOW_RESYNC_MS : Math.min(...dueMs));
 }
 
-/** Nothing is changed, but time goes on. */
-async function standStill(
+/** Runs instead of a blocked plan: changes nothing, except that certificates are still renewed. */
+async function renewCertificatesOnly(
   { encryption }: ReconcileDeps,
   observed: ClusterObservation,
   { version: { version } }: ClusterPlan,
@@ -120,7 +120,7 @@ async function standStill(
   return { ...(tls === undefined ? {} : { tls }), step: '', end: CONTINUE };
 }
 
-async function reconcileEnd(
+async function reconcileDeletion(
   deps: ReconcileDeps,
   observed: ClusterObservation,
   signal: AbortSignal,
@@ -129,15 +129,15 @@ async function reconcileEnd(
   const announce = announcerOf(deps.report, observed);
   const context = { observed, reader, writer, records, announce };
   const ended = await takeDown(context, signal);
-  // After the last step the name may belong to a new cluster, and a status that is written by name would be written
-  // to that one, even with the UID of the old one (Kubernetes 1.34).
+  // After the last step, the name may belong to a new cluster. A status update by name would be written to the new
+  // cluster, even if the update has the old UID (Kubernetes 1.34).
   if (ended.end.kind !== 'continue' && ended.step !== LAST_STEP) {
     await report(deps.report, observed, planCluster(observed), signal);
   }
   return workResultOf(deps, observed.key, ended, SLOW_RESYNC_MS);
 }
 
-/** Why no object can be built from this spec. */
+/** Returns the problem that prevents building the cluster's objects from the spec, if there is one. */
 function whyUnbuildable(
   { name, namespace, uid, cluster: { spec } }: ClusterObservation,
   settings: ResourceSettings,
@@ -146,7 +146,7 @@ function whyUnbuildable(
   return 'reason' in resolved ? resolved : undefined;
 }
 
-function isOneSpec(one: ClusterObservation, other: ClusterObservation): boolean {
+function isSameGeneration(one: ClusterObservation, other: ClusterObservation): boolean {
   return one.uid === other.uid && one.cluster.metadata.generation === other.cluster.metadata.generation;
 }
 

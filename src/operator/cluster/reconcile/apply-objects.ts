@@ -13,31 +13,31 @@ import { nameTaken } from './name-taken.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
 import { blockedBy, CONTINUE, failed, type StepEnd, unlessChanged } from './step.ts';
 
-/** By then the deletion is seen, which brings a reconcile by itself. */
-const SEEN_MS = 5_000;
+/** The cache shows the deletion within this time, which triggers a reconcile anyway. */
+const DELETION_SEEN_MS = 5_000;
 
-/** Applies every object of the cluster; the StatefulSet comes last, with the planned size. */
+/** Applies every object of the cluster. The StatefulSet is applied last, with the planned size. */
 export const applyObjects: ReconcileStep = {
   name: 'objects',
   run: async (context, signal) => {
     const { observed, plan, resolved } = context;
     const { replicas } = plan.size;
-    const wish = {
+    const options = {
       replicas,
       claimTemplates: observed.claimTemplates,
       volumesToDelete: volumesToDelete(observed, replicas),
       triedAt: triedAtOf(observed),
     };
-    const objects = clusterObjects(resolved, wish);
+    const objects = clusterObjects(resolved, options);
     const needed = objects.slice(0, -1).filter(({ kind }) => kind !== CRON_JOB.kind);
-    const ends = await Promise.all(needed.map((object) => applyOne(context, object, signal)));
-    const stopped = ends.find((end) => end.kind !== 'continue');
+    const results = await Promise.all(needed.map((object) => applyOne(context, object, signal)));
+    const stopped = results.find((end) => end.kind !== 'continue');
     const set = objects.at(-1);
     return stopped ?? (set === undefined ? CONTINUE : await applyOne(context, set, signal));
   },
 };
 
-/** No other step waits for the CronJob that defragments the cluster. */
+/** Applies the defragmentation CronJob. This is a separate step so that no other step depends on it. */
 export const applyDefragSchedule: ReconcileStep = {
   name: 'defrag',
   run: async (context, signal) =>
@@ -45,18 +45,22 @@ export const applyDefragSchedule: ReconcileStep = {
 };
 
 /**
- * Once a quota is raised, the controller of a StatefulSet could take a quarter of an hour to notice: it tries to create
- * its Pods ever more seldom (Kubernetes 1.34). Every change of the StatefulSet has it try at once.
+ * After a quota is raised, the StatefulSet controller can take 15 minutes to notice, because it retries Pod creation
+ * with growing backoff (Kubernetes 1.34). Any change to the StatefulSet triggers an immediate retry, so the operator
+ * makes a change at this interval.
  */
-const TRY_AGAIN_MS = 60_000;
+const POD_CREATION_RETRY_MS = 60_000;
 
 function triedAtOf({ statefulSet, pods, nowMs }: ObservedCluster): string | undefined {
   return statefulSet?.problem === undefined || pods.length >= statefulSet.replicas
     ? undefined
-    : timestampOf(Math.floor(nowMs / TRY_AGAIN_MS) * TRY_AGAIN_MS);
+    : timestampOf(Math.floor(nowMs / POD_CREATION_RETRY_MS) * POD_CREATION_RETRY_MS);
 }
 
-/** An object that the views do not show may belong to somebody else, and applying it would take it over silently. */
+/**
+ * Applies one object. An object that is not in the cache may belong to another owner, and an apply would silently take
+ * it over, so its name is checked first.
+ */
 async function applyOne(
   context: ReconcileContext,
   object: AppliedObject,
@@ -64,12 +68,13 @@ async function applyOne(
 ): Promise<StepEnd> {
   const { observed, applied, reader } = context;
   const live = observed.markOf(object);
-  const taken = live === undefined ? await whoseName(reader, observed.name, object, signal) : undefined;
+  const taken =
+    live === undefined ? await checkNameAvailable(reader, observed.name, object, signal) : undefined;
   if (taken !== undefined) {
     return taken;
   }
   if (live !== undefined && applied.wasEdited(observed.key, object, live)) {
-    const end = await unlessLeaving(context, signal);
+    const end = await waitIfClusterDeleting(context, signal);
     if (end.kind !== 'continue') {
       return end;
     }
@@ -79,24 +84,30 @@ async function applyOne(
 }
 
 /**
- * Who deletes the cluster and keeps its objects has their owner taken out of them, which may be seen before the deletion
- * is. Put in again, it would have them removed after it.
+ * Waits if the cluster is being deleted. An orphaning deletion removes the owner references from the child objects, and
+ * the operator may see that edit before it sees the deletion. Restoring the references would cause the objects to be
+ * garbage-collected with the cluster.
  */
-async function unlessLeaving({ observed, reader }: ReconcileContext, signal: AbortSignal): Promise<StepEnd> {
+async function waitIfClusterDeleting(
+  { observed, reader }: ReconcileContext,
+  signal: AbortSignal,
+): Promise<StepEnd> {
   const { namespace, name, uid } = observed;
   const query = { namespace, fieldSelector: `metadata.name=${name}`, limit: 1 };
   const found = await reader.list(ETCD_CLUSTER, query, signal);
   if (found.kind !== 'done') {
-    return failed('the cluster', found);
+    return failed('the EtcdCluster', found);
   }
   const [cluster] = found.value.items;
   return cluster?.metadata.uid === uid && cluster.metadata.deletionTimestamp === undefined
     ? CONTINUE
-    : { kind: 'wait', why: 'the cluster is being deleted', afterMs: SEEN_MS };
+    : { kind: 'wait', why: 'the cluster is being deleted', afterMs: DELETION_SEEN_MS };
 }
 
-/** Undefined: the name is free, or the object is ours. */
-async function whoseName(
+/**
+ * Returns undefined if the name is free or the object belongs to this cluster, otherwise a result that stops the step.
+ */
+async function checkNameAvailable(
   reader: Pick<ObjectReader, 'read'>,
   cluster: string,
   object: AppliedObject,
@@ -118,7 +129,7 @@ function titleOf({ kind, metadata }: AppliedObject): string {
   return `${kind} ${metadata.name}`;
 }
 
-/** Removes objects that an earlier spec needed and this one does not. */
+/** Deletes objects that an earlier spec needed and the current spec does not. */
 export const removeSurplus: ReconcileStep = {
   name: 'surplus',
   run: async (context, signal) => {
@@ -133,7 +144,9 @@ export const removeSurplus: ReconcileStep = {
   },
 };
 
-/** Read once more: labels can be copied, and somebody's own object of that name stays. */
+/**
+ * Deletes an object after reading it again to check its owner. Labels can be copied, and a user's own object must stay.
+ */
 async function remove(
   { observed, reader, writer }: Pick<ReconcileContext, 'observed' | 'reader' | 'writer'>,
   object: AppliedObject,

@@ -4,10 +4,13 @@ import { isFrozenForRestore, restoreInEffect } from '../../../resources/read/act
 import type { ReconcileStep } from './reconcile-step.ts';
 import { blockedBy, CONTINUE, failed } from './step.ts';
 
-/** A change of the record starts a reconcile. This is for a restore that is deleted before it starts. */
-const RESTORE_AWAITED_MS = 10_000;
+/** A change to the formation record triggers a reconcile. Polling is for a restore that is deleted before it starts. */
+const RESTORE_POLL_MS = 10_000;
 
-/** A cluster that a restore created gets no Pods until its data is offered, because it would form empty. */
+/**
+ * Creates no Pods for a cluster that a restore created until the data is available, because the cluster would form
+ * empty.
+ */
 export const awaitRestore: ReconcileStep = {
   name: 'restore',
   run: async ({ observed, reader }, signal) => {
@@ -21,23 +24,23 @@ export const awaitRestore: ReconcileStep = {
     }
     const found = await reader.read(ETCD_RESTORE, { namespace, name }, signal);
     if (found.kind === 'done') {
-      const message = `Waiting for the data of EtcdRestore ${name}.`;
+      const message = `Waiting for EtcdRestore ${name} to provide the initial data.`;
       return {
         kind: 'wait',
         why: message,
-        afterMs: RESTORE_AWAITED_MS,
+        afterMs: RESTORE_POLL_MS,
         awaited: { reason: 'RestoreUnderWay', message },
       };
     }
     if (found.kind !== 'not-found') {
       return failed(`EtcdRestore ${name}`, found);
     }
-    // On old volumes, the user can still adopt the data.
+    // If old volumes exist, the user can still adopt their data.
     return present?.record.phase === 'Blocked'
       ? CONTINUE
       : blockedBy({
           reason: 'RestoreFailed',
-          message: `This cluster waits for the data of EtcdRestore ${name}, which does not exist. Create that restore, or delete this cluster. To start empty, remove the annotation ${RESTORE_ANNOTATION}.`,
+          message: `This cluster is waiting for data from EtcdRestore ${name}, which does not exist. Create that restore, or delete this cluster. To start empty instead, remove the annotation ${RESTORE_ANNOTATION}.`,
         });
   },
 };
@@ -52,11 +55,11 @@ export const freezeForRestore: ReconcileStep = {
     if (!isFrozenForRestore(observed)) {
       return CONTINUE;
     }
-    const message = `EtcdRestore ${restoreInEffect(observed)?.name} is running. Changes to the spec are applied afterwards.`;
+    const message = `EtcdRestore ${restoreInEffect(observed)?.name} is running. Changes to the spec are applied after it finishes.`;
     return {
       kind: 'wait',
       why: message,
-      afterMs: RESTORE_AWAITED_MS,
+      afterMs: RESTORE_POLL_MS,
       awaited: { reason: 'RestoreUnderWay', message },
     };
   },

@@ -1,4 +1,7 @@
-/** `spec.recovery`: a human gives up what a lost quorum still held. Everything after that is done by an EtcdRestore. */
+/**
+ * Starts the recovery that `spec.recovery` requests, with which the user accepts the loss of writes that only the lost
+ * members had. An EtcdRestore performs the recovery.
+ */
 import { RESTORE_FINALIZER } from '../../../api/annotations.ts';
 import { ETCD_RESTORE } from '../../../api/own-kinds.ts';
 import type { RecoverySpec } from '../../../api/types/etcd-cluster.ts';
@@ -27,30 +30,31 @@ export const beginRecovery: ReconcileStep = {
       schedules[0]?.name,
     );
     if (spec === undefined) {
-      const message = `spec.recovery asks for a backup, and nothing backs up ${name} regularly: name an EtcdBackup in recovery.backupName, or recover from: Survivor.`;
+      const message = `Cannot recover from a backup: ${name} has no backup schedule, and spec.recovery.backupName is not set. Set it to the name of an EtcdBackup, or set spec.recovery.from to Survivor.`;
       return blockedBy({ reason: 'SpecInvalid', message });
     }
     const { apiVersion, kind } = ETCD_RESTORE;
     const metadata = {
       name: restore,
       namespace,
-      // With the finalizer from the start, every deletion is recorded as a cancellation.
+      // The finalizer is set at creation, so that every deletion is recorded as a cancellation.
       finalizers: [RESTORE_FINALIZER],
-      // A later cluster of this name begins to count anew.
+      // The restore is deleted with the cluster, because a later cluster of this name starts counting generations
+      // again.
       ownerReferences: [ownerReferenceOf(name, uid)],
     };
     const object = { apiVersion, kind, metadata, spec };
-    const made = await records.create(ETCD_RESTORE, object, signal);
-    return made.kind === 'done' || made.kind === 'conflict'
+    const created = await records.create(ETCD_RESTORE, object, signal);
+    return created.kind === 'done' || created.kind === 'conflict'
       ? CONTINUE
-      : failed(`EtcdRestore ${metadata.name}`, made);
+      : failed(`EtcdRestore ${metadata.name}`, created);
   },
 };
 
 function restoreSpecOf(
   target: Pick<EtcdRestoreSpec, 'clusterName' | 'clusterID'>,
   { from, survivor = 'Newest', backupName, pointInTime, history }: RecoverySpec,
-  /** An EtcdBackup that backs it up regularly. */
+  /** The name of a scheduled EtcdBackup of this cluster. */
   schedule: string | undefined,
 ): EtcdRestoreSpec | undefined {
   const common = { ...target, restoreType: 'Replace', requireQuorumLoss: true } as const;

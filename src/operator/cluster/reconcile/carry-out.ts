@@ -1,4 +1,4 @@
-/** Carries out the plan for a cluster: its certificates first, then its objects, then etcd's users and roles. */
+/** Applies the plan for a cluster: first its certificates, then its objects, then etcd's users and roles. */
 
 import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../../adapters/kube/object-api.ts';
 import { resolveSpec } from '../../../resources/resolve-spec.ts';
@@ -43,17 +43,17 @@ export type CarryOutDeps = {
 };
 
 export type CarriedOut = {
-  /** Undefined if an earlier step ended the reconcile. */
+  /** Undefined if the reconcile stopped before this step. */
   readonly tls?: TlsKept;
   readonly auth?: AuthKept;
-  /** The step that ended it, and how. */
+  /** The step at which the reconcile stopped. `end` is its result. */
   readonly step: string;
   readonly end: StepEnd;
 };
 
 /**
- * In this order, so that every object finds what it needs, and agents find a formation record. Growing volumes and
- * the defragmentation schedule are last, because they may fail permanently.
+ * The order ensures that every object finds its dependencies, and that agents find a formation record. Volume expansion
+ * and the defragmentation schedule come last, because they may fail permanently.
  */
 const STEPS: readonly ReconcileStep[] = [
   claimCluster,
@@ -76,7 +76,7 @@ const STEPS: readonly ReconcileStep[] = [
   applyDefragSchedule,
 ];
 
-/** Each step does what can be done now; the next reconcile does the rest. */
+/** Runs the steps. Each step does what is possible now, and the next reconcile does the rest. */
 export async function carryOut(
   deps: CarryOutDeps,
   observed: ClusterObservation,
@@ -87,22 +87,24 @@ export async function carryOut(
   const { version } = plan.version;
   const tls = await keepCertificates(deps.encryption, observed, version, signal);
   if (tls.resolved === undefined) {
-    // Pods without certificates could not take part, so nothing is created. What runs goes on.
+    // Pods without certificates could not join the cluster, so nothing is created. Existing Pods keep running.
     const { problem } = tls.result;
     const end: StepEnd =
-      problem === undefined ? { kind: 'failed', why: 'there are no certificates' } : blockedBy(problem);
+      problem === undefined
+        ? { kind: 'failed', why: 'the certificates are not available' }
+        : blockedBy(problem);
     return { tls, step: 'certificates', end };
   }
   const spec = specOfVersion(cluster.spec, version, observed.statefulSet?.templateImage);
   const source = { name, namespace, uid, spec, volumeBytes: bytesWhileGrowing(observed) };
   const resolved = resolveSpec(source, deps.settings, tls.resolved);
   if ('reason' in resolved) {
-    return { step: 'blueprint', end: { kind: 'failed', why: resolved.message } };
+    return { step: 'blueprint', end: { kind: 'failed', why: resolved.message } }; // prose-check: allow
   }
   const context: ReconcileContext = { ...deps, observed, plan, resolved };
-  const ended = await runSteps(STEPS, context, signal);
-  // Neither depends on how the steps ended: etcd may serve in any case.
-  const noted = await runSteps([noteAppliedIndexes], context, signal);
+  const result = await runSteps(STEPS, context, signal);
+  // These two run regardless of the result of the steps, because etcd may be serving anyway.
+  const recorded = await runSteps([noteAppliedIndexes], context, signal);
   const auth = await keepAuth(deps.auth, observed, version, signal);
-  return { tls, auth, ...(ended.end.kind === 'continue' ? noted : ended) };
+  return { tls, auth, ...(result.end.kind === 'continue' ? recorded : result) };
 }

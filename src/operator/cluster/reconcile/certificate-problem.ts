@@ -4,40 +4,40 @@ import type { Keeping } from '../../tls/certificate-keeper.ts';
 import type { Kept } from '../../tls/certificate-request.ts';
 import { nameTaken } from './name-taken.ts';
 
-/** The names for a RoleBinding that lets the operator keep Secrets in a namespace. */
+/** The names for a RoleBinding that lets the operator manage Secrets in a namespace. */
 export type SecretsAccess = {
   readonly clusterRole: string;
   /** `NAMESPACE:NAME`. */
   readonly serviceAccount: string;
 };
 
-/** What status says if the Secrets with certificates could not be kept. */
+/** Returns the problem to report in the status when the certificate Secrets could not be reconciled. */
 export function certificateProblem(
-  keeping: Exclude<Keeping, Kept>,
+  failure: Exclude<Keeping, Kept>,
   namespace: string,
   access: SecretsAccess | undefined,
 ): Problem<ConditionReason> {
-  switch (keeping.kind) {
+  switch (failure.kind) {
     case 'unusable':
-      return keeping.problem;
+      return failure.problem;
     case 'forbidden':
       return {
         reason: 'SecretsForbidden',
-        message: `The operator has no access to Secrets in namespace ${namespace}. To give it access: ${bindingText(namespace, access)}`,
+        message: `The operator is not permitted to access Secrets in namespace ${namespace}. To grant access, ${bindingText(namespace, access)}`,
       };
     case 'name-taken':
-      return nameTaken(`Secret ${keeping.secret}`);
+      return nameTaken(`Secret ${failure.secret}`);
     case 'failed':
       return {
         reason: 'CertificatesDelayed',
-        message: `The Secrets with the certificates could not be read or written (${keeping.why}). This is tried again.`,
+        message: `Failed to read or write the certificate Secrets (${failure.why}). The operator keeps retrying.`,
       };
   }
 }
 
-/** How to give the operator access, as a command if it knows the names. */
+/** Returns how to grant the operator access, as a command if the names are known. */
 function bindingText(namespace: string, access: SecretsAccess | undefined): string {
   return access === undefined
-    ? 'bind its ServiceAccount to a Role there with the verbs get, create and update on secrets.'
-    : `kubectl --namespace ${namespace} create rolebinding ${access.clusterRole} --clusterrole=${access.clusterRole} --serviceaccount=${access.serviceAccount}`;
+    ? 'bind the ServiceAccount of the operator to a Role in that namespace with the verbs get, create and update on secrets.'
+    : `run: kubectl --namespace ${namespace} create rolebinding ${access.clusterRole} --clusterrole=${access.clusterRole} --serviceaccount=${access.serviceAccount}`;
 }

@@ -5,11 +5,13 @@ import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE } from './step.ts';
 
 /**
- * Creates the claims of new Pods before the StatefulSet is scaled. Its controller creates claim and Pod at once, and
- * the scheduler retries a Pod only a second later if it does not know the claim yet (measured with 1.34). These
- * claims also get the size that the spec asks for now, which the immutable claim templates may not have.
+ * Creates the PVCs of new Pods before the StatefulSet is scaled. The StatefulSet controller creates a PVC and its Pod
+ * at the same time, and if the scheduler has not seen the PVC yet, it retries the Pod only a second later (measured
+ * with Kubernetes 1.34). These PVCs also get the current size from the spec, which the immutable volumeClaimTemplates
+ * may not have.
  *
- * Errors, such as from a quota, are ignored: the controller gets the same ones and reports them on the StatefulSet.
+ * Errors, such as an exceeded quota, are ignored: the controller gets the same errors and reports them on the
+ * StatefulSet.
  */
 export const claimVolumes: ReconcileStep = {
   name: 'claims',
@@ -21,7 +23,7 @@ export const claimVolumes: ReconcileStep = {
     }
     const { metadata, ...claim } = template;
     await Promise.all(
-      unclaimed(context).map((name) =>
+      missingPvcNames(context).map((name) =>
         records.create(
           CLAIM,
           { ...claim, metadata: { ...metadata, name, namespace: observed.namespace } },
@@ -33,8 +35,8 @@ export const claimVolumes: ReconcileStep = {
   },
 };
 
-/** Names of the claims that are missing for Pods that do not exist yet. */
-function unclaimed({ observed, plan }: ReconcileContext): readonly string[] {
+/** Returns the names of the missing PVCs of Pods that do not exist yet. */
+function missingPvcNames({ observed, plan }: ReconcileContext): readonly string[] {
   const { name, statefulSet, claims } = observed;
   const known = new Set(claims.map((claim) => claim.name));
   const names: string[] = [];

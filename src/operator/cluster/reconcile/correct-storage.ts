@@ -6,20 +6,21 @@ import { planStorageCorrection } from '../plan/storage-correction.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE, failed, type StepEnd, unlessChanged } from './step.ts';
 
-/** Pods that never ran etcd end at once, and each object that is gone brings a reconcile. */
+/** Pods that never ran etcd terminate immediately, and each removed object triggers a reconcile. */
 const REMOVED_MS = 10_000;
 
 const AWAITED: StepEnd = {
   kind: 'wait',
-  why: 'the storage was corrected, so claims and Pods are made anew',
+  why: 're-creating PVCs and Pods because the storage settings changed',
   afterMs: REMOVED_MS,
   awaited: {
     reason: 'Creating',
-    message: 'The storage was corrected before there was any data: claims and Pods are made anew.',
+    message:
+      'Re-creating PVCs and Pods because the storage settings changed before the cluster had any data.',
   },
 };
 
-/** Removes claims that never got a volume, and the StatefulSet they were made for, once the spec asks for others. */
+/** Deletes the StatefulSet and the PVCs that were never bound, if the spec requests different storage. */
 export const correctStorage: ReconcileStep = {
   name: 'storage',
   run: async (context, signal) => {
@@ -35,7 +36,7 @@ export const correctStorage: ReconcileStep = {
         statefulSet?.deleting === true
           ? CONTINUE
           : unlessChanged(
-              'the removal of the StatefulSet',
+              'the deletion of the StatefulSet',
               await writer.remove(STATEFUL_SET, { namespace, name }, options, signal),
             );
       return end.kind === 'continue' ? AWAITED : end;
@@ -50,7 +51,7 @@ export const correctStorage: ReconcileStep = {
   },
 };
 
-/** Reads the claim once more, and removes it as it was read: it may just be getting its volume. */
+/** Reads the PVC again and deletes it only at that resourceVersion, because a volume may be about to be bound to it. */
 async function removeUnused(
   { observed: { namespace, name: cluster }, reader, writer }: ReconcileContext,
   { name, uid }: ObservedClaim,
@@ -66,5 +67,5 @@ async function removeUnused(
   }
   const { resourceVersion } = found.value.metadata;
   const outcome = await writer.remove(CLAIM, { namespace, name }, { uid, resourceVersion }, signal);
-  return unlessChanged(`the removal of PersistentVolumeClaim ${name}`, outcome);
+  return unlessChanged(`the deletion of PersistentVolumeClaim ${name}`, outcome);
 }

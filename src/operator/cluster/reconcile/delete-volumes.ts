@@ -6,7 +6,7 @@ import { claimsToDelete } from '../plan/scaled-volumes.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE, failed, type StepEnd, unlessChanged } from './step.ts';
 
-/** Deletes the volumes of members that were scaled away and have left, where the spec wants that. */
+/** Deletes the volumes of members that have left after a scale-down, if the spec requests it. */
 export const deleteVolumes: ReconcileStep = {
   name: 'scaled-volumes',
   run: deleteScaledVolumes,
@@ -27,7 +27,7 @@ export async function deleteScaledVolumes(
   if (claims.length === 0) {
     return CONTINUE;
   }
-  // Read once more: meanwhile somebody may have scaled out again, and those Pods need their volumes.
+  // Read the StatefulSet again: it may have been scaled up in the meantime, and the new Pods need their volumes.
   const found = await reader.read(STATEFUL_SET, { namespace, name }, signal);
   if (found.kind !== 'done') {
     return failed(`StatefulSet ${name}`, found);
@@ -38,7 +38,7 @@ export async function deleteScaledVolumes(
       continue;
     }
     const outcome = await writer.remove(CLAIM, { namespace, name: claim }, { uid }, signal);
-    const end = unlessChanged(`the removal of PersistentVolumeClaim ${claim}`, outcome);
+    const end = unlessChanged(`the deletion of PersistentVolumeClaim ${claim}`, outcome);
     if (end.kind !== 'continue') {
       return end;
     }

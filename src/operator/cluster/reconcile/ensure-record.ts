@@ -1,6 +1,6 @@
 /**
- * Creates the formation record once; from then on only agents write it. It says `Unformed` only if nothing was ever
- * formed: not if status has a cluster ID, nor if there are volumes that are older than the cluster.
+ * Creates the formation record once. After that, the agents update it. The record starts as `Unformed` only if no
+ * cluster was ever formed: the status has no cluster ID, and no volume is older than the cluster.
  */
 import type { FormationRecord } from '../../../model/formation-record.ts';
 import { etcdIdOfHex } from '../../../model/member.ts';
@@ -13,10 +13,10 @@ import { findOldVolumes } from './old-volumes.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
 import { blockedBy, CONTINUE, failed, type StepEnd } from './step.ts';
 
-/** A record disappears when a human deletes it, or restores an older backup; both take a while to mend. */
+/** A record disappears when a user deletes it or restores an older backup. Both take a while to fix. */
 const RECORD_LOST_MS = 60_000;
-/** The garbage collector takes seconds, and each object that it removes brings a reconcile. */
-const RECORD_OF_ANOTHER_MS = 10_000;
+/** Garbage collection takes seconds, and each removed object triggers a reconcile. */
+const STALE_RECORD_MS = 10_000;
 
 export const ensureRecord: ReconcileStep = {
   name: 'formation-record',
@@ -32,24 +32,24 @@ export const ensureRecord: ReconcileStep = {
     const record = recordToCreate(context, old.names);
     if (record === undefined) {
       const why =
-        'the formation record is missing and no cluster ID is known. The cluster may have been formed, so nothing starts until a human writes the record again';
+        'the formation record is missing and no cluster ID is known. The cluster may already have data, so no member starts until you re-create the record manually';
       return { kind: 'wait', why, afterMs: RECORD_LOST_MS };
     }
     const object = formationConfigMap(resolved, record);
     const outcome = await records.create(CONFIG_MAP, { ...object }, signal);
-    const isThere = outcome.kind === 'conflict' && outcome.reason === 'AlreadyExists';
-    if (isThere) {
-      return whoseRecord(context, object.metadata.name, signal);
+    const exists = outcome.kind === 'conflict' && outcome.reason === 'AlreadyExists';
+    if (exists) {
+      return checkExistingRecord(context, object.metadata.name, signal);
     }
     return outcome.kind === 'done' ? CONTINUE : failed('the formation record', outcome);
   },
 };
 
 /**
- * Why the record exists although the views do not show it: they are late, a deleted cluster of the same name left it,
- * or the ConfigMap belongs to somebody else.
+ * Handles a record that exists but is not in the cache. Either the cache is behind, a deleted cluster of the same name
+ * left the record, or the ConfigMap belongs to another owner.
  */
-async function whoseRecord(
+async function checkExistingRecord(
   { observed, reader }: ReconcileContext,
   name: string,
   signal: AbortSignal,
@@ -64,13 +64,13 @@ async function whoseRecord(
   return isOfAnother(ownerUidOf(found.value), observed.uid)
     ? {
         kind: 'wait',
-        why: `ConfigMap ${name} belongs to a deleted cluster of the same name and is not removed yet`,
-        afterMs: RECORD_OF_ANOTHER_MS,
+        why: `waiting for the removal of ConfigMap ${name}, which belongs to a deleted cluster of the same name`,
+        afterMs: STALE_RECORD_MS,
       }
     : CONTINUE;
 }
 
-/** Undefined if it is unknown whether the cluster was formed. */
+/** Returns the initial record, or undefined if it is unknown whether the cluster was formed. */
 function recordToCreate(
   { observed, resolved }: Pick<ReconcileContext, 'observed' | 'resolved'>,
   oldVolumes: readonly string[],
@@ -86,7 +86,7 @@ function recordToCreate(
     return { ...base, phase: 'Formed', clusterId };
   }
   if (oldVolumes.length > 0) {
-    const message = `Volumes are older than this cluster and may hold the data of another one: ${oldVolumes.join(', ')}.`;
+    const message = `Found PVCs that are older than this cluster and may hold the data of another cluster: ${oldVolumes.join(', ')}.`;
     return { ...base, phase: 'Blocked', reason: 'ForeignData', message };
   }
   return statefulSet === undefined ? { ...base, phase: 'Unformed' } : undefined;

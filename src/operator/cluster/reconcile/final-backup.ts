@@ -1,4 +1,6 @@
-/** The backup of `spec.backupBeforeDelete`, and the deletion of the volumes that depends on it. */
+/**
+ * Takes the final backup that `spec.backupBeforeDelete` requests, and deletes the volumes only after it has completed.
+ */
 
 import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
 import { failureText } from '../../../adapters/kube/outcome.ts';
@@ -36,13 +38,13 @@ export const awaitFinalBackup: Step<FinalBackupContext> = {
     if (backup === undefined || backup.kind === 'complete') {
       return CONTINUE;
     }
-    const askedAtMs = Date.parse(cluster.metadata.deletionTimestamp ?? '');
-    if (backup.kind === 'under-way' && nowMs - askedAtMs < LAST_BACKUP_MS_MAX) {
-      return { kind: 'wait', why: 'its final backup is running', afterMs: POLL_MS };
+    const deletedAtMs = Date.parse(cluster.metadata.deletionTimestamp ?? '');
+    if (backup.kind === 'under-way' && nowMs - deletedAtMs < LAST_BACKUP_MS_MAX) {
+      return { kind: 'wait', why: 'waiting for the final backup', afterMs: POLL_MS };
     }
-    const why = backup.kind === 'given-up' ? backup.why : 'it has not completed in time';
-    const volumes = isEphemeral(observed) ? '' : ' Its volumes are kept.';
-    announce('WithoutBackup', `${name} is deleted without its final backup: ${sentenceOf(why)}${volumes}`);
+    const why = backup.kind === 'given-up' ? backup.why : 'the backup did not complete in time';
+    const volumes = isEphemeral(observed) ? '' : ' The volumes are retained.';
+    announce('WithoutBackup', `Deleting ${name} without a final backup: ${sentenceOf(why)}${volumes}`);
     return CONTINUE;
   },
 };
@@ -71,7 +73,7 @@ export const deleteBackedUpVolumes: Step<FinalBackupContext> = {
   },
 };
 
-/** Returns undefined if the spec asks for no final backup, or if the cluster never had data. */
+/** Returns the state of the final backup, or undefined if the spec requests none or the cluster never had data. */
 async function finalBackup(
   context: FinalBackupContext,
   signal: AbortSignal,
@@ -84,23 +86,23 @@ async function finalBackup(
   ) {
     return undefined;
   }
-  const wish = { namespace, cluster: name, occasion: occasionOf('end', uid), like, nowMs };
+  const request = { namespace, cluster: name, occasion: occasionOf('end', uid), like, nowMs };
   const obstacle =
     statefulSet === undefined || statefulSet.deleting
-      ? 'its members have stopped'
+      ? 'the members have already stopped'
       : statefulSet.replicas === 0
-        ? 'it is hibernated, so no member can be backed up'
+        ? 'the cluster is hibernated, so no member is running to take a backup from'
         : undefined;
   if (obstacle === undefined) {
-    return makeLastBackup(context, wish, signal);
+    return makeLastBackup(context, request, signal);
   }
   const found = await context.reader.read(
     ETCD_BACKUP,
-    { namespace, name: lastBackupName(name, wish.occasion) },
+    { namespace, name: lastBackupName(name, request.occasion) },
     signal,
   );
   if (found.kind !== 'done' && found.kind !== 'not-found') {
-    throw new Error(`the final backup of ${name}: ${failureText(found)}`);
+    throw new Error(`failed to read the final backup of ${name}: ${failureText(found)}`);
   }
   return found.kind === 'done' && readBackup(found.value).status.phase === 'Completed'
     ? { kind: 'complete' }

@@ -4,17 +4,17 @@ import { planVolumeGrowth } from '../plan/volume-growth.ts';
 import type { ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE, unlessChanged } from './step.ts';
 
-/** Requests the wanted size in the claims; the driver of their StorageClass does the rest. */
+/** Sets the desired size on the PVCs. The driver of their StorageClass performs the expansion. */
 export const growVolumes: ReconcileStep = {
   name: 'volumes',
   run: async ({ observed, writer }, signal) => {
     const { size, claims } = planVolumeGrowth(observed);
     const spec = { resources: { requests: { storage: size } } };
     for (const { name, uid } of claims) {
-      // An apply without the labels would remove those that were applied before.
+      // An apply without the labels would remove the labels that were applied before.
       const metadata = { name, namespace: observed.namespace, uid, labels: selectorLabelsOf(observed.name) };
       const outcome = await writer.apply(CLAIM, { metadata, spec }, signal);
-      const end = unlessChanged(`PersistentVolumeClaim ${name} of ${size}`, outcome);
+      const end = unlessChanged(`the expansion of PersistentVolumeClaim ${name} to ${size}`, outcome);
       if (end.kind !== 'continue') {
         return end;
       }

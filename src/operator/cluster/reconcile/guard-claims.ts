@@ -3,17 +3,23 @@ import { CLAIM } from '../../../resources/kinds.ts';
 import type { ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE, unlessChanged } from './step.ts';
 
-/** Owns these annotations alone: an apply in the operator's own name would take back what it asked of the claim before. */
-const OWNER = 'quorate-claims';
+/**
+ * A separate field manager for these annotations. An apply as the operator's own field manager would remove the fields
+ * that the operator set on the PVC before.
+ */
+const FIELD_MANAGER = 'quorate-claims';
 
-/** Keeps Argo CD from deleting claims that were made without the annotations for it, which no claim template can get later. */
+/**
+ * Prevents Argo CD from pruning PVCs that were created without the protecting annotations. The annotations cannot be
+ * added to an existing volumeClaimTemplate.
+ */
 export const guardClaims: ReconcileStep = {
   name: 'claims-kept',
   run: async ({ observed, writer }, signal) => {
     const { namespace } = observed;
     for (const { name, uid } of observed.claims.filter((claim) => claim.isPrunable && !claim.deleting)) {
       const metadata = { name, namespace, uid, annotations: KEPT_BY_ARGO_CD };
-      const outcome = await writer.apply(CLAIM, { metadata }, signal, OWNER);
+      const outcome = await writer.apply(CLAIM, { metadata }, signal, FIELD_MANAGER);
       const end = unlessChanged(`PersistentVolumeClaim ${name}`, outcome);
       if (end.kind !== 'continue') {
         return end;

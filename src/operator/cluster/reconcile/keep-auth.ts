@@ -1,4 +1,4 @@
-/** Keeps etcd's authentication as the spec declares it: finds the members to ask, and reports the result. */
+/** Reconciles etcd authentication with the spec: selects the members to connect to, and reports the result. */
 
 import type { AuthChange } from '../../../model/etcd-auth.ts';
 import type { EtcdVersion } from '../../../model/etcd-version.ts';
@@ -22,14 +22,14 @@ export type KeepAuthDeps = {
 };
 
 export type AuthKept = {
-  /** Undefined if no member could be asked. */
+  /** Undefined if no member could be queried. */
   readonly result: AuthResult | undefined;
-  /** What was changed just now. */
+  /** The changes that this reconcile made. */
   readonly changes: readonly AuthChange[];
   readonly againAtMs: number | undefined;
 };
 
-/** Asks no member if authentication is off and is to stay off. */
+/** Reconciles authentication. Contacts no member if authentication is disabled and should stay disabled. */
 export async function keepAuth(
   deps: KeepAuthDeps,
   observed: ClusterObservation,
@@ -40,13 +40,13 @@ export async function keepAuth(
     return { result: { kind: 'off' }, changes: [], againAtMs: undefined };
   }
   const clusterId = clusterIdOf(observed);
-  const members = membersToAsk(deps, observed);
+  const members = membersToQuery(deps, observed);
   if (clusterId === undefined || members.length === 0) {
     return { result: undefined, changes: [], againAtMs: undefined };
   }
   if (isAuthWanted(observed) && !isAuthAnnounced(observed)) {
-    // Status first says that authentication is under way. If this operator is replaced after turning it on, the next
-    // one knows that it may be on.
+    // First let the status show that authentication is being enabled. If this operator is replaced after enabling it,
+    // the next operator then knows that authentication may be on.
     return { result: { kind: 'held' }, changes: [], againAtMs: observed.nowMs };
   }
   const { end, changes, againAtMs } = await deps.keeper.keep(
@@ -78,15 +78,19 @@ function authOf(
   };
 }
 
-/** Once authentication is on, clients without a certificate have no access. */
+/**
+ * Returns whether all members require client TLS. After authentication is enabled, clients without a certificate have
+ * no access.
+ */
 function mayEnable(observed: ObservedCluster): boolean {
   return observed.statefulSet?.tls.client === 'tls' && isSettled(observed);
 }
 
 /**
- * Healthy voters that accept a certificate. The leader comes first, since others would only forward changes to it.
+ * Returns the healthy voters that accept a client certificate. The leader is first, because the others only forward
+ * changes to it.
  */
-function membersToAsk(
+function membersToQuery(
   { encryption: { clusterDomain } }: KeepAuthDeps,
   observed: ClusterObservation,
 ): readonly AuthMember[] {

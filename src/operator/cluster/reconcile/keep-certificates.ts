@@ -1,4 +1,4 @@
-/** Keeps the certificates of a cluster, and plans the next step towards TLS or back. */
+/** Reconciles the certificates of a cluster, and plans the next step of a switch to or from TLS. */
 
 import type { EtcdVersion } from '../../../model/etcd-version.ts';
 import { podNameOf } from '../../../model/naming.ts';
@@ -24,18 +24,18 @@ export type KeepCertificatesDeps = {
   readonly certificates: CertificateKeeper;
   readonly identities: OperatorIdentities;
   readonly clusterDomain: string;
-  /** For the command that lets the operator keep Secrets. */
+  /** The names for the suggested command that grants the operator access to Secrets. */
   readonly secretsAccess: SecretsAccess | undefined;
 };
 
 export type TlsKept = {
   readonly result: TlsResult;
-  /** For Pods that are created now; undefined if there are no certificates for them. */
+  /** The TLS settings for new Pods. Undefined if their certificates are not available. */
   readonly resolved: ResolvedTls | 'plain' | undefined;
   readonly againAtMs: number | undefined;
 };
 
-/** Another value asks for another CA. */
+/** Changing the value of this annotation requests a new CA. */
 const ROTATE_ANNOTATION = 'etcd.etcd.io/rotate-authority';
 
 export async function keepCertificates(
@@ -44,28 +44,34 @@ export async function keepCertificates(
   version: EtcdVersion,
   signal: AbortSignal,
 ): Promise<TlsKept> {
-  const movedByMs = clientsMovedByMs(observed);
+  const switchDeadlineMs = clientSwitchDeadlineMs(observed);
   const plan = planTls({
     security: observed.cluster.spec.security,
     template: observed.statefulSet?.tls ?? null,
     isSettled: isSettled(observed),
     modes: observed.pods.map(({ tls }) => tls),
-    haveClientsHadTime: observed.nowMs >= movedByMs,
+    haveClientsHadTime: observed.nowMs >= switchDeadlineMs,
     mayAuthBeOn: mayAuthBeOn(observed),
   });
   if (needsNoCertificates(plan)) {
     return { result: resultOf(plan), resolved: 'plain', againAtMs: undefined };
   }
-  const kept = await keep(deps, observed, plan, certificatesOf(deps, observed, version), signal);
-  const { againAtMs } = kept;
+  const outcome = await reconcileSecrets(
+    deps,
+    observed,
+    plan,
+    certificatesOf(deps, observed, version),
+    signal,
+  );
+  const { againAtMs } = outcome;
   return plan.isForClients && againAtMs !== undefined
-    ? { ...kept, againAtMs: Math.min(movedByMs, againAtMs) }
-    : kept;
+    ? { ...outcome, againAtMs: Math.min(switchDeadlineMs, againAtMs) }
+    : outcome;
 }
 
 /**
- * While nothing of a cluster is changed, perhaps for months, the certificates of its members are still renewed.
- * Undefined if they have none.
+ * Renews the members' certificates while all other changes are blocked, which can last for months. Returns undefined if
+ * the members have no certificates.
  */
 export async function renewCertificates(
   deps: KeepCertificatesDeps,
@@ -78,39 +84,39 @@ export async function renewCertificates(
     return undefined;
   }
   const plan = { mode, goal: tlsGoalOf(observed.cluster.spec.security), isForClients: false };
-  const wish = { ...certificatesOf(deps, observed, version), isHeld: true };
-  return keep(deps, observed, plan, wish, signal);
+  const request = { ...certificatesOf(deps, observed, version), isHeld: true };
+  return reconcileSecrets(deps, observed, plan, request, signal);
 }
 
-async function keep(
+async function reconcileSecrets(
   deps: KeepCertificatesDeps,
   observed: ClusterObservation,
   plan: TlsPlan,
-  wish: CertificatesOf,
+  request: CertificatesOf,
   signal: AbortSignal,
 ): Promise<TlsKept> {
-  const keeping = await deps.certificates.keep(wish, signal);
-  if (keeping.kind !== 'kept') {
-    const problem = certificateProblem(keeping, observed.namespace, deps.secretsAccess);
-    // They go on to expire while nobody can look at them.
+  const reconciled = await deps.certificates.keep(request, signal);
+  if (reconciled.kind !== 'kept') {
+    const problem = certificateProblem(reconciled, observed.namespace, deps.secretsAccess);
+    // Report the last known expiry times, because certificates still expire while their Secrets cannot be read.
     const expiries = deps.certificates.expiriesOf(observed.key);
     return { result: { ...resultOf(plan), problem, expiries }, resolved: undefined, againAtMs: undefined };
   }
-  await deps.identities.take(observed.key, keeping);
-  const { expiries, problem, againAtMs } = keeping;
+  await deps.identities.take(observed.key, reconciled);
+  const { expiries, problem, againAtMs } = reconciled;
   return {
-    result: { ...resultOf(plan), problem, rotation: rotationOf(keeping), expiries },
-    resolved: resolveSpec(plan, keeping),
+    result: { ...resultOf(plan), problem, rotation: rotationOf(reconciled), expiries },
+    resolved: resolveTls(plan, reconciled),
     againAtMs,
   };
 }
 
-/** Until when clients may take to switch, counted from when the last Pod was created. */
-function clientsMovedByMs({ pods }: ObservedCluster): number {
+/** Returns the deadline for clients to switch, counted from the creation of the newest Pod. */
+function clientSwitchDeadlineMs({ pods }: ObservedCluster): number {
   return Math.max(...pods.map(({ createdAtMs }) => createdAtMs), 0) + CLIENTS_MS;
 }
 
-/** Whether every member runs with the current template and serves under the URL in the member list. */
+/** Returns whether every member runs with the current template and serves under its URL in the member list. */
 export function isSettled(observed: ObservedCluster): boolean {
   const { statefulSet, pods } = observed;
   return (
@@ -149,7 +155,7 @@ function certificatesOf(
   };
 }
 
-function resolveSpec({ mode }: TlsPlan, { trust, ca, aside }: Kept): ResolvedTls | 'plain' {
+function resolveTls({ mode }: TlsPlan, { trust, ca, aside }: Kept): ResolvedTls | 'plain' {
   const { client, peer } = trust;
   const { aside: _, ...bare } = mode;
   return isPlain(mode)

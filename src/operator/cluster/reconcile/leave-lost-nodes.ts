@@ -8,12 +8,12 @@ import { type StrandedMember, strandedMembers } from '../plan/stranded-members.t
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE, type StepEnd, unlessChanged } from './step.ts';
 
-/** A kubelet that registers its node anew does so within seconds. */
+/** How long to wait for a deleted Node to return. A kubelet that registers its node again does so within seconds. */
 const NODE_MISSING_MS = 60_000;
 
 /**
- * Gives up a volume on the disk of a node that somebody has declared lost: by the taint for that, or by deleting the
- * Node. The member gets another volume on another node, and joins anew.
+ * Abandons a local volume whose node was declared lost, by the out-of-service taint or by deleting the Node. The member
+ * gets a new volume on another node and rejoins as a new member.
  */
 export const leaveLostNodes: ReconcileStep = { name: 'lost-nodes', run: leaveLostNode };
 
@@ -24,12 +24,12 @@ type Context = {
   readonly announce: ReconcileContext['announce'];
 };
 
-/** One member at a time: the next reconcile asks anew whether a quorum serves. */
+/** Replaces at most one volume, so that the next reconcile checks again whether a quorum is serving. */
 export async function leaveLostNode(context: Context, signal: AbortSignal): Promise<StepEnd> {
   const { observed, writer, announce } = context;
   const { namespace } = observed;
   for (const member of strandedMembers(observed)) {
-    const lost = await findLost(context, member, signal);
+    const lost = await findLostVolume(context, member, signal);
     if (lost === undefined) {
       continue;
     }
@@ -42,21 +42,24 @@ export async function leaveLostNode(context: Context, signal: AbortSignal): Prom
       signal,
     );
     if (removed.kind !== 'done') {
-      return unlessChanged(`the removal of PersistentVolumeClaim ${claim.name}`, removed);
+      return unlessChanged(`the deletion of PersistentVolumeClaim ${claim.name}`, removed);
     }
     announce(
       'VolumeGivenUp',
-      `${lost.why}, and the volume of ${pod.name} with it: it joins anew with another one.`,
+      `${lost.why}, so the local volume of ${pod.name} is lost. The operator deleted its PVC; ${pod.name} gets a new volume and rejoins as a new member.`,
     );
-    // Its successor finds the new claim at once; this one would be looked at again minutes later.
+    // A new Pod finds the new PVC immediately, whereas the scheduler would retry this Pod only minutes later.
     const replaced = await writer.remove(POD, { namespace, name: pod.name }, { uid: pod.uid }, signal);
     return unlessChanged(`the replacement of Pod ${pod.name}`, replaced);
   }
   return CONTINUE;
 }
 
-/** The claim as it is now, and why its volume is lost; undefined where it is not, or where the operator may not look. */
-async function findLost(
+/**
+ * Returns the live PVC and why its volume is lost. Returns undefined if the volume is not lost, or if the operator
+ * lacks the RBAC permissions to check.
+ */
+async function findLostVolume(
   { observed: { namespace, nowMs }, reader }: Context,
   { claim, pod }: StrandedMember,
   signal: AbortSignal,
@@ -78,7 +81,9 @@ async function findLost(
   const [node] = nodes.value.items;
   if (node === undefined) {
     const isMissing = nowMs - pod.createdAtMs >= NODE_MISSING_MS;
-    return isMissing ? { claim: found.value, why: `The Node with ${labelSelector} was deleted` } : undefined;
+    return isMissing
+      ? { claim: found.value, why: `The Node with the label ${labelSelector} was deleted` }
+      : undefined;
   }
   return isOutOfService(node)
     ? { claim: found.value, why: `Node ${node.metadata.name} is out of service` }

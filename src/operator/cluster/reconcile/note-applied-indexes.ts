@@ -5,7 +5,7 @@ import { planAppliedNote } from '../plan/applied-indexes.ts';
 import type { ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE, unlessChanged } from './step.ts';
 
-/** Notes beside the formation record how far the voters have come; all else in that object stays as it is. */
+/** Records the voters' applied indexes in the formation ConfigMap, and leaves its other keys unchanged. */
 export const noteAppliedIndexes: ReconcileStep = {
   name: 'applied-indexes',
   run: async ({ observed, records, announce }, signal) => {
@@ -21,10 +21,10 @@ export const noteAppliedIndexes: ReconcileStep = {
     const before = live.value['data'] as Readonly<Record<string, string>>;
     const data = { ...before, [APPLIED_KEY]: formatAppliedNote(plan.note) };
     const outcome = await records.update(CONFIG_MAP, { ...live.value, data }, signal);
-    if (outcome.kind === 'done' && plan.kind === 'forget') {
+    if (outcome.kind === 'done' && plan.kind === 'reset') {
       announce(
         'ClusterRolledBack',
-        `The volumes of all members were rolled back to entry ${plan.index}, and they go on from there. The revision has gone back: restart the clients that watch or cache.`,
+        `The volumes of all members were rolled back to raft index ${plan.index}, and the cluster continues from there. The etcd revision has decreased, so restart all clients that watch or cache data.`,
       );
     }
     return unlessChanged('the formation record', outcome);

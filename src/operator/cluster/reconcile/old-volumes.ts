@@ -1,6 +1,6 @@
 /**
- * Volumes that are older than the cluster and would be used by its StatefulSet: left by a deleted cluster, or by a
- * StatefulSet of somebody else. A claim that never got a volume holds no data. The views only show claims with our
+ * Finds volumes that are older than the cluster and that its StatefulSet would use. They were left by a deleted cluster
+ * or by an unrelated StatefulSet. A PVC that was never bound holds no data. The cache has only PVCs with the operator's
  * labels, so the others are read by name.
  */
 import { ORDINAL_MAX } from '../../../model/naming.ts';
@@ -13,27 +13,27 @@ import { failed, type StepEnd } from './step.ts';
 
 type OldVolumes = { readonly names: readonly string[] };
 
-/** Names of the old claims, by ordinal. Claims without our labels get them. */
+/** Returns the names of the old PVCs in ordinal order, and adds the operator's labels to PVCs that lack them. */
 export async function findOldVolumes(
   context: ReconcileContext,
   signal: AbortSignal,
 ): Promise<OldVolumes | StepEnd> {
   const { observed } = context;
-  const shown = new Set(observed.claims.map(({ name }) => name));
-  const hidden = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) =>
+  const cached = new Set(observed.claims.map(({ name }) => name));
+  const uncached = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) =>
     claimNameOf(observed.name, ordinal),
-  ).filter((name) => !shown.has(name));
-  const found = await Promise.all(hidden.map((name) => takeNote(context, name, signal)));
+  ).filter((name) => !cached.has(name));
+  const found = await Promise.all(uncached.map((name) => labelAndCheckPvc(context, name, signal)));
   const stopped = found.find((each) => typeof each === 'object');
   if (stopped !== undefined) {
     return stopped;
   }
-  const unlabelled = found.filter((each) => typeof each === 'string');
-  return { names: [...observed.olderClaims, ...unlabelled].toSorted() };
+  const unlabeled = found.filter((each) => typeof each === 'string');
+  return { names: [...observed.olderClaims, ...unlabeled].toSorted() };
 }
 
-/** The name, if the claim exists, has a volume, and is older than the cluster. */
-async function takeNote(
+/** Labels the PVC if it exists. Returns its name if it is bound and older than the cluster. */
+async function labelAndCheckPvc(
   { observed, reader, writer }: ReconcileContext,
   name: string,
   signal: AbortSignal,
@@ -48,11 +48,13 @@ async function takeNote(
   }
   const { uid } = found.value.metadata;
   const labels = selectorLabelsOf(observed.name);
-  const labelled = await writer.apply(CLAIM, { metadata: { name, namespace, uid, labels } }, signal);
-  if (labelled.kind !== 'done') {
-    return failed(`PersistentVolumeClaim ${name}`, labelled);
+  const labeled = await writer.apply(CLAIM, { metadata: { name, namespace, uid, labels } }, signal);
+  if (labeled.kind !== 'done') {
+    return failed(`PersistentVolumeClaim ${name}`, labeled);
   }
-  const bornAtMs = Date.parse(observed.cluster.metadata.creationTimestamp ?? '');
+  const clusterCreatedAtMs = Date.parse(observed.cluster.metadata.creationTimestamp ?? '');
   const claim = keepPart(CLAIM, observed.name, found.value);
-  return claim.kind !== 'claim' || (claim.value.hasVolume && claim.createdAtMs < bornAtMs) ? name : undefined;
+  return claim.kind !== 'claim' || (claim.value.hasVolume && claim.createdAtMs < clusterCreatedAtMs)
+    ? name
+    : undefined;
 }

@@ -7,7 +7,7 @@ import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import type { Announce } from '../plan/reconcile-result.ts';
 import type { Step } from './step.ts';
 
-/** What the steps of a reconcile work with: the observation and the plan from before the first step. */
+/** The input of the reconcile steps. The observation and the plan date from before the first step. */
 export type ReconcileContext = {
   readonly observed: ClusterObservation;
   readonly plan: ClusterPlan;

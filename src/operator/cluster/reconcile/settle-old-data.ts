@@ -5,8 +5,7 @@ import type { ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE, failed } from './step.ts';
 
 /**
- * Writes into the formation record what a human has decided about old data. The operator never changes anything else
- * in it.
+ * Writes the user's decision about old data to the formation record. The operator changes nothing else in the record.
  */
 export const settleOldData: ReconcileStep = {
   name: 'old-data',
@@ -19,7 +18,7 @@ export const settleOldData: ReconcileStep = {
     const object = formationConfigMap(resolved, plan.record, notes);
     const metadata = { ...object.metadata, resourceVersion: plan.resourceVersion };
     const outcome = await records.update(CONFIG_MAP, { ...object, metadata }, signal);
-    // A conflict means that an agent has written it meanwhile; the next reconcile decides anew.
+    // A conflict means that an agent updated the record in the meantime. The next reconcile decides again.
     return outcome.kind === 'done' || outcome.kind === 'conflict'
       ? CONTINUE
       : failed('the formation record', outcome);

@@ -1,4 +1,4 @@
-/** The steps in which a plan is carried out, and how each can end. */
+/** The steps that apply a plan, and their possible results. */
 
 import type { Failure, Outcome } from '../../../adapters/kube/outcome.ts';
 import { failureText } from '../../../adapters/kube/outcome.ts';
@@ -8,15 +8,15 @@ import { withRemedy } from '../../../resources/diagnosis/remedies.ts';
 
 export type StepEnd =
   | { readonly kind: 'continue' }
-  /** The steps after it have to wait. The next reconcile comes with a change, or after this time. */
+  /** The later steps must wait. The next reconcile runs on the next change, or after `afterMs`. */
   | {
       readonly kind: 'wait';
       readonly why: string;
       readonly afterMs: number;
-      /** Shown in status, where it takes longer than a moment. */
+      /** Shown in the status, for waits that are not brief. */
       readonly awaited?: Problem<ConditionReason>;
     }
-  /** Tried again, after a longer wait each time. `problem` is shown in status, since it may need a human. */
+  /** Retried with backoff. `problem` is shown in the status, because it may require manual intervention. */
   | { readonly kind: 'failed'; readonly why: string; readonly problem?: Problem<ConditionReason> };
 
 export type Step<T> = {
@@ -26,7 +26,10 @@ export type Step<T> = {
 
 export const CONTINUE: StepEnd = { kind: 'continue' };
 
-/** Runs `steps` in order until one does not end with `continue`. Returns the name of that step, and how it ended. */
+/**
+ * Runs `steps` in order until one returns something other than `continue`. Returns the name and the result of that
+ * step.
+ */
 export async function runSteps<T>(
   steps: readonly Step<T>[],
   context: T,
@@ -42,8 +45,8 @@ export async function runSteps<T>(
 }
 
 /**
- * How a change ends that others may have made impossible: if the object is gone or has changed, the next reconcile
- * decides anew.
+ * Returns the result of a write that can race with other writers. If the object is gone or has changed, the steps
+ * continue, and the next reconcile decides again.
  */
 export function unlessChanged(what: string, outcome: Outcome<unknown>): StepEnd {
   return outcome.kind === 'done' || outcome.kind === 'not-found' || outcome.kind === 'conflict'
@@ -51,32 +54,32 @@ export function unlessChanged(what: string, outcome: Outcome<unknown>): StepEnd 
     : failed(what, outcome);
 }
 
-/** Ends a step with a problem that is shown in status. */
+/** Fails a step with a problem that is shown in the status. */
 export function blockedBy(problem: Problem<ConditionReason>): StepEnd {
   return { kind: 'failed', why: problem.message, problem };
 }
 
-/** The words of the API server (NamespaceLifecycle, Kubernetes 1.22 to 1.34) about an object that comes too late. */
-const NAMESPACE_ENDS = /because it is being terminated$/;
-/** The cluster itself is deleted with its namespace, if it is not yet. */
-const NAMESPACE_ENDS_MS = 5_000;
+/** The API server's message for an object in a terminating namespace (NamespaceLifecycle, Kubernetes 1.22 to 1.34). */
+const NAMESPACE_TERMINATING = /because it is being terminated$/;
+/** How long to wait in a terminating namespace. The cluster is about to be deleted along with the namespace. */
+const NAMESPACE_TERMINATING_MS = 5_000;
 
-/** Ends a step whose call to the API server failed. */
+/** Returns the result of a step whose API request failed. `what` is a noun phrase for the object or the operation. */
 export function failed(what: string, failure: Failure): StepEnd {
-  if (failure.kind === 'refused' && NAMESPACE_ENDS.test(failure.message)) {
-    return { kind: 'wait', why: 'the namespace is being deleted', afterMs: NAMESPACE_ENDS_MS };
+  if (failure.kind === 'refused' && NAMESPACE_TERMINATING.test(failure.message)) {
+    return { kind: 'wait', why: 'the namespace is being deleted', afterMs: NAMESPACE_TERMINATING_MS };
   }
   const why = `${what}: ${failureText(failure)}`;
-  return failure.kind === 'refused' && !isPassing(failure.status)
-    ? { kind: 'failed', why, problem: { reason: 'ObjectRefused', message: refusalText(what, failure) } }
+  return failure.kind === 'refused' && !isTransient(failure.status)
+    ? { kind: 'failed', why, problem: { reason: 'ObjectRefused', message: rejectionText(what, failure) } }
     : { kind: 'failed', why };
 }
 
-/** Whether the server is only busy, or has not loaded its own objects yet. */
-function isPassing(status: number): boolean {
+/** Returns whether the API server is only busy, or has not loaded its own objects yet. */
+function isTransient(status: number): boolean {
   return status === 408 || status === 429;
 }
 
-function refusalText(what: string, failure: Failure): string {
-  return `${withRemedy(`Kubernetes refuses ${what}: ${failureText(failure)}`)} It is tried again until it is accepted.`;
+function rejectionText(what: string, failure: Failure): string {
+  return `${withRemedy(`Kubernetes rejected the request for ${what}: ${failureText(failure)}`)} The operator keeps retrying.`;
 }

@@ -1,6 +1,6 @@
 /**
- * Deletes a cluster in order: the StatefulSet with its Pods, then the formation record, and the finalizer last. Who
- * deletes with `--cascade=orphan` keeps all of it, and only the finalizer goes.
+ * Deletes a cluster in order: the StatefulSet with its Pods, then the formation record, and the finalizer last. A
+ * deletion with `--cascade=orphan` retains all objects and removes only the finalizer.
  */
 
 import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
@@ -14,19 +14,19 @@ import { FINALIZER } from './claim-cluster.ts';
 import { awaitFinalBackup, deleteBackedUpVolumes } from './final-backup.ts';
 import { CONTINUE, failed, runSteps, type Step, type StepEnd, unlessChanged } from './step.ts';
 
-type TakeDownContext = LastBackupDeps & {
+type TeardownContext = LastBackupDeps & {
   readonly observed: ClusterObservation;
   readonly writer: ObjectWriter;
   readonly announce: Announce;
 };
 
-/** Once this step has run, or may have run, the cluster may be gone. */
+/** After this step has run, or may have run, the cluster may no longer exist. */
 export const LAST_STEP = 'finalizer';
 
-/** Pods end within their grace period, and each that is gone brings a reconcile. */
-const PODS_END_MS = 30_000;
+/** Pods terminate within their grace period, and each removed Pod triggers a reconcile. */
+const POD_TERMINATION_MS = 30_000;
 
-const removeSet: Step<TakeDownContext> = {
+const removeSet: Step<TeardownContext> = {
   name: 'statefulset',
   run: async ({ observed, writer }, signal) => {
     const { statefulSet } = observed;
@@ -35,17 +35,17 @@ const removeSet: Step<TakeDownContext> = {
     }
     const place = { namespace: observed.namespace, name: observed.name };
     // Without Pods, Kubernetes does not update the owners of the volumes when the retention policy changes.
-    const keepsVolumes =
+    const retainsVolumes =
       statefulSet.replicas === 0 &&
       observed.pods.length === 0 &&
       observed.cluster.spec.backupBeforeDelete !== undefined;
-    const options = { uid: statefulSet.uid, propagation: keepsVolumes ? 'Orphan' : 'Foreground' } as const;
+    const options = { uid: statefulSet.uid, propagation: retainsVolumes ? 'Orphan' : 'Foreground' } as const;
     const outcome = await writer.remove(STATEFUL_SET, place, options, signal);
     return unlessChanged('the StatefulSet', outcome);
   },
 };
 
-const awaitPods: Step<TakeDownContext> = {
+const awaitPods: Step<TeardownContext> = {
   name: 'pods',
   run: async ({ observed }) => {
     const { pods, statefulSet } = observed;
@@ -53,17 +53,17 @@ const awaitPods: Step<TakeDownContext> = {
       ? CONTINUE
       : {
           kind: 'wait',
-          why: `waiting for ${pods.map((pod) => pod.name).join(', ') || 'the StatefulSet'} to end`,
-          afterMs: PODS_END_MS,
+          why: `waiting for ${pods.map((pod) => pod.name).join(', ') || 'the StatefulSet'} to terminate`,
+          afterMs: POD_TERMINATION_MS,
         };
   },
 };
 
 /**
- * The garbage collector may be slower than somebody who creates a cluster of the same name, which must not find this
- * record.
+ * Deletes the formation record explicitly. A new cluster of the same name must not find this record, and could be
+ * created before the garbage collector removes it.
  */
-const removeRecord: Step<TakeDownContext> = {
+const removeRecord: Step<TeardownContext> = {
   name: 'formation-record',
   run: async ({ observed, writer }, signal) => {
     const key = keyOfRecord(observed.name);
@@ -78,10 +78,10 @@ const removeRecord: Step<TakeDownContext> = {
 };
 
 /**
- * The remaining objects are owned by the cluster and are removed with it. Volumes are kept or removed as the
- * StatefulSet's retention policy says.
+ * Removes the finalizer. The remaining objects are owned by the cluster and are garbage-collected with it. Volumes are
+ * retained or deleted according to the StatefulSet's retention policy.
  */
-const letGo: Step<TakeDownContext> = {
+const removeFinalizer: Step<TeardownContext> = {
   name: LAST_STEP,
   run: async ({ observed, writer }, signal) => {
     const { name, namespace, uid, cluster } = observed;
@@ -99,41 +99,46 @@ const letGo: Step<TakeDownContext> = {
   },
 };
 
-const TAKE_DOWN: readonly Step<TakeDownContext>[] = [
+const TEARDOWN_STEPS: readonly Step<TeardownContext>[] = [
   awaitFinalBackup,
   removeSet,
   awaitPods,
   deleteBackedUpVolumes,
   removeRecord,
-  letGo,
+  removeFinalizer,
 ];
 
-/** Does what can be done now; returns the step that ended it, and how. */
+/** Runs the teardown steps that are possible now. Returns the name and the result of the step that stopped. */
 export async function takeDown(
-  context: TakeDownContext,
+  context: TeardownContext,
   signal: AbortSignal,
 ): Promise<{ readonly step: string; readonly end: StepEnd }> {
-  const isOrphaned = await whetherOrphaned(context, signal);
+  const isOrphaned = await checkOrphaned(context, signal);
   return typeof isOrphaned === 'boolean'
-    ? runSteps(isOrphaned ? [letGo] : TAKE_DOWN, context, signal)
+    ? runSteps(isOrphaned ? [removeFinalizer] : TEARDOWN_STEPS, context, signal)
     : { step: 'orphans', end: isOrphaned };
 }
 
-/** The finalizer of Kubernetes' garbage collector on an object that goes while what it owns stays. */
+/** The garbage collector's finalizer on an object that is being deleted without its dependents. */
 const ORPHAN_FINALIZER = 'orphan';
-/** The garbage collector takes the finalizer away, which brings a reconcile. */
+/** The garbage collector removes that finalizer, which triggers a reconcile. */
 const ORPHANED_MS = 10_000;
 
 /**
- * Once the garbage collector has done its part, the StatefulSet has no owner any more. Before that, nothing is changed.
+ * Returns whether the cluster's objects were orphaned, in which case the cluster no longer owns the StatefulSet. Waits
+ * until the garbage collector has finished, and changes nothing before then.
  */
-async function whetherOrphaned(
-  { observed, reader }: TakeDownContext,
+async function checkOrphaned(
+  { observed, reader }: TeardownContext,
   signal: AbortSignal,
 ): Promise<boolean | StepEnd> {
   const { cluster, statefulSet, namespace, name } = observed;
   if (cluster.metadata.finalizers?.includes(ORPHAN_FINALIZER) === true) {
-    return { kind: 'wait', why: 'its objects are about to be let go', afterMs: ORPHANED_MS };
+    return {
+      kind: 'wait',
+      why: 'waiting for the garbage collector to orphan the objects of the cluster',
+      afterMs: ORPHANED_MS,
+    };
   }
   if (statefulSet === undefined || statefulSet.deleting) {
     return false;

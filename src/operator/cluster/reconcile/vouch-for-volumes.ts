@@ -5,7 +5,10 @@ import { planNewVolumes } from '../plan/new-volumes.ts';
 import type { ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE, failed } from './step.ts';
 
-/** Lets a new cluster be formed without members whose volumes are known to be new; the record itself stays as it is. */
+/**
+ * Allows a new cluster to form without the members whose volumes are known to be new. Writes their names to the
+ * formation ConfigMap, and leaves the record itself unchanged.
+ */
 export const vouchForVolumes: ReconcileStep = {
   name: 'new-volumes',
   run: async ({ observed, records, resolved }, signal) => {
@@ -14,14 +17,18 @@ export const vouchForVolumes: ReconcileStep = {
       return CONTINUE;
     }
     if (plan.kind === 'early') {
-      return { kind: 'wait', why: 'members of a new cluster are late', afterMs: plan.afterMs };
+      return {
+        kind: 'wait',
+        why: 'waiting for all members of the new cluster to report',
+        afterMs: plan.afterMs,
+      };
     }
     const notes = observed.record.kind === 'present' ? observed.record.notes : undefined;
     const object = formationConfigMap(resolved, plan.record, notes);
     const metadata = { ...object.metadata, resourceVersion: plan.resourceVersion };
     const data = { ...object.data, [FORM_WITHOUT_KEY]: plan.names.join(' ') };
     const outcome = await records.update(CONFIG_MAP, { ...object, metadata, data }, signal);
-    // A conflict: somebody claimed the seed meanwhile, or a human has spoken.
+    // A conflict means that an agent claimed the seed role, or a user edited the ConfigMap, in the meantime.
     return outcome.kind === 'done' || outcome.kind === 'conflict'
       ? CONTINUE
       : failed('the formation record', outcome);

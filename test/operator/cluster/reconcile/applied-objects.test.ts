@@ -14,11 +14,11 @@ function anObject(kind: 'Service' | 'StatefulSet', name: string, fields: object 
   return { apiVersion, kind, metadata: { name, labels: {} }, ...fields };
 }
 
-/** An API server that takes everything, and counts generations of sets and versions of all. */
-class TakingServer {
+/** A fake API server that accepts everything. It increments the resourceVersion, and the generation of StatefulSets. */
+class FakeApiServer {
   readonly applied: string[] = [];
   #version = 100;
-  /** What comes next instead. */
+  /** A response to return instead. */
   answer: Outcome<LiveObject> | undefined;
 
   async apply(_type: unknown, object: KubeObject): Promise<Outcome<LiveObject>> {
@@ -38,9 +38,9 @@ class TakingServer {
   }
 }
 
-describe('an object that is applied', () => {
-  it('is not applied again while it is as that has made it', async () => {
-    const server = new TakingServer();
+describe('an applied object', () => {
+  it('is not applied again while it is unchanged', async () => {
+    const server = new FakeApiServer();
     const objects = new AppliedObjects(server);
     const object = anObject('Service', 'a');
     const first = await objects.apply(KEY, object, undefined, signal);
@@ -50,8 +50,8 @@ describe('an object that is applied', () => {
     assert.deepEqual(server.applied, ['Service a']);
   });
 
-  it('is applied again when it is to be otherwise, was changed, was made anew, or is gone', async () => {
-    const server = new TakingServer();
+  it('is applied again when the desired state changes, or when it is edited, re-created or deleted', async () => {
+    const server = new FakeApiServer();
     const objects = new AppliedObjects(server);
     const object = anObject('Service', 'a');
     await objects.apply(KEY, object, undefined, signal);
@@ -61,15 +61,15 @@ describe('an object that is applied', () => {
       [anObject('Service', 'a', { spec: { type: 'NodePort' } }), { uid: 'another', mark: '103' }],
       [anObject('Service', 'a', { spec: { type: 'NodePort' } }), undefined],
     ];
-    for (const [wanted, live] of cases) {
+    for (const [desired, live] of cases) {
       const before = server.applied.length;
-      await objects.apply(KEY, wanted, live, signal);
+      await objects.apply(KEY, desired, live, signal);
       assert.equal(server.applied.length, before + 1, JSON.stringify(live));
     }
   });
 
   it('is remembered although others are applied at the same time', async () => {
-    const server = new TakingServer();
+    const server = new FakeApiServer();
     const objects = new AppliedObjects(server);
     const all = ['a', 'b', 'c', 'd'].map((name) => anObject('Service', name));
     await Promise.all(all.map((object) => objects.apply(KEY, object, undefined, signal)));
@@ -84,8 +84,8 @@ describe('an object that is applied', () => {
     assert.equal(server.applied.length, 4, 'each was applied once');
   });
 
-  it('is not remembered when the API server has refused it, or did not answer', async () => {
-    const server = new TakingServer();
+  it('is not remembered if the API server rejected it or did not respond', async () => {
+    const server = new FakeApiServer();
     const objects = new AppliedObjects(server);
     const object = anObject('Service', 'a');
     server.answer = { kind: 'unknown', why: 'no answer in time' };
@@ -96,7 +96,7 @@ describe('an object that is applied', () => {
   });
 
   it('is forgotten with its cluster', async () => {
-    const server = new TakingServer();
+    const server = new FakeApiServer();
     const objects = new AppliedObjects(server);
     const object = anObject('Service', 'a');
     await objects.apply(KEY, object, undefined, signal);
@@ -106,23 +106,23 @@ describe('an object that is applied', () => {
   });
 });
 
-describe('a view that is older than what was applied', () => {
-  it('is known by its generation', async () => {
-    const server = new TakingServer();
+describe('a cached object that is older than the applied one', () => {
+  it('is detected by its generation', async () => {
+    const server = new FakeApiServer();
     const objects = new AppliedObjects(server);
     const set = anObject('StatefulSet', 'demo');
     await objects.apply(KEY, anObject('Service', 'a'), undefined, signal);
     await objects.apply(KEY, set, undefined, signal);
     const isAhead = (mark: string, uid = 'uid-demo'): boolean => objects.isAheadOf(KEY, set, { uid, mark });
     assert.deepEqual([isAhead('1'), isAhead('2'), isAhead('3')], [true, false, false]);
-    assert.equal(isAhead('1', 'another'), false, 'one that was made anew is no older view');
+    assert.equal(isAhead('1', 'another'), false, 'a re-created object is not an older version');
     assert.equal(objects.isAheadOf(KEY, set, undefined), false);
     assert.equal(objects.isAheadOf('ns/other', set, { uid: 'uid-demo', mark: '1' }), false);
   });
 });
 
-describe('the mark of an object', () => {
-  it('is its generation, or without one its version', () => {
+describe('the version marker of an object', () => {
+  it('is its generation, or else its resourceVersion', () => {
     const metadata = { name: 'a', uid: 'u', resourceVersion: '7' };
     assert.deepEqual(markOf({ metadata: { ...metadata, generation: 3 } }), { uid: 'u', mark: '3' });
     assert.deepEqual(markOf({ metadata }), { uid: 'u', mark: '7' });

@@ -8,10 +8,12 @@ import { beginRecovery } from '../../../../src/operator/cluster/reconcile/begin-
 import type { ReconcileContext } from '../../../../src/operator/cluster/reconcile/reconcile-step.ts';
 import { anObservedCluster } from '../../../support/an-observed-cluster.ts';
 
-/** What is made for a cluster of generation 1 with that in its spec, and how the step ends. */
-async function begun(t: TestContext, recovery: RecoverySpec | undefined, schedule?: string) {
+/**
+ * Runs the step for a cluster of generation 1 with this `spec.recovery`. Returns the result and the created objects.
+ */
+async function runStep(t: TestContext, recovery: RecoverySpec | undefined, schedule?: string) {
   const { observed } = anObservedCluster(3).wanting(recovery === undefined ? {} : { recovery });
-  const made: KubeObject[] = [];
+  const created: KubeObject[] = [];
   const schedules =
     schedule === undefined
       ? []
@@ -20,25 +22,25 @@ async function begun(t: TestContext, recovery: RecoverySpec | undefined, schedul
     observed: { ...observed, schedules, namespace: 'shop', name: 'demo', uid: 'uid-1' },
     records: {
       create: async (_type: unknown, object: KubeObject) => {
-        made.push(object);
+        created.push(object);
         return { kind: 'done' };
       },
     },
   } as unknown as ReconcileContext;
   const end = await beginRecovery.run(context, t.signal);
-  return { end, made };
+  return { end, created };
 }
 
-describe('a recovery that a spec declares', () => {
-  it('begins for the next generation alone', async (t) => {
+describe('a recovery in the spec', () => {
+  it('starts only for the next generation', async (t) => {
     for (const recovery of [undefined, { generation: 3, from: 'Survivor' } as const]) {
-      assert.deepEqual(await begun(t, recovery), { end: { kind: 'continue' }, made: [] });
+      assert.deepEqual(await runStep(t, recovery), { end: { kind: 'continue' }, created: [] });
     }
   });
 
-  it('is carried out by an EtcdRestore that the rules allow and that goes with the cluster', async (t) => {
-    const { made } = await begun(t, { generation: 2, from: 'Survivor' });
-    const [object] = made;
+  it('creates a valid EtcdRestore that the cluster owns', async (t) => {
+    const { created } = await runStep(t, { generation: 2, from: 'Survivor' });
+    const [object] = created;
     assert.ok(object);
     assert.equal(object.metadata.name, 'demo-recovery-g2');
     assert.equal(object.metadata.ownerReferences?.[0]?.uid, 'uid-1');
@@ -53,9 +55,9 @@ describe('a recovery that a spec declares', () => {
     assert.equal(brokenRule(RESTORE_RULES, { metadata: object.metadata, spec }), undefined);
   });
 
-  it('takes the backups that are made regularly, or says that there are none', async (t) => {
+  it('uses the backup schedule, or reports that there is none', async (t) => {
     const pointInTime = { revision: 4711 };
-    const { made } = await begun(t, { generation: 2, from: 'PointInTime', pointInTime }, 'nightly');
+    const { created } = await runStep(t, { generation: 2, from: 'PointInTime', pointInTime }, 'nightly');
     const spec = {
       clusterName: 'demo',
       clusterID: 'c1',
@@ -64,8 +66,8 @@ describe('a recovery that a spec declares', () => {
       backupName: 'nightly',
       pointInTime,
     };
-    assert.deepEqual(made[0]?.['spec'], spec);
-    const { end } = await begun(t, { generation: 2, from: 'Backup' });
+    assert.deepEqual(created[0]?.['spec'], spec);
+    const { end } = await runStep(t, { generation: 2, from: 'Backup' });
     assert.ok(end.kind === 'failed');
     assert.match(end.why, /recovery\.backupName/);
   });

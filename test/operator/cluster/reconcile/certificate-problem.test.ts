@@ -4,8 +4,8 @@ import { certificateProblem } from '../../../../src/operator/cluster/reconcile/c
 
 const FORBIDDEN = { kind: 'forbidden', message: 'secrets "demo-ca" is forbidden' } as const;
 
-describe('an operator that may not keep Secrets', () => {
-  it('says which command lets it, by the names of its own installation', () => {
+describe('an operator without access to Secrets', () => {
+  it('reports the command that grants access, with the names of its own installation', () => {
     const secretsAccess = { clusterRole: 'etcd-op-secrets', serviceAccount: 'infra:etcd-op' };
     const { reason, message } = certificateProblem(FORBIDDEN, 'shop', secretsAccess);
     assert.equal(reason, 'SecretsForbidden');
@@ -15,7 +15,7 @@ describe('an operator that may not keep Secrets', () => {
     );
   });
 
-  it('says what it needs where it does not know its names, such as outside of the cluster', () => {
+  it('reports the required permissions if it does not know those names, for example outside of the cluster', () => {
     const { message } = certificateProblem(FORBIDDEN, 'shop', undefined);
     assert.match(message, /namespace shop\. .*get, create and update on secrets/);
   });

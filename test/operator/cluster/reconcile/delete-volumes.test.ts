@@ -5,7 +5,7 @@ import type { StepEnd } from '../../../../src/operator/cluster/reconcile/step.ts
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../../../src/resources/volumes-to-delete.ts';
 import { anObservedCluster } from '../../../support/an-observed-cluster.ts';
 
-/** Member 2 has left, and its volume is to go; the API server says that the set has `replicas` Pods by now. */
+/** Runs the step after member 2 has left and its volume is marked, while the live StatefulSet has `replicas` Pods. */
 async function deleteWith(t: TestContext, replicas: number): Promise<readonly [StepEnd, readonly unknown[]]> {
   const { observed } = anObservedCluster(2)
     .wanting({ storage: { retentionPolicy: { whenScaled: 'Delete' } } })
@@ -35,13 +35,13 @@ async function deleteWith(t: TestContext, replicas: number): Promise<readonly [S
   return [end, removed];
 }
 
-it('deletes the very volume of a member that was scaled away and has left', async (t) => {
+it('deletes the PVC of a member that has left after a scale-down, by UID', async (t) => {
   assert.deepEqual(await deleteWith(t, 2), [
     { kind: 'continue' },
     [['PersistentVolumeClaim', { namespace: 'shop', name: 'data-demo-2' }, { uid: 'claim-2' }]],
   ]);
 });
 
-it('deletes no volume whose Pod is wanted back meanwhile', async (t) => {
+it('deletes no PVC if the StatefulSet was scaled up again in the meantime', async (t) => {
   assert.deepEqual(await deleteWith(t, 3), [{ kind: 'continue' }, []]);
 });

@@ -7,7 +7,7 @@ import type { AgentStatusMember } from '../../../../src/model/agent-status.ts';
 import { ROOT } from '../../../../src/model/etcd-auth.ts';
 import { AuthKeeper, type AuthMember } from '../../../../src/operator/auth/auth-keeper.ts';
 import type { ClusterObservation } from '../../../../src/operator/cluster/observe/observe-cluster.ts';
-import { keepAuth } from '../../../../src/operator/cluster/reconcile/keep-auth.ts';
+import { type KeepAuthDeps, keepAuth } from '../../../../src/operator/cluster/reconcile/keep-auth.ts';
 import { clusterStatus } from '../../../../src/operator/cluster/status/cluster-status.ts';
 import { findingsOf } from '../../../../src/operator/cluster/status/conditions/findings.ts';
 import { authEvents } from '../../../../src/operator/cluster/status/events/auth-events.ts';
@@ -26,7 +26,7 @@ const KEY = 'default/demo';
 const TLS = { client: 'tls', peer: 'tls' } as const;
 const VERSION = version('3.6.16');
 
-/** Three members that serve by TLS, of which ordinal 0 leads. */
+/** Three members that serve over TLS. Ordinal 0 is the leader. */
 const secure = [0, 1, 2].reduce(
   (cluster, ordinal) => cluster.pod(ordinal, { tls: TLS }),
   anObservedCluster(3)
@@ -34,14 +34,14 @@ const secure = [0, 1, 2].reduce(
     .listing(...[0, 1, 2].map((ordinal) => secureRow(ordinal)))
     .wanting({ security: { tls: {} } }),
 );
-const wanting = secure.wanting({ security: { tls: {}, auth: { enabled: true, users: [{ name: 'app' }] } } });
+const withAuth = secure.wanting({ security: { tls: {}, auth: { enabled: true, users: [{ name: 'app' }] } } });
 
-/** An operator that writes status after each reconcile, over a fake etcd. */
+/** Creates an operator with a fake etcd, which computes the status after each reconcile. */
 async function anOperator(t: TestContext) {
   const etcd = fakeAuthApi();
   const records = fakeRecords();
-  const told: string[] = [];
-  let asked: readonly AuthMember[] = [];
+  const events: string[] = [];
+  let contacted: readonly AuthMember[] = [];
   let shown = '';
   const nowMs = (): number => Date.now();
   const issuer = { ca: issueCa, leaf: issueLeaf };
@@ -51,17 +51,17 @@ async function anOperator(t: TestContext) {
   const nothing = { next: undefined, previous: undefined, given: undefined };
   const ca = { ...nothing, current, sinceMs: 0, answered: '' };
   await identities.take(KEY, { ca, agent: undefined });
-  const keeper = new AuthKeeper({
+  const authReconciler = new AuthKeeper({
     secrets: records,
     nowMs,
     open: async (members, { certificate }) => {
-      asked = members;
+      contacted = members;
       shown = readCertificate(certificate)?.commonName ?? '';
       return { api: etcd, close: () => {} };
     },
   });
-  const deps = {
-    keeper,
+  const deps: KeepAuthDeps = {
+    keeper: authReconciler,
     encryption: { identities, clusterDomain: 'cluster.local', secretsAccess: undefined },
   };
   const reconcile = async ({
@@ -83,48 +83,48 @@ async function anOperator(t: TestContext) {
       hasPodLeft: () => false,
     };
     const { result, changes, againAtMs } = await keepAuth(deps, observation, VERSION, t.signal);
-    told.push(...authEvents(changes).map(({ type, reason }) => `${type} ${reason}`));
+    events.push(...authEvents(changes).map(({ type, reason }) => `${type} ${reason}`));
     const plan = { ...anObservedCluster(3).plan, ...(result === undefined ? {} : { auth: result }) };
     const status = clusterStatus(observed, plan, findingsOf(observed, plan), SETTINGS);
-    const said = status.conditions?.find(({ type }) => type === 'AuthReady');
-    return { status, ready: `${said?.status} ${said?.reason}`, again: againAtMs !== undefined };
+    const condition = status.conditions?.find(({ type }) => type === 'AuthReady');
+    return { status, ready: `${condition?.status} ${condition?.reason}`, again: againAtMs !== undefined };
   };
-  return { etcd, store: etcd.store, told, reconcile, members: () => asked, shown: () => shown };
+  return { etcd, store: etcd.store, events, reconcile, members: () => contacted, shown: () => shown };
 }
 
-describe('the part of a reconcile that is about authentication', () => {
-  it('asks nobody where it is off and is to be, nor where nobody serves', async (t) => {
+describe('the authentication step of a reconcile', () => {
+  it('contacts no member if authentication is and should stay disabled, or if no member is serving', async (t) => {
     const { reconcile, etcd } = await anOperator(t);
     assert.equal((await reconcile(anObservedCluster(3))).ready, 'False AuthDisabled');
     const off = secure.after(
       (await reconcile(secure.unwritten().set({ tls: { client: 'plain', peer: 'plain' } }))).status,
     );
     assert.equal((await reconcile(off)).ready, 'False AuthDisabled');
-    assert.equal((await reconcile(wanting.starting(0, 1, 2))).ready, 'False AuthUnderWay');
+    assert.equal((await reconcile(withAuth.starting(0, 1, 2))).ready, 'False AuthUnderWay');
     assert.deepEqual(etcd.calls, []);
   });
 
-  it('says in status that it is under way before it turns it on, so that the next operator knows', async (t) => {
-    const { reconcile, store, told, etcd } = await anOperator(t);
+  it('reports AuthUnderWay before it enables authentication, so that the next operator knows', async (t) => {
+    const { reconcile, store, events, etcd } = await anOperator(t);
     const off = secure.after((await reconcile(anObservedCluster(3))).status).observed.cluster.status ?? {};
-    const first = await reconcile(wanting.after(off));
+    const first = await reconcile(withAuth.after(off));
     assert.deepEqual([first.ready, first.again], ['False AuthUnderWay', true]);
-    assert.deepEqual(etcd.calls, [], 'nobody is asked before that');
-    const second = await reconcile(wanting.after(first.status));
+    assert.deepEqual(etcd.calls, [], 'no member is contacted before that');
+    const second = await reconcile(withAuth.after(first.status));
     assert.equal(second.ready, 'True AuthEnabled');
     assert.equal(store.enabled, true);
-    assert.deepEqual(told, ['Normal AuthChanged', 'Normal AuthEnabled']);
-    const third = await reconcile(wanting.after(second.status));
-    assert.deepEqual([third.ready, told.length], ['True AuthEnabled', 2]);
+    assert.deepEqual(events, ['Normal AuthChanged', 'Normal AuthEnabled']);
+    const third = await reconcile(withAuth.after(second.status));
+    assert.deepEqual([third.ready, events.length], ['True AuthEnabled', 2]);
   });
 
-  it('turns it on only once every member serves clients by TLS alone', async (t) => {
+  it('enables authentication only when every member accepts only TLS from clients', async (t) => {
     const { reconcile, store } = await anOperator(t);
-    const announced = wanting.after((await reconcile(wanting)).status);
+    const announced = withAuth.after((await reconcile(withAuth)).status);
     for (const [why, cluster] of [
-      ['on the way', announced.set({ tls: { client: 'both', peer: 'prepared' } })],
-      ['an old Pod', announced.pod(2, { revision: 'r0' })],
-      ['a member that does not serve', announced.starting(2)],
+      ['a TLS switch in progress', announced.set({ tls: { client: 'both', peer: 'prepared' } })],
+      ['an outdated Pod', announced.pod(2, { revision: 'r0' })],
+      ['a member that is not serving', announced.starting(2)],
     ] as const) {
       assert.equal((await reconcile(cluster)).ready, 'False AuthUnderWay', why);
       assert.equal(store.enabled, false, why);
@@ -132,23 +132,23 @@ describe('the part of a reconcile that is about authentication', () => {
     assert.equal((await reconcile(announced)).ready, 'True AuthEnabled');
   });
 
-  it('turns it off where the spec asks for it no more, and then says so', async (t) => {
-    const { reconcile, store, told } = await anOperator(t);
-    let { status } = await reconcile(wanting);
-    ({ status } = await reconcile(wanting.after(status)));
+  it('disables authentication when the spec does, and reports that', async (t) => {
+    const { reconcile, store, events } = await anOperator(t);
+    let { status } = await reconcile(withAuth);
+    ({ status } = await reconcile(withAuth.after(status)));
     assert.equal(store.enabled, true);
-    told.length = 0;
+    events.length = 0;
     const off = await reconcile(secure.after(status));
     assert.deepEqual(
-      [off.ready, store.enabled, told],
+      [off.ready, store.enabled, events],
       ['False AuthDisabled', false, ['Warning AuthDisabled']],
     );
     assert.equal(store.users.has(ROOT), true);
   });
 
-  it('asks members by address and name, healthy voters alone, the leader first, as root', async (t) => {
+  it('connects as root to healthy voters only, by address and name, with the leader first', async (t) => {
     const { reconcile, members, shown } = await anOperator(t);
-    const led = wanting
+    const led = withAuth
       .word(0, { etcd: { leaderId: 'a2' } })
       .word(1, { etcd: { leaderId: 'a2' } })
       .word(2, { etcd: { leaderId: 'a2' } })

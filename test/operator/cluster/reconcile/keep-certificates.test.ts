@@ -1,4 +1,4 @@
-/** What status says of certificates while nothing of a cluster is changed. */
+/** The certificate status while all other changes to a cluster are blocked. */
 
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
@@ -21,7 +21,7 @@ const VERSION = version('3.6.16');
 const TLS = { client: 'tls', peer: 'tls' } as const;
 const SECURE: EtcdClusterSpec = { security: { tls: {} } };
 
-/** An operator that has made the certificates of a cluster, and then only looks at it. */
+/** Creates an operator that has issued a cluster's certificates and then only renews them. */
 async function anOperator(t: TestContext) {
   const records = fakeRecords();
   const start = anObservedCluster(3).set({ tls: TLS }).wanting(SECURE);
@@ -45,32 +45,42 @@ async function anOperator(t: TestContext) {
   await keepCertificates(deps, { ...around, ...start.observed, ...unused }, VERSION, t.signal);
   return {
     records,
-    /** What is said of TLS after `days`, and how many certificates are known. */
-    lookAfter: async (days: number, spec: EtcdClusterSpec) => {
+    /**
+     * Advances by `days`. Returns the reasons of the blocked plan and of TLSReady, and the number of known
+     * certificates.
+     */
+    renewAfter: async (days: number, spec: EtcdClusterSpec) => {
       nowMs += days * DAY_MS;
       const { observed, plan } = start.later(nowMs - start.observed.nowMs).wanting(spec);
-      const kept = await renewCertificates(deps, { ...around, ...observed, ...unused }, VERSION, t.signal);
-      const findings = findingsOf(observed, { ...plan, ...(kept === undefined ? {} : { tls: kept.result }) });
+      const outcome = await renewCertificates(deps, { ...around, ...observed, ...unused }, VERSION, t.signal);
+      const findings = findingsOf(observed, {
+        ...plan,
+        ...(outcome === undefined ? {} : { tls: outcome.result }),
+      });
       const ready = findings.find(({ type }) => type === 'TLSReady');
-      return [plan.blocked?.reason, ready?.reason, kept?.result.expiries.length];
+      return [plan.blocked?.reason, ready?.reason, outcome?.result.expiries.length];
     },
   };
 }
 
-const STANDSTILLS: readonly (readonly [reason: string, spec: EtcdClusterSpec])[] = [
+const BLOCKED_SPECS: readonly (readonly [reason: string, spec: EtcdClusterSpec])[] = [
   ['Paused', { ...SECURE, pause: true }],
   ['SpecInvalid', { ...SECURE, version: '3.4.0' }],
 ];
 
-describe('a cluster in which nothing is changed', () => {
-  for (const [reason, spec] of STANDSTILLS) {
-    it(`has certificates that are told of truly, and renewed (${reason})`, async (t) => {
-      const { lookAfter, records } = await anOperator(t);
-      assert.deepEqual(await lookAfter(1, spec), [reason, 'Encrypted', 5]);
-      assert.deepEqual(await lookAfter(60, spec), [reason, 'Encrypted', 5]);
-      assert.deepEqual(await lookAfter(88, spec), [reason, 'Encrypted', 5], 'the first ones have expired');
+describe('a cluster whose plan is blocked', () => {
+  for (const [reason, spec] of BLOCKED_SPECS) {
+    it(`still has its certificates reported and renewed (${reason})`, async (t) => {
+      const { renewAfter, records } = await anOperator(t);
+      assert.deepEqual(await renewAfter(1, spec), [reason, 'Encrypted', 5]);
+      assert.deepEqual(await renewAfter(60, spec), [reason, 'Encrypted', 5]);
+      assert.deepEqual(
+        await renewAfter(88, spec),
+        [reason, 'Encrypted', 5],
+        'the original certificates have expired',
+      );
       records.mode = { kind: 'refused', status: 403, reason: 'Forbidden', message: 'secrets is forbidden' };
-      assert.deepEqual(await lookAfter(1, spec), [reason, 'SecretsForbidden', 5], 'they expire all the same');
+      assert.deepEqual(await renewAfter(1, spec), [reason, 'SecretsForbidden', 5], 'expiry is still tracked');
     });
   }
 });

@@ -13,11 +13,11 @@ const STRANDED = {
 } as const;
 const GONE = ['PersistentVolumeClaim data-demo-2 claim-2', 'Pod demo-2 pod-2'];
 
-type Ground = {
+type Situation = {
   readonly pods?: Readonly<Record<number, object>>;
-  /** Labels by which the volume chooses nodes. */
+  /** The node affinity of the volume. */
   readonly affinity?: readonly object[];
-  /** The taints of each Node that the volume chooses; undefined: the operator may not look. */
+  /** The taints of each Node that the volume selects. Undefined if the operator may not list Nodes. */
   readonly nodes?: readonly (readonly string[])[] | undefined;
 };
 
@@ -26,8 +26,11 @@ const object = (name: string, uid: string, spec: object) => ({
   spec,
 });
 
-/** What is removed once member 2 finds no node. */
-async function removedWith(t: TestContext, { pods, affinity, ...rest }: Ground): Promise<readonly string[]> {
+/** Returns the objects that are deleted when member 2 cannot be scheduled. */
+async function removedWith(
+  t: TestContext,
+  { pods, affinity, ...rest }: Situation,
+): Promise<readonly string[]> {
   const nodes = 'nodes' in rest ? rest.nodes : [['node.kubernetes.io/out-of-service']];
   const matchExpressions = affinity ?? [{ key: HOSTNAME, operator: 'In', values: ['node-2'] }];
   const { observed } = Object.entries(pods ?? { 2: STRANDED }).reduce(
@@ -75,33 +78,36 @@ async function removedWith(t: TestContext, { pods, affinity, ...rest }: Ground):
   return removed;
 }
 
-describe('a volume on the disk of one node is given up, and its Pod replaced', () => {
-  it('once that node is out of service', async (t) => {
+describe('a local volume is abandoned, and its Pod is replaced,', () => {
+  it('when its node is out of service', async (t) => {
     assert.deepEqual(await removedWith(t, {}), GONE);
   });
 
-  it('once its Node was deleted, and did not come back within a minute', async (t) => {
+  it('when its Node was deleted and did not return within a minute', async (t) => {
     assert.deepEqual(await removedWith(t, { nodes: [] }), []);
     const late = { 2: { ...STRANDED, createdAtMs: NOW_MS - 60_000 } };
     assert.deepEqual(await removedWith(t, { nodes: [], pods: late }), GONE);
   });
 });
 
-describe('a volume stays', () => {
-  const cases: readonly (readonly [string, Ground])[] = [
-    ['while its node may come back', { nodes: [['node.kubernetes.io/unreachable']] }],
-    ['where the operator may not look at nodes', { nodes: undefined }],
+describe('a volume is retained', () => {
+  const cases: readonly (readonly [string, Situation])[] = [
+    ['while its node may return', { nodes: [['node.kubernetes.io/unreachable']] }],
+    ['if the operator may not list Nodes', { nodes: undefined }],
     [
-      'that any node of a zone can take',
+      'if any node in a zone can use it',
       { affinity: [{ key: 'topology.kubernetes.io/zone', operator: 'In', values: ['a'] }] },
     ],
-    ['that two nodes share', { affinity: [{ key: HOSTNAME, operator: 'In', values: ['node-1', 'node-2'] }] }],
-    ['while its Pod has a node', { pods: {} }],
-    ['while no quorum serves without it', { pods: { 1: { ready: false }, 2: STRANDED } }],
+    [
+      'if two nodes share it',
+      { affinity: [{ key: HOSTNAME, operator: 'In', values: ['node-1', 'node-2'] }] },
+    ],
+    ['while its Pod is scheduled', { pods: {} }],
+    ['while the other members have no quorum', { pods: { 1: { ready: false }, 2: STRANDED } }],
   ];
-  for (const [when, ground] of cases) {
+  for (const [when, situation] of cases) {
     it(when, async (t) => {
-      assert.deepEqual(await removedWith(t, ground), []);
+      assert.deepEqual(await removedWith(t, situation), []);
     });
   }
 });

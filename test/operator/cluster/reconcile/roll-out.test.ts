@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import { OwnWrites } from '../../../../src/operator/cluster/observe/own-writes.ts';
 import { rollOut } from '../../../../src/operator/cluster/reconcile/roll-out.ts';
 
-it('replaces no Pod where another one has left since the plan was made', async (t) => {
+it('replaces no Pod if another Pod has left since the plan was made', async (t) => {
   for (const hasLeft of [false, true]) {
     const removed: string[] = [];
     const context = {
@@ -15,7 +16,7 @@ it('replaces no Pod where another one has left since the plan was made', async (
       },
       plan: { rollout: { kind: 'replace', pod: { name: 'demo-1', uid: 'pod-1' } } },
       applied: { isAheadOf: () => false },
-      own: { noteRemoval: () => undefined },
+      own: new OwnWrites(),
       writer: {
         remove: async (_type: unknown, { name }: { name: string }) => {
           removed.push(name);
@@ -23,7 +24,7 @@ it('replaces no Pod where another one has left since the plan was made', async (
         },
       },
     };
-    // All that this step uses.
+    // The context has only the fields that this step uses.
     await rollOut.run(context as never, t.signal);
     assert.deepEqual(removed, hasLeft ? [] : ['demo-1']);
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { failed } from '../../../../src/operator/cluster/reconcile/step.ts';
 
-it('waits quietly for a namespace that is being deleted, and says whatever else is refused', () => {
+it('waits without a problem in a terminating namespace, and reports any other rejection', () => {
   const refused = { kind: 'refused', status: 403, reason: 'Forbidden' } as const;
   const message =
     'serviceaccounts "demo-agent" is forbidden: unable to create new content in namespace shop because it is being terminated';
