@@ -1,4 +1,6 @@
-/** Whatever the API server lets pass, the operator has an answer to: it builds, or it says why not. */
+/**
+ * For any object that the API server accepts, the operator either builds the child objects or reports why it cannot.
+ */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { planCluster } from '../../src/operator/cluster/plan/cluster-plan.ts';
@@ -21,7 +23,7 @@ import { withAnyPart } from '../support/wrong-types.ts';
 const { spec: specSchema = {}, status: statusSchema = {} } = installedSchema('etcdclusters').properties ?? {};
 const METADATA = { name: 'demo', namespace: 'shop', uid: 'cluster-uid', resourceVersion: '7', generation: 1 };
 
-/** A good spec of which one part is anything: of whole ones that are anything, hardly one keeps every rule. */
+/** A valid spec with one arbitrary field. Fully arbitrary specs almost never pass validation. */
 const almostGoodSpec = fc
   .tuple(
     anySpec,
@@ -33,7 +35,7 @@ const almostGoodSpec = fc
   )
   .map(([spec, part]) => ({ ...spec, ...part }));
 
-/** An EtcdCluster with such a spec and status, or without. */
+/** An EtcdCluster whose spec and status are generated or absent. */
 function anObject(spec: fc.Arbitrary<unknown>, status: fc.Arbitrary<unknown>): fc.Arbitrary<TypedCluster> {
   return fc
     .record(
@@ -59,13 +61,13 @@ const anyAtAll = anObject(
 );
 
 const WORLDS: Readonly<Record<string, ObservedCluster>> = {
-  'that is new': aNewCluster().observed,
-  'that runs': anObservedCluster(3).observed,
-  'of which nothing is heard': anObservedCluster(3).silent(0, 1, 2).observed,
+  'a new cluster': aNewCluster().observed,
+  'a running cluster': anObservedCluster(3).observed,
+  'a cluster whose agents do not respond': anObservedCluster(3).silent(0, 1, 2).observed,
 };
 
-/** All that a reconcile works out of an object; the objects it would apply, where it would. */
-function workedOut(world: ObservedCluster, cluster: TypedCluster) {
+/** Returns everything that a reconcile computes from an object, including the objects that it would apply. */
+function computeReconcile(world: ObservedCluster, cluster: TypedCluster) {
   const observed = { ...world, cluster };
   const resolved = resolveSpec(
     { name: 'demo', namespace: 'shop', uid: 'u', spec: cluster.spec },
@@ -81,12 +83,12 @@ function workedOut(world: ObservedCluster, cluster: TypedCluster) {
   return { plan, status, objects: isBuilt ? clusterObjects(resolved, aWish()) : [] };
 }
 
-describe('any object that its schema lets pass', () => {
+describe('any object that the CRD schema accepts', () => {
   for (const [which, world] of Object.entries(WORLDS)) {
-    it(`gets a plan and a status for a cluster ${which}; it is built, or left as it is and told why`, () => {
+    it(`gets a plan and a status in ${which}, and is either built or blocked with a message`, () => {
       fc.assert(
         fc.property(anyValid, (cluster) => {
-          const { plan, status, objects } = workedOut(world, cluster);
+          const { plan, status, objects } = computeReconcile(world, cluster);
           assert.ok(status.conditions !== undefined && status.conditions.length > 0);
           if (plan.blocked !== undefined) {
             assert.notEqual(plan.blocked.message, '');
@@ -102,12 +104,12 @@ describe('any object that its schema lets pass', () => {
   }
 });
 
-describe('any object that an API server without its schema lets pass', () => {
+describe('any object that an API server without the CRD schema accepts', () => {
   for (const [which, world] of Object.entries(WORLDS)) {
-    it(`gets a status for a cluster ${which}; nothing is made of a spec that is not what its types say`, () => {
+    it(`gets a status in ${which}, and nothing is built from a spec with wrong types`, () => {
       fc.assert(
         fc.property(anyAtAll, (cluster) => {
-          const { plan, status, objects } = workedOut(world, cluster);
+          const { plan, status, objects } = computeReconcile(world, cluster);
           const { fault } = cluster;
           fc.pre(fault !== undefined);
           assert.equal(plan.blocked?.reason, 'SpecInvalid');

@@ -1,4 +1,7 @@
-/** Clusters in any state that a reconcile may find them in, beside a namesake in another namespace. */
+/**
+ * Generates clusters in any state that a reconcile may find, along with a cluster of the same name in another
+ * namespace.
+ */
 
 import type { LiveObject, ObjectMeta } from '../../src/adapters/kube/kube-object.ts';
 import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
@@ -27,7 +30,7 @@ export const NETWORK_POLICY: ResourceType = {
   plural: 'networkpolicies',
 };
 
-/** What there is of one cluster. */
+/** The API objects of one cluster. */
 export type World = {
   readonly namespace: string;
   readonly name: string;
@@ -83,8 +86,8 @@ const anyFact = {
   mode,
 };
 
-/** One that is as it shall be, but perhaps for the revision of its Pods. */
-const wholeFact = {
+/** A fully healthy cluster whose Pods may have an outdated revision. */
+const healthyFact = {
   ...anyFact,
   spec: fc.constant({ size: 3, version: '3.6.16' }),
   isLeaving: fc.constant(false),
@@ -95,12 +98,12 @@ const wholeFact = {
   mode: fc.constant('client=plain,peer=plain'),
 };
 
-/** A cluster, whatever there is of it. */
+/** A cluster in any state. */
 export const anyWorld: fc.Arbitrary<World> = fc
-  .oneof({ weight: 4, arbitrary: fc.record(anyFact) }, { weight: 1, arbitrary: fc.record(wholeFact) })
+  .oneof({ weight: 4, arbitrary: fc.record(anyFact) }, { weight: 1, arbitrary: fc.record(healthyFact) })
   .map(worldOf);
 
-/** A cluster that is as it shall be, but for these facts. */
+/** A fully healthy cluster, except for the given overrides. */
 export function aWorld(facts: Partial<Facts> = {}): World {
   return worldOf({
     name: 'demo',
@@ -138,7 +141,7 @@ type Facts = {
   readonly hasPolicy: boolean;
   readonly revision: string;
   readonly mode: string;
-  /** The annotation of its StatefulSet. */
+  /** The annotation on the StatefulSet. */
   readonly volumesToDelete?: string;
 };
 
@@ -224,7 +227,7 @@ function ordinals(count: number): readonly number[] {
   return Array.from({ length: count }, (_, ordinal) => ordinal);
 }
 
-/** Views that show these worlds. */
+/** Returns fake cluster views that contain these objects. */
 export function viewsOf(worlds: readonly World[]): ClusterViews {
   return {
     run: async () => {},

@@ -1,4 +1,4 @@
-/** What the operator asks the API server for while it looks after backups and restores. */
+/** Records the API requests that the backup and restore controllers make. */
 
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
@@ -41,7 +41,7 @@ type Situation = {
   readonly etcdbackups?: object;
   readonly etcdrestores?: object;
   readonly hasJob?: true;
-  /** Of what the schedule had, and wants no more. */
+  /** Whether the schedule has child objects that it no longer needs. */
   readonly hasMore?: true;
 };
 
@@ -73,9 +73,9 @@ const restoring: World = {
   ),
 };
 
-const held = { ...aWorld({ record: undefined, hasSet: false, pods: 0, claims: 0 }) };
+const withoutData = { ...aWorld({ record: undefined, hasSet: false, pods: 0, claims: 0 }) };
 
-/** Between them they bring every call. */
+/** Together, these situations trigger every kind of request. */
 const SITUATIONS: readonly Situation[] = [
   { world: aWorld(), etcdbackups: { spec: LOCAL } },
   { world: aWorld(), etcdbackups: { spec: { ...LOCAL, schedule: '@daily' } }, hasMore: true },
@@ -88,10 +88,10 @@ const SITUATIONS: readonly Situation[] = [
   { etcdbackups: GOOD, etcdrestores: { spec: { clusterName: 'demo', backupName: 'one' } } },
   {
     world: {
-      ...held,
+      ...withoutData,
       cluster: {
-        ...held.cluster,
-        metadata: { ...held.cluster.metadata, annotations: { [RESTORE_ANNOTATION]: 'one' } },
+        ...withoutData.cluster,
+        metadata: { ...withoutData.cluster.metadata, annotations: { [RESTORE_ANNOTATION]: 'one' } },
       },
     },
     etcdrestores: { spec: { clusterName: 'demo', backupName: 'one' }, status: { phase: 'Failed' } },
@@ -102,16 +102,16 @@ const SITUATIONS: readonly Situation[] = [
   { world: restoring, etcdbackups: GOOD, etcdrestores: { spec: REPLACE } },
 ];
 
-/** Every request in each of these situations, of an operator that has just started. */
+/** Returns every request that a newly started operator makes in these situations. */
 export async function askedForData(): Promise<readonly Asked[]> {
   const asked: Asked[] = [];
   for (const situation of SITUATIONS) {
-    await askIn(situation, asked);
+    await recordRequests(situation, asked);
   }
   return asked;
 }
 
-async function askIn(situation: Situation, asked: Asked[]): Promise<void> {
+async function recordRequests(situation: Situation, asked: Asked[]): Promise<void> {
   const api = createHttpObjectApi({ transport: answeringAs(situation, asked), fieldManager: 'quorate' });
   const clock = aManualClock(NOW_MS);
   const { world } = situation;
@@ -134,7 +134,13 @@ async function askIn(situation: Situation, asked: Asked[]): Promise<void> {
     own: new OwnWrites(),
     warnings: { of: () => undefined },
   };
-  const wish = { namespace: NAMESPACE, cluster: 'demo', occasion: 'end-1', like: undefined, nowMs: NOW_MS };
+  const backupRequest = {
+    namespace: NAMESPACE,
+    cluster: 'demo',
+    occasion: 'end-1',
+    like: undefined,
+    nowMs: NOW_MS,
+  };
   const observe = (key: string) => observeCluster(deps, key);
   const settings = someSettings({ clusterDomain: 'cluster.local' });
   const stop = new AbortController();
@@ -162,8 +168,8 @@ async function askIn(situation: Situation, asked: Asked[]): Promise<void> {
     }).run(stop.signal),
     createRestoreController(options).run(stop.signal),
   ]);
-  await makeLastBackup(options, wish, stop.signal);
-  // Nothing here takes time: by then everything was listed, and each object had its turn.
+  await makeLastBackup(options, backupRequest, stop.signal);
+  // All fakes respond immediately, so after two ticks everything is listed and every object is reconciled.
   await setImmediate();
   await setImmediate();
   stop.abort();
@@ -179,13 +185,13 @@ function answeringAs(situation: Situation, asked: Asked[]): ApiTransport {
     },
     stream: async (request, signal) => {
       asked.push({ ...request, status: 200 });
-      return { kind: 'streaming', chunks: silence(signal) };
+      return { kind: 'streaming', chunks: idleStream(signal) };
     },
     close: async () => {},
   };
 }
 
-async function* silence(signal: AbortSignal): AsyncGenerator<Uint8Array, void, undefined> {
+async function* idleStream(signal: AbortSignal): AsyncGenerator<Uint8Array, void, undefined> {
   if (!signal.aborted) {
     await once(signal, 'abort');
   }
@@ -195,13 +201,13 @@ async function* silence(signal: AbortSignal): AsyncGenerator<Uint8Array, void, u
 function answerTo({ method, path, body }: ApiRequest, situation: Situation): ApiAnswer {
   const { resource, name } = resourceInPath(path);
   if (method === 'PUT') {
-    // Nothing is stored here, so a write that succeeded would be repeated without end.
+    // Nothing is stored here, so a successful write would be repeated indefinitely.
     return answered(503, {});
   }
   if (method !== 'GET') {
     const sent = body === undefined ? {} : JSON.parse(body);
     const metadata = { uid: 'made', resourceVersion: '8', ...sent.metadata };
-    // What names a uid is there already.
+    // An object that is sent with a UID already exists.
     const status = method === 'DELETE' || sent.metadata?.uid !== undefined ? 200 : 201;
     return answered(status, { ...sent, metadata });
   }

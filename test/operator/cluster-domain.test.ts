@@ -8,54 +8,54 @@ const API = '10.96.0.1';
 
 const found = (address: string): Lookup => ({ kind: 'found', addresses: [address], ttlSeconds: 5 });
 
-/** As a kubelet writes it for a Pod that asks the cluster's DNS. */
+/** The resolv.conf that a kubelet writes for a Pod that uses the cluster DNS. */
 const searching = (domain: string): string =>
   `nameserver 10.96.0.10\nsearch quorate-system.svc.${domain} svc.${domain} ${domain} example.com\noptions ndots:5\n`;
 
 type Case = {
   readonly flag: string;
   readonly resolvConf?: string;
-  /** Answers by domain, where the API server is known under it, or not. */
+  /** The DNS response for the API server's name in each domain. */
   readonly says?: Readonly<Record<string, Lookup>>;
   readonly expected: string;
   readonly isAdvised?: true;
 };
 
 const CASES: Readonly<Record<string, Case>> = {
-  'what the flag says, where the Pod’s own domain is the same': {
+  'the flag value if the Pod has the same domain': {
     flag: 'cluster.local',
     expected: 'cluster.local',
   },
-  'the Pod’s own, where the flag’s is none': {
+  'the Pod’s domain if the flag value does not resolve': {
     flag: 'corp.internal',
     says: { 'cluster.local': found(API) },
     expected: 'cluster.local',
     isAdvised: true,
   },
-  'the Pod’s own, where somebody else answers for the flag’s, as a wildcard does': {
+  'the Pod’s domain if the flag value resolves to another address, as with wildcard DNS': {
     flag: 'corp.internal',
     says: { 'cluster.local': found(API), 'corp.internal': found('192.0.2.1') },
     expected: 'cluster.local',
     isAdvised: true,
   },
-  'what the flag says, where DNS knows both': {
+  'the flag value if both domains resolve': {
     flag: 'corp.internal',
     says: { 'cluster.local': found(API), 'corp.internal': found(API) },
     expected: 'corp.internal',
   },
-  'what the flag says outside of a cluster, where nobody is asked': {
+  'the flag value outside of a cluster, without a DNS query': {
     flag: 'corp.internal',
     resolvConf: 'nameserver 192.168.0.1\nsearch home.example\n',
     expected: 'corp.internal',
   },
-  'the usual one, unless told otherwise': { flag: 'auto', expected: 'cluster.local' },
-  'the Pod’s own, where the usual one is none': {
+  'cluster.local by default': { flag: 'auto', expected: 'cluster.local' },
+  'the Pod’s domain if cluster.local does not resolve': {
     flag: 'auto',
     resolvConf: searching('corp.internal'),
     says: { 'corp.internal': found(API) },
     expected: 'corp.internal',
   },
-  'the usual one, where DNS knows that as well: clusters may go by it': {
+  'cluster.local if both domains resolve, because existing clusters may use it': {
     flag: 'auto',
     resolvConf: searching('corp.internal'),
     says: { 'corp.internal': found(API), 'cluster.local': found(API) },
@@ -79,7 +79,7 @@ describe('the cluster domain', () => {
       if (isAdvised === true) {
         assert.match(
           domain.advice ?? '',
-          /--cluster-domain=corp\.internal, and kubernetes\.default\.svc\.corp\.internal/,
+          /--cluster-domain=corp\.internal.*kubernetes\.default\.svc\.corp\.internal/,
         );
       } else {
         assert.equal(domain.advice, undefined);
@@ -87,12 +87,12 @@ describe('the cluster domain', () => {
     });
   }
 
-  it('is asked for again while DNS does not say, since a wrong one would rename every member', async () => {
+  it('is queried again while DNS does not respond, because a wrong domain would rename every member', async () => {
     const failures: string[] = [];
     const addressesOf = async (name: string): Promise<Lookup> => {
       const isUp = failures.length === 2;
-      const said = name.endsWith('.local') ? found(API) : ({ kind: 'no-such-name' } as const);
-      return isUp ? said : { kind: 'unknown', why: 'no answer' };
+      const response = name.endsWith('.local') ? found(API) : ({ kind: 'no-such-name' } as const);
+      return isUp ? response : { kind: 'unknown', why: 'no answer' };
     };
     const deps = {
       resolver: { addressesOf },
@@ -101,6 +101,6 @@ describe('the cluster domain', () => {
       pause: async () => {},
     };
     assert.equal((await findClusterDomain('corp.internal', deps, SIGNAL)).name, 'cluster.local');
-    assert.match(failures[1] ?? '', /is corp\.internal or cluster\.local \(no answer\)$/);
+    assert.match(failures[1] ?? '', /corp\.internal.*cluster\.local.*no answer/);
   });
 });

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { ClusterFigures } from '../../src/operator/cluster/status/cluster-figures.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 
-/** The series of a metric, such as `etcd_cluster_size{…} 3`. */
+/** Returns the series of a metric, such as `etcd_cluster_size{…} 3`. */
 async function seriesOf(
   metrics: ReturnType<typeof createOperatorMetrics>,
   name: string,
@@ -13,7 +13,7 @@ async function seriesOf(
 }
 
 describe('the metrics of the operator', () => {
-  it('have the two gauges of each cluster, by the names that dashboards know', async () => {
+  it('include two gauges per cluster, under the names that existing dashboards use', async () => {
     const metrics = createOperatorMetrics(() => 0);
     metrics.showCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: true });
     metrics.showCluster({ namespace: 'b', cluster: 'demo', members: 1, isHealthy: false });
@@ -27,7 +27,7 @@ describe('the metrics of the operator', () => {
     ]);
   });
 
-  it('forget a cluster that is gone, and no other', async () => {
+  it('drop only the cluster that was deleted', async () => {
     const metrics = createOperatorMetrics(() => 0);
     for (const namespace of ['a', 'b']) {
       metrics.showCluster({ namespace, cluster: 'demo', members: 3, isHealthy: true });
@@ -38,28 +38,28 @@ describe('the metrics of the operator', () => {
     ]);
   });
 
-  it('tell of no cluster any more once another process leads, whatever they told before', async () => {
+  it('drop all clusters when this process loses leadership', async () => {
     const metrics = createOperatorMetrics(() => 0);
-    const ends = { certificate: 'peer', secret: 'demo-peer-tls', notAfterMs: 90_000 } as const;
+    const expiry = { certificate: 'peer', secret: 'demo-peer-tls', notAfterMs: 90_000 } as const;
     const nightly = { name: 'nightly', lastSuccessMs: 90_000, lastVerifiedMs: 90_000, late: undefined };
     metrics.showCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: false });
-    metrics.showCertificates('a', 'demo', [ends]);
+    metrics.showCertificates('a', 'demo', [expiry]);
     metrics.showSchedules('a', 'demo', [nightly]);
-    const told = async (): Promise<number> =>
+    const countSeries = async (): Promise<number> =>
       [...(await metrics.registry.metrics()).matchAll(/cluster="demo"/g)].length;
-    assert.ok((await told()) >= 5);
+    assert.ok((await countSeries()) >= 5);
     metrics.forgetClusters();
-    assert.equal(await told(), 0);
+    assert.equal(await countSeries(), 0);
   });
 
-  it('count down to the end of each certificate, and forget those of a cluster that is gone', async () => {
+  it('count down to the expiry of each certificate, and drop those of a deleted cluster', async () => {
     let nowMs = 0;
     const metrics = createOperatorMetrics(
       () => 0,
       () => nowMs,
     );
-    const ends = { certificate: 'peer', secret: 'demo-peer-tls', notAfterMs: 90_000 } as const;
-    metrics.showCertificates('a', 'demo', [ends]);
+    const expiry = { certificate: 'peer', secret: 'demo-peer-tls', notAfterMs: 90_000 } as const;
+    metrics.showCertificates('a', 'demo', [expiry]);
     const series = 'quorate_certificate_expiry_seconds{cluster="demo",namespace="a",certificate="peer"}';
     assert.deepEqual(await seriesOf(metrics, 'quorate_certificate_expiry_seconds'), [`${series} 90`]);
     nowMs = 100_000;
@@ -68,7 +68,7 @@ describe('the metrics of the operator', () => {
     assert.deepEqual(await seriesOf(metrics, 'quorate_certificate_expiry_seconds'), []);
   });
 
-  it('say when each schedule last stored a backup, and when one was last proven', async () => {
+  it('show the last successful backup and restore test of each schedule', async () => {
     const metrics = createOperatorMetrics(() => 0);
     const nightly = { name: 'nightly', lastSuccessMs: 90_000, lastVerifiedMs: undefined, late: undefined };
     metrics.showSchedules('a', 'demo', [nightly]);
@@ -80,16 +80,16 @@ describe('the metrics of the operator', () => {
     assert.deepEqual(await seriesOf(metrics, 'quorate_backup_last_success_timestamp_seconds'), []);
   });
 
-  it('say what was last seen of a cluster and of each member, and since when one has been a learner', async () => {
+  it('show the last observed state of a cluster and its members, and since when a member has been a learner', async () => {
     const metrics = createOperatorMetrics(() => 0);
     const member = { name: 'demo-0', isLearner: false, serves: true, agentAnswers: undefined };
-    const figures = (observedAtMs: number, isLearner: boolean): ClusterFigures => ({
+    const stats = (observedAtMs: number, isLearner: boolean): ClusterFigures => ({
       ...{ observedAtMs, wanted: 2, listed: 2, voting: 1, serving: 1, spareVoters: 0 },
       ...{ needsHuman: false, hasKnownBugs: false, database: undefined },
       members: [member, { ...member, name: 'demo-1', isLearner, serves: !isLearner, agentAnswers: true }],
     });
-    metrics.showFigures('a', 'demo', figures(60_000, true));
-    metrics.showFigures('a', 'demo', figures(90_000, true));
+    metrics.showFigures('a', 'demo', stats(60_000, true));
+    metrics.showFigures('a', 'demo', stats(90_000, true));
     const labels = '{cluster="demo",namespace="a"';
     const since = 'quorate_member_learner_since_timestamp_seconds';
     assert.deepEqual(await seriesOf(metrics, since), [`${since}${labels},member="demo-1"} 60`]);
@@ -100,11 +100,11 @@ describe('the metrics of the operator', () => {
       `quorate_cluster_needs_human${labels}} 0`,
     ]);
     assert.deepEqual(await seriesOf(metrics, 'quorate_cluster_database_size_bytes'), []);
-    metrics.showFigures('a', 'demo', figures(95_000, false));
+    metrics.showFigures('a', 'demo', stats(95_000, false));
     assert.deepEqual(await seriesOf(metrics, since), []);
   });
 
-  it('have no health of a cluster that nobody expects to serve', async () => {
+  it('omit the health of a cluster that is not expected to serve', async () => {
     const metrics = createOperatorMetrics(() => 0);
     metrics.showCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: false });
     metrics.showCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: undefined });
@@ -112,7 +112,7 @@ describe('the metrics of the operator', () => {
     assert.equal((await seriesOf(metrics, 'etcd_cluster_size')).length, 1);
   });
 
-  it('count reconciles by how they ended, and say how many wait', async () => {
+  it('count reconciles by result, and show the queue depth', async () => {
     const metrics = createOperatorMetrics(() => 7);
     for (const result of ['again', 'again', 'failed', 'thrown'] as const) {
       metrics.noteQueue({ kind: 'finished', key: 'a/demo', result, durationMs: 30 });
@@ -131,7 +131,7 @@ describe('the metrics of the operator', () => {
     ]);
   });
 
-  it('are two processes’ own where there are two operators', async () => {
+  it('are not shared between two operator instances', async () => {
     const [one, other] = [createOperatorMetrics(() => 0), createOperatorMetrics(() => 0)];
     one.showCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: true });
     assert.deepEqual(await seriesOf(other, 'etcd_cluster_size'), []);

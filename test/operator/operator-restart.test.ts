@@ -1,4 +1,4 @@
-/** What an operator that has just started makes of a status that another one wrote. */
+/** How a newly started operator handles a status that another operator wrote. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdClusterStatus } from '../../src/api/types/cluster-status.ts';
@@ -13,8 +13,8 @@ const WHILE_FORMING: EtcdClusterStatus = {
   members: [{ name: 'demo-0', id: 'a0', role: 'Leader', ready: false, peerURL: aRow(0).peerUrl }],
 };
 
-describe('a member that was listed while its cluster was just forming', () => {
-  it('has not left when the next operator has yet to hear its agent', () => {
+describe('a member that was listed while its cluster was forming', () => {
+  it('is not reported as removed before the next operator has a report from its agent', () => {
     const world = aNewCluster(1)
       .recorded(formed())
       .pod(0, { agent: { kind: 'never' } })

@@ -1,6 +1,6 @@
 /**
- * Whatever an EtcdCluster says, and whatever the API server answers: nothing is asked for that is in another namespace.
- * And what is asked for is what the chart's rules allow.
+ * For any EtcdCluster and any API server response, the operator makes no request in another namespace, and its requests
+ * match the RBAC rules of the chart.
  */
 
 import assert from 'node:assert/strict';
@@ -55,18 +55,18 @@ import { askedForData } from './asked-for-data.ts';
 const NOW_MS = Date.parse('2026-01-02T03:14:05Z');
 const CLUSTER_DOMAIN = 'cluster.local';
 const RECONCILES = 3;
-/** What an agent has said is believed for longer. */
+/** Short enough that agent reports stay fresh. */
 const RECONCILE_MS = 1_000;
 const metrics = createOperatorMetrics(() => 0);
 
-/** Signing takes milliseconds, and here nobody looks at what is signed. */
+/** Signing takes milliseconds, and these tests do not inspect certificates, so one certificate is reused. */
 const ca = await lazyIssuer.ca('etcd-ca', NOW_MS, 86_400_000);
 const issuer: Issuer = { ca: async () => ca, leaf: async () => ca };
 
-/** etcd is out of reach; of its users the tests of `auth` tell. */
-const noDoor = (): Promise<never> => Promise.reject(new Error('connection refused'));
+/** etcd is unreachable here. The tests in `auth` cover its users. */
+const refuseConnection = (): Promise<never> => Promise.reject(new Error('connection refused'));
 
-/** The agents of a whole cluster of three, over plain text. */
+/** Fake agents of a healthy cluster of three, without TLS. */
 function agentsOf({ name, namespace }: World): HttpClient {
   return {
     send: async ({ url }) => {
@@ -81,7 +81,7 @@ function agentsOf({ name, namespace }: World): HttpClient {
   };
 }
 
-/** What every object says of itself that the API server answers with. */
+/** The metadata of every object that the fake API server returns. */
 const metadataIn = ({ name, cluster }: World) => ({
   labels: { [CLUSTER_LABEL]: name, 'app.kubernetes.io/managed-by': 'quorate' },
   ownerReferences: [
@@ -90,8 +90,8 @@ const metadataIn = ({ name, cluster }: World) => ({
   annotations: { [VOLUMES_TO_DELETE_ANNOTATION]: '3' },
 });
 
-/** Every request of a few reconciles of the cluster of `world`, while others of its name are elsewhere. */
-async function askedAbout(world: World, other: World, fates: readonly Fate[]): Promise<readonly Asked[]> {
+/** Returns the requests of a few reconciles of `world`, while another namespace has a cluster of the same name. */
+async function requestsOf(world: World, other: World, fates: readonly Fate[]): Promise<readonly Asked[]> {
   const asked: Asked[] = [];
   const key = `${world.namespace}/${world.name}`;
   const metadata = metadataIn(world);
@@ -108,7 +108,7 @@ async function askedAbout(world: World, other: World, fates: readonly Fate[]): P
   for (let reconcile = 0; reconcile < RECONCILES; reconcile++) {
     await reconcileCluster(deps, key, stop.signal);
     await events.run(AbortSignal.abort());
-    // What it has written itself it may always forget, and then tells again what it told.
+    // The operator may forget its own writes at any time, and then records the same Events again.
     deps.own.forget(key);
     clock.advance(RECONCILE_MS);
   }
@@ -116,8 +116,8 @@ async function askedAbout(world: World, other: World, fates: readonly Fate[]): P
   return asked;
 }
 
-/** Every request of an operator that has just started: it follows what there is. */
-async function askedAtStart(): Promise<readonly Asked[]> {
+/** Returns the list and watch requests of a newly started operator. */
+async function startupRequests(): Promise<readonly Asked[]> {
   const asked: Asked[] = [];
   const transport = answering(['done'], {}, asked);
   const api = createHttpObjectApi({ transport, fieldManager: 'quorate' });
@@ -132,7 +132,7 @@ async function askedAtStart(): Promise<readonly Asked[]> {
     onNews: () => {},
   };
   const ended = createClusterViews(options).run(stop.signal);
-  // Nothing here takes time, so by then all lists are read, and all watches opened.
+  // All fakes respond immediately, so after one tick all lists are read and all watches are open.
   await setImmediate();
   stop.abort();
   await ended;
@@ -182,12 +182,12 @@ function depsOf(
     incarnations: new Incarnations(),
     warnings: new Warnings(api, clock),
     encryption,
-    auth: { keeper: new AuthKeeper({ secrets: api, open: noDoor, nowMs }), encryption },
+    auth: { keeper: new AuthKeeper({ secrets: api, open: refuseConnection, nowMs }), encryption },
     report: { writer: api, events, metrics, own, clusterDomain: CLUSTER_DOMAIN },
   };
 }
 
-/** Every namespace that a request names in its body: of the object, of what it refers to, of whom it lets do things. */
+/** Returns every namespace in a request body: of the object, of its references and of RBAC subjects. */
 function namespacesIn(value: unknown): readonly unknown[] {
   if (typeof value !== 'object' || value === null) {
     return [];
@@ -198,7 +198,7 @@ function namespacesIn(value: unknown): readonly unknown[] {
 
 const VERBS = { GET: 'get', POST: 'create', PUT: 'update', PATCH: 'patch', DELETE: 'delete' } as const;
 
-/** What RBAC takes a request for; an apply that makes something asks for `create`, too. */
+/** Returns the RBAC permissions that a request needs. An apply that creates an object also needs `create`. */
 function callsOf({ method, path, status }: Asked): readonly Call[] {
   const { group, resource: plain, subresource, name } = resourceInPath(path);
   const resource = subresource === undefined ? plain : `${plain}/${subresource}`;
@@ -208,7 +208,10 @@ function callsOf({ method, path, status }: Asked): readonly Call[] {
   return method === 'PATCH' && status === 201 ? [call, { ...call, verb: 'create', name: undefined }] : [call];
 }
 
-/** All that the chart gives the operator for its work; what its Lease and its webhook take, is given by name. */
+/**
+ * Returns the permissions that the chart grants for reconciling. Access to the Lease and the webhook is granted by
+ * name.
+ */
 function grantedByChart(): readonly Permission[] {
   const files = ['operator-rules.yaml', 'secrets-rules.yaml'];
   const folder = join(import.meta.dirname, '..', '..', 'manifests/charts/etcd-operator/files');
@@ -218,13 +221,13 @@ function grantedByChart(): readonly Permission[] {
 }
 
 const ENCRYPTED = { security: { tls: { enabled: true, autoTLS: true } } };
-/** As old CRDs would let it in: a name that climbs when its path is read as a URL. */
-const CLIMBING = { security: { tls: { enabled: true, certificateSecret: '..', caSecret: '.' } } };
+/** Names that old CRDs would accept, and that cause path traversal in a URL. */
+const PATH_TRAVERSAL = { security: { tls: { enabled: true, certificateSecret: '..', caSecret: '.' } } };
 const ISSUED = { security: { tls: { enabled: true, issuerRef: { name: 'house' } } } };
 const DELETING = { size: 3, version: '3.6.16', storage: { retentionPolicy: { whenScaled: 'Delete' } } };
 const NOTHING = { pods: 0, claims: 0, hasSet: false, record: undefined };
 
-/** Between them they bring every call, whatever is drawn beside them. */
+/** Together, these examples trigger every kind of request, regardless of the generated cases. */
 const EXAMPLES: [World, World, Fate[]][] = [
   [aWorld({ revision: 'r2', hasPolicy: true }), aWorld(), ['done']],
   [aWorld({ arePodsUp: false }), aWorld(), ['done']],
@@ -236,7 +239,7 @@ const EXAMPLES: [World, World, Fate[]][] = [
   ],
   [aWorld({ ...NOTHING, spec: ENCRYPTED }), aWorld(), ['done']],
   [aWorld({ ...NOTHING, spec: ISSUED }), aWorld(), ['new']],
-  [aWorld({ ...NOTHING, spec: CLIMBING }), aWorld(), ['new']],
+  [aWorld({ ...NOTHING, spec: PATH_TRAVERSAL }), aWorld(), ['new']],
   [aWorld({ spec: { size: 3, recovery: { generation: 2, from: 'Survivor' } } }), aWorld(), ['new']],
   [
     aWorld({ record: blocked(), annotations: { [DISCARD_ANNOTATION]: 'true' }, pods: 3, arePodsUp: false }),
@@ -251,10 +254,10 @@ const EXAMPLES: [World, World, Fate[]][] = [
 describe('a reconcile of a cluster', () => {
   const made: Asked[] = [];
 
-  it('asks for nothing and writes nothing outside of the cluster’s own namespace', async () => {
+  it('reads and writes nothing outside of the cluster’s namespace', async () => {
     await fc.assert(
       fc.asyncProperty(anyWorld, anyWorld, anyFates, async (world, other, fates) => {
-        for (const each of await askedAbout(world, other, fates)) {
+        for (const each of await requestsOf(world, other, fates)) {
           const { method, path, body } = each;
           assert.equal(resourceInPath(path).namespace, world.namespace, `${method} ${path}`);
           const named = body === undefined ? [] : namespacesIn(JSON.parse(body));
@@ -270,7 +273,7 @@ describe('a reconcile of a cluster', () => {
     );
   });
 
-  it('has Jobs and data made nowhere else either', async () => {
+  it('creates no backup or restore objects in another namespace either', async () => {
     for (const each of await askedForData()) {
       const { namespace, name } = resourceInPath(each.path);
       const named = each.body === undefined ? [] : namespacesIn(JSON.parse(each.body));
@@ -284,8 +287,8 @@ describe('a reconcile of a cluster', () => {
     }
   });
 
-  it('takes, with what is followed, exactly the rights that the chart gives', async () => {
-    const calls = [...made, ...(await askedAtStart())].flatMap(callsOf);
+  it('needs, along with the watches, exactly the RBAC permissions that the chart grants', async () => {
+    const calls = [...made, ...(await startupRequests())].flatMap(callsOf);
     assert.deepEqual(compareRights(grantedByChart(), calls, OPERATOR_EXCEPTIONS), {
       surplus: [],
       unexpected: [],

@@ -1,4 +1,4 @@
-/** What the operator measures of clusters. Most gauges are read off at a scrape, from what was last reported. */
+/** Per-cluster metrics of the operator. Most gauges are computed at scrape time from the last reported state. */
 
 import { Gauge, type Registry } from 'prom-client';
 import { keyOf } from '../../adapters/controller-runtime/cache/object-store.ts';
@@ -8,32 +8,34 @@ import type { ClusterFigures } from './status/cluster-figures.ts';
 import type { ClusterMetrics } from './status/report-cluster.ts';
 
 export type MetricsOfClusters = ClusterMetrics & {
-  /** For a process that does not lead any more: what it knows of clusters would never change again. */
+  /**
+   * Removes the metrics of all clusters. Called when this process loses leadership, because the values would go stale.
+   */
   forgetClusters(): void;
 };
 
-/** What is shown of a cluster; a part is undefined until it was shown. */
-type Shown = {
+/** The last reported state of a cluster. A field is undefined until it is first reported. */
+type ClusterState = {
   readonly namespace: string;
   readonly cluster: string;
   readonly figures?: ClusterFigures;
-  /** Since when each learner has been one, in milliseconds since 1970. */
+  /** When each learner was first seen as a learner, in milliseconds since the Unix epoch. */
   readonly learningSinceMs?: ReadonlyMap<string, number>;
   readonly expiries?: readonly Expiry[];
   readonly schedules?: readonly ObservedSchedule[];
 };
 
-/** A sample: what tells it from others of its cluster, and its value; none where that is undefined. */
+/** A sample's labels, in addition to cluster and namespace, and its value. An undefined value is not exported. */
 type Sample = readonly [labels: Readonly<Record<string, string>>, value: number | undefined];
 
-/** `nowMs` is of the wall clock. */
+/** Registers the per-cluster gauges. `nowMs` returns the wall-clock time. */
 export function clusterMetrics(nowMs: () => number, registers: Registry[]): MetricsOfClusters {
-  const clusters = new Map<string, Shown>();
-  const show = (namespace: string, cluster: string, part: Partial<Shown>): void => {
+  const clusters = new Map<string, ClusterState>();
+  const update = (namespace: string, cluster: string, part: Partial<ClusterState>): void => {
     const key = keyOf(namespace, cluster);
     clusters.set(key, { ...clusters.get(key), namespace, cluster, ...part });
   };
-  const gaugeOf: AddGauge = (name, help, samplesOf, label) => {
+  const addGauge: AddGauge = (name, help, samplesOf, label) => {
     new Gauge({
       name,
       help,
@@ -41,9 +43,9 @@ export function clusterMetrics(nowMs: () => number, registers: Registry[]): Metr
       registers,
       collect() {
         this.reset();
-        for (const shown of clusters.values()) {
-          const { cluster, namespace } = shown;
-          for (const [labels, value] of samplesOf(shown)) {
+        for (const state of clusters.values()) {
+          const { cluster, namespace } = state;
+          for (const [labels, value] of samplesOf(state)) {
             if (value !== undefined) {
               this.set({ cluster, namespace, ...labels }, value);
             }
@@ -52,11 +54,11 @@ export function clusterMetrics(nowMs: () => number, registers: Registry[]): Metr
       },
     });
   };
-  const { size, health } = sizeAndHealth(registers);
-  describeClusters(gaugeOf);
-  describeMembers(gaugeOf);
-  describeCertificates(gaugeOf, nowMs);
-  describeSchedules(gaugeOf);
+  const { size, health } = createSizeAndHealthGauges(registers);
+  addClusterGauges(addGauge);
+  addMemberGauges(addGauge);
+  addCertificateGauges(addGauge, nowMs);
+  addScheduleGauges(addGauge);
   return {
     showCluster: ({ namespace, cluster, members, isHealthy }) => {
       size.set({ namespace, cluster }, members);
@@ -68,10 +70,10 @@ export function clusterMetrics(nowMs: () => number, registers: Registry[]): Metr
     },
     showFigures: (namespace, cluster, figures) => {
       const before = clusters.get(keyOf(namespace, cluster))?.learningSinceMs;
-      show(namespace, cluster, { figures, learningSinceMs: learnersSince(figures, before) });
+      update(namespace, cluster, { figures, learningSinceMs: learnersSince(figures, before) });
     },
-    showSchedules: (namespace, cluster, schedules) => show(namespace, cluster, { schedules }),
-    showCertificates: (namespace, cluster, expiries) => show(namespace, cluster, { expiries }),
+    showSchedules: (namespace, cluster, schedules) => update(namespace, cluster, { schedules }),
+    showCertificates: (namespace, cluster, expiries) => update(namespace, cluster, { expiries }),
     forgetCluster: (namespace, cluster) => {
       size.remove({ namespace, cluster });
       health.remove({ namespace, cluster });
@@ -85,8 +87,8 @@ export function clusterMetrics(nowMs: () => number, registers: Registry[]): Metr
   };
 }
 
-/** With the names that existing dashboards use. */
-function sizeAndHealth(registers: Registry[]) {
+/** Creates the size and health gauges, under the names that existing dashboards use. */
+function createSizeAndHealthGauges(registers: Registry[]) {
   const labelNames = ['cluster', 'namespace'] as const;
   const size = new Gauge({
     name: 'etcd_cluster_size',
@@ -106,7 +108,7 @@ function sizeAndHealth(registers: Registry[]) {
 type AddGauge = (
   name: string,
   help: string,
-  samplesOf: (shown: Shown) => readonly Sample[],
+  samplesOf: (state: ClusterState) => readonly Sample[],
   label?: string,
 ) => void;
 
@@ -118,98 +120,114 @@ function learnersSince(
   return new Map(learners.map(({ name }) => [name, before?.get(name) ?? observedAtMs]));
 }
 
-function describeClusters(gaugeOf: AddGauge): void {
-  const figure = (name: string, help: string, of: (figures: ClusterFigures) => number | undefined): void =>
-    gaugeOf(`quorate_cluster_${name}`, help, ({ figures }) =>
+function addClusterGauges(addGauge: AddGauge): void {
+  const add = (name: string, help: string, of: (figures: ClusterFigures) => number | undefined): void =>
+    addGauge(`quorate_cluster_${name}`, help, ({ figures }) =>
       figures === undefined ? [] : [[{}, of(figures)]],
     );
-  figure('members_wanted', 'Members that the spec asks for.', ({ wanted }) => wanted);
-  figure('members_listed', 'Members in the member list of etcd.', ({ listed }) => listed);
-  figure('members_voting', 'Members that vote.', ({ voting }) => voting);
-  figure('members_serving', 'Members that serve clients.', ({ serving }) => serving);
-  figure('spare_voters', 'Voters that may still fail before there is no quorum.', (of) => of.spareVoters);
-  figure('needs_human', 'Whether something waits until a human acts.', (of) => flag(of.needsHuman));
-  figure('known_bugs', 'Whether its version has a serious bug that a newer patch fixes.', (of) =>
-    flag(of.hasKnownBugs),
+  add('members_wanted', 'Desired number of members (spec.size).', ({ wanted }) => wanted);
+  add('members_listed', 'Number of members in the etcd member list.', ({ listed }) => listed);
+  add('members_voting', 'Number of voting members.', ({ voting }) => voting);
+  add('members_serving', 'Number of members that are serving clients.', ({ serving }) => serving);
+  add(
+    'spare_voters',
+    'Number of voting members that can still fail without losing quorum.',
+    (of) => of.spareVoters,
   );
-  figure('observed_timestamp_seconds', 'When the operator last looked at the cluster.', (of) =>
+  add('needs_human', 'Whether the cluster requires manual intervention.', (of) => flag(of.needsHuman));
+  add(
+    'known_bugs',
+    'Whether the etcd version has a serious bug that is fixed in a newer patch release.',
+    (of) => flag(of.hasKnownBugs),
+  );
+  add('observed_timestamp_seconds', 'Time when the operator last observed the cluster.', (of) =>
     seconds(of.observedAtMs),
   );
-  figure(
+  add(
     'database_size_bytes',
-    'Size of the database that is nearest to its quota.',
+    'Size of the member database that is closest to its quota.',
     ({ database }) => database?.sizeBytes,
   );
-  figure('database_in_use_bytes', 'What of that holds data.', ({ database }) => database?.inUseBytes);
-  figure(
+  add(
+    'database_in_use_bytes',
+    'Bytes in use in the member database that is closest to its quota.',
+    ({ database }) => database?.inUseBytes,
+  );
+  add(
     'database_quota_bytes',
-    'Size at which etcd refuses writes.',
+    'Database size at which etcd rejects writes.',
     ({ database }) => database?.quotaBytes,
   );
 }
 
-function describeMembers(gaugeOf: AddGauge): void {
+function addMemberGauges(addGauge: AddGauge): void {
   const each = (
     name: string,
     help: string,
-    of: (member: ClusterFigures['members'][number], shown: Shown) => number | undefined,
+    of: (member: ClusterFigures['members'][number], state: ClusterState) => number | undefined,
   ): void =>
-    gaugeOf(
+    addGauge(
       `quorate_member_${name}`,
       help,
-      (shown) => (shown.figures?.members ?? []).map((member) => [{ member: member.name }, of(member, shown)]),
+      (state) => (state.figures?.members ?? []).map((member) => [{ member: member.name }, of(member, state)]),
       'member',
     );
-  each('serving', 'Whether a member that is wanted or listed serves clients.', ({ serves }) => flag(serves));
-  each('agent_answering', 'Whether the agent of a member answers the operator.', ({ agentAnswers }) =>
+  each('serving', 'Whether a desired or listed member is serving clients.', ({ serves }) => flag(serves));
+  each('agent_answering', 'Whether the agent of a member responds to the operator.', ({ agentAnswers }) =>
     flag(agentAnswers),
   );
   each(
     'learner_since_timestamp_seconds',
-    'Since when a member has been a learner, as far as this operator has seen it.',
+    'Time when this operator first observed the member as a learner.',
     ({ name }, { learningSinceMs }) => seconds(learningSinceMs?.get(name)),
   );
 }
 
-function describeCertificates(gaugeOf: AddGauge, nowMs: () => number): void {
-  gaugeOf(
+function addCertificateGauges(addGauge: AddGauge, nowMs: () => number): void {
+  addGauge(
     'quorate_certificate_expiry_seconds',
-    'Seconds until a certificate of a cluster expires; negative once it has.',
+    'Seconds until a cluster certificate expires; negative after expiry.',
     ({ expiries = [] }) =>
       expiries.map(({ certificate, notAfterMs }) => [{ certificate }, seconds(notAfterMs - nowMs())]),
     'certificate',
   );
 }
 
-function describeSchedules(gaugeOf: AddGauge): void {
+function addScheduleGauges(addGauge: AddGauge): void {
   const each = (name: string, help: string, of: (schedule: ObservedSchedule) => number | undefined): void =>
-    gaugeOf(
+    addGauge(
       `quorate_backup_${name}`,
       help,
       ({ schedules = [] }) => schedules.map((schedule) => [{ backup: schedule.name }, of(schedule)]),
       'backup',
     );
-  each('last_success_timestamp_seconds', 'When a schedule last stored a backup.', ({ lastSuccessMs }) =>
-    seconds(lastSuccessMs),
+  each(
+    'last_success_timestamp_seconds',
+    'Time of the last successful backup of a schedule.',
+    ({ lastSuccessMs }) => seconds(lastSuccessMs),
   );
   each(
     'last_verified_timestamp_seconds',
-    'When a backup of a schedule was last restored to prove it.',
+    'Time of the last successful restore test of a schedule.',
     ({ lastVerifiedMs }) => seconds(lastVerifiedMs),
   );
-  each('created_timestamp_seconds', 'When a schedule was made.', ({ createdAtMs }) => seconds(createdAtMs));
-  each('late', 'Whether a backup that was due is missing, or could not be restored.', ({ late }) =>
+  each('created_timestamp_seconds', 'Time when a backup schedule was created.', ({ createdAtMs }) =>
+    seconds(createdAtMs),
+  );
+  each('late', 'Whether a scheduled backup is overdue or failed its restore test.', ({ late }) =>
     flag(late !== undefined),
   );
-  each('continuous', 'Whether a schedule stores the changes between its backups, too.', ({ isContinuous }) =>
-    flag(isContinuous),
+  each(
+    'continuous',
+    'Whether a schedule also continuously stores the changes between its backups.',
+    ({ isContinuous }) => flag(isContinuous),
   );
   each(
     'last_size_bytes',
-    'What the last backup of a schedule takes in the store.',
+    'Stored size of the last backup of a schedule.',
     ({ lastRun }) => lastRun?.sizeBytes,
   );
-  each('last_duration_seconds', 'How long the last backup of a schedule took.', ({ lastRun }) =>
+  each('last_duration_seconds', 'Duration of the last backup of a schedule.', ({ lastRun }) =>
     seconds(lastRun?.durationMs),
   );
 }

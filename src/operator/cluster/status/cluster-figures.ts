@@ -1,4 +1,4 @@
-/** What metrics say of a cluster, so that alerts can name what is wrong. Pure. */
+/** Computes the per-cluster values for metrics, so that alerts can name the problem. */
 import type { EtcdClusterStatus, MemberStatus } from '../../../api/types/cluster-status.ts';
 import { quorumOf } from '../../../model/member.ts';
 import { podNameOf } from '../../../model/naming.ts';
@@ -14,37 +14,37 @@ import { featuresOf, knownBugsOf } from './conditions/known-bugs.ts';
 export type ClusterFigures = {
   readonly observedAtMs: number;
   readonly wanted: number;
-  /** Entries of etcd's member list. */
+  /** The number of entries in etcd's member list. */
   readonly listed: number;
   readonly voting: number;
   readonly serving: number;
-  /** How many more voters may fail before there is no quorum. */
+  /** How many more voters can fail without losing quorum. */
   readonly spareVoters: number;
-  /** Something waits until a human acts. */
+  /** Whether manual intervention is required. */
   readonly needsHuman: boolean;
-  /** The version that runs has a serious bug that a newer patch fixes. */
+  /** Whether the running version has a serious bug that is fixed in a newer patch release. */
   readonly hasKnownBugs: boolean;
-  /** Of the member whose database is nearest to its quota; undefined while no agent tells. */
-  readonly database: DatabaseFigures | undefined;
-  /** Those that are wanted or listed; none of a cluster that hibernates or is being deleted. */
-  readonly members: readonly MemberFigures[];
+  /** The database that is closest to its quota. Undefined if no agent reports one. */
+  readonly database: DatabaseStats | undefined;
+  /** The desired and the listed members. Empty if the cluster is hibernated or being deleted. */
+  readonly members: readonly MemberStats[];
 };
 
-type DatabaseFigures = {
+type DatabaseStats = {
   readonly sizeBytes: number;
   readonly inUseBytes: number;
   readonly quotaBytes: number;
 };
 
-type MemberFigures = {
+type MemberStats = {
   readonly name: string;
   readonly isLearner: boolean;
   readonly serves: boolean;
-  /** Undefined where there is no Pod, or it was not asked yet. */
+  /** Undefined if there is no Pod, or if the agent has not been polled yet. */
   readonly agentAnswers: boolean | undefined;
 };
 
-/** `status` is the one that was just derived from the other two. */
+/** Computes the values. The third argument is the status that was just derived from `observed` and `reconciled`. */
 export function clusterFigures(
   observed: ObservedCluster,
   reconciled: Reconciled,
@@ -71,37 +71,37 @@ export function clusterFigures(
   };
 }
 
-/** Whether nobody expects it to serve: it hibernates, or is being deleted. */
+/** Returns whether the cluster is hibernated or being deleted, and so is not expected to serve. */
 export function isResting(observed: Pick<ObservedCluster, 'cluster'>): boolean {
   return wantedSize(observed) === 0 || observed.cluster.metadata.deletionTimestamp !== undefined;
 }
 
-/** Agents only ever add learners, so one that never started is one. */
+/** Returns whether a member is a learner. Agents add only learners, so a member that never started is a learner too. */
 function isLearner({ role }: MemberStatus): boolean {
   return role === 'Learner' || role === 'Unstarted';
 }
 
-function membersOf(observed: ObservedCluster, rows: readonly MemberStatus[]): readonly MemberFigures[] {
-  const wanted = ordinalsOf(wantedSize(observed)).map((ordinal) =>
+function membersOf(observed: ObservedCluster, rows: readonly MemberStatus[]): readonly MemberStats[] {
+  const desired = ordinalsOf(wantedSize(observed)).map((ordinal) =>
     podNameOf(observed.cluster.metadata.name, ordinal),
   );
-  const names = new Set([...wanted, ...rows.map(({ name }) => name)]);
+  const names = new Set([...desired, ...rows.map(({ name }) => name)]);
   return [...names].map((name) => {
     const row = rows.find((each) => each.name === name);
     const pod = observed.pods.find((each) => each.name === name);
-    const isHeard = pod !== undefined && freshStatus(observed, pod) !== undefined;
+    const isResponding = pod !== undefined && freshStatus(observed, pod) !== undefined;
     return {
       name,
       isLearner: row !== undefined && isLearner(row),
       serves: row?.ready === true,
-      agentAnswers: isHeard || (pod !== undefined && isSilent(observed, pod) ? false : undefined),
+      agentAnswers: isResponding || (pod !== undefined && isSilent(observed, pod) ? false : undefined),
     };
   });
 }
 
-function fullestDatabase(observed: ObservedCluster): DatabaseFigures | undefined {
+function fullestDatabase(observed: ObservedCluster): DatabaseStats | undefined {
   return observed.pods
-    .flatMap((pod): readonly DatabaseFigures[] => {
+    .flatMap((pod): readonly DatabaseStats[] => {
       const { state, dbSizeBytes, dbSizeInUseBytes, quotaBytes } = freshStatus(observed, pod)?.etcd ?? {};
       return state !== 'running' || dbSizeBytes === undefined || dbSizeInUseBytes === undefined || !quotaBytes
         ? []

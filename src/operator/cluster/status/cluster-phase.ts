@@ -13,9 +13,9 @@ import type { Finding } from './conditions/conditions.ts';
 import { failureOf } from './conditions/failure.ts';
 
 /**
- * The phase of a cluster. Each reconcile derives it anew, so that `Failed` ends with its cause. The last phase is
- * only used to tell similar states apart: a member that joins for the first time (Creating, Scaling) and one that
- * comes back (Recovering). Nothing is decided by the phase.
+ * Returns the phase of a cluster. Every reconcile derives the phase again, so `Failed` clears when its cause does. The
+ * previous phase is used only to distinguish similar states: a member that joins for the first time (Creating, Scaling)
+ * from a member that returns (Recovering). No decision depends on the phase.
  */
 export function clusterPhase(
   observed: ObservedCluster,
@@ -50,11 +50,11 @@ export function clusterPhase(
   if (isScaling(observed)) {
     return 'Scaling';
   }
-  // Kubernetes has not seen the last change of the StatefulSet yet, and the size is as wanted.
+  // `unseen`: Kubernetes has not processed the last change to the StatefulSet yet, and the size matches the spec.
   return plan.rollout.kind === 'unseen' ? 'Upgrading' : 'Recovering';
 }
 
-/** Whether every member is as the spec asks. Users and roles have their own condition. */
+/** Returns whether every member matches the spec. Users and roles have their own condition. */
 function isRunning(findings: readonly Finding[]): boolean {
   const [ready, auth] = (['Ready', 'AuthReady'] as const).map((type) =>
     findings.find((finding) => finding.type === type),
@@ -62,7 +62,7 @@ function isRunning(findings: readonly Finding[]): boolean {
   return ready?.status === 'True' || (ready !== undefined && ready.reason === auth?.reason);
 }
 
-/** Whether Pods are being replaced to get the current template. */
+/** Returns whether Pods are being replaced to get the current template. */
 function isUpgrading(observed: ObservedCluster, { version, rollout }: ClusterPlan): boolean {
   const template = observed.statefulSet?.templateVersion;
   return (
@@ -72,7 +72,7 @@ function isUpgrading(observed: ObservedCluster, { version, rollout }: ClusterPla
   );
 }
 
-/** Whether the size differs from the spec, or was changed and not all members have joined or left since. */
+/** Returns whether the size differs from the spec, or members are still joining or leaving after a size change. */
 function isScaling(observed: ObservedCluster): boolean {
   const { status } = observed.cluster;
   const size = wantedSize(observed);
@@ -84,12 +84,12 @@ function isScaling(observed: ObservedCluster): boolean {
     observed.pods.some(isSurplus) ||
     membershipOf(observed).members.some(isSurplus) ||
     status.phase === 'Stopped' ||
-    (status.phase === 'Scaling' && !hasLostOne(observed))
+    (status.phase === 'Scaling' && !hasLostMember(observed))
   );
 }
 
-/** Whether a member that served when status was last written no longer does; that is a failure, not scaling. */
-function hasLostOne(observed: ObservedCluster): boolean {
+/** Returns whether a member has stopped serving since the last status. That is a failure, not scaling. */
+function hasLostMember(observed: ObservedCluster): boolean {
   const served = rememberedRows(observed).filter(({ ready }) => ready === true);
   return served.some(
     ({ name }) => !observed.pods.some((pod) => pod.name === name && servesClients(observed, pod)),

@@ -1,4 +1,6 @@
-/** The status of a cluster: a pure function of what was observed and done, computed whole in each reconcile. */
+/**
+ * Computes the complete status of a cluster in every reconcile, as a pure function of the observation and the results.
+ */
 
 import type { EtcdClusterStatus } from '../../../api/types/cluster-status.ts';
 import { formatEtcdVersion } from '../../../model/etcd-version.ts';
@@ -20,14 +22,14 @@ import { servingPods } from './conditions/findings.ts';
 import { leaderOf, memberStatuses } from './member-statuses.ts';
 import { quorumLossOf } from './quorum-loss-status.ts';
 
-/** Settings of the operator, and what follows from the cluster's name. */
+/** Operator settings, and values that are derived from the cluster's name. */
 export type StatusSettings = {
   readonly clusterDomain: string;
   readonly selector: string;
   readonly clientPort: number;
 };
 
-/** The status, without the time of its last change (see `statusChange`). */
+/** Returns the status without `lastUpdateTime` (see `statusChange`). */
 export function clusterStatus(
   observed: ObservedCluster,
   plan: Reconciled,
@@ -68,7 +70,10 @@ export function clusterStatus(
   };
 }
 
-/** If the phase is `Failed`, the message is its cause, whatever else is wrong. */
+/**
+ * Returns `status.message`. In the phase `Failed`, the message is the cause of the failure, regardless of other
+ * problems.
+ */
 function messageOf(observed: ObservedCluster, plan: Reconciled, findings: readonly Finding[]): string {
   const cause = failureOf(observed, plan) ?? plan.problem;
   if (cause !== undefined) {
@@ -77,17 +82,17 @@ function messageOf(observed: ObservedCluster, plan: Reconciled, findings: readon
   // Members that restart for a restore report a missing quorum, which is expected.
   const restore = restoreInEffect(observed);
   return restore === undefined
-    ? worstMessage(findings) || shortened(earlyWord(observed) ?? '')
-    : `EtcdRestore ${restore.name} is in the state ${restore.state}. Its status has the details.`;
+    ? worstMessage(findings) || shortened(earlyWarning(observed) ?? '')
+    : `EtcdRestore ${restore.name} is in state ${restore.state}. See its status for details.`;
 }
 
-/** Where all is well, what will not stay so by itself. */
-function earlyWord(observed: ObservedCluster): string | undefined {
+/** Returns an agent's warning about a problem that does not affect the cluster yet. */
+function earlyWarning(observed: ObservedCluster): string | undefined {
   const warning = observed.pods.filter((pod) => warns(freshStatus(observed, pod)?.decision.reason ?? ''));
   return firstReport(observed, warning);
 }
 
-/** Before there is a StatefulSet there is nothing to connect to. */
+/** Returns the client endpoints. There are none until the StatefulSet exists. */
 function clientEndpoints(
   { cluster, statefulSet }: ObservedCluster,
   { clusterDomain, clientPort }: StatusSettings,

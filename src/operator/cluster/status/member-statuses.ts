@@ -1,4 +1,4 @@
-/** `status.members`: every member as its agent and the member list describe it. */
+/** Computes `status.members` from the agents' reports and the member list. */
 import type { MemberStatus } from '../../../api/types/cluster-status.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
@@ -15,12 +15,12 @@ import { type ListedMember, membershipOf, rememberedRows } from '../members/memb
 import { shortened } from './conditions/conditions.ts';
 
 /**
- * Two reports that are further apart in time do not show how far one member is behind the other. Agents report at
- * least every 20 s, each at its own time.
+ * Two reports that are further apart than this cannot be compared to compute a member's lag. Agents report at least
+ * every 20 s, and are not synchronized.
  */
 const COMPARABLE_MS_MAX = 2_000;
 
-/** What all rows need. */
+/** The input that all entries share. */
 type Context = {
   readonly observed: ObservedCluster;
   readonly leaderId: string | undefined;
@@ -28,48 +28,54 @@ type Context = {
   readonly before: ReadonlyMap<string, MemberStatus>;
 };
 
-/** One row for each Pod, and for each listed member without a Pod, by name. */
+/** Returns one entry for each Pod and for each listed member without a Pod, sorted by name. */
 export function memberStatuses(observed: ObservedCluster): readonly MemberStatus[] {
-  const leaderId = leaderIdOf(observed) ?? leaderBefore(observed);
+  const leaderId = leaderIdOf(observed) ?? previousLeaderId(observed);
   const leader = observed.pods.find((pod) => isMember(observed, pod, leaderId));
   const before = new Map(rememberedRows(observed).map((row) => [row.name, row]));
   const context: Context = { observed, leaderId, leader, before };
   const rows = new Map<string, MemberStatus>();
   for (const member of membershipOf(observed).members) {
-    // Two members of the same name cannot both have the Pod, and names have to be unique in the list.
+    // Names must be unique, and only one of two members with the same name can have the Pod, so the other is listed by
+    // its ID.
     const name = rows.has(member.name) ? member.id : member.name;
-    rows.set(name, ofListed(context, name, member));
+    rows.set(name, fromMemberList(context, name, member));
   }
   for (const pod of observed.pods) {
     const listed = rows.get(pod.name);
-    rows.set(pod.name, { ...listed, ...ofPod(context, pod, listed) });
+    rows.set(pod.name, { ...listed, ...fromPod(context, pod, listed) });
   }
   return [...rows.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** The leader, as far as it is known. Until the agents have answered, the one in the last status. */
+/**
+ * Returns the leader, as far as it is known. Until the agents have responded, this is the leader in the last status.
+ */
 export function leaderOf(observed: ObservedCluster): { readonly id?: string; readonly name?: string } {
-  const id = leaderIdOf(observed) ?? leaderBefore(observed);
+  const id = leaderIdOf(observed) ?? previousLeaderId(observed);
   const name =
     observed.pods.find((pod) => isMember(observed, pod, id))?.name ??
     membershipOf(observed).members.find((member) => member.id === id)?.name;
   return { ...(id === undefined ? {} : { id }), ...(name === undefined ? {} : { name }) };
 }
 
-/** An operator that has just started has no reports yet. The leader has not changed for that. */
-function leaderBefore(observed: ObservedCluster): string | undefined {
+/**
+ * Returns the leader in the last status. A newly started operator has no reports yet, which does not mean a leader
+ * change.
+ */
+function previousLeaderId(observed: ObservedCluster): string | undefined {
   const { leaderID } = observed.cluster.status ?? {};
   const row = rememberedRows(observed).find(({ id }) => id === leaderID);
   const pod = observed.pods.find(({ name }) => name === row?.name);
-  return pod !== undefined && isUnasked(observed, pod) ? leaderID : undefined;
+  return pod !== undefined && awaitsFirstResponse(observed, pod) ? leaderID : undefined;
 }
 
-/** Whether its member serves and its agent had no time to answer yet. */
-function isUnasked(observed: ObservedCluster, pod: ObservedPod): boolean {
+/** Returns whether the member is serving and its agent has not had time to respond yet. */
+function awaitsFirstResponse(observed: ObservedCluster, pod: ObservedPod): boolean {
   return pod.agent.kind === 'never' && !isSilent(observed, pod) && servesClients(observed, pod);
 }
 
-function ofListed({ leaderId, before }: Context, name: string, member: ListedMember): MemberStatus {
+function fromMemberList({ leaderId, before }: Context, name: string, member: ListedMember): MemberStatus {
   const { id, peerURL, clientURL } = member;
   const role = id === leaderId ? 'Leader' : member.role === 'Leader' ? 'Voter' : member.role;
   const last = before.get(name);
@@ -84,7 +90,7 @@ function ofListed({ leaderId, before }: Context, name: string, member: ListedMem
   };
 }
 
-/** What the last status still tells of a member whose agent does not answer. */
+/** Returns the fields that are carried over from the last status for a member whose agent is not responding. */
 function lastReportOf({ version, observedAt }: MemberStatus): Partial<MemberStatus> {
   return {
     ...(version === undefined ? {} : { version }),
@@ -92,7 +98,7 @@ function lastReportOf({ version, observedAt }: MemberStatus): Partial<MemberStat
   };
 }
 
-function ofPod(context: Context, pod: ObservedPod, listed: MemberStatus | undefined): MemberStatus {
+function fromPod(context: Context, pod: ObservedPod, listed: MemberStatus | undefined): MemberStatus {
   const { observed, before } = context;
   const ready = servesClients(observed, pod);
   const { problem } = pod;
@@ -100,7 +106,7 @@ function ofPod(context: Context, pod: ObservedPod, listed: MemberStatus | undefi
     problem === undefined || ready ? {} : { reason: problem.reason, message: shortened(problem.message) };
   const status = lastStatus(pod);
   if (status === undefined) {
-    const last = isUnasked(observed, pod) ? before.get(pod.name) : undefined;
+    const last = awaitsFirstResponse(observed, pod) ? before.get(pod.name) : undefined;
     return { ...(last === undefined ? {} : withoutRole(last)), name: pod.name, ready, ...why };
   }
   return {
@@ -112,17 +118,20 @@ function ofPod(context: Context, pod: ObservedPod, listed: MemberStatus | undefi
     reason: status.decision.reason,
     message: shortened(status.decision.message),
     ...why,
-    ...ofEtcd(context, pod, status, listed),
+    ...fromEtcd(context, pod, status, listed),
   };
 }
 
-/** The current role is in the member list. */
+/** Removes the role, because the member list has the current role. */
 function withoutRole({ role: _, ...row }: MemberStatus): MemberStatus {
   return row;
 }
 
-/** From an old report, only the figures are used, since they are dated. The current role is in the member list. */
-function ofEtcd(
+/**
+ * Returns the fields that etcd reports. From a stale report, only the values that `observedAt` dates are used; the
+ * member list has the current role.
+ */
+function fromEtcd(
   context: Context,
   pod: ObservedPod,
   { etcd }: AgentStatus,
@@ -150,7 +159,10 @@ function roleOf({ leaderId }: Context, etcd: AgentStatus['etcd']): 'Leader' | 'L
   return etcd.isLearner ? 'Learner' : 'Voter';
 }
 
-/** Entries that it is behind the leader; undefined if the two reports are not from the same time. */
+/**
+ * Returns how many raft entries the member is behind the leader, or undefined if the two reports are too far apart in
+ * time.
+ */
 function lagOf({ observed, leader }: Context, pod: ObservedPod): number | undefined {
   if (leader?.agent.kind !== 'heard' || pod.agent.kind !== 'heard') {
     return undefined;

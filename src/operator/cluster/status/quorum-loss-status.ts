@@ -11,9 +11,7 @@ import { survivorsOf } from '../members/survivors.ts';
 import { isEphemeral } from '../plan/out-of-turn.ts';
 import { wantedSize } from '../plan/plan-size.ts';
 
-const EMPTY = 'its volume is empty';
-
-/** Describes a cluster that is known to have no quorum. */
+/** Describes a cluster that is known to have lost quorum. */
 export function quorumLossOf(observed: ObservedCluster): QuorumLossStatus {
   const survivors = survivorsOf(observed);
   const lostMembers = membershipOf(observed)
@@ -34,7 +32,7 @@ export function quorumLossOf(observed: ObservedCluster): QuorumLossStatus {
   };
 }
 
-/** Returns the voters that a scale-down left without Pods, if scaling up would bring the quorum back. */
+/** Returns the voters that a scale-down left without Pods, if scaling up would restore quorum. */
 export function votersScaledDown(observed: ObservedCluster): MissingVoters | undefined {
   const ordinals = observed.pods.filter(({ deleting }) => !deleting).map(({ ordinal }) => ordinal);
   const missing = missingVoters(membershipOf(observed).members.filter(mayVote), ordinals);
@@ -55,7 +53,7 @@ function causeOf(
   if (survivors.some(({ rolledBackFrom }) => rolledBackFrom !== undefined)) {
     return 'VolumesRolledBack';
   }
-  return lost.length > 0 && lost.every(({ message }) => message === EMPTY)
+  return lost.length > 0 && lost.every(({ name }) => hasEmptyVolume(observed, name))
     ? 'VolumesLost'
     : 'MembersUnreachable';
 }
@@ -63,12 +61,17 @@ function causeOf(
 function lostMember(observed: ObservedCluster, name: string): LostMember {
   const pod = observed.pods.find((each) => each.name === name);
   if (pod === undefined) {
-    return { name, message: 'it has no Pod' };
+    return { name, message: 'Pod does not exist' };
   }
-  const status = freshStatus(observed, pod);
-  const isEmpty = status !== undefined && status.data === null && !status.hasData;
+  const message = hasEmptyVolume(observed, name) ? 'volume is empty' : whyUnhealthy(observed, pod);
   const node = pod.nodeName === undefined ? {} : { node: pod.nodeName };
-  return { name, message: isEmpty ? EMPTY : whyUnhealthy(observed, pod), ...node };
+  return { name, message, ...node };
+}
+
+function hasEmptyVolume(observed: ObservedCluster, name: string): boolean {
+  const pod = observed.pods.find((each) => each.name === name);
+  const status = pod === undefined ? undefined : freshStatus(observed, pod);
+  return status !== undefined && status.data === null && !status.hasData;
 }
 
 function recoveryOf(observed: ObservedCluster): Pick<QuorumLossStatus, 'restore' | 'nextRecovery'> {

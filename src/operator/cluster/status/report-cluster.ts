@@ -1,4 +1,4 @@
-/** Reports on one cluster: its status, its Events and its metrics. */
+/** Reports the state of one cluster through its status, Events and metrics. */
 
 import type { EventRecorder } from '../../../adapters/controller-runtime/events/event-recorder.ts';
 import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
@@ -19,23 +19,23 @@ import { authEvents } from './events/auth-events.ts';
 import { type ClusterEvent, clusterEvents, event } from './events/cluster-events.ts';
 import { statusChange } from './status-change.ts';
 
-/** The metrics of one cluster. */
+/** The size and health gauges of one cluster. */
 type ClusterGauges = {
   readonly namespace: string;
   readonly cluster: string;
-  /** Members in the member list. */
+  /** The number of members in the member list. */
   readonly members: number;
-  /** Whether a quorum serves; undefined while nobody expects one to, as in hibernation. */
+  /** Whether a quorum is serving. Undefined while none is expected, as in hibernation. */
   readonly isHealthy: boolean | undefined;
 };
 
 export type ClusterMetrics = {
   showCluster(gauges: ClusterGauges): void;
-  /** How its members, its database and its version are; replaces what was shown before. */
+  /** Replaces the metrics about the cluster's members, database and version. */
   showFigures(namespace: string, cluster: string, figures: ClusterFigures): void;
-  /** Until when the cluster's certificates are valid; replaces what was shown before. */
+  /** Replaces the metrics about certificate expiry. */
   showCertificates(namespace: string, cluster: string, expiries: readonly Expiry[]): void;
-  /** When the schedules of the cluster have last stored a backup, and restored one to prove it; replaces what was shown. */
+  /** Replaces the metrics about backup schedules, such as the times of the last backup and the last restore test. */
   showSchedules(namespace: string, cluster: string, schedules: readonly ObservedSchedule[]): void;
   forgetCluster(namespace: string, cluster: string): void;
 };
@@ -48,12 +48,12 @@ export type ClusterReportDeps = {
   readonly clusterDomain: string;
 };
 
-/** `againAfterMs`: when to report again if nothing else happens; undefined if the report is complete. */
+/** `againAfterMs` is the delay until a deferred status update is due, or undefined if the status is up to date. */
 type Reported =
-  | { readonly kind: 'told'; readonly againAfterMs: number | undefined }
+  | { readonly kind: 'reported'; readonly againAfterMs: number | undefined }
   | { readonly kind: 'failed'; readonly why: string };
 
-/** Writes the status if it has changed. Events are recorded only after that has succeeded. */
+/** Writes the status if it has changed. Events are recorded only after the write has succeeded. */
 export async function report(
   deps: ClusterReportDeps,
   observed: ClusterObservation,
@@ -76,20 +76,20 @@ export async function report(
   const before = observed.cluster.status;
   const change = statusChange(before, status, observed.nowMs, deps.own.statusWrittenMs(key));
   if (change.kind !== 'write') {
-    return { kind: 'told', againAfterMs: change.kind === 'later' ? change.afterMs : undefined };
+    return { kind: 'reported', againAfterMs: change.kind === 'later' ? change.afterMs : undefined };
   }
   const { apiVersion, kind } = observed.cluster;
   const object = { apiVersion, kind, metadata: { name, namespace, uid }, status: change.status };
   const outcome = await deps.writer.applyStatus(ETCD_CLUSTER, object, signal);
   if (outcome.kind !== 'done') {
-    return { kind: 'failed', why: `the status: ${failureText(outcome)}` };
+    return { kind: 'failed', why: `failed to update the status: ${failureText(outcome)}` };
   }
   deps.own.noteStatus(key, outcome.value, change.status, observed.nowMs);
   record(deps, observed, clusterEvents(before, change.status));
-  return { kind: 'told', againAfterMs: undefined };
+  return { kind: 'reported', againAfterMs: undefined };
 }
 
-/** Records which users and roles of etcd were just changed. */
+/** Records Events for the etcd users and roles that were just changed. */
 export function reportAuthChanges(
   deps: Pick<ClusterReportDeps, 'events'>,
   observed: ClusterObservation,
@@ -101,14 +101,14 @@ export function reportAuthChanges(
 function record(
   { events }: Pick<ClusterReportDeps, 'events'>,
   { cluster: { apiVersion, kind }, namespace, name, uid }: ClusterObservation,
-  news: readonly ClusterEvent[],
+  pending: readonly ClusterEvent[],
 ): void {
-  for (const each of news) {
+  for (const each of pending) {
     events.record({ apiVersion, kind, namespace, name, uid }, each);
   }
 }
 
-/** Writes Events about this cluster for the steps of a reconcile. */
+/** Returns the function with which reconcile steps record Events about this cluster. */
 export function announcerOf(deps: Pick<ClusterReportDeps, 'events'>, observed: ClusterObservation): Announce {
   return (reason, message) => record(deps, observed, [event(reason, message)]);
 }

@@ -6,24 +6,27 @@ import { timestampOf } from '../../../runtime/timestamp.ts';
 type StatusChange =
   | { readonly kind: 'none' }
   | { readonly kind: 'write'; readonly status: EtcdClusterStatus }
-  /** Write it after this time, if it still differs then. */
+  /** Write the status after this delay, if it still differs then. */
   | { readonly kind: 'later'; readonly afterMs: number };
 
 /**
- * While members join and leave, there are a dozen changes a second: more than anybody can follow, and a load for the
- * API server.
+ * The minimum interval between writes for member changes. While members join and leave, there are a dozen changes per
+ * second, which is too fast to follow and loads the API server.
  */
 export const ROWS_MS_MIN = 1_000;
-/** Messages with a counter change each time an agent looks. */
+/** The minimum interval between writes for message changes. A message with a counter changes on every agent check. */
 export const TEXT_MS_MIN = 2_000;
-/** Figures such as the raft index change all the time while clients write. */
+/**
+ * The minimum interval between writes for counters such as the raft index, which change constantly while clients write.
+ */
 export const FIGURES_MS_MIN = 300_000;
 
 /**
- * Whether `after` is worth writing over `before`, the status that the API server has. Fields and conditions of other
- * writers are ignored. The time of an agent's last report alone is no change. So a quiet cluster needs no writes, and
- * a busy one that is settled needs one every five minutes.
- * @param writtenMs when `before` was written, on the clock of `nowMs`, if that is known to the millisecond
+ * Decides whether to write `after` over `before`, the status on the API server. Fields and conditions of other writers
+ * are ignored, and a new time of an agent's last report is not a change. So an idle cluster causes no writes, and a
+ * busy but stable cluster causes one write every five minutes.
+ *
+ * @param writtenMs when `before` was written, on the clock of `nowMs`, if known to the millisecond
  */
 export function statusChange(
   before: EtcdClusterStatus | undefined,
@@ -42,32 +45,32 @@ export function statusChange(
 }
 
 /**
- * For each part of the status, how long after the last write a change of it is written. The first part that differs
- * counts.
+ * For each part of the status, the minimum time from the last write until a change is written. The first part that
+ * differs applies.
  */
 const WAITS: readonly (readonly [view: (status: EtcdClusterStatus) => unknown, waitMs: number])[] = [
-  [headlineOf, 0],
+  [urgentFieldsOf, 0],
   [withoutTexts, ROWS_MS_MIN],
-  [withoutFigures, TEXT_MS_MIN],
-  [figuresOf, FIGURES_MS_MIN],
+  [withoutCounters, TEXT_MS_MIN],
+  [countersOf, FIGURES_MS_MIN],
 ];
 
 function write(status: EtcdClusterStatus, nowMs: number): StatusChange {
   return { kind: 'write', status: { ...status, lastUpdateTime: timestampOf(nowMs) } };
 }
 
-/** A status without a time counts as written long ago. */
+/** Returns when the status was written. A status without a timestamp counts as written long ago. */
 function writtenAtMs(status: EtcdClusterStatus | undefined): number {
   const ms = Date.parse(status?.lastUpdateTime ?? '');
   return Number.isNaN(ms) ? 0 : ms;
 }
 
-/** The part of `before` that this operator writes. */
+/** Returns the part of the previous status that this operator writes. */
 function ownPart(
   { lastBackupTime: _, lastUpdateTime: __, ...own }: EtcdClusterStatus,
   after: EtcdClusterStatus,
 ): EtcdClusterStatus {
-  // These two conditions are removed when they no longer apply, which is a change too.
+  // These two conditions are removed when they no longer apply, which also counts as a change.
   const types = new Set([
     'BackupReady',
     'PredecessorFound',
@@ -78,8 +81,8 @@ function ownPart(
     : { ...own, conditions: own.conditions.filter(({ type }) => types.has(type)) };
 }
 
-/** The fields that people and programs wait for. */
-function headlineOf({
+/** Returns the fields that users and programs wait for, whose changes are written immediately. */
+function urgentFieldsOf({
   phase,
   size,
   clusterID,
@@ -95,19 +98,19 @@ function headlineOf({
   return { phase, size, clusterID, version, targetVersion, generation, observedGeneration, verdicts };
 }
 
-function withoutFigures({ members, conditions, ...others }: EtcdClusterStatus): unknown {
-  return { ...others, members: byName(members).map(withoutMemberFigures), conditions: byType(conditions) };
+function withoutCounters({ members, conditions, ...others }: EtcdClusterStatus): unknown {
+  return { ...others, members: byName(members).map(withoutMemberCounters), conditions: byType(conditions) };
 }
 
 function withoutTexts({ message: _, members, conditions, ...others }: EtcdClusterStatus): unknown {
   return {
     ...others,
-    members: byName(members).map(({ message: __, ...row }) => withoutMemberFigures(row)),
+    members: byName(members).map(({ message: __, ...row }) => withoutMemberCounters(row)),
     conditions: byType(conditions).map(({ message: __, ...condition }) => condition),
   };
 }
 
-function withoutMemberFigures({
+function withoutMemberCounters({
   raftIndex: _,
   lagEntries: __,
   dbSizeBytes: ___,
@@ -117,8 +120,10 @@ function withoutMemberFigures({
   return row;
 }
 
-/** Lags are left out: they follow from the indexes, and are only there when two reports are from the same time. */
-function figuresOf({ members }: EtcdClusterStatus): unknown {
+/**
+ * Returns the counters. Lag is excluded: it follows from the indexes, and is set only if two reports are close in time.
+ */
+function countersOf({ members }: EtcdClusterStatus): unknown {
   return byName(members).map(({ raftIndex, dbSizeBytes }) => ({ raftIndex, dbSizeBytes }));
 }
 
@@ -130,7 +135,7 @@ function byType(conditions: readonly Condition[] = []): readonly Condition[] {
   return conditions.toSorted((a, b) => (a.type < b.type ? -1 : 1));
 }
 
-/** The same text for equal JSON, whatever the order of its fields. */
+/** Serializes a value as JSON with sorted keys, so that equal values have equal text. */
 function canonical(value: unknown): string {
   return JSON.stringify(value, (_, field: unknown) =>
     typeof field === 'object' && field !== null && !Array.isArray(field)

@@ -1,4 +1,6 @@
-/** The record, the Pods and each agent are heard on connections of their own, so any of them may be behind the others. */
+/**
+ * The record, the Pods and each agent are observed over separate connections, so any of them can lag behind the others.
+ */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { AgentStatusMember } from '../../../../src/model/agent-status.ts';
@@ -32,18 +34,18 @@ function running(...members: AgentStatusMember[]): Report {
   return (cluster, ordinal) => cluster.word(ordinal, { members });
 }
 
-const BEFORE_THE_SEAL = {
-  'has just looked': empty(null, 'gated', 'NewVolume'),
+const BEFORE_FORMATION = {
+  'has just checked its volume': empty(null, 'gated', 'NewVolume'),
   'waits for the others': empty('Unformed', 'forming', 'VolumeUnheard'),
 };
-const OF_THE_SEED = {
-  ...BEFORE_THE_SEAL,
+const SEED_REPORTS = {
+  ...BEFORE_FORMATION,
   seeds: empty('Forming', 'starting', 'SeedClaimed'),
   'serves alone': running(aRow(0)),
   'serves with another': running(aRow(0), aRow(1)),
 };
-const OF_A_JOINER = {
-  ...BEFORE_THE_SEAL,
+const JOINER_REPORTS = {
+  ...BEFORE_FORMATION,
   'waits for the seed': empty('Forming', 'forming', 'SeedElsewhere'),
   'cannot reach the seed yet': empty('Formed', 'gated', 'PeersUnreachable'),
   registers: empty('Formed', 'joining', 'NotListed', aRow(0)),
@@ -56,15 +58,15 @@ function warningsOf(before: AnObservedCluster, after: AnObservedCluster): readon
     .map(({ reason }) => reason);
 }
 
-it('warns of nothing while a cluster forms, whichever report is heard late', () => {
+it('records no warning while a cluster forms, regardless of which report is late', () => {
   const creating = anObservedCluster(3)
     .after({ phase: 'Creating', size: 3 })
     .pod(0, { ready: false })
     .pod(1, { ready: false })
     .pod(2, { ready: false });
-  const warned = Object.entries(OF_THE_SEED).flatMap(([seed, ofSeed]) =>
-    Object.entries(OF_A_JOINER).flatMap(([first, ofFirst]) =>
-      Object.entries(OF_A_JOINER).flatMap(([second, ofSecond]) =>
+  const warned = Object.entries(SEED_REPORTS).flatMap(([seed, ofSeed]) =>
+    Object.entries(JOINER_REPORTS).flatMap(([first, ofFirst]) =>
+      Object.entries(JOINER_REPORTS).flatMap(([second, ofSecond]) =>
         warningsOf(creating, ofSecond(ofFirst(ofSeed(creating, 0), 1), 2)).map(
           (reason) => `${reason}: the seed ${seed}, one ${first}, one ${second}`,
         ),
@@ -74,9 +76,9 @@ it('warns of nothing while a cluster forms, whichever report is heard late', () 
   assert.deepEqual(warned, []);
 });
 
-it('takes no volume for lost that was emptied for another generation, or whose data is coming back', () => {
-  const whole = anObservedCluster(3).written();
-  const all = (report: Report): AnObservedCluster => report(report(report(whole, 0), 1), 2);
+it('does not report data loss for volumes that were emptied for another generation or are getting their data back', () => {
+  const healthy = anObservedCluster(3).written();
+  const all = (report: Report): AnObservedCluster => report(report(report(healthy, 0), 1), 2);
   const lost = all(empty('Formed', 'gated', 'PeersUnreachable'));
   assert.equal(lost.condition('DataLost'), 'True TooManyVolumesEmpty');
   assert.equal(lost.recorded({ ...formed(), generation: 2 }).condition('DataLost'), 'False NoLossSeen');

@@ -12,7 +12,7 @@ import {
   NOW_MS,
 } from '../../../support/an-observed-cluster.ts';
 
-/** Such as `demo-0 a0 Leader ready`. */
+/** Formats each member, for example as `demo-0 a0 Leader ready`. */
 function rowsOf({ status }: AnObservedCluster): readonly string[] {
   return (status.members ?? []).map(({ name, id, role, ready }) =>
     [name, id ?? '-', role ?? '-', ready === true ? 'ready' : 'unready'].join(' '),
@@ -23,11 +23,11 @@ function rowOf({ status }: AnObservedCluster, name: string): MemberStatus | unde
   return status.members?.find((row) => row.name === name);
 }
 
-const WHOLE = ['demo-0 a0 Leader ready', 'demo-1 a1 Voter ready', 'demo-2 a2 Voter ready'];
+const HEALTHY = ['demo-0 a0 Leader ready', 'demo-1 a1 Voter ready', 'demo-2 a2 Voter ready'];
 
-describe('the members in status', () => {
-  it('are what their agents say', () => {
-    assert.deepEqual(rowsOf(anObservedCluster()), WHOLE);
+describe('the members in the status', () => {
+  it('match the reports of their agents', () => {
+    assert.deepEqual(rowsOf(anObservedCluster()), HEALTHY);
     assert.deepEqual(rowOf(anObservedCluster(), 'demo-1'), {
       name: 'demo-1',
       id: 'a1',
@@ -45,7 +45,7 @@ describe('the members in status', () => {
     });
   });
 
-  it('are not ready as learners, whatever their Pods say', () => {
+  it('are not ready as learners, regardless of Pod readiness', () => {
     const learning = anObservedCluster()
       .word(2, { etcd: { isLearner: true } })
       .listing(aRow(0), aRow(1), aRow(2, 'Learner'));
@@ -62,14 +62,14 @@ describe('the members in status', () => {
     assert.equal(shrinking.status.currentReplicas, 5);
   });
 
-  it('are ready beside a silent agent, with its last word and how old it is', () => {
+  it('stay ready if their agent does not respond, and show its last report and time', () => {
     const silent = anObservedCluster().silent(1).later(3_600_000);
     assert.equal(rowsOf(silent)[1], 'demo-1 a1 Voter ready');
     assert.equal(rowOf(silent, 'demo-1')?.observedAt, '2026-01-02T03:04:05.678Z');
     assert.equal(rowOf(silent, 'demo-1')?.lagEntries, undefined);
   });
 
-  it('are shown without a Pod as they are listed, with when they were heard last', () => {
+  it('are taken from the member list if they have no Pod, with the time of their last report', () => {
     const gone = anObservedCluster().written().withoutPod(2).later(1_000);
     assert.deepEqual(rowsOf(gone).at(-1), 'demo-2 a2 Voter unready');
     assert.equal(rowOf(gone, 'demo-2')?.observedAt, '2026-01-02T03:04:05.678Z');
@@ -77,12 +77,12 @@ describe('the members in status', () => {
     assert.equal(rowOf(gone, 'demo-2')?.reason, undefined);
   });
 
-  it('have no age where nobody ever heard them', () => {
+  it('have no report time if they never reported', () => {
     const row = rowOf(anObservedCluster().withoutPod(2), 'demo-2');
     assert.deepEqual([row?.observedAt, row?.version], [undefined, undefined]);
   });
 
-  it('say nothing of another member’s last word', () => {
+  it('do not inherit the last report of a replaced member', () => {
     const replaced = anObservedCluster()
       .written()
       .withoutPod(2)
@@ -91,17 +91,17 @@ describe('the members in status', () => {
     assert.equal(rowOf(replaced, 'demo-2')?.observedAt, undefined);
   });
 
-  it('begin with their Pods, without a claim', () => {
+  it('appear as soon as their Pods exist, with only a name', () => {
     const starting = anObservedCluster(1).pod(1, { ready: false, agent: { kind: 'never' } });
     assert.deepEqual(rowOf(starting, 'demo-1'), { name: 'demo-1', ready: false });
   });
 
-  it('tell why Kubernetes cannot run them', () => {
+  it('show why Kubernetes cannot run them', () => {
     const row = rowOf(anObservedCluster().stuck(2, 'ImagePullBackOff'), 'demo-2');
     assert.deepEqual([row?.reason, row?.message], ['ImagePullBackOff', 'It cannot run']);
   });
 
-  it('tell why their agents wait, shortened where that is long', () => {
+  it('show why their agents are waiting, and truncate a long message', () => {
     const row = rowOf(
       anObservedCluster()
         .gated(2, 'QuorumLost')
@@ -112,7 +112,7 @@ describe('the members in status', () => {
     assert.equal(row?.message?.length, 1_024);
   });
 
-  it('are remembered in hibernation, and nobody leads', () => {
+  it('are retained in hibernation, without a leader', () => {
     const stopped = anObservedCluster().written().wanting({ size: 0 }).set({ replicas: 0 }).withoutPods();
     const expected = ['demo-0 a0 Voter unready', 'demo-1 a1 Voter unready', 'demo-2 a2 Voter unready'];
     assert.deepEqual(rowsOf(stopped), expected);
@@ -120,19 +120,19 @@ describe('the members in status', () => {
     assert.equal(stopped.status.leaderID, undefined);
   });
 
-  it('are not those of an earlier cluster of that name', () => {
+  it('exclude members of an earlier cluster with the same name', () => {
     const other = anObservedCluster().written().withoutPods().remembering({ clusterID: 'cf' });
     assert.deepEqual(rowsOf(other), []);
   });
 
-  it('are remembered without a role where none was told, and are none without an ID', () => {
+  it('are retained without a role if none was recorded, and are dropped if they have no ID', () => {
     const remembered = anObservedCluster()
       .remembering({ members: [{ name: 'demo-0', id: 'a0' }, { name: 'demo-1' }] })
       .withoutPods();
     assert.deepEqual(rowsOf(remembered), ['demo-0 a0 - unready']);
   });
 
-  it('are known by the host of their peer URL before they have a name, or else by their ID', () => {
+  it('are named after their peer hostname until they have a name, or else after their ID', () => {
     const joining = anObservedCluster(1).listing(
       aRow(0),
       aRow(1, 'Unstarted'),
@@ -143,28 +143,28 @@ describe('the members in status', () => {
     assert.deepEqual(rowsOf(joining).at(-1), 'demo-1 a1 Unstarted unready');
   });
 
-  it('keep apart what bears one name', () => {
+  it('are listed separately if two have the same name', () => {
     const twice = anObservedCluster(1).listing(aRow(0), { ...aRow(0, 'Voter'), id: 'af' });
     assert.deepEqual(rowsOf(twice), ['af af Voter unready', 'demo-0 a0 Leader ready']);
   });
 
-  it('are not believed to be what an agent says at the address of another Pod', () => {
+  it('ignore a report that comes from another Pod', () => {
     const mistaken = anObservedCluster().pod(2, { uid: 'another' });
     assert.equal(rowOf(mistaken, 'demo-2')?.raftIndex, undefined);
   });
 });
 
-describe('the list of members', () => {
-  it('is that of the voter that has applied most', () => {
+describe('the member list', () => {
+  it('comes from the voter with the highest applied index', () => {
     const ahead = anObservedCluster()
       .word(0, { etcd: { raftAppliedIndex: '10' } })
       .word(1, { etcd: { raftAppliedIndex: '12' }, members: [aRow(0), aRow(1)] })
       .word(2, { etcd: { raftAppliedIndex: '11' } })
       .withoutPod(2);
-    assert.deepEqual(rowsOf(ahead), WHOLE.slice(0, 2));
+    assert.deepEqual(rowsOf(ahead), HEALTHY.slice(0, 2));
   });
 
-  it('is the latest where nobody serves, and never an empty one', () => {
+  it('comes from the latest non-empty report if no member is serving', () => {
     const late = (ordinal: number, ageMs: number) => ({
       agent: { ...heard(anAgentStatus({ ordinal })), heardAtMs: NOW_MS - ageMs },
     });
@@ -179,7 +179,7 @@ describe('the list of members', () => {
     assert.equal(rowsOf(down)[2], 'demo-2 - - unready');
   });
 
-  it('is not that of a member in another cluster', () => {
+  it('never comes from a member of another cluster', () => {
     const foreign = anObservedCluster()
       .word(2, { etcd: { clusterId: 'cf', raftAppliedIndex: '99999999999999999999' }, members: [aRow(2)] })
       .withoutPod(1);
@@ -188,7 +188,7 @@ describe('the list of members', () => {
 });
 
 describe('the leader', () => {
-  it('is whom the words of the highest term name, although its own agent is silent', () => {
+  it('is taken from the report with the highest term, even if its own agent does not respond', () => {
     const elected = anObservedCluster()
       .silent(2)
       .word(0, { etcd: { leaderId: 'a0', raftTerm: '2' } })
@@ -200,12 +200,12 @@ describe('the leader', () => {
     );
   });
 
-  it('is nobody while no word names one', () => {
+  it('is undefined if no report names one', () => {
     const electing = anObservedCluster(1).word(0, { etcd: { leaderId: null } });
     assert.deepEqual([electing.status.leaderID, electing.status.leader], [undefined, undefined]);
   });
 
-  it('has no name where it has neither Pod nor row', () => {
+  it('has no name if it has no Pod and is not listed', () => {
     const alone = anObservedCluster(1).word(0, { etcd: { leaderId: 'af', raftTerm: 'none' } });
     assert.deepEqual([alone.status.leaderID, alone.status.leader], ['af', undefined]);
   });
@@ -222,17 +222,17 @@ describe('the lag of a member', () => {
       : behind;
   };
 
-  it('is counted in raft entries, and never less than none', () => {
+  it('is counted in raft entries, and is never negative', () => {
     assert.equal(rowOf(behind, 'demo-1')?.lagEntries, 10);
     assert.equal(rowOf(behind.word(1, { etcd: { raftIndex: '1001' } }), 'demo-1')?.lagEntries, 0);
   });
 
-  it('is not told from words of different times, unless both say the same', () => {
+  it('is omitted for reports from different times, unless their indexes are equal', () => {
     assert.equal(rowOf(heardAt(20_000), 'demo-1')?.lagEntries, undefined);
     assert.equal(rowOf(heardAt(20_000).word(1, { etcd: { raftIndex: '1000' } }), 'demo-1')?.lagEntries, 0);
   });
 
-  it('is not told where an index is no number, or nobody leads', () => {
+  it('is omitted if an index is not a number, or if there is no leader', () => {
     assert.equal(rowOf(behind.word(1, { etcd: { raftIndex: '' } }), 'demo-1')?.lagEntries, undefined);
     assert.equal(
       rowOf(behind.silent(0).word(1, { etcd: { leaderId: null } }), 'demo-1')?.lagEntries,
@@ -241,35 +241,35 @@ describe('the lag of a member', () => {
   });
 });
 
-describe('an operator that has just started', () => {
+describe('a newly started operator', () => {
   const before = anObservedCluster().written();
-  const unheard = [0, 1, 2].reduce(
+  const withoutReports = [0, 1, 2].reduce(
     (cluster, ordinal) => cluster.pod(ordinal, { agent: { kind: 'never' } }),
     before,
   );
 
-  it('says of members that serve what was written last, until it has asked', () => {
-    assert.deepEqual(unheard.status, before.status);
+  it('repeats the last status of serving members until their agents have had time to respond', () => {
+    assert.deepEqual(withoutReports.status, before.status);
   });
 
-  it('claims nothing more of agents that were asked in vain', () => {
-    const asked = [0, 1, 2].reduce(
+  it('drops the last status of agents that did not respond in time', () => {
+    const polled = [0, 1, 2].reduce(
       (cluster, ordinal) => cluster.pod(ordinal, { agent: { kind: 'never', askedSinceMs: NOW_MS } }),
-      unheard,
+      withoutReports,
     );
-    assert.equal(asked.later(5_000).status.leaderID, 'a0');
-    assert.equal(asked.later(5_001).status.leaderID, undefined);
-    assert.equal(asked.later(5_001).condition('Degraded'), 'True AgentsSilent');
-    assert.equal(rowOf(asked.later(5_001), 'demo-0')?.reason, undefined);
+    assert.equal(polled.later(5_000).status.leaderID, 'a0');
+    assert.equal(polled.later(5_001).status.leaderID, undefined);
+    assert.equal(polled.later(5_001).condition('Degraded'), 'True AgentsSilent');
+    assert.equal(rowOf(polled.later(5_001), 'demo-0')?.reason, undefined);
   });
 
-  it('does not repeat what was said of a Pod that does not serve any more', () => {
-    const row = rowOf(unheard.pod(1, { ready: false }), 'demo-1');
+  it('does not repeat the last status of a Pod that has stopped serving', () => {
+    const row = rowOf(withoutReports.pod(1, { ready: false }), 'demo-1');
     assert.deepEqual([row?.ready, row?.reason], [false, undefined]);
   });
 
-  it('starts from nothing where nothing was written for this cluster', () => {
-    assert.deepEqual(rowsOf(unheard.unwritten().recorded(formed())), [
+  it('starts empty if no status was written for this cluster', () => {
+    assert.deepEqual(rowsOf(withoutReports.unwritten().recorded(formed())), [
       'demo-0 - - ready',
       'demo-1 - - ready',
       'demo-2 - - ready',

@@ -14,20 +14,20 @@ import { aTroubledCluster } from '../plan/a-troubled-cluster.ts';
 const fresh = anObservedCluster().status;
 const written: EtcdClusterStatus = { ...fresh, lastUpdateTime: '2026-01-02T03:04:05Z' };
 
-/** What is done about `after` so long after `written` was written. */
+/** Returns the decision about `after`, `ms` milliseconds after the previous status was written. */
 function changeAfter(ms: number, after: EtcdClusterStatus, before = written): string {
   const change = statusChange(before, after, NOW_MS + ms);
   return change.kind === 'later' ? `later ${change.afterMs}` : change.kind;
 }
 
-/** The same status, with the first member otherwise. */
+/** The same status with changes to the first member. */
 function withMember(fields: Partial<MemberStatus>): EtcdClusterStatus {
   const [first = { name: 'demo-0' }, ...others] = fresh.members ?? [];
   return { ...fresh, members: [{ ...first, ...fields }, ...others] };
 }
 
 describe('a status', () => {
-  it('is written the first time, and stamped', () => {
+  it('is written the first time, with a timestamp', () => {
     assert.deepEqual(statusChange(undefined, fresh, NOW_MS), { kind: 'write', status: written });
   });
 
@@ -36,7 +36,7 @@ describe('a status', () => {
     assert.equal(changeAfter(10 * FIGURES_MS_MIN, fresh), 'none');
   });
 
-  it('is written at once when what people wait for changes', () => {
+  it('is written immediately when a field that users wait for changes', () => {
     const { clusterID: _, ...formless } = fresh;
     for (const after of [
       { ...fresh, phase: 'Scaling' as const },
@@ -48,7 +48,7 @@ describe('a status', () => {
     }
   });
 
-  it('waits a moment where members come and go', () => {
+  it('is deferred briefly for member changes', () => {
     const { leader: _, ...leaderless } = fresh;
     for (const after of [
       { ...fresh, readyReplicas: 2 },
@@ -62,7 +62,7 @@ describe('a status', () => {
     }
   });
 
-  it('goes by when it was really written where that is known', () => {
+  it('uses the exact time of the last write if it is known', () => {
     const after = { ...fresh, readyReplicas: 2 };
     assert.deepEqual(statusChange(written, after, NOW_MS + 900, NOW_MS + 800), {
       kind: 'later',
@@ -70,7 +70,7 @@ describe('a status', () => {
     });
   });
 
-  it('waits a little where only sentences change', () => {
+  it('is deferred a little longer if only messages change', () => {
     for (const after of [
       { ...fresh, message: 'Another sentence.' },
       withMember({ message: '17 entries behind.' }),
@@ -81,25 +81,25 @@ describe('a status', () => {
     }
   });
 
-  it('waits long where only figures change', () => {
+  it('is deferred for minutes if only counters change', () => {
     for (const after of [withMember({ raftIndex: '1' }), withMember({ dbSizeBytes: 1 })]) {
       assert.equal(changeAfter(1_000, after), `later ${FIGURES_MS_MIN - 1_000}`);
       assert.equal(changeAfter(FIGURES_MS_MIN, after), 'write');
     }
   });
 
-  it('is never written because agents were heard again, or words were of the same time', () => {
+  it('is never written only because of a new report time or lag', () => {
     const after = withMember({ observedAt: '2026-01-02T04:00:00Z', lagEntries: 7 });
     assert.equal(changeAfter(10 * FIGURES_MS_MIN, after), 'none');
   });
 
-  it('carries all figures whenever it is written', () => {
+  it('includes the current counters whenever it is written', () => {
     const after = { ...withMember({ raftIndex: '1', observedAt: 'then' }), phase: 'Scaling' as const };
     const change = statusChange(written, after, NOW_MS);
     assert.deepEqual(change.kind === 'write' ? change.status.members : undefined, after.members);
   });
 
-  it('is compared without what others write, and in any order', () => {
+  it('is compared regardless of order and of the fields of other writers', () => {
     const others = {
       type: 'example.com/Audited',
       status: 'True',
@@ -120,18 +120,18 @@ describe('a status', () => {
     }
   });
 
-  it('counts as old where it does not say when it was written, and as new where its clock is ahead', () => {
+  it('counts as old without a timestamp, and as new with a timestamp in the future', () => {
     const after = withMember({ raftIndex: '1' });
     assert.equal(changeAfter(0, after, fresh), 'write');
     assert.equal(changeAfter(-60_000, after), `later ${FIGURES_MS_MIN}`);
   });
 
-  it('is written where the one before is not even complete', () => {
+  it('is written if the previous status is incomplete', () => {
     assert.equal(changeAfter(0, fresh, {}), 'write');
     assert.equal(changeAfter(0, {}, {}), 'none');
   });
 
-  it('is the same as itself for every cluster there can be', () => {
+  it('is equal to itself for every possible cluster', () => {
     fc.assert(
       fc.property(aTroubledCluster(), (cluster) => {
         const before = cluster.written();

@@ -1,4 +1,4 @@
-/** The condition AuthReady. */
+/** The AuthReady condition. */
 
 import type { ConditionReason } from '../../../../api/condition-reasons.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
@@ -7,19 +7,20 @@ import type { AuthResult } from '../../plan/reconcile-result.ts';
 import type { Verdict } from './conditions.ts';
 
 type AuthVerdict = Verdict & {
-  /** Whether authentication is as the spec asks. */
+  /** Whether authentication matches the spec. */
   readonly isAsWanted: boolean;
 };
 
 const ON: ConditionReason = 'AuthEnabled';
 
 /**
- * `result` is undefined if no member could be asked. Then the last condition stays, as long as it can still be true.
+ * Returns the AuthReady verdict. `result` is undefined if no member could be queried; the previous condition is then
+ * kept as long as it can still be true.
  */
 export function authVerdict(observed: ObservedCluster, result: AuthResult | undefined): AuthVerdict {
   return result === undefined
-    ? unasked(observed)
-    : { ...verdictOf(result, observed), isAsWanted: isEnd(result) };
+    ? verdictWithoutResult(observed)
+    : { ...verdictOf(result, observed), isAsWanted: isFinalState(result) };
 }
 
 function verdictOf(result: AuthResult, observed: ObservedCluster): Verdict {
@@ -29,9 +30,11 @@ function verdictOf(result: AuthResult, observed: ObservedCluster): Verdict {
     case 'on':
       return onVerdict(result);
     case 'held':
-      return underWay('etcd’s authentication is turned on once every member serves clients by TLS alone.');
+      return inProgress(
+        'Authentication will be enabled when every member accepts only TLS connections from clients.',
+      );
     case 'unfinished':
-      return underWay('Users and roles are being made as the spec declares them.');
+      return inProgress('Updating users and roles to match the spec.');
     case 'delayed':
       return { status: 'False', reason: 'AuthDelayed', message: delayedText(result.why, observed) };
     case 'blocked':
@@ -39,21 +42,22 @@ function verdictOf(result: AuthResult, observed: ObservedCluster): Verdict {
   }
 }
 
-function isEnd(result: AuthResult): boolean {
+function isFinalState(result: AuthResult): boolean {
   return result.kind === 'off' || (result.kind === 'on' && onVerdict(result).reason === ON);
 }
 
 const DISABLED: Verdict = {
   status: 'False',
   reason: 'AuthDisabled',
-  message: 'spec.security.auth asks for no authentication: every client that reaches etcd may do everything.',
+  message:
+    'Authentication is not enabled in spec.security.auth. Every client that can connect to etcd has full access.',
 };
 
 function onVerdict({ problems, rootHasNoPassword }: Extract<AuthResult, { kind: 'on' }>): Verdict {
   const [first] = problems;
   if (first !== undefined) {
     const reason = problems.find((each) => each.reason === 'SecretMissing')?.reason ?? first.reason;
-    const message = `${problems.map((each) => each.message).join('; ')}. Everything else is as declared, and nobody is removed for it.`;
+    const message = `${problems.map((each) => each.message).join('; ')}. All other users and roles match the spec, and no user is removed because of this problem.`;
     return { status: 'False', reason, message };
   }
   return rootHasNoPassword
@@ -61,45 +65,44 @@ function onVerdict({ problems, rootHasNoPassword }: Extract<AuthResult, { kind: 
         status: 'False',
         reason: 'RootWithoutPassword',
         message:
-          'Somebody created etcd’s user root without a password, and etcd cannot add one: root can only log in by certificate. To give it the declared password, turn authentication off, delete the user, and turn it on again.',
+          'The etcd user root was created without a password, so root can authenticate only by certificate. etcd cannot add a password to such a user. To use the password from the spec, disable authentication, delete the user root, and enable authentication again.',
       }
     : {
         status: 'True',
         reason: ON,
-        message:
-          'etcd asks clients who they are, and had the users and roles that are declared when it was last asked.',
+        message: 'Authentication is enabled. Users and roles matched the spec at the last check.',
       };
 }
 
 function delayedText(why: string, observed: ObservedCluster): string {
   return isAuthWanted(observed)
-    ? `etcd’s users and roles could not be read or changed (${why}). This is tried again.`
-    : `etcd’s authentication could not be turned off (${why}). This is tried again, and TLS stays on until then.`;
+    ? `Failed to read or update the etcd users and roles (${why}). The operator keeps retrying.`
+    : `Failed to disable authentication (${why}). The operator keeps retrying, and TLS stays enabled until authentication is disabled.`;
 }
 
-function underWay(message: string): Verdict {
+function inProgress(message: string): Verdict {
   return { status: 'False', reason: 'AuthUnderWay', message };
 }
 
-function unasked(observed: ObservedCluster): AuthVerdict {
-  const isWanted = isAuthWanted(observed);
-  if (!isWanted && !mayAuthBeOn(observed)) {
+function verdictWithoutResult(observed: ObservedCluster): AuthVerdict {
+  const isDesired = isAuthWanted(observed);
+  if (!isDesired && !mayAuthBeOn(observed)) {
     return { ...DISABLED, isAsWanted: true };
   }
   const last = lastAuthCondition(observed);
-  const reason = LASTING.find((each) => each === last?.reason);
-  if (isWanted && last !== undefined && reason !== undefined) {
-    const isAsWanted = reason === ON;
-    return { status: isAsWanted ? 'True' : 'False', reason, message: last.message, isAsWanted };
+  const reason = PERSISTENT_REASONS.find((each) => each === last?.reason);
+  if (isDesired && last !== undefined && reason !== undefined) {
+    const isEnabled = reason === ON;
+    return { status: isEnabled ? 'True' : 'False', reason, message: last.message, isAsWanted: isEnabled };
   }
-  const message = isWanted
-    ? 'etcd’s authentication is turned on once its members serve.'
-    : 'etcd’s authentication is turned off once a member serves; TLS stays on until then.';
-  return { ...underWay(message), isAsWanted: false };
+  const message = isDesired
+    ? 'Authentication will be enabled when the members are serving.'
+    : 'Authentication will be disabled when a member is serving. TLS stays enabled until then.';
+  return { ...inProgress(message), isAsWanted: false };
 }
 
-/** Reasons that stay while no member can be asked. */
-const LASTING: readonly ConditionReason[] = [
+/** Reasons that are kept while no member can be queried. */
+const PERSISTENT_REASONS: readonly ConditionReason[] = [
   ON,
   'SecretMissing',
   'PasswordUnusable',

@@ -4,32 +4,36 @@ import type { Expiry } from '../../../tls/expiry.ts';
 import type { Verdict } from './conditions.ts';
 
 const DAY_MS = 86_400_000;
-/** Reported once for each of these. Certificates that are renewed in time never come so close. */
-const DAYS_TOLD = [1, 7, 30] as const;
+/** An expiry is reported once at each of these thresholds. Certificates that are renewed on time never reach them. */
+const WARNING_DAYS = [1, 7, 30] as const;
 
 /**
- * What to report about the certificate that expires first; undefined while it has more than 30 days. `given`: the Secret
- * of somebody's own that those of members are copied from.
+ * Returns the verdict about the certificate that expires first, or undefined if it is valid for more than 30 days.
+ *
+ * @param userSecret the user-provided Secret from which the members' certificates are copied
  */
 export function expiryVerdict(
   expiries: readonly Expiry[],
   nowMs: number,
-  given?: TlsSpec['certificateSecret'],
+  userSecret?: TlsSpec['certificateSecret'],
 ): Verdict | undefined {
   const first = expiries.toSorted((a, b) => a.notAfterMs - b.notAfterMs)[0];
   if (first === undefined) {
     return undefined;
   }
   const leftMs = first.notAfterMs - nowMs;
-  const isGiven = given !== undefined && (first.certificate === 'server' || first.certificate === 'peer');
-  const what = `The ${first.certificate === 'authority' ? 'CA' : first.certificate} certificate in Secret ${isGiven ? given : first.secret}`;
-  const remedy = isGiven ? 'Put a new one there; members take it up within two minutes.' : REMEDY;
+  const isUserProvided =
+    userSecret !== undefined && (first.certificate === 'server' || first.certificate === 'peer');
+  const what = `The ${first.certificate === 'authority' ? 'CA' : first.certificate} certificate in Secret ${isUserProvided ? userSecret : first.secret}`;
+  const remedy = isUserProvided
+    ? 'Store a new certificate in that Secret; members reload it within two minutes.'
+    : REMEDY;
   const until = timestampOf(first.notAfterMs);
   if (leftMs < 0) {
     const message = `${what} expired on ${until} and is no longer accepted. ${remedy}`;
     return { status: 'False', reason: 'CertificateExpired', message };
   }
-  const days = DAYS_TOLD.find((each) => leftMs < each * DAY_MS);
+  const days = WARNING_DAYS.find((each) => leftMs < each * DAY_MS);
   return days === undefined
     ? undefined
     : {
@@ -40,4 +44,4 @@ export function expiryVerdict(
 }
 
 const REMEDY =
-  'If spec.security.tls names a Secret or an issuer, renew it there. Certificates of the operator are renewed if autoRotate is true.';
+  'If spec.security.tls names a Secret or an issuer, renew the certificate there. The operator renews its own certificates if autoRotate is true.';

@@ -1,4 +1,4 @@
-/** The conditions of a cluster: each says what was seen and what to do about it. */
+/** The conditions of a cluster. Each message describes what was observed and what to do about it. */
 
 import type { ConditionReason, QuotedReason } from '../../../../api/condition-reasons.ts';
 import { transitionTime } from '../../../../api/transition-time.ts';
@@ -9,15 +9,15 @@ import type { Problem } from '../../../../model/problem.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
 
-/** What a condition says, before the time of its last change is added. */
+/** The status, reason and message of a condition, without its transition time. */
 export type Verdict = Problem<ConditionReason | QuotedReason> & { readonly status: Condition['status'] };
 
 export type Finding = Verdict & { readonly type: ClusterConditionType };
 
-/** Nobody reads more; messages of etcd and the kubelet can be long. */
+/** Longer messages are truncated. Messages from etcd and the kubelet can be very long. */
 const MESSAGE_CHARS_MAX = 1_024;
 
-/** The conditions for status. */
+/** Converts findings to `status.conditions`. */
 export function conditionsOf(observed: ObservedCluster, findings: readonly Finding[]): readonly Condition[] {
   const before = observed.cluster.status?.conditions;
   const now = timestampOf(observed.nowMs);
@@ -34,7 +34,9 @@ export function shortened(message: string): string {
   return message.length <= MESSAGE_CHARS_MAX ? message : `${message.slice(0, MESSAGE_CHARS_MAX - 1)}…`;
 }
 
-/** The message of the worst condition, for one line of `kubectl get -o wide`; empty if all is well. */
+/**
+ * Returns the message of the most severe condition, for `kubectl get -o wide`. Returns an empty string if all is well.
+ */
 export function worstMessage(findings: readonly Finding[]): string {
   return shortened(worstCondition(findings)?.message ?? '');
 }

@@ -19,38 +19,41 @@ import { recordRemedy } from './failure.ts';
 type Part = Pick<Finding, 'reason' | 'message'>;
 
 /**
- * The condition Degraded: whether something of a formed cluster is missing or broken. The worst comes first, and the
- * message names everything.
+ * Returns the Degraded condition: whether any part of a formed cluster is missing or broken. The reason is that of the
+ * most severe problem, and the message lists all problems.
  */
 export function degraded(observed: ObservedCluster): Finding {
   if (formationOf(observed) !== 'Formed' || wantedSize(observed) === 0) {
-    return answer('False', {
+    return toFinding('False', {
       reason: 'NotRunning',
-      message: 'No member is expected to serve now.',
+      message: 'No members are expected to be serving, because the cluster is hibernated or not formed yet.',
     });
   }
   const parts = [
-    ...complaints(observed, saysDataDiffers),
-    ...recordGone(observed),
+    ...agentProblems(observed, saysDataDiffers),
+    ...recordProblems(observed),
     ...votersUnhealthy(observed),
-    ...complaints(observed, (reason) => needsHuman(reason) && !saysDataDiffers(reason)),
-    ...silent(observed),
+    ...agentProblems(observed, (reason) => needsHuman(reason) && !saysDataDiffers(reason)),
+    ...unresponsiveAgents(observed),
   ];
   const [worst] = parts;
   if (worst !== undefined) {
     const message = parts.map((part) => part.message).join(' ');
-    return answer('True', { reason: worst.reason, message });
+    return toFinding('True', { reason: worst.reason, message });
   }
-  return membershipOf(observed).source === 'nobody'
-    ? answer('Unknown', { reason: 'MembersUnknown', message: 'No agent has reported the member list yet.' })
-    : answer('False', { reason: 'AllVotersServe', message: 'Every voter serves.' });
+  return membershipOf(observed).source === 'none'
+    ? toFinding('Unknown', {
+        reason: 'MembersUnknown',
+        message: 'No agent has reported the member list yet.',
+      })
+    : toFinding('False', { reason: 'AllVotersServe', message: 'All voting members are serving.' });
 }
 
-function answer(status: Finding['status'], part: Part): Finding {
+function toFinding(status: Finding['status'], part: Part): Finding {
   return { type: 'Degraded', status, ...part };
 }
 
-function complaints(observed: ObservedCluster, matters: (reason: string) => boolean): readonly Part[] {
+function agentProblems(observed: ObservedCluster, matters: (reason: string) => boolean): readonly Part[] {
   return observed.pods.flatMap((pod) => {
     const reason = freshStatus(observed, pod)?.decision.reason;
     const message = podReport(observed, pod);
@@ -60,37 +63,42 @@ function complaints(observed: ObservedCluster, matters: (reason: string) => bool
   });
 }
 
-/** Without the record, members go on and restart, but none can join or be repaired. */
-function recordGone(observed: ObservedCluster): readonly Part[] {
+/**
+ * Reports a missing or unreadable formation record. Members keep running and can restart, but none can join or be
+ * repaired.
+ */
+function recordProblems(observed: ObservedCluster): readonly Part[] {
   return observed.record.kind === 'present'
     ? []
     : [{ reason: 'FormationUnknown', message: recordRemedy(observed) }];
 }
 
 /**
- * Voters that shall stay and do not serve. If all kubelets report them ready, the leader's agent may still know
- * better: it sees a failure sooner, and network partitions that no kubelet sees.
+ * Reports voters that should remain in the cluster and are not serving. Even if all Pods are ready, the leader's agent
+ * may report a problem: it detects failures sooner, and detects network partitions that no kubelet sees.
  */
 function votersUnhealthy(observed: ObservedCluster): readonly Part[] {
   const size = wantedSize(observed);
   const voters = membershipOf(observed).members.filter(
     (member) => mayVote(member) && (member.ordinal ?? 0) < size,
   );
-  const sick = voters.flatMap(({ name }) => {
+  const unhealthy = voters.flatMap(({ name }) => {
     const pod = observed.pods.find((each) => each.name === name);
     return pod !== undefined && serves(observed, pod) ? [] : [whyDown(observed, name, pod)];
   });
-  return sick.length === 0
-    ? complaints(observed, (reason) => reason === 'MemberUnhealthy')
+  return unhealthy.length === 0
+    ? agentProblems(observed, (reason) => reason === 'MemberUnhealthy')
     : [
         {
           reason: 'VotersUnhealthy',
-          message: `${sick.length} of ${voters.length} voters ${sick.length === 1 ? 'does' : 'do'} not serve: ${sick.join(', ')}.${causeOf(observed)}`,
+          message: `${unhealthy.length} of ${voters.length} voting members ${unhealthy.length === 1 ? 'is' : 'are'} not serving: ${unhealthy.join(', ')}.${causeOf(observed)}`,
         },
       ];
 }
 
-/** What Kubernetes says of Pods that do not run; what agents say is told by itself. */
+/**
+ * Returns what Kubernetes reports about Pods that are not running. Problems that agents report are added separately.
+ */
 function causeOf(observed: ObservedCluster): string {
   const stuck = observed.pods.find(({ problem }) => problem !== undefined);
   const cause =
@@ -98,7 +106,10 @@ function causeOf(observed: ObservedCluster): string {
   return cause === undefined ? '' : ` ${cause}`;
 }
 
-/** By its kubelet or by its agent; after a start, the agent reports it sooner. */
+/**
+ * Returns whether the readiness probe or the agent shows that the member is serving. After a start, the agent reports
+ * sooner.
+ */
 function serves(observed: ObservedCluster, pod: ObservedPod): boolean {
   const status = freshStatus(observed, pod);
   return (
@@ -107,11 +118,11 @@ function serves(observed: ObservedCluster, pod: ObservedPod): boolean {
 }
 
 function whyDown(observed: ObservedCluster, name: string, pod: ObservedPod | undefined): string {
-  return `${name} (${pod === undefined ? 'it has no Pod' : whyUnhealthy(observed, pod)})`;
+  return `${name} (${pod === undefined ? 'Pod does not exist' : whyUnhealthy(observed, pod)})`;
 }
 
-/** etcd serves without its agent, but cannot restart, join or leave. */
-function silent(observed: ObservedCluster): readonly Part[] {
+/** Reports agents that are not responding. etcd keeps serving without its agent, but cannot restart, join or leave. */
+function unresponsiveAgents(observed: ObservedCluster): readonly Part[] {
   const names = observed.pods
     .filter((pod) => servesClients(observed, pod) && isSilent(observed, pod))
     .map(({ name }) => name);
@@ -120,7 +131,7 @@ function silent(observed: ObservedCluster): readonly Part[] {
     : [
         {
           reason: 'AgentsSilent',
-          message: `The agent${names.length === 1 ? '' : 's'} of ${names.join(', ')} ${names.length === 1 ? 'does' : 'do'} not answer; etcd still serves there.`,
+          message: `The agent${names.length === 1 ? '' : 's'} of ${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} not responding, but etcd is still serving clients.`,
         },
       ];
 }

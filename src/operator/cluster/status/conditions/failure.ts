@@ -1,4 +1,4 @@
-/** Why a cluster cannot go on until a human does something. This is the cause of the phase `Failed`. */
+/** Finds the cause of the phase `Failed`: a problem that blocks the cluster until manual intervention. */
 
 import type { ConditionReason } from '../../../../api/condition-reasons.ts';
 import { quorumOf } from '../../../../model/member.ts';
@@ -12,15 +12,15 @@ import { planOldData } from '../../plan/old-data.ts';
 import { wantedSize } from '../../plan/plan-size.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
 
-/** Reasons for a blocked plan that are no failure, since somebody asked for them. */
-const ASKED_FOR: ReadonlySet<string> = new Set<ConditionReason>(['Deleting', 'Paused']);
+/** Reasons for a blocked plan that are not failures, because the user requested them. */
+const USER_REQUESTED: ReadonlySet<string> = new Set<ConditionReason>(['Deleting', 'Paused']);
 
-/** The cause; undefined if there is none, or none any more. */
+/** Returns the cause of the failure, or undefined if the cluster has not failed. */
 export function failureOf(
   observed: ObservedCluster,
   { blocked, problem }: Reconciled,
 ): Problem<ConditionReason> | undefined {
-  if (blocked !== undefined && !ASKED_FOR.has(blocked.reason)) {
+  if (blocked !== undefined && !USER_REQUESTED.has(blocked.reason)) {
     return blocked;
   }
   if (problem !== undefined && observed.statefulSet === undefined) {
@@ -34,12 +34,12 @@ export function failureOf(
         lostRecord(observed));
 }
 
-/** While a recovery is running, no manual intervention is needed. */
+/** Returns a data loss unless a recovery is running, in which case no manual intervention is needed. */
 function unhandledLoss(observed: ObservedCluster): Problem<ConditionReason> | undefined {
   return restoreInEffect(observed) === undefined ? lossOfData(observed) : undefined;
 }
 
-/** The restore of a new cluster has ended before the seed took the data. */
+/** Returns a problem if the restore of a new cluster finished before the seed received the data. */
 function failedRestore({ record }: ObservedCluster): Problem<ConditionReason> | undefined {
   const present = record.kind === 'present' && record.record.phase !== 'Formed' ? record : undefined;
   const restore = present?.restores?.history.find(({ uid }) => uid === present.restore?.by);
@@ -47,7 +47,7 @@ function failedRestore({ record }: ObservedCluster): Problem<ConditionReason> | 
     ? undefined
     : {
         reason: 'RestoreFailed',
-        message: `EtcdRestore ${restore.name} ended with ${restore.reason} before this cluster received its data. Delete this cluster, and restore again.`,
+        message: `EtcdRestore ${restore.name} stopped with reason ${restore.reason} before this cluster received its data. Delete this cluster, and then restore again.`,
       };
 }
 
@@ -61,8 +61,8 @@ function blockedFormation(observed: ObservedCluster): Problem<ConditionReason> |
 }
 
 /**
- * So many voters have empty volumes that no quorum is left, and no member serves. Only voters count, since the
- * volumes of members that have yet to join are empty, too.
+ * Returns a problem if no member is serving and so many voters have empty volumes that no quorum is possible. Only
+ * voters count, because the volumes of members that have not joined yet are also empty.
  */
 export function lossOfData(observed: ObservedCluster): Problem<ConditionReason> | undefined {
   const { pods } = observed;
@@ -75,17 +75,17 @@ export function lossOfData(observed: ObservedCluster): Problem<ConditionReason> 
   const empty = pods.filter((pod) => isEmpty(observed, pod)).map(({ name }) => name);
   const voters = votersKnown(observed, empty);
   const lost = empty.filter((name) => voters.includes(name));
-  const kept = voters.length - lost.length;
+  const remaining = voters.length - lost.length;
   const quorum = quorumOf(voters.length);
-  return lost.length === 0 || kept >= quorum
+  return lost.length === 0 || remaining >= quorum
     ? undefined
     : {
         reason: 'TooManyVolumesEmpty',
-        message: `The volume${lost.length === 1 ? '' : 's'} of ${lost.join(', ')} ${lost.length === 1 ? 'is' : 'are'} empty: ${kept} of ${voters.length} voters can still have data, and ${quorum} are a quorum. Nothing is changed: bring the volumes back, or see the condition QuorumLost for the other ways on.`,
+        message: `The volume${lost.length === 1 ? '' : 's'} of ${lost.join(', ')} ${lost.length === 1 ? 'is' : 'are'} empty, so at most ${remaining} of ${voters.length} voting members can still have data, and quorum requires ${quorum}. The operator does not recover automatically. Bring back the original volumes, or see the QuorumLost condition for other recovery options.`,
       };
 }
 
-/** Whether the agent has found the volume empty. A volume that cannot be read is not empty. */
+/** Returns whether the agent found the volume empty. An unreadable volume does not count as empty. */
 function isEmpty(observed: ObservedCluster, pod: ObservedPod): boolean {
   const status = freshStatus(observed, pod);
   return (
@@ -95,19 +95,21 @@ function isEmpty(observed: ObservedCluster, pod: ObservedPod): boolean {
   );
 }
 
-/** Without a member list, everything is lost if the volumes of all Pods are empty. */
+/**
+ * Returns the names of the voters. Without a member list, the Pods count as voters only if all their volumes are empty.
+ */
 function votersKnown(observed: ObservedCluster, empty: readonly string[]): readonly string[] {
   const { members, source } = membershipOf(observed);
-  if (source !== 'nobody') {
+  if (source !== 'none') {
     return members.filter(mayHaveVoted).map(({ name }) => name);
   }
   return empty.length > 0 && empty.length === observed.statefulSet?.replicas ? empty : [];
 }
 
 /**
- * The formation record is missing or cannot be read, and no member serves. While members serve, this is only a
- * warning. A missing record is no failure if the cluster ID is known, because it is then created again, nor before
- * there are Pods, because it is then about to be created.
+ * Returns a problem if the formation record is missing or unreadable and no member is serving. While members serve,
+ * this is only a warning. A missing record is not a failure if the cluster ID is known or if there are no Pods yet,
+ * because the operator is then about to create the record.
  */
 function lostRecord(observed: ObservedCluster): Problem<ConditionReason> | undefined {
   const { record, pods } = observed;
@@ -119,21 +121,21 @@ function lostRecord(observed: ObservedCluster): Problem<ConditionReason> | undef
     : undefined;
 }
 
-/** What to do about a formation record that is missing or cannot be read. */
+/** Returns the message for a missing or unreadable formation record, including what to do. */
 export function recordRemedy({ cluster, record }: ObservedCluster): string {
   const { clusterID } = cluster.status ?? {};
-  const isGone = record.kind !== 'unreadable';
-  const why = isGone ? 'it is missing' : record.why;
-  return `The formation record, ConfigMap ${cluster.metadata.name}-formation, cannot be used (${why}), so no member without data can start: ${remedyFor(clusterID, isGone)}.`;
+  const isMissing = record.kind !== 'unreadable';
+  const state = isMissing ? 'is missing' : `cannot be read (${record.why})`;
+  return `The formation record (ConfigMap ${cluster.metadata.name}-formation) ${state}, so members without data cannot start. ${remedyFor(clusterID, isMissing)}.`;
 }
 
-function remedyFor(clusterID: string | undefined, isGone: boolean): string {
+function remedyFor(clusterID: string | undefined, isMissing: boolean): string {
   if (clusterID !== undefined) {
-    return isGone
-      ? `it is created again for cluster ${clusterID}`
-      : `delete it, and it is created again for cluster ${clusterID}`;
+    return isMissing
+      ? `The operator re-creates the ConfigMap for cluster ID ${clusterID}`
+      : `Delete the ConfigMap; the operator then re-creates it for cluster ID ${clusterID}`;
   }
-  return isGone
-    ? 'write it again, Formed with the cluster ID where there is data, Unformed only where there never was any'
-    : 'correct it, or delete it together with the StatefulSet where there never was any data';
+  return isMissing
+    ? 'Re-create the ConfigMap manually. If the cluster has data, use phase Formed and the cluster ID. Use phase Unformed only if the cluster never had data'
+    : 'Correct the ConfigMap. If the cluster never had data, you can instead delete both the ConfigMap and the StatefulSet';
 }

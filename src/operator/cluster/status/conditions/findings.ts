@@ -1,4 +1,4 @@
-/** All conditions of a cluster, derived from what was observed, planned and done. */
+/** Derives all conditions of a cluster from the observation, the plan and the results of the reconcile. */
 
 import { formatEtcdVersion } from '../../../../model/etcd-version.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
@@ -20,7 +20,7 @@ import { quorumLost } from './quorum-loss.ts';
 import { refusedWrites } from './refused-writes.ts';
 import { tlsVerdict } from './tls-condition.ts';
 
-/** One finding for each condition, whatever state the cluster and its spec are in. */
+/** Returns one finding for each condition, in any state of the cluster and its spec. */
 export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonly Finding[] {
   const auth = authVerdict(observed, plan.auth);
   const backup = backupVerdict(observed);
@@ -40,7 +40,7 @@ export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonl
   ];
 }
 
-/** The Pods whose members serve clients. */
+/** Returns the Pods whose members are serving clients. */
 export function servingPods(observed: ObservedCluster): readonly ObservedPod[] {
   return observed.pods.filter((pod) => servesClients(observed, pod));
 }
@@ -48,75 +48,92 @@ export function servingPods(observed: ObservedCluster): readonly ObservedPod[] {
 function available(observed: ObservedCluster, plan: Reconciled): Finding {
   const serving = servingPods(observed);
   if (serving.length > 0) {
-    const verb = serving.length === 1 ? 'serves' : 'serve';
-    return found(
+    const verb = serving.length === 1 ? 'is' : 'are';
+    return toFinding(
       'Available',
       'True',
       'QuorumServes',
-      `${serving.map(({ name }) => name).join(', ')} ${verb} with a quorum.`,
+      `The cluster has quorum, and ${serving.map(({ name }) => name).join(', ')} ${verb} serving clients.`,
     );
   }
   const failure = failureOf(observed, plan);
   if (failure !== undefined) {
-    return found('Available', 'False', failure.reason, failure.message);
+    return toFinding('Available', 'False', failure.reason, failure.message);
   }
   if (wantedSize(observed) === 0) {
-    return found('Available', 'False', 'Hibernating', 'The size is 0: no member runs, and all data is kept.');
+    return toFinding(
+      'Available',
+      'False',
+      'Hibernating',
+      'The cluster is hibernated (spec.size is 0). No members are running, and all data is retained.',
+    );
   }
   const report =
     whyPodsAreMissing(observed)?.message ??
     firstReport(observed, observed.pods) ??
-    'No agent has answered yet.';
-  return found('Available', 'False', 'NoMemberServes', report);
+    'No agent has responded yet.';
+  return toFinding('Available', 'False', 'NoMemberServes', report);
 }
 
 function ready(observed: ObservedCluster, plan: Reconciled): Finding {
   const failure = failureOf(observed, plan);
   if (failure !== undefined) {
-    return found('Ready', 'False', failure.reason, failure.message);
+    return toFinding('Ready', 'False', failure.reason, failure.message);
   }
   const size = wantedSize(observed);
   const serving = servingPods(observed).length;
   if (size === 0) {
     const { length } = observed.pods;
     return length === 0
-      ? found('Ready', 'True', 'AsWanted', 'Hibernating, as wanted.')
-      : found('Ready', 'False', 'NotAsWanted', `${length} Pods are still stopping.`);
+      ? toFinding('Ready', 'True', 'AsWanted', 'The cluster is hibernated, as requested.')
+      : toFinding(
+          'Ready',
+          'False',
+          'NotAsWanted',
+          `Waiting for ${length === 1 ? '1 Pod' : `${length} Pods`} to terminate.`,
+        );
   }
-  const change = changeUnderWay(observed, plan);
+  const change = changeInProgress(observed, plan);
   if (change !== undefined) {
-    return found('Ready', 'False', 'RollingOut', change);
+    return toFinding('Ready', 'False', 'RollingOut', change);
   }
   const { members, source } = membershipOf(observed);
-  const isListed = source === 'nobody' || (members.length === size && members.every(mayVote));
-  const listed =
-    source === 'nobody' ? 'the member list is not known' : `${members.length} are in the member list`;
+  const isListed = source === 'none' || (members.length === size && members.every(mayVote));
+  const listed = source === 'none' ? 'the member list is not known' : `the member list has ${members.length}`;
   if (serving !== size || observed.pods.length !== size || !isListed) {
-    return found('Ready', 'False', 'NotAsWanted', `${serving} of ${size} wanted members serve; ${listed}.`);
+    return toFinding(
+      'Ready',
+      'False',
+      'NotAsWanted',
+      `${serving} of ${size} desired members are serving; ${listed}.`,
+    );
   }
-  const refused = refusedWrites(observed);
-  if (refused !== undefined) {
-    return found('Ready', 'False', 'WritesRefused', refused);
+  const rejected = refusedWrites(observed);
+  if (rejected !== undefined) {
+    return toFinding('Ready', 'False', 'WritesRefused', rejected);
   }
   const auth = authVerdict(observed, plan.auth);
   if (!auth.isAsWanted) {
-    return found('Ready', 'False', auth.reason, auth.message);
+    return toFinding('Ready', 'False', auth.reason, auth.message);
   }
-  const whole =
-    source === 'nobody'
-      ? `All ${size} members serve; ${listed}.`
-      : `All ${size} members are voters and serve.`;
-  return found('Ready', 'True', 'AsWanted', whole);
+  const summary =
+    source === 'none'
+      ? `All ${size} members are serving; ${listed}.`
+      : `All ${size} voting members are serving.`;
+  return toFinding('Ready', 'True', 'AsWanted', summary);
 }
 
-/** What still differs from the spec although every member serves. A version that is blocked does not count. */
-function changeUnderWay(observed: ObservedCluster, { version, rollout }: Reconciled): string | undefined {
+/**
+ * Returns the change that is still in progress, even if every member is serving. A blocked version change does not
+ * count.
+ */
+function changeInProgress(observed: ObservedCluster, { version, rollout }: Reconciled): string | undefined {
   const template = observed.statefulSet?.templateVersion;
   if (template !== undefined && !isSameVersion(template, version.version)) {
-    return `Going from ${formatEtcdVersion(template)} to ${formatEtcdVersion(version.version)}.`;
+    return `Changing the etcd version from ${formatEtcdVersion(template)} to ${formatEtcdVersion(version.version)}.`;
   }
   if (rollout.kind === 'unseen') {
-    return 'Kubernetes has not processed the last change of the StatefulSet yet.';
+    return 'Waiting for Kubernetes to process the latest change to the StatefulSet.';
   }
   return 'message' in rollout ? rollout.message : undefined;
 }
@@ -124,26 +141,26 @@ function changeUnderWay(observed: ObservedCluster, { version, rollout }: Reconci
 function dataLost(observed: ObservedCluster): Finding {
   const loss = lossOfData(observed);
   return loss === undefined
-    ? found('DataLost', 'False', 'NoLossSeen', 'No quorum is known to have lost its data.')
-    : found('DataLost', 'True', loss.reason, loss.message);
+    ? toFinding('DataLost', 'False', 'NoLossSeen', 'No data loss that affects quorum has been detected.')
+    : toFinding('DataLost', 'True', loss.reason, loss.message);
 }
 
 function upgradeBlocked(observed: ObservedCluster, { version }: Reconciled): Finding {
   if (version.blocked?.reason === 'StepNotSupported') {
-    return found('UpgradeBlocked', 'True', version.blocked.reason, version.blocked.message);
+    return toFinding('UpgradeBlocked', 'True', version.blocked.reason, version.blocked.message);
   }
   const bugs = knownBugsOf(version.version, featuresOf(observed));
   return bugs === undefined
-    ? found(
+    ? toFinding(
         'UpgradeBlocked',
         'False',
         'StepSupported',
-        `Version ${formatEtcdVersion(version.wanted)} is wanted.`,
+        `The desired etcd version is ${formatEtcdVersion(version.wanted)}.`,
       )
-    : found('UpgradeBlocked', 'False', 'KnownBugs', bugs);
+    : toFinding('UpgradeBlocked', 'False', 'KnownBugs', bugs);
 }
 
-function found(
+function toFinding(
   type: Finding['type'],
   status: Finding['status'],
   reason: Finding['reason'],

@@ -13,44 +13,44 @@ import { volumesGrowing } from '../../plan/volume-growth.ts';
 import type { Finding } from './conditions.ts';
 import { failureOf } from './failure.ts';
 
-/** The condition Progressing: what is under way, or what stops it. */
+/** Returns the Progressing condition: the change that is in progress, or what blocks it. */
 export function progressing(observed: ObservedCluster, plan: Reconciled): Finding {
   const { blocked, problem, awaited } = plan;
   const failure = failureOf(observed, plan);
   if (failure !== undefined) {
-    return answer('False', failure.reason, failure.message);
+    return toFinding('False', failure.reason, failure.message);
   }
   if (blocked !== undefined) {
-    return answer(blocked.reason === 'Deleting' ? 'True' : 'False', blocked.reason, blocked.message);
+    return toFinding(blocked.reason === 'Deleting' ? 'True' : 'False', blocked.reason, blocked.message);
   }
   if (problem !== undefined) {
-    return answer('False', problem.reason, problem.message);
+    return toFinding('False', problem.reason, problem.message);
   }
   if (awaited !== undefined) {
-    return answer('True', awaited.reason, awaited.message);
+    return toFinding('True', awaited.reason, awaited.message);
   }
   return (
-    onSize(plan) ??
+    sizeBlocked(plan) ??
     scaling(observed) ??
-    onVersion(plan) ??
+    versionBlocked(plan) ??
     rolling(plan) ??
     growing(observed) ??
     busy(observed) ??
-    advised(observed) ??
-    answer('False', SETTLED, 'Nothing is under way.')
+    wrongClusterDomain(observed) ??
+    toFinding('False', SETTLED, 'No changes are in progress.')
   );
 }
 
-function onSize({ size: { blocked } }: ClusterPlan): Finding | undefined {
+function sizeBlocked({ size: { blocked } }: ClusterPlan): Finding | undefined {
   return blocked === undefined
     ? undefined
-    : answer(blocked.reason === 'ScaleInUnsafe' ? 'False' : 'True', blocked.reason, blocked.message);
+    : toFinding(blocked.reason === 'ScaleInUnsafe' ? 'False' : 'True', blocked.reason, blocked.message);
 }
 
-function onVersion({ version: { blocked } }: ClusterPlan): Finding | undefined {
+function versionBlocked({ version: { blocked } }: ClusterPlan): Finding | undefined {
   return blocked === undefined || blocked.reason === 'StepNotSupported'
     ? undefined
-    : answer(blocked.reason === 'MembersUnhealthy' ? 'False' : 'True', blocked.reason, blocked.message);
+    : toFinding(blocked.reason === 'MembersUnhealthy' ? 'False' : 'True', blocked.reason, blocked.message);
 }
 
 function scaling(observed: ObservedCluster): Finding | undefined {
@@ -60,48 +60,53 @@ function scaling(observed: ObservedCluster): Finding | undefined {
   const isScaling = size !== statefulSet?.replicas || pods.some(({ ordinal }) => ordinal >= size);
   const missing = whyPodsAreMissing(observed);
   if (missing !== undefined) {
-    return answer('False', quoted(missing.reason), missing.message);
+    return toFinding('False', quoted(missing.reason), missing.message);
   }
   return isCreating || isScaling
-    ? answer(
+    ? toFinding(
         'True',
         isCreating ? 'Creating' : 'Scaling',
-        firstReport(observed, busyPods(observed)) ?? `${pods.length} Pods exist, ${size} are wanted.`,
+        firstReport(observed, busyPods(observed)) ??
+          `Waiting for the cluster to reach the desired size (Pods: ${pods.length} current, ${size} desired).`,
       )
     : undefined;
 }
 
 function rolling({ rollout }: ClusterPlan): Finding | undefined {
-  return 'message' in rollout ? answer('True', 'RollingOut', rollout.message) : undefined;
+  return 'message' in rollout ? toFinding('True', 'RollingOut', rollout.message) : undefined;
 }
 
 function growing(observed: ObservedCluster): Finding | undefined {
   const message = volumesGrowing(observed);
-  return message === undefined ? undefined : answer('True', 'VolumesGrowing', message);
+  return message === undefined ? undefined : toFinding('True', 'VolumesGrowing', message);
 }
 
-/** No fault of the cluster, but only its status is read. */
-function advised({ advice }: ObservedCluster): Finding | undefined {
-  return advice === undefined ? undefined : answer('False', 'ClusterDomainWrong', advice);
+/**
+ * Reports a wrong cluster domain setting. This is an operator problem, but users read the cluster status, not the
+ * operator's log.
+ */
+function wrongClusterDomain({ advice }: ObservedCluster): Finding | undefined {
+  return advice === undefined ? undefined : toFinding('False', 'ClusterDomainWrong', advice);
 }
 
 function busy(observed: ObservedCluster): Finding | undefined {
   const pods = busyPods(observed);
   if (pods.length === 0) {
     const gaps = wantedSize(observed) === 0 ? [] : gapsOf(observed).filter(({ pod }) => pod === undefined);
-    return gaps.length === 0 ? undefined : answer('True', 'MembersBusy', `Waiting for ${nameGaps(gaps)}.`);
+    return gaps.length === 0 ? undefined : toFinding('True', 'MembersBusy', `Waiting for ${nameGaps(gaps)}.`);
   }
-  const said =
-    firstReport(observed, pods) ?? `No agent of ${pods.map(({ name }) => name).join(', ')} has answered yet.`;
+  const detail =
+    firstReport(observed, pods) ??
+    `Waiting for the first response from the agent${pods.length === 1 ? '' : 's'} of ${pods.map(({ name }) => name).join(', ')}.`;
   return pods.every((pod) => isStuck(observed, pod))
-    ? answer('False', 'MembersStuck', said)
-    : answer('True', 'MembersBusy', said);
+    ? toFinding('False', 'MembersStuck', detail)
+    : toFinding('True', 'MembersBusy', detail);
 }
 
 function busyPods(observed: ObservedCluster): readonly ObservedPod[] {
   return observed.pods.filter((pod) => !servesClients(observed, pod));
 }
 
-function answer(status: Finding['status'], reason: Finding['reason'], message: string): Finding {
+function toFinding(status: Finding['status'], reason: Finding['reason'], message: string): Finding {
   return { type: 'Progressing', status, reason, message };
 }

@@ -12,30 +12,42 @@ import { wantedSize } from '../../plan/plan-size.ts';
 import { quorumLossOf, votersScaledDown } from '../quorum-loss-status.ts';
 import type { Finding } from './conditions.ts';
 
-/** The condition QuorumLost: whether a cluster that had a quorum has none. A short election or a start is no loss. */
+/**
+ * Returns the QuorumLost condition: whether a formed cluster has lost quorum. A short election or a startup is not a
+ * loss.
+ */
 export function quorumLost(observed: ObservedCluster): Finding {
-  const isGoing = observed.cluster.metadata.deletionTimestamp !== undefined;
-  if (formationOf(observed) !== 'Formed' || wantedSize(observed) === 0 || isGoing) {
-    return answer('False', 'NoQuorumWanted', 'No quorum is needed now.');
+  const isDeleting = observed.cluster.metadata.deletionTimestamp !== undefined;
+  if (formationOf(observed) !== 'Formed' || wantedSize(observed) === 0 || isDeleting) {
+    return toFinding(
+      'False',
+      'NoQuorumWanted',
+      'Quorum is not required, because the cluster is hibernated, being deleted or not formed yet.',
+    );
   }
   if (anybodyServes(observed, servesClients)) {
-    return answer('False', 'QuorumServes', 'A quorum of the voters answers.');
+    return toFinding('False', 'QuorumServes', 'A quorum of the voting members is responding.');
   }
   const restore = restoreInEffect(observed);
   if (restore !== undefined) {
-    // A recovery has stopped the members of a cluster that had no quorum. After a cutover, they are only restarting.
+    // Before the cutover, a recovery has stopped the members of a cluster without quorum. After it, they are only
+    // restarting.
     return restore.cutover === undefined
-      ? answer('True', 'RestoreUnderWay', `There is no quorum. ${remedyOf(observed)}`)
-      : answer('False', 'RestoreUnderWay', `The members are restarting for EtcdRestore ${restore.name}.`);
+      ? toFinding('True', 'RestoreUnderWay', `The cluster has lost quorum. ${remedyOf(observed)}`)
+      : toFinding('False', 'RestoreUnderWay', `The members are restarting for EtcdRestore ${restore.name}.`);
   }
-  const complaint = quorumComplaint(observed);
-  if (complaint !== undefined) {
-    const { reason, message } = complaint.decision;
-    return answer('True', quoted(reason), `${message} ${remedyOf(observed)}`);
+  const report = quorumComplaint(observed);
+  if (report !== undefined) {
+    const { reason, message } = report.decision;
+    return toFinding('True', quoted(reason), `${message} ${remedyOf(observed)}`);
   }
   return currentReports(observed).length === 0
-    ? answer('Unknown', 'NobodyHeard', 'No member serves, and no agent answers.')
-    : answer('False', 'MembersStarting', 'The members are starting; none of them serves yet.');
+    ? toFinding(
+        'Unknown',
+        'NobodyHeard',
+        'Quorum is unknown: no member is serving, and no agent is responding.',
+      )
+    : toFinding('False', 'MembersStarting', 'The members are starting, and none is serving yet.');
 }
 
 function remedyOf(observed: ObservedCluster): string {
@@ -43,9 +55,9 @@ function remedyOf(observed: ObservedCluster): string {
   const loss = quorumLossOf(observed);
   const missing = votersScaledDown(observed);
   if (missing !== undefined && loss.cause === 'ScaledDown') {
-    // An EtcdCluster has an odd size.
+    // The size of an EtcdCluster must be odd.
     const size = missing.size + 1 - (missing.size % 2);
-    return `Scale back: ${missingText({ ...missing, size })}, and then it can shrink again.`;
+    return `Scale the cluster back up: ${missingText({ ...missing, size })}. You can scale down again after quorum is restored.`;
   }
   if (loss.nextRecovery === undefined) {
     return `A recovery is running. To see its progress, run \`kubectl --namespace ${namespace} get etcdrestore ${loss.restore} -o yaml\`.`;
@@ -63,7 +75,10 @@ function remedyOf(observed: ObservedCluster): string {
   ].join(' ');
 }
 
-/** A merge patch keeps the fields of an earlier recovery, unless it sets them to null. */
+/**
+ * Returns the fields for the recovery patch. A merge patch keeps the fields of an earlier recovery unless it sets them
+ * to null.
+ */
 function recoveryFields(
   { cluster }: ObservedCluster,
   { generation, attempt }: Required<QuorumLossStatus>['nextRecovery'],
@@ -84,17 +99,17 @@ function survivorAdvice(
   return survivors.length === 0
     ? []
     : [
-        'Do not delete the surviving Pods: their storage is ephemeral, and their agents are too old for a recovery. Save their data with etcdctl snapshot save.',
+        'Do not delete the surviving Pods: their storage is ephemeral, and their agents are too old to support a recovery. Save their data with etcdctl snapshot save.',
       ];
 }
 
 function backupAdvice({ schedules = [] }: ObservedCluster): string {
   const lastMs = Math.max(0, ...schedules.map(({ lastSuccessMs = 0 }) => lastSuccessMs));
   return lastMs === 0
-    ? 'No schedule has backed it up.'
-    : `Or restore the backup of ${timestampOf(lastMs)}, which loses all later writes, with from: Backup.`;
+    ? 'This cluster has no completed scheduled backup.'
+    : `Alternatively, set spec.recovery.from to Backup to restore the backup of ${timestampOf(lastMs)}; all later writes will be lost.`;
 }
 
-function answer(status: Finding['status'], reason: Finding['reason'], message: string): Finding {
+function toFinding(status: Finding['status'], reason: Finding['reason'], message: string): Finding {
   return { type: 'QuorumLost', status, reason, message };
 }

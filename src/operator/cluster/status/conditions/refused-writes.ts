@@ -2,16 +2,21 @@ import type { ObservedCluster } from '../../../../resources/read/observed-cluste
 import { freshStatus, isMember, leaderIdOf } from '../../members/member-health.ts';
 import { firstReport } from '../../members/pod-report.ts';
 
-/** The alarms for which every member refuses writes, as etcd spells them in its status (3.5–3.7). */
-const REFUSING_ALARM = /alarm:(NOSPACE|CORRUPT)/;
+/** The alarms that make every member reject writes, as they appear in etcd's status (3.5–3.7). */
+const WRITE_BLOCKING_ALARM = /alarm:(NOSPACE|CORRUPT)/;
 
-/** Why etcd refuses writes although its members serve, and what the leader's agent does about it; else undefined. */
+/**
+ * Returns why etcd rejects writes although its members are serving, and what the leader's agent is doing about it.
+ * Returns undefined if there is no such alarm.
+ */
 export function refusedWrites(observed: ObservedCluster): string | undefined {
   const errors = observed.pods.flatMap((pod) => freshStatus(observed, pod)?.etcd.errors ?? []);
-  const alarm = errors.map((error) => REFUSING_ALARM.exec(error)?.[1]).find((name) => name !== undefined);
+  const alarm = errors
+    .map((error) => WRITE_BLOCKING_ALARM.exec(error)?.[1])
+    .find((name) => name !== undefined);
   if (alarm === undefined) {
     return undefined;
   }
   const leader = observed.pods.filter((pod) => isMember(observed, pod, leaderIdOf(observed)));
-  return `etcd has raised the alarm ${alarm} and refuses writes. ${firstReport(observed, leader) ?? ''}`.trimEnd();
+  return `etcd is rejecting writes because the ${alarm} alarm is active. ${firstReport(observed, leader) ?? ''}`.trimEnd();
 }

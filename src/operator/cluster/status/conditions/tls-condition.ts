@@ -1,4 +1,4 @@
-/** The condition TLSReady. */
+/** The TLSReady condition. */
 
 import { objectNamesOf } from '../../../../resources/names.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
@@ -8,7 +8,7 @@ import type { Reconciled, TlsResult } from '../../plan/reconcile-result.ts';
 import { expiryVerdict } from './certificate-expiry.ts';
 import type { Verdict } from './conditions.ts';
 
-/** `tls` is undefined if the reconcile ended before the certificates. */
+/** Returns the TLSReady verdict. `tls` is undefined if the reconcile stopped before the certificates. */
 export function tlsVerdict(
   observed: ObservedCluster,
   { tls: result, blocked }: Pick<Reconciled, 'tls' | 'blocked'>,
@@ -21,18 +21,18 @@ export function tlsVerdict(
   const now = mode ?? PLAIN;
   if (now.client !== goal.client || now.peer !== goal.peer) {
     if (mode === undefined) {
-      const message = `There are no members yet; they will start with ${tlsModeText(goal)}.`;
+      const message = `No members exist yet. They will start in TLS mode ${tlsModeText(goal)}.`;
       return { status: 'False', reason: 'TLSUnderWay', message };
     }
     return blocked === undefined
-      ? underWay(now, goal, result?.isForClients === true)
-      : { status: 'False', reason: 'TLSUnderWay', message: heldText(now, goal, blocked.message) };
+      ? inProgress(now, goal, result?.isForClients === true)
+      : { status: 'False', reason: 'TLSUnderWay', message: onHoldText(now, goal, blocked.message) };
   }
   if (isPlain(goal)) {
     return {
       status: 'False',
       reason: 'PlainText',
-      message: 'spec.security.tls asks for no encryption: clients and members speak in plain text.',
+      message: 'TLS is not enabled in spec.security.tls. Client and peer traffic is unencrypted.',
     };
   }
   const expiring = expiryVerdict(
@@ -53,36 +53,38 @@ export function tlsVerdict(
     : {
         status: 'True',
         reason: 'ReplacingAuthority',
-        message: `${encryptedText(goal)} Its CA is being replaced: ${rotation}.`,
+        message: `${encryptedText(goal)} The CA is being rotated: ${rotation}.`,
       };
 }
 
-function underWay(mode: TlsMode, goal: TlsMode, isForClients: boolean): Verdict {
+function inProgress(mode: TlsMode, goal: TlsMode, isForClients: boolean): Verdict {
   const wait = isForClients
-    ? ' For three minutes clients may use TLS or plain text, so that they can switch.'
+    ? ' For three minutes, members accept both TLS and plaintext connections so that clients can switch.'
     : '';
-  const message = `Members change from ${tlsModeText(mode)} to ${tlsModeText(goal)}, one at a time and in steps. Clients are served all the time.${wait}`;
+  const message = `Changing the TLS mode from ${tlsModeText(mode)} to ${tlsModeText(goal)} in steps, one member at a time. The cluster keeps serving clients.${wait}`;
   return { status: 'False', reason: 'TLSUnderWay', message };
 }
 
-function heldText(mode: TlsMode, goal: TlsMode, why: string): string {
-  return `Members are to change from ${tlsModeText(mode)} to ${tlsModeText(goal)}. ${why}`;
+function onHoldText(mode: TlsMode, goal: TlsMode, why: string): string {
+  return `The change of the TLS mode from ${tlsModeText(mode)} to ${tlsModeText(goal)} is on hold. ${why}`;
 }
 
-/** Where clients find their certificate, if that is not where it usually is. */
+/**
+ * Returns a sentence that names the Secret with the client certificate, if that Secret does not have the default name.
+ */
 function clientsSecretText({ cluster }: ObservedCluster, result: TlsResult | undefined): string {
   const { clientSecret } = objectNamesOf(cluster.metadata.name);
   const secret = result?.expiries.find(({ certificate }) => certificate === 'client')?.secret ?? clientSecret;
   return secret === clientSecret
     ? ''
-    : ` That of clients is in Secret ${secret}, since ${clientSecret} belongs to somebody else.`;
+    : ` The client certificate is in Secret ${secret}, because Secret ${clientSecret} does not belong to this cluster.`;
 }
 
 function encryptedText({ client, peer }: TlsMode): string {
   if (client !== 'tls') {
-    return 'Members speak TLS to each other, clients plain text.';
+    return 'Peer traffic uses TLS. Client traffic is unencrypted.';
   }
   return peer === 'tls'
-    ? 'Clients and members use TLS, with certificates on both ends.'
-    : 'Clients speak TLS; members speak plain text to each other.';
+    ? 'Client and peer traffic use mutual TLS.'
+    : 'Client traffic uses TLS. Peer traffic is unencrypted.';
 }

@@ -1,68 +1,69 @@
 import type { AuthChange } from '../../../../model/etcd-auth.ts';
 import { type ClusterEvent, event } from './cluster-events.ts';
 
-/** More names are only counted; the spec has them all. */
+/** Further names are only counted. The spec has the full list. */
 const NAMES_MAX = 8;
-/** The longest name that can be declared; users that somebody else made may have longer ones. */
+/** The longest name that the spec allows. Users that were created outside of the operator may have longer names. */
 const NAME_CHARS_MAX = 64;
 
-/** The Events for these changes. They have the names of users and roles, and never a password. */
+/** Returns the Events for these changes. The messages contain user and role names, but never a password. */
 export function authEvents(changes: readonly AuthChange[]): readonly ClusterEvent[] {
   const kinds = new Set(changes.map(({ kind }) => kind));
   const sentences = [
-    ...sentencesOf('Users', changes.flatMap(userFate)),
-    ...sentencesOf('Roles', changes.flatMap(roleFate)),
+    ...sentencesOf('Users', changes.flatMap(userChanges)),
+    ...sentencesOf('Roles', changes.flatMap(roleChanges)),
   ];
   return [
     ...(sentences.length === 0 ? [] : [event('AuthChanged', sentences.join(' '))]),
-    ...(kinds.has('enable') ? [event('AuthEnabled', 'etcd asks clients who they are.')] : []),
-    ...(kinds.has('disable') ? [event('AuthDisabled', 'etcd no longer asks clients who they are.')] : []),
+    ...(kinds.has('enable') ? [event('AuthEnabled', 'Authentication is enabled.')] : []),
+    ...(kinds.has('disable') ? [event('AuthDisabled', 'Authentication is disabled.')] : []),
   ];
 }
 
-type Fate = { readonly name: string; readonly fate: 'added' | 'removed' | 'changed' };
+type NamedChange = { readonly name: string; readonly action: 'added' | 'removed' | 'changed' };
 
-function userFate(change: AuthChange): readonly Fate[] {
+function userChanges(change: AuthChange): readonly NamedChange[] {
   switch (change.kind) {
     case 'add-user':
-      return [{ name: change.user, fate: 'added' }];
+      return [{ name: change.user, action: 'added' }];
     case 'delete-user':
-      return [{ name: change.user, fate: 'removed' }];
+      return [{ name: change.user, action: 'removed' }];
     case 'change-password':
     case 'grant-role':
     case 'revoke-role':
-      return [{ name: change.user, fate: 'changed' }];
+      return [{ name: change.user, action: 'changed' }];
     default:
       return [];
   }
 }
 
-function roleFate(change: AuthChange): readonly Fate[] {
+function roleChanges(change: AuthChange): readonly NamedChange[] {
   switch (change.kind) {
     case 'add-role':
-      return [{ name: change.role, fate: 'added' }];
+      return [{ name: change.role, action: 'added' }];
     case 'delete-role':
-      return [{ name: change.role, fate: 'removed' }];
+      return [{ name: change.role, action: 'removed' }];
     case 'grant-permission':
     case 'revoke-permission':
-      return [{ name: change.role, fate: 'changed' }];
+      return [{ name: change.role, action: 'changed' }];
     default:
       return [];
   }
 }
 
 /**
- * A user that was added is not also reported as changed; one that was removed and added again is reported as changed.
+ * Summarizes the changes. An added user is not also reported as changed. A user that was removed and added again is
+ * reported as changed.
  */
-function sentencesOf(what: string, fates: readonly Fate[]): readonly string[] {
-  const byName = new Map<string, Fate['fate']>();
-  for (const { name, fate } of fates) {
+function sentencesOf(what: string, entries: readonly NamedChange[]): readonly string[] {
+  const byName = new Map<string, NamedChange['action']>();
+  for (const { name, action } of entries) {
     const before = byName.get(name);
-    byName.set(name, before === 'removed' && fate !== 'removed' ? 'changed' : (before ?? fate));
+    byName.set(name, before === 'removed' && action !== 'removed' ? 'changed' : (before ?? action));
   }
-  return (['added', 'removed', 'changed'] as const).flatMap((fate) => {
-    const names = [...byName].filter(([, each]) => each === fate).map(([name]) => name);
-    return names.length === 0 ? [] : [`${what} ${fate}: ${listOf(names)}.`];
+  return (['added', 'removed', 'changed'] as const).flatMap((action) => {
+    const names = [...byName].filter(([, each]) => each === action).map(([name]) => name);
+    return names.length === 0 ? [] : [`${what} ${action}: ${listOf(names)}.`];
   });
 }
 

@@ -15,57 +15,75 @@ export type ClusterEvent = {
 };
 
 /**
- * What happened between the last status and the next one. To be recorded only after the next one was written, or it
- * would be reported twice. Changes of messages and figures alone are no Events, nor are the steps of a member that
- * joins.
+ * Returns the Events for the transition between two statuses. Record them only after `after` has been written, or they
+ * would be reported twice. Changes to messages or counters alone produce no Event, and neither do the intermediate
+ * steps of a joining member.
  */
 export function clusterEvents(
   before: EtcdClusterStatus | undefined,
   after: EtcdClusterStatus,
 ): readonly ClusterEvent[] {
   return [
-    ...ofSize(before, after),
-    ...ofVersion(before, after),
-    ...ofMembers(before, after),
-    ...ofLeader(before, after),
-    ...ofConditions(before, after),
-    ...ofEncryption(before, after),
-    ...ofPhase(before, after),
+    ...sizeEvents(before, after),
+    ...versionEvents(before, after),
+    ...membershipEvents(before, after),
+    ...leaderEvents(before, after),
+    ...conditionEvents(before, after),
+    ...tlsEvents(before, after),
+    ...phaseEvents(before, after),
   ];
 }
 
-function ofSize(before: EtcdClusterStatus | undefined, after: EtcdClusterStatus): readonly ClusterEvent[] {
+function sizeEvents(
+  before: EtcdClusterStatus | undefined,
+  after: EtcdClusterStatus,
+): readonly ClusterEvent[] {
   return before?.size === undefined || before.size === after.size
     ? []
-    : [event('ScalingStarted', `Size ${after.size} is wanted, after ${before.size}.`)];
+    : [event('ScalingStarted', `Desired size changed from ${before.size} to ${after.size}.`)];
 }
 
-function ofVersion(before: EtcdClusterStatus | undefined, after: EtcdClusterStatus): readonly ClusterEvent[] {
+function versionEvents(
+  before: EtcdClusterStatus | undefined,
+  after: EtcdClusterStatus,
+): readonly ClusterEvent[] {
   const { version, targetVersion } = after;
   const isStarted = before?.targetVersion !== undefined && before.targetVersion !== targetVersion;
   const isFinished = before?.version !== undefined && before.version !== version && version === targetVersion;
   return [
     ...(isStarted
-      ? [event('UpgradeStarted', `Rolling out ${targetVersion}, after ${before.targetVersion}.`)]
+      ? [
+          event(
+            'UpgradeStarted',
+            `Changing the etcd version from ${before.targetVersion} to ${targetVersion}.`,
+          ),
+        ]
       : []),
-    ...(isFinished ? [event('UpgradeFinished', `Every member runs ${version}.`)] : []),
+    ...(isFinished ? [event('UpgradeFinished', `All members are running etcd ${version}.`)] : []),
   ];
 }
 
-/** Without a last status, every member would seem to have just joined. */
-function ofMembers(before: EtcdClusterStatus | undefined, after: EtcdClusterStatus): readonly ClusterEvent[] {
+/**
+ * Returns the Events about members. Returns none without a previous status, because every member would appear to be
+ * new.
+ */
+function membershipEvents(
+  before: EtcdClusterStatus | undefined,
+  after: EtcdClusterStatus,
+): readonly ClusterEvent[] {
   if (before?.members === undefined) {
     return [];
   }
   const rows = after.members ?? [];
-  // Rows from before the cluster had an ID describe its seed; rows of another cluster never were members of this one.
+  // Entries from before the cluster had an ID describe its seed. Entries of another cluster were never members of this
+  // one.
   const isSameCluster = before.clusterID !== undefined && before.clusterID === after.clusterID;
   return [
     ...before.members
       .filter((row) => isSameCluster && row.id !== undefined && !isListedIn(rows, row))
-      .map(({ id, name }) => event('MemberLeft', `Member ${id} (${name}) is no longer listed.`)),
-    ...rows.flatMap((row) => ofMember(before.members ?? [], row)),
-    ...joined(isSameCluster ? before.members : [], rows, after.clusterID),
+      .map(({ id, name }) => event('MemberLeft', `Member ${id} (${name}) was removed from the member list.`)),
+    ...rows.flatMap((row) => memberEvents(before.members ?? [], row)),
+    ...joinEvents(isSameCluster ? before.members : [], rows, after.clusterID),
   ];
 }
 
@@ -74,10 +92,10 @@ function isListedIn(list: readonly MemberStatus[], { id }: MemberStatus): boolea
 }
 
 /**
- * While a cluster is forming, nobody has joined it. An operator that starts at that moment could not tell whether the
- * rows in status are old or new, and would report the seed twice.
+ * Returns the MemberJoined Events. Returns none while the cluster is forming: an operator that starts at that point
+ * cannot know whether the entries in the status are old or new, and would report the seed twice.
  */
-function joined(
+function joinEvents(
   before: readonly MemberStatus[],
   rows: readonly MemberStatus[],
   clusterID: string | undefined,
@@ -85,23 +103,26 @@ function joined(
   return rows
     .filter((row) => clusterID !== undefined && row.id !== undefined && !isListedIn(before, row))
     .map(({ id, name, role }) =>
-      event('MemberJoined', `Member ${id} (${name}) is listed now${role === undefined ? '' : `: ${role}`}.`),
+      event(
+        'MemberJoined',
+        `Member ${id} (${name}) was added to the member list${role === undefined ? '' : ` with role ${role}`}.`,
+      ),
     );
 }
 
-function ofMember(before: readonly MemberStatus[], row: MemberStatus): readonly ClusterEvent[] {
+function memberEvents(before: readonly MemberStatus[], row: MemberStatus): readonly ClusterEvent[] {
   const { id, name, reason } = row;
   const last = id === undefined ? undefined : before.find((each) => each.id === id);
   const lastReason = before.find((each) => each.name === name)?.reason;
-  const said = `${name}: ${reason}: ${row.message ?? ''}`;
-  const isNews = reason !== undefined && reason !== lastReason;
+  const detail = `${name}: ${reason}: ${row.message ?? ''}`;
+  const isChanged = reason !== undefined && reason !== lastReason;
   return [
     ...(isLearning(last) && isVoting(row)
-      ? [event('MemberPromoted', `Member ${id} (${name}) votes now.`)]
+      ? [event('MemberPromoted', `Member ${id} (${name}) was promoted to a voting member.`)]
       : []),
-    ...(isNews && needsHuman(reason) ? [event('MemberNeedsHuman', said)] : []),
-    ...(isNews && givesUp(reason) ? [event('MemberGivesUp', said)] : []),
-    ...(isNews && warns(reason) ? [event('MemberWarns', said)] : []),
+    ...(isChanged && needsHuman(reason) ? [event('MemberNeedsHuman', detail)] : []),
+    ...(isChanged && givesUp(reason) ? [event('MemberGivesUp', detail)] : []),
+    ...(isChanged && warns(reason) ? [event('MemberWarns', detail)] : []),
   ];
 }
 
@@ -113,19 +134,25 @@ function isVoting({ role }: MemberStatus): boolean {
   return role === 'Voter' || role === 'Leader';
 }
 
-/** A moment without a leader is no Event, nor is the first leader of a new cluster. */
-function ofLeader(before: EtcdClusterStatus | undefined, after: EtcdClusterStatus): readonly ClusterEvent[] {
+/**
+ * Returns the LeaderChanged Event. A period without a leader produces no Event, and neither does a new cluster's first
+ * leader.
+ */
+function leaderEvents(
+  before: EtcdClusterStatus | undefined,
+  after: EtcdClusterStatus,
+): readonly ClusterEvent[] {
   const { leaderID, leader = 'a member without a Pod' } = after;
   const hadMembers = before?.members?.some(({ id }) => id !== undefined) === true;
   if (!hadMembers || leaderID === undefined || leaderID === before?.leaderID) {
     return [];
   }
-  const predecessor = before?.leaderID === undefined ? '' : `, after ${before.leader ?? before.leaderID}`;
-  return [event('LeaderChanged', `${leader} (${leaderID}) leads${predecessor}.`)];
+  const from = before?.leaderID === undefined ? '' : ` from ${before.leader ?? before.leaderID}`;
+  return [event('LeaderChanged', `Leader changed${from} to ${leader} (${leaderID}).`)];
 }
 
-/** Conditions whose change is reported as an Event. */
-const TELLING: readonly {
+/** The condition changes that are reported as Events. */
+const CONDITION_EVENTS: readonly {
   readonly type: ClusterConditionType;
   readonly is: (condition: Condition) => boolean;
   readonly reason: EventReason;
@@ -142,11 +169,11 @@ const TELLING: readonly {
   { type: 'UpgradeBlocked', is: ({ reason }) => reason === 'KnownBugs', reason: 'VersionHasKnownBugs' },
 ];
 
-function ofConditions(
+function conditionEvents(
   before: EtcdClusterStatus | undefined,
   after: EtcdClusterStatus,
 ): readonly ClusterEvent[] {
-  return TELLING.flatMap(({ type, is, reason }) => {
+  return CONDITION_EVENTS.flatMap(({ type, is, reason }) => {
     const now = after.conditions?.find((condition) => condition.type === type);
     const last = before?.conditions?.find((condition) => condition.type === type);
     return now !== undefined && is(now) && (last === undefined || !is(last))
@@ -155,8 +182,8 @@ function ofConditions(
   });
 }
 
-/** Reasons of the condition TLSReady that are reported as Events with the same reason. */
-const TOLD_OF_TLS = [
+/** Reasons of the TLSReady condition that are reported as Events with the same reason. */
+const TLS_EVENT_REASONS = [
   'TLSUnderWay',
   'Encrypted',
   'ReplacingAuthority',
@@ -168,41 +195,47 @@ const TOLD_OF_TLS = [
   'CertificateExpired',
 ] as const satisfies readonly EventReason[];
 
-/** An expiring certificate is reported again when its message changes, with 30, 7 and 1 days left. */
-function ofEncryption(
-  before: EtcdClusterStatus | undefined,
-  after: EtcdClusterStatus,
-): readonly ClusterEvent[] {
+/**
+ * Returns the TLS Events. An expiring certificate is reported again when its message changes, at 30, 7 and 1 days left.
+ */
+function tlsEvents(before: EtcdClusterStatus | undefined, after: EtcdClusterStatus): readonly ClusterEvent[] {
   const [last, now] = [before, after].map((each) =>
     each?.conditions?.find(({ type }) => type === 'TLSReady'),
   );
-  const reason = TOLD_OF_TLS.find((each) => each === now?.reason);
-  const isNews =
+  const reason = TLS_EVENT_REASONS.find((each) => each === now?.reason);
+  const isChanged =
     last?.reason !== now?.reason || (reason === 'CertificateExpiring' && last?.message !== now?.message);
-  return reason === undefined || now === undefined || !isNews ? [] : [event(reason, now.message)];
+  return reason === undefined || now === undefined || !isChanged ? [] : [event(reason, now.message)];
 }
 
-function ofPhase(before: EtcdClusterStatus | undefined, after: EtcdClusterStatus): readonly ClusterEvent[] {
+function phaseEvents(
+  before: EtcdClusterStatus | undefined,
+  after: EtcdClusterStatus,
+): readonly ClusterEvent[] {
   const [last, now] = [before?.phase, after.phase];
   if (now === undefined || last === now) {
     return [];
   }
   if (now === 'Failed') {
-    return [event('ClusterFailed', after.message ?? 'The cluster cannot go on.')];
+    return [
+      event('ClusterFailed', after.message ?? 'The cluster has failed and requires manual intervention.'),
+    ];
   }
-  const isSaid =
-    (now === 'Scaling' && ofSize(before, after).length > 0) ||
-    (now === 'Upgrading' && ofVersion(before, after).length > 0);
-  if (isSaid) {
+  const isAlreadyReported =
+    (now === 'Scaling' && sizeEvents(before, after).length > 0) ||
+    (now === 'Upgrading' && versionEvents(before, after).length > 0);
+  if (isAlreadyReported) {
     return [];
   }
   if (last === 'Scaling' && (now === 'Running' || now === 'Stopped')) {
-    return [event('ScalingFinished', `The cluster has size ${after.size}.`)];
+    return [event('ScalingFinished', `Scaled the cluster to size ${after.size}.`)];
   }
-  return [event('PhaseChanged', last === undefined ? `${now}.` : `${last}, now ${now}.`)];
+  return [
+    event('PhaseChanged', last === undefined ? `Phase is ${now}.` : `Phase changed from ${last} to ${now}.`),
+  ];
 }
 
-/** An Event, with the type that belongs to its reason. */
+/** Creates an Event with the type that belongs to its reason. */
 export function event(reason: EventReason, message: string): ClusterEvent {
   return { type: EVENT_REASONS[reason].type, reason, message };
 }

@@ -1,95 +1,103 @@
 /**
- * Every reason of an Event about a cluster, with its type and its meaning. They are few, so that people can know
- * them.
+ * Every reason for an Event about a cluster, with its type and meaning. The list is kept short so that users can learn
+ * it.
  */
 type EventMeaning = {
   readonly type: 'Normal' | 'Warning';
-  /** A sentence. */
+  /** A full sentence, for the documentation. */
   readonly meaning: string;
 };
 
 export const EVENT_REASONS = {
-  PhaseChanged: { type: 'Normal', meaning: 'The phase has changed.' },
-  ClusterFailed: { type: 'Warning', meaning: 'The cluster cannot go on until a human acts.' },
-  QuorumLost: { type: 'Warning', meaning: 'No quorum of the voters answers, so nothing can be written.' },
-  LeaderChanged: { type: 'Normal', meaning: 'Another member leads now.' },
+  PhaseChanged: { type: 'Normal', meaning: 'The phase of the cluster changed.' },
+  ClusterFailed: { type: 'Warning', meaning: 'The cluster has failed and requires manual intervention.' },
+  QuorumLost: { type: 'Warning', meaning: 'The cluster has lost quorum and cannot accept writes.' },
+  LeaderChanged: { type: 'Normal', meaning: 'A different member became the leader.' },
   MemberJoined: { type: 'Normal', meaning: 'A member was added to the member list.' },
-  MemberPromoted: { type: 'Normal', meaning: 'A learner has become a voter.' },
+  MemberPromoted: { type: 'Normal', meaning: 'A learner was promoted to a voting member.' },
   MemberLeft: { type: 'Normal', meaning: 'A member was removed from the member list.' },
-  MemberNeedsHuman: { type: 'Warning', meaning: 'The agent of a member waits for a human.' },
+  MemberNeedsHuman: { type: 'Warning', meaning: 'The agent of a member requires manual intervention.' },
   MemberGivesUp: {
     type: 'Warning',
-    meaning: 'An agent sets data aside or removes a member that did not leave by itself.',
+    meaning: 'An agent is quarantining data, or removing a member that did not leave on its own.',
   },
   MemberWarns: {
     type: 'Warning',
     meaning:
-      'A member serves, but its database is close to its quota, its disk is slow, or its heartbeats are late.',
+      'A member is serving, but its database is close to its quota, its disk is slow, or its heartbeats are late.',
   },
-  ScalingStarted: { type: 'Normal', meaning: 'The size in the spec has changed.' },
-  ScalingHeld: { type: 'Warning', meaning: 'The cluster does not shrink, since that would not be safe now.' },
-  ScalingFinished: { type: 'Normal', meaning: 'The cluster has the wanted size.' },
+  ScalingStarted: { type: 'Normal', meaning: 'The size in the spec changed.' },
+  ScalingHeld: { type: 'Warning', meaning: 'A scale-down is on hold because it would not be safe now.' },
+  ScalingFinished: { type: 'Normal', meaning: 'The cluster reached the desired size.' },
   ObjectRefused: {
     type: 'Warning',
-    meaning: 'Kubernetes refuses an object of the cluster: a quota, a policy or a missing right.',
+    meaning:
+      'Kubernetes rejected an object of the cluster because of a quota, a policy or a missing RBAC permission.',
   },
   NameTaken: {
     type: 'Warning',
-    meaning: 'An object that the cluster needs exists already and belongs to somebody else.',
+    meaning: 'An object that the cluster needs already exists and belongs to another owner.',
   },
-  BackupLate: { type: 'Warning', meaning: 'A backup that was due is missing, or could not be restored.' },
+  BackupLate: { type: 'Warning', meaning: 'A scheduled backup is overdue or failed its restore test.' },
   PredecessorBackups: {
     type: 'Warning',
     meaning:
-      'The store has backups of an earlier cluster of this name, and this cluster was not restored from them.',
+      'The backup store has backups of an earlier cluster with this name, and this cluster was not restored from them.',
   },
   VolumeGivenUp: {
     type: 'Warning',
-    meaning: 'A local volume was lost with its node, so that its member gets another one.',
+    meaning: 'A local volume was lost with its node, and the member gets a new volume.',
   },
   ClusterRolledBack: {
     type: 'Warning',
-    meaning: 'The volumes of all members were rolled back to the same entry, and they go on from there.',
+    meaning:
+      'The volumes of all members were rolled back to the same raft index, and the cluster continues from there.',
   },
   WithoutBackup: {
     type: 'Warning',
-    meaning: 'A backup that was to be made first was not; what waited for it went on.',
+    meaning: 'An upgrade or a deletion continued although its safety backup could not be taken.',
   },
-  UpgradeStarted: { type: 'Normal', meaning: 'Another version is being rolled out.' },
-  UpgradeBlocked: { type: 'Warning', meaning: 'The cluster cannot go from its version to the wanted one.' },
-  UpgradeFinished: { type: 'Normal', meaning: 'Every member runs the version that was rolled out.' },
+  UpgradeStarted: { type: 'Normal', meaning: 'A different etcd version is being rolled out.' },
+  UpgradeBlocked: {
+    type: 'Warning',
+    meaning: 'The change from the current etcd version to the desired version is not supported.',
+  },
+  UpgradeFinished: { type: 'Normal', meaning: 'All members are running the version that was rolled out.' },
   VersionHasKnownBugs: {
     type: 'Warning',
-    meaning: 'The version has a serious bug that a newer patch fixes.',
+    meaning: 'The etcd version has a serious bug that is fixed in a newer patch release.',
   },
-  TLSUnderWay: { type: 'Normal', meaning: 'Members change to TLS, or back to plain text, in steps.' },
-  Encrypted: { type: 'Normal', meaning: 'Every member uses TLS as the spec asks.' },
-  ReplacingAuthority: { type: 'Normal', meaning: 'The CA is being replaced.' },
-  SecretsForbidden: { type: 'Warning', meaning: 'The operator has no access to Secrets in the namespace.' },
+  TLSUnderWay: { type: 'Normal', meaning: 'The members are switching to or from TLS in steps.' },
+  Encrypted: { type: 'Normal', meaning: 'All members use TLS as the spec requests.' },
+  ReplacingAuthority: { type: 'Normal', meaning: 'The CA is being rotated.' },
+  SecretsForbidden: {
+    type: 'Warning',
+    meaning: 'The operator is not permitted to access Secrets in the namespace.',
+  },
   SecretMissing: {
     type: 'Warning',
-    meaning: 'A Secret that the spec names is missing, or lacks a key.',
+    meaning: 'A Secret that the spec refers to does not exist or lacks a required key.',
   },
   CertificateUnusable: {
     type: 'Warning',
-    meaning: 'A given certificate cannot be used; members keep the one they have.',
+    meaning: 'A user-provided certificate cannot be used. The members keep their current certificate.',
   },
   IssuerUnavailable: {
     type: 'Warning',
-    meaning: 'The issuer cannot be used: cert-manager is not installed, or refuses the request.',
+    meaning: 'The issuer cannot be used, because cert-manager is not installed or rejected the request.',
   },
   CertificateExpiring: {
     type: 'Warning',
-    meaning: 'A certificate expires in less than 30, 7 or 1 days and was not renewed.',
+    meaning: 'A certificate expires in less than 30 days, 7 days or 1 day and has not been renewed.',
   },
   CertificateExpired: { type: 'Warning', meaning: 'A certificate has expired and is no longer accepted.' },
-  AuthEnabled: { type: 'Normal', meaning: 'From now on etcd asks clients who they are.' },
-  AuthDisabled: { type: 'Warning', meaning: 'From now on etcd does not ask clients who they are.' },
+  AuthEnabled: { type: 'Normal', meaning: 'Authentication was enabled in etcd.' },
+  AuthDisabled: { type: 'Warning', meaning: 'Authentication was disabled in etcd.' },
   AuthChanged: {
     type: 'Normal',
-    meaning: 'Users or roles of etcd were changed as declared; the message names them.',
+    meaning: 'Users or roles were changed in etcd to match the spec. The message names them.',
   },
-  PasswordUnusable: { type: 'Warning', meaning: 'A Secret has a password that etcd cannot use.' },
+  PasswordUnusable: { type: 'Warning', meaning: 'A Secret contains a password that etcd cannot use.' },
 } as const satisfies Record<string, EventMeaning>;
 
 export type EventReason = keyof typeof EVENT_REASONS;

@@ -8,7 +8,7 @@ import { findingsOf } from '../../../../../src/operator/cluster/status/condition
 import { type AnObservedCluster, anObservedCluster } from '../../../../support/an-observed-cluster.ts';
 
 const secure = anObservedCluster(3).set({ tls: { client: 'tls', peer: 'tls' } });
-const wanting = secure.wanting({ security: { tls: {}, auth: { enabled: true } } });
+const withAuth = secure.wanting({ security: { tls: {}, auth: { enabled: true } } });
 const missing = {
   reason: 'SecretMissing',
   user: 'app',
@@ -29,91 +29,85 @@ type Case = readonly [
 ];
 
 const CASES: readonly Case[] = [
-  ['it is off, as wanted', secure, { kind: 'off' }, 'False AuthDisabled', /every client that reaches etcd/],
+  ['it is disabled as the spec requests', secure, { kind: 'off' }, 'False AuthDisabled', /full access/],
   [
-    'it is on, as wanted',
-    wanting,
+    'it is enabled as the spec requests',
+    withAuth,
     { kind: 'on', problems: [], rootHasNoPassword: false },
     'True AuthEnabled',
-    /^etcd asks clients who they are, and had the users and roles that are declared/,
+    /is enabled.*matched the spec/,
   ],
   [
-    'passwords are not to be had',
-    wanting,
+    'a password Secret is missing',
+    withAuth,
     { kind: 'on', problems: [unusable, missing], rootHasNoPassword: false },
     'False SecretMissing',
-    /^Secret o .* has an empty password; Secret a .* does not exist\. Everything else is as declared/,
+    /^Secret o .* has an empty password; Secret a .* does not exist\. .*no user is removed/,
   ],
   [
     'passwords cannot be used',
-    wanting,
+    withAuth,
     { kind: 'on', problems: [unusable], rootHasNoPassword: false },
     'False PasswordUnusable',
     /empty password\./,
   ],
   [
     'root has no password',
-    wanting,
+    withAuth,
     { kind: 'on', problems: [], rootHasNoPassword: true },
     'False RootWithoutPassword',
-    /turn authentication off, delete the user, and turn it on again\.$/,
+    /root.*disable authentication, delete the user root, and enable/,
   ],
+  ['it is waiting for TLS', withAuth, { kind: 'held' }, 'False AuthUnderWay', /only TLS/],
   [
-    'it waits for TLS',
-    wanting,
-    { kind: 'held' },
-    'False AuthUnderWay',
-    /every member serves clients by TLS alone/,
-  ],
-  [
-    'there is more to do',
-    wanting,
+    'more changes are pending',
+    withAuth,
     { kind: 'unfinished' },
     'False AuthUnderWay',
-    /being made as the spec declares/,
+    /^Updating users and roles/,
   ],
   [
-    'etcd does not answer',
-    wanting,
+    'etcd does not respond',
+    withAuth,
     { kind: 'delayed', why: 'no leader' },
     'False AuthDelayed',
-    /could not be read or changed \(no leader\)\. This is tried again\.$/,
+    /users and roles \(no leader\).*retrying/,
   ],
   [
-    'etcd does not answer while it is to be turned off',
+    'etcd does not respond while authentication is being disabled',
     secure,
     { kind: 'delayed', why: 'no leader' },
     'False AuthDelayed',
-    /could not be turned off \(no leader\)\. This is tried again, and TLS stays on until then\.$/,
+    /disable authentication \(no leader\).*retrying.*TLS stays/,
   ],
   [
     'the operator may not read Secrets',
-    wanting,
+    withAuth,
     { kind: 'blocked', problem: { reason: 'SecretsForbidden', message: 'Let it.' } },
     'False SecretsForbidden',
     /^Let it\.$/,
   ],
 ];
 
-describe('what is said of authentication', () => {
+describe('the AuthReady condition', () => {
   for (const [situation, { observed }, result, verdict, pattern] of CASES) {
-    it(`is ${verdict} when ${situation}, and the cluster is ready only where all is as wanted`, () => {
-      const { status, reason, message, isAsWanted } = authVerdict(observed, result);
+    it(`is ${verdict} when ${situation}, and the cluster is Ready only if authentication matches the spec`, () => {
+      const { status, reason, message, isAsWanted: matches } = authVerdict(observed, result);
       assert.equal(`${status} ${reason}`, verdict);
       assert.match(message, pattern);
       const plan = { ...anObservedCluster(3).plan, auth: result };
       const findings = findingsOf(observed, plan);
       const ready = findings.find(({ type }) => type === 'Ready');
-      assert.equal(isAsWanted, ['AuthEnabled', 'AuthDisabled'].includes(reason));
-      assert.deepEqual([ready?.status, ready?.reason], isAsWanted ? ['True', 'AsWanted'] : ['False', reason]);
-      assert.equal(clusterPhase(observed, plan, findings), 'Running', 'members are as they should be');
+      assert.equal(matches, ['AuthEnabled', 'AuthDisabled'].includes(reason));
+      assert.deepEqual([ready?.status, ready?.reason], matches ? ['True', 'AsWanted'] : ['False', reason]);
+      assert.equal(clusterPhase(observed, plan, findings), 'Running', 'the members match the spec');
     });
   }
 
-  it('is announced once status says that it is to be on', () => {
+  it('counts as announced once the status shows that authentication is being enabled', () => {
     const conditionsOf = ({ status }: AnObservedCluster) => ({ conditions: status.conditions ?? [] });
     assert.equal(isAuthAnnounced(secure.unwritten().observed), false);
     assert.equal(isAuthAnnounced(anObservedCluster(3).written().observed), false);
-    assert.equal(isAuthAnnounced(wanting.remembering(conditionsOf(wanting)).observed), true);
+    assert.equal(isAuthAnnounced(withAuth.remembering(conditionsOf(withAuth)).observed), true);
   });
 });

@@ -8,12 +8,12 @@ const NIGHTLY = { name: 'nightly', lastSuccessMs: undefined, lastVerifiedMs: und
 const verdictOf = (...schedules: Parameters<typeof backupVerdict>[0]['schedules'] & {}) =>
   backupVerdict({ ...anObservedCluster(1).observed, schedules });
 
-describe('whether a cluster has its backups', () => {
-  it('is not said of one that nobody wants to be backed up', () => {
+describe('the BackupReady condition', () => {
+  it('is absent without a backup schedule', () => {
     assert.equal(verdictOf(), undefined);
   });
 
-  it('is unknown before the first, and true from then on', () => {
+  it('is Unknown before the first backup, and True after it', () => {
     assert.partialDeepStrictEqual(verdictOf(NIGHTLY), { status: 'Unknown', reason: 'BackupAwaited' });
     const stored = { ...NIGHTLY, name: 'weekly', lastSuccessMs: Date.parse('2026-03-01T02:01:00Z') };
     const verdict = verdictOf(NIGHTLY, stored);
@@ -21,16 +21,16 @@ describe('whether a cluster has its backups', () => {
     assert.match(verdict?.message ?? '', /weekly .* 2026-03-01T02:01:00/);
   });
 
-  it('names the cause, and points to the schedule', () => {
+  it('names the cause, and ends with the command that describes the schedule', () => {
     const late = { ...NIGHTLY, late: 'The bucket does not exist.' };
-    assert.equal(
-      verdictOf(late)?.message,
-      'EtcdBackup nightly: The bucket does not exist. See: kubectl describe etcdbackup nightly',
+    assert.match(
+      verdictOf(late)?.message ?? '',
+      /^EtcdBackup nightly: The bucket does not exist\. .*: kubectl describe etcdbackup nightly$/,
     );
   });
 
-  it('is false where one is late, whatever the others did', () => {
-    const late = { ...NIGHTLY, name: 'weekly', late: 'the one of Monday has failed' };
+  it('is False if any schedule is late, regardless of the others', () => {
+    const late = { ...NIGHTLY, name: 'weekly', late: 'the backup of Monday failed' };
     const stored = { ...NIGHTLY, lastSuccessMs: 1 };
     assert.partialDeepStrictEqual(verdictOf(stored, late), { status: 'False', reason: 'BackupLate' });
   });

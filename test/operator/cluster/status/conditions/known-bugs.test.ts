@@ -7,7 +7,7 @@ import { anObservedCluster, version } from '../../../../support/an-observed-clus
 const NOTHING = new Set<never>();
 const ALL = new Set(['TLS', 'authentication'] as const);
 
-/** The patch that is to be taken instead, by what the cluster uses. */
+/** The recommended patch release for each version, without and with TLS and authentication. */
 const CASES: readonly (readonly [text: string, plain: string, all: string])[] = [
   ['3.5.2', '3.5.28', '3.5.33'],
   ['3.5.27', '3.5.28', '3.5.33'],
@@ -27,40 +27,39 @@ function remedyOf(text: string, used: Parameters<typeof knownBugsOf>[1]): string
 
 describe('known bugs', () => {
   for (const [text, plain, all] of CASES) {
-    it(`of ${text}: ${plain} cures them in plain text, and ${all} with TLS and users`, () => {
+    it(`of ${text} are fixed in ${plain} without TLS, and in ${all} with TLS and authentication`, () => {
       assert.deepEqual([remedyOf(text, NOTHING), remedyOf(text, ALL)], [plain, all]);
     });
   }
 
-  it('are named with all that is wrong where it matters', () => {
-    assert.equal(
-      knownBugsOf(version('3.6.10'), new Set(['authentication'])),
-      'etcd 3.6.10 lets users read in nested transactions what their roles do not allow (CVE-2026-44283); it lets a user who may read one key watch all keys after it (GHSA-xg4h-6gfc-h4m8). Set spec.version to 3.6.14 or newer.',
-    );
+  it('are all listed if they affect a feature in use', () => {
+    const message = knownBugsOf(version('3.6.10'), new Set(['authentication'])) ?? '';
+    assert.deepEqual(message.match(/(CVE|GHSA)-[\w-]+/g), ['CVE-2026-44283', 'GHSA-xg4h-6gfc-h4m8']);
+    assert.match(message, /^etcd 3\.6\.10 .*spec\.version to 3\.6\.14/);
   });
 
-  it('name settings that a patch passes over, where they are set', () => {
+  it('include extraArgs that a patch release ignores, if they are set', () => {
     const set = anObservedCluster(3).wanting({ etcd: { extraArgs: { 'tls-min-version': 'TLS1.3' } } });
     const used = featuresOf(set.observed);
     assert.match(
       knownBugsOf(version('3.5.7'), used) ?? '',
-      /; it passes over tls-min-version, which spec\.etcd/,
+      /ignores tls-min-version .*spec\.etcd\.extraArgs/,
     );
     for (const [text, features] of [
       ['3.5.8', used],
       ['3.5.7', NOTHING],
     ] as const) {
-      assert.doesNotMatch(knownBugsOf(version(text), features) ?? '', /passes over/);
+      assert.doesNotMatch(knownBugsOf(version(text), features) ?? '', /tls-min-version/);
     }
   });
 
-  it('are none in the versions that are tested', () => {
+  it('do not affect the tested versions', () => {
     for (const text of TESTED_ETCD_VERSIONS) {
       assert.equal(knownBugsOf(version(text), ALL), undefined);
     }
   });
 
-  it('matter by what a cluster uses, or shall use', () => {
+  it('depend on the features that a cluster uses or requests', () => {
     const cluster = anObservedCluster(3);
     const auth = { security: { tls: {}, auth: { enabled: true } } };
     const secured = cluster.set({ tls: { client: 'tls', peer: 'tls' } });

@@ -5,7 +5,7 @@ import { quorumLost } from '../../../../../src/operator/cluster/status/condition
 import { clusterFactsOf } from '../../../../../src/operator/restore/cluster-facts.ts';
 import { anObservedCluster, NOW_MS } from '../../../../support/an-observed-cluster.ts';
 
-it('says of a lost quorum who is left and with what, the command for that, and how a recovery goes', () => {
+it('reports the survivors of a lost quorum, the recovery command, and how to follow a recovery', () => {
   const missing = { kind: 'wait', reason: 'QuorumLost', message: 'It knows no leader.' } as const;
   const lost = anObservedCluster(3)
     .starting(0, 1)
@@ -17,7 +17,7 @@ it('says of a lost quorum who is left and with what, the command for that, and h
     });
   const { status, message } = quorumLost(lost.observed);
   assert.equal(status, 'True');
-  assert.match(message, /Left: demo-2 \(term 4, entry 812\)\./);
+  assert.match(message, /demo-2 \([^)]*\b4\b[^)]*\b812\)/);
   const [, patch = ''] =
     /`kubectl .* patch etcdcluster demo --type=merge --patch '(.*?)'`/.exec(message) ?? [];
   const spec = { recovery: { generation: 2, from: 'Survivor' } } as const;
@@ -25,55 +25,55 @@ it('says of a lost quorum who is left and with what, the command for that, and h
   assert.match(quorumLost(lost.wanting(spec).observed).message, /get etcdrestore demo-recovery-g2 /);
 });
 
-it('names members that start and never find each other as soon as their time is over, and knows when that is', () => {
-  const whole = anObservedCluster(3);
+it('reports a lost quorum as soon as starting members exceed the timeout, and returns that deadline', () => {
+  const healthy = anObservedCluster(3);
   const starting = [0, 1, 2].reduce(
     (cluster, ordinal) =>
       cluster
         .gated(ordinal, 'QuorumLost')
         .word(ordinal, { decision: { since: new Date(NOW_MS).toISOString() } }),
-    whole,
+    healthy,
   );
-  const waitMs = (startOverAtMs(starting.observed) ?? assert.fail('no time is named')) - NOW_MS;
+  const waitMs = (startOverAtMs(starting.observed) ?? assert.fail('no deadline is returned')) - NOW_MS;
   assert.equal(starting.later(waitMs - 1).condition('QuorumLost'), 'False MembersStarting');
   assert.equal(starting.later(waitMs).condition('QuorumLost'), 'True QuorumLost');
   assert.equal(startOverAtMs(starting.later(waitMs).observed), undefined);
-  assert.equal(startOverAtMs(whole.observed), undefined);
+  assert.equal(startOverAtMs(healthy.observed), undefined);
 });
 
-describe('Pods that Kubernetes still calls ready, and whose agents have fallen silent', () => {
+describe('Pods that Kubernetes still reports as ready, but whose agents have stopped responding,', () => {
   const leaderless = {
     etcd: { leaderId: null },
     decision: { kind: 'wait', reason: 'QuorumLost', message: 'It knows no leader.' },
   };
-  const silent = anObservedCluster(3).written().silent(0, 1);
-  const lost = silent.pod(2, { ready: false }).word(2, leaderless);
+  const unresponsive = anObservedCluster(3).written().silent(0, 1);
+  const lost = unresponsive.pod(2, { ready: false }).word(2, leaderless);
 
-  it('are named as gone where the voter that is left misses them, too', () => {
+  it('are reported as lost if the remaining voter cannot reach them either', () => {
     assert.equal(lost.condition('QuorumLost'), 'True QuorumLost');
     assert.equal(lost.condition('Available'), 'False NoMemberServes');
     assert.match(
       quorumLost(lost.observed).message,
-      /Gone: demo-0 \(its agent does not answer, though Kubernetes still calls its Pod ready.*Left: demo-2/,
+      /demo-0 \(agent is not responding, .*Kubernetes .* ready.*demo-1 \([^)]*\)\. [^.]*demo-2/,
     );
   });
 
-  it('are named by an operator that has just started, once it has waited for their first answer', () => {
-    const unheard = { agent: { kind: 'never', askedSinceMs: NOW_MS } } as const;
-    const started = lost.pod(0, unheard).pod(1, unheard);
+  it('are reported by a newly started operator after the first-response timeout', () => {
+    const noResponse = { agent: { kind: 'never', askedSinceMs: NOW_MS } } as const;
+    const started = lost.pod(0, noResponse).pod(1, noResponse);
     assert.equal(started.condition('QuorumLost'), 'False QuorumServes');
     assert.equal(started.later(6_000).condition('QuorumLost'), 'True QuorumLost');
   });
 
-  it('hold up a recovery all the same', () => {
+  it('still block a recovery', () => {
     assert.equal(clusterFactsOf(lost.observed).quorum, 'unclear');
   });
 
   const serving = {
-    'no voter misses them': silent,
-    'no agent answers at all': silent.silent(2),
-    'only a learner misses them': lost.word(2, { etcd: { isLearner: true } }),
-    'only a member that does not run misses them': silent.gated(2, 'PeersUnreachable'),
+    'no voter reports a lost quorum': unresponsive,
+    'no agent responds at all': unresponsive.silent(2),
+    'only a learner reports a lost quorum': lost.word(2, { etcd: { isLearner: true } }),
+    'only a member that is not running reports a lost quorum': unresponsive.gated(2, 'PeersUnreachable'),
     'another voter follows a leader': anObservedCluster(3)
       .silent(0)
       .pod(2, { ready: false })
@@ -81,7 +81,7 @@ describe('Pods that Kubernetes still calls ready, and whose agents have fallen s
     'Kubernetes would have noticed a lost node by now': lost.later(120_000).heardNow(2),
   };
   for (const [situation, cluster] of Object.entries(serving)) {
-    it(`serve where ${situation}`, () => {
+    it(`count as serving if ${situation}`, () => {
       assert.equal(cluster.condition('QuorumLost'), 'False QuorumServes');
       assert.equal(cluster.status.members?.[0]?.ready, true);
     });

@@ -5,19 +5,19 @@ import { authEvents } from '../../../../../src/operator/cluster/status/events/au
 
 const RANGE = { key: '61', rangeEnd: '' };
 
-/** As `type reason: message`. */
-function told(...changes: readonly AuthChange[]): readonly string[] {
+/** Returns the Events, formatted as `type reason: message`. */
+function eventsOf(...changes: readonly AuthChange[]): readonly string[] {
   return authEvents(changes).map(({ type, reason, message }) => `${type} ${reason}: ${message}`);
 }
 
 describe('changes to users and roles', () => {
-  it('are nothing to tell where there are none', () => {
-    assert.deepEqual(told(), []);
+  it('produce no Event if there are none', () => {
+    assert.deepEqual(eventsOf(), []);
   });
 
-  it('are told by name in one Event, each name once', () => {
+  it('are reported in one Event that lists each name once', () => {
     assert.deepEqual(
-      told(
+      eventsOf(
         { kind: 'delete-user', user: 'mallory' },
         { kind: 'add-role', role: 'reader' },
         { kind: 'grant-permission', role: 'reader', permission: { ...RANGE, access: 'Read' } },
@@ -36,24 +36,22 @@ describe('changes to users and roles', () => {
     );
   });
 
-  it('are told with the turning on and off', () => {
-    assert.deepEqual(told({ kind: 'add-user', user: 'root' }, { kind: 'enable' }), [
+  it('are reported along with enabling or disabling authentication', () => {
+    assert.deepEqual(eventsOf({ kind: 'add-user', user: 'root' }, { kind: 'enable' }), [
       'Normal AuthChanged: Users added: root.',
-      'Normal AuthEnabled: etcd asks clients who they are.',
+      'Normal AuthEnabled: Authentication is enabled.',
     ]);
-    assert.deepEqual(told({ kind: 'disable' }), [
-      'Warning AuthDisabled: etcd no longer asks clients who they are.',
-    ]);
+    assert.deepEqual(eventsOf({ kind: 'disable' }), ['Warning AuthDisabled: Authentication is disabled.']);
   });
 
-  it('name a few, and count the others', () => {
+  it('list the first few names, and count the rest', () => {
     const users = Array.from(
       { length: 60 },
       (_, index) => ({ kind: 'delete-user', user: `u${index}` }) as const,
     );
-    assert.deepEqual(told(...users), [
+    assert.deepEqual(eventsOf(...users), [
       'Normal AuthChanged: Users removed: u0, u1, u2, u3, u4, u5, u6, u7 and 52 more.',
     ]);
-    assert.equal(told({ kind: 'delete-user', user: 'x'.repeat(9_999) })[0]?.length, 100);
+    assert.equal(eventsOf({ kind: 'delete-user', user: 'x'.repeat(9_999) })[0]?.length, 100);
   });
 });

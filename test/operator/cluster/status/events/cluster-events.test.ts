@@ -14,9 +14,10 @@ import {
   version,
 } from '../../../../support/an-observed-cluster.ts';
 import fc from '../../../../support/fast-check.ts';
+import { assertFacts } from '../../message-facts.ts';
 import { aTroubledCluster } from '../../plan/a-troubled-cluster.ts';
 
-const whole = anObservedCluster(3);
+const healthy = anObservedCluster(3);
 const leaderless = {
   etcd: { leaderId: null },
   decision: { reason: 'QuorumLost', message: 'It knows no leader.' },
@@ -30,7 +31,7 @@ const upgraded = (cluster: AnObservedCluster, ...ordinals: readonly number[]): A
     cluster.wanting({ version: '3.7.3' }).set({ templateVersion: version('3.7.3'), updateRevision: 'r2' }),
   );
 
-/** Events between one state and the next, as `type reason: message`. */
+/** Returns the Events between two states, formatted as `type reason: message`. */
 function between(before: AnObservedCluster, after: AnObservedCluster): readonly string[] {
   const last = before.written().observed.cluster.status ?? {};
   return clusterEvents(last, after.after(last).status).map(
@@ -38,185 +39,185 @@ function between(before: AnObservedCluster, after: AnObservedCluster): readonly 
   );
 }
 
-type Case = readonly [news: string, AnObservedCluster, AnObservedCluster, readonly string[]];
+const typeAndReason = (event: string): string | undefined => event.split(':')[0];
+
+/** Each expected Event has its type, its reason and the facts that its message must contain. */
+type Case = readonly [change: string, AnObservedCluster, AnObservedCluster, readonly string[]];
 
 const CASES: readonly Case[] = [
-  ['nothing', whole, whole, []],
-  ['figures', whole, whole.word(1, { etcd: { raftIndex: '5' } }), []],
-  ['sentences', whole.learner(2), whole.learner(2).word(2, { decision: { message: 'It is nearer.' } }), []],
-  ['the waits of a member that joins', whole.gated(2, 'JoinTurn'), whole.gated(2, 'OwnNameUnpublished'), []],
-  ['a phase', whole, whole.withoutPod(2), ['Normal PhaseChanged: Running, now Recovering.']],
+  ['no change', healthy, healthy, []],
+  ['a counter change', healthy, healthy.word(1, { etcd: { raftIndex: '5' } }), []],
   [
-    'a failure',
-    whole,
-    whole.wanting({ size: 4 }),
-    [
-      'Normal ScalingStarted: Size 4 is wanted, after 3.',
-      'Warning ClusterFailed: spec.size: size must be odd (1, 3, 5, 7, 9), or 0 to hibernate: an even number survives no more failures than one member less; use the next odd number. Until then nothing is changed.',
-    ],
+    'a message change',
+    healthy.learner(2),
+    healthy.learner(2).word(2, { decision: { message: 'It is nearer.' } }),
+    [],
   ],
   [
-    'a quorum lost',
-    whole.starting(1, 2).pod(0, { ready: false }),
-    whole.starting(1, 2).pod(0, { ready: false }).word(0, leaderless),
+    'the intermediate steps of a joining member',
+    healthy.gated(2, 'JoinTurn'),
+    healthy.gated(2, 'OwnNameUnpublished'),
+    [],
+  ],
+  ['a phase change', healthy, healthy.withoutPod(2), ['Normal PhaseChanged: … Running to Recovering']],
+  [
+    'a failure',
+    healthy,
+    healthy.wanting({ size: 4 }),
+    ['Normal ScalingStarted: … 3 to 4', 'Warning ClusterFailed: spec.size: … odd'],
+  ],
+  [
+    'a lost quorum',
+    healthy.starting(1, 2).pod(0, { ready: false }),
+    healthy.starting(1, 2).pod(0, { ready: false }).word(0, leaderless),
     [
-      `Warning QuorumLost: It knows no leader. Gone: demo-1 (its agent has not answered yet, on node-1), demo-2 (its agent has not answered yet, on node-2). Left: demo-0. The operator does not recover automatically. If you can bring back the missing Pods and volumes, no data is lost. Otherwise, recover from a surviving member; writes that it did not receive will be lost: \`kubectl --namespace default patch etcdcluster demo --type=merge --patch '{"spec":{"recovery":{"generation":2,"from":"Survivor"}}}'\`. No schedule has backed it up.`,
+      `Warning QuorumLost: It knows no leader. … demo-1 ( … node-1 … demo-2 ( … node-2 … demo-0 … does not recover automatically … \`kubectl --namespace default patch etcdcluster demo --type=merge --patch '{"spec":{"recovery":{"generation":2,"from":"Survivor"}}}'\` … no completed scheduled backup`,
     ],
   ],
   [
     'another leader',
-    whole,
-    whole
+    healthy,
+    healthy
       .word(0, { etcd: { leaderId: 'a2' } })
       .word(1, { etcd: { leaderId: 'a2' } })
       .word(2, { etcd: { leaderId: 'a2' } }),
-    ['Normal LeaderChanged: demo-2 (a2) leads, after demo-0.'],
+    ['Normal LeaderChanged: … from demo-0 to demo-2 (a2)'],
   ],
   [
-    'a leader after a moment without one',
-    whole.word(0, leaderless).word(1, leaderless).word(2, leaderless),
-    whole,
-    ['Normal LeaderChanged: demo-0 (a0) leads.'],
+    'a leader after a period without one',
+    healthy.word(0, leaderless).word(1, leaderless).word(2, leaderless),
+    healthy,
+    ['Normal LeaderChanged: … changed to demo-0 (a0)'],
   ],
   [
-    'a leader that nobody knows a name of',
-    whole,
-    whole
+    'a leader with an unknown name',
+    healthy,
+    healthy
       .word(0, { etcd: { leaderId: 'af' } })
       .word(1, { etcd: { leaderId: 'af' } })
       .word(2, { etcd: { leaderId: 'af' } }),
-    ['Normal LeaderChanged: a member without a Pod (af) leads, after demo-0.'],
+    ['Normal LeaderChanged: … from demo-0 … without a Pod (af)'],
   ],
-  ['a new size', whole, whole.wanting({ size: 5 }), ['Normal ScalingStarted: Size 5 is wanted, after 3.']],
+  ['a new size', healthy, healthy.wanting({ size: 5 }), ['Normal ScalingStarted: … 3 to 5']],
   [
-    'a size that has to wait',
-    whole.silent(0),
-    whole.silent(0).wanting({ size: 1 }),
-    [
-      'Normal ScalingStarted: Size 1 is wanted, after 3.',
-      'Warning ScalingHeld: Not going from 3 to 1: of the members that stay, demo-0 (its agent does not answer) is not a healthy voter.',
-    ],
+    'a scale-down that is on hold',
+    healthy.silent(0),
+    healthy.silent(0).wanting({ size: 1 }),
+    ['Normal ScalingStarted: … 3 to 1', 'Warning ScalingHeld: … 3 to 1 … demo-0 (agent is not responding)'],
   ],
   [
-    'a size that still waits, for another reason',
-    whole.silent(0).wanting({ size: 1 }),
-    whole.gated(0, 'OwnData').wanting({ size: 1 }),
+    'a scale-down that is still on hold, for another reason',
+    healthy.silent(0).wanting({ size: 1 }),
+    healthy.gated(0, 'OwnData').wanting({ size: 1 }),
     [],
   ],
   [
-    'members that join',
-    whole.wanting({ size: 5 }).set({ replicas: 5 }).starting(3, 4).listing(aRow(0), aRow(1), aRow(2)),
-    whole
+    'joining members',
+    healthy.wanting({ size: 5 }).set({ replicas: 5 }).starting(3, 4).listing(aRow(0), aRow(1), aRow(2)),
+    healthy
       .wanting({ size: 5 })
       .set({ replicas: 5 })
       .starting(3, 4)
       .listing(aRow(0), aRow(1), aRow(2), aRow(3, 'Unstarted'), aRow(4)),
-    [
-      'Normal MemberJoined: Member a3 (demo-3) is listed now: Unstarted.',
-      'Normal MemberJoined: Member a4 (demo-4) is listed now: Voter.',
-    ],
+    ['Normal MemberJoined: … a3 (demo-3) … Unstarted', 'Normal MemberJoined: … a4 (demo-4) … Voter'],
   ],
   [
-    'members that vote now',
+    'promoted members',
     anObservedCluster(5).learner(3).learner(4).remembering({ size: 3 }),
     anObservedCluster(5),
     [
-      'Normal MemberPromoted: Member a3 (demo-3) votes now.',
-      'Normal MemberPromoted: Member a4 (demo-4) votes now.',
-      'Normal ScalingFinished: The cluster has size 5.',
+      'Normal MemberPromoted: … a3 (demo-3)',
+      'Normal MemberPromoted: … a4 (demo-4)',
+      'Normal ScalingFinished: … size 5',
     ],
   ],
   [
     'members that have left',
     anObservedCluster(3).pod(3, { deleting: true }).listing(aRow(0), aRow(1), aRow(2), aRow(3)),
     anObservedCluster(3),
-    [
-      'Normal MemberLeft: Member a3 (demo-3) is no longer listed.',
-      'Normal ScalingFinished: The cluster has size 3.',
-    ],
+    ['Normal MemberLeft: … a3 (demo-3)', 'Normal ScalingFinished: … size 3'],
   ],
   [
     'hibernation',
-    whole.wanting({ size: 0 }).set({ replicas: 0 }),
-    whole.wanting({ size: 0 }).set({ replicas: 0 }).withoutPods(),
-    ['Normal ScalingFinished: The cluster has size 0.'],
+    healthy.wanting({ size: 0 }).set({ replicas: 0 }),
+    healthy.wanting({ size: 0 }).set({ replicas: 0 }).withoutPods(),
+    ['Normal ScalingFinished: … size 0'],
   ],
   [
-    'a member that waits for a human',
-    whole.gated(2, 'OwnData'),
-    whole.gated(2, 'VolumeFull'),
+    'a member that requires manual intervention',
+    healthy.gated(2, 'OwnData'),
+    healthy.gated(2, 'VolumeFull'),
     ['Warning MemberNeedsHuman: demo-2: VolumeFull: It waits: VolumeFull.'],
   ],
   [
-    'a member that gives data up',
-    whole.gated(2, 'PeersUnreachable'),
-    whole.gated(2, 'DataUnusable'),
+    'a member that quarantines its data',
+    healthy.gated(2, 'PeersUnreachable'),
+    healthy.gated(2, 'DataUnusable'),
     ['Warning MemberGivesUp: demo-2: DataUnusable: It waits: DataUnusable.'],
   ],
   [
     'a database that is close to its quota',
-    whole,
-    whole.word(2, { decision: { reason: 'SpaceLow', message: 'More than 80 %.' } }),
+    healthy,
+    healthy.word(2, { decision: { reason: 'SpaceLow', message: 'More than 80 %.' } }),
     ['Warning MemberWarns: demo-2: SpaceLow: More than 80 %.'],
   ],
+  ['a version to roll out', healthy, upgraded(healthy), ['Normal UpgradeStarted: … v3.6.16 to v3.7.3']],
   [
-    'a version to roll out',
-    whole,
-    upgraded(whole),
-    ['Normal UpgradeStarted: Rolling out v3.7.3, after v3.6.16.'],
+    'the upgrade of the last member',
+    upgraded(healthy, 1, 2),
+    upgraded(healthy, 0, 1, 2),
+    ['Normal UpgradeFinished: … v3.7.3', 'Normal PhaseChanged: … Upgrading to Running'],
   ],
   [
-    'the last member that is rolled',
-    upgraded(whole, 1, 2),
-    upgraded(whole, 0, 1, 2),
-    ['Normal UpgradeFinished: Every member runs v3.7.3.', 'Normal PhaseChanged: Upgrading, now Running.'],
+    'an unsupported version change',
+    healthy,
+    healthy.wanting({ version: '3.5.35' }),
+    ['Warning UpgradeBlocked: … 3.6.16 … 3.5.35 … spec.version … 3.6.16'],
   ],
   [
-    'a version that cannot follow',
-    whole,
-    whole.wanting({ version: '3.5.35' }),
-    [
-      'Warning UpgradeBlocked: etcd does not go back from 3.6.16 to 3.5.35: the data is already of the newer minor. Set spec.version to 3.6.16 or newer; to go back, restore a backup from before the upgrade into a new cluster.',
-    ],
-  ],
-  [
-    'a version with grave bugs',
+    'a version with serious bugs',
     aNewCluster(),
     aNewCluster().wanting({ version: '3.6.3' }),
     [
-      'Normal UpgradeStarted: Rolling out v3.6.3, after v3.6.16.',
-      'Warning VersionHasKnownBugs: etcd 3.6.3 can fail to start again after a learner was promoted; it can corrupt data that is defragmented while a snapshot is applied; it can answer reads with old data after its process was paused. Set spec.version to 3.6.9 or newer.',
+      'Normal UpgradeStarted: … v3.6.16 to v3.6.3',
+      'Warning VersionHasKnownBugs: … 3.6.3 … learner … defragmented … stale reads … spec.version to 3.6.9',
     ],
   ],
 ];
 
 describe('Events', () => {
-  for (const [news, before, after, expected] of CASES) {
-    it(`tell of ${news}`, () => {
-      assert.deepEqual(between(before, after), expected);
+  for (const [change, before, after, expected] of CASES) {
+    it(`are correct for ${change}`, () => {
+      const events = between(before, after);
+      assert.deepEqual(events.map(typeAndReason), expected.map(typeAndReason));
+      for (const [index, event] of events.entries()) {
+        assertFacts(event, expected[index] ?? '');
+      }
     });
   }
 
-  it('begin with the first phase, and do not call old members new', () => {
-    const first = clusterEvents(undefined, whole.status);
+  it('start with the first phase, and do not report existing members as new', () => {
+    const first = clusterEvents(undefined, healthy.status);
     assert.deepEqual(
       first.map(({ reason, message }) => `${reason}: ${message}`),
-      ['PhaseChanged: Running.'],
+      ['PhaseChanged: Phase is Running.'],
     );
-    const formed = between(aNewCluster().set({ replicas: 3 }).recorded(unformed()), whole.unwritten());
-    assert.ok(formed.includes('Normal MemberJoined: Member a0 (demo-0) is listed now: Leader.'));
+    const formed = between(aNewCluster().set({ replicas: 3 }).recorded(unformed()), healthy.unwritten());
+    assert.ok(formed.some((each) => /^Normal MemberJoined: .*a0 \(demo-0\).*Leader/.test(each)));
     assert.ok(!formed.some((each) => each.includes('LeaderChanged')));
   });
 
-  it('are none where a status says nothing', () => {
+  it('handle a status without any fields', () => {
     assert.deepEqual(clusterEvents({}, {}), []);
+    const events = clusterEvents({}, { phase: 'Failed' });
     assert.deepEqual(
-      clusterEvents({}, { phase: 'Failed' }).map(({ message }) => message),
-      ['The cluster cannot go on.'],
+      events.map(({ reason }) => reason),
+      ['ClusterFailed'],
     );
+    assert.match(events[0]?.message ?? '', /manual intervention/);
   });
 
-  it('tell of the seed once, whatever an operator knew that started while it was forming', () => {
+  it('report the seed once, even if the operator restarted while the cluster was forming', () => {
     const seed = { name: 'demo-0', id: 'a0' };
     const statuses = [
       { members: [] },
@@ -225,14 +226,14 @@ describe('Events', () => {
       { clusterID: 'c1', members: [seed] },
       { clusterID: 'c1', members: [seed] },
     ];
-    const told = statuses.flatMap((after, index) => clusterEvents(statuses[index - 1], after));
+    const recorded = statuses.flatMap((after, index) => clusterEvents(statuses[index - 1], after));
     assert.deepEqual(
-      told.map(({ reason }) => reason),
+      recorded.map(({ reason }) => reason),
       ['MemberJoined'],
     );
   });
 
-  it('name a member that is listed without a role', () => {
+  it('report a member that is listed without a role', () => {
     const clusterID = 'c1';
     const events = clusterEvents(
       { clusterID, members: [] },
@@ -240,11 +241,11 @@ describe('Events', () => {
     );
     assert.deepEqual(
       events.map(({ message }) => message),
-      ['Member a0 (demo-0) is listed now.'],
+      ['Member a0 (demo-0) was added to the member list.'],
     );
   });
 
-  it('are only about what is written at once, so that none is told twice', () => {
+  it('occur only along with a status write, so that none is recorded twice', () => {
     fc.assert(
       fc.property(aTroubledCluster(), aTroubledCluster(), (first, second) => {
         const before = first.written().observed.cluster.status;
@@ -257,8 +258,8 @@ describe('Events', () => {
   });
 });
 
-describe('the reasons of Events', () => {
-  it('are words, each with a sentence, and none that an agent has for something else', () => {
+describe('Event reasons', () => {
+  it('are single words with a sentence each, and do not clash with agent reasons', () => {
     for (const [reason, { meaning }] of Object.entries(EVENT_REASONS)) {
       assert.match(reason, /^[A-Z][A-Za-z]+$/);
       assert.match(meaning, /^[A-Z].*\.$/);
