@@ -1,8 +1,10 @@
-/** What the agents' reasons mean for people. Waits that end by themselves are in none of these lists. */
+/**
+ * Classifies the reasons of agents by the attention that they need. Waits that end automatically are in no category.
+ */
 import type { Reason } from '../../model/reason.ts';
 
-/** The agent waits until a human does something. */
-const NEEDS_A_HUMAN: ReadonlySet<string> = new Set<Reason>([
+/** The agent waits for manual intervention. */
+const INTERVENTION_REASONS: ReadonlySet<string> = new Set<Reason>([
   'VolumeUnreadable',
   'VolumeFull',
   'RestoreLacksRoom',
@@ -23,8 +25,8 @@ const NEEDS_A_HUMAN: ReadonlySet<string> = new Set<Reason>([
   'DataCorrupt',
 ]);
 
-/** The agent gives something up: it sets data aside, or removes a member that did not leave by itself. */
-const GIVES_UP: ReadonlySet<string> = new Set<Reason>([
+/** The agent takes a destructive step: it quarantines data, or removes a member that did not leave on its own. */
+const DESTRUCTIVE_REASONS: ReadonlySet<string> = new Set<Reason>([
   'SeedVolumeLost',
   'RemovedData',
   'ForeignData',
@@ -38,38 +40,45 @@ const GIVES_UP: ReadonlySet<string> = new Set<Reason>([
   'QuarantineFull',
 ]);
 
-/** The member serves, and may not for ever, or not well, unless a human acts. */
-const WARNS: ReadonlySet<string> = new Set<Reason>(['SpaceLow', 'DiskSlow', 'HeartbeatsLate']);
+/** The member is serving, but may degrade or fail without manual intervention. */
+const WARNING_REASONS: ReadonlySet<string> = new Set<Reason>(['SpaceLow', 'DiskSlow', 'HeartbeatsLate']);
 
-/** Members hold different data. A member that restarts now could be refused by the others. */
-const DATA_DIFFERS: ReadonlySet<string> = new Set<Reason>(['HashMismatch', 'DataCorrupt']);
+/** Members have different data. If a member restarts now, the other members could reject it. */
+const DATA_MISMATCH_REASONS: ReadonlySet<string> = new Set<Reason>(['HashMismatch', 'DataCorrupt']);
 
-const MISSES_QUORUM: ReadonlySet<string> = new Set<Reason>(['QuorumLost', 'PeersUnreachable', 'NoLeader']);
+const NO_QUORUM_REASONS: ReadonlySet<string> = new Set<Reason>([
+  'QuorumLost',
+  'PeersUnreachable',
+  'NoLeader',
+]);
 
-/** The data lies in quarantine, where a restore that was given up had put it. */
-const GETS_DATA_BACK: ReadonlySet<string> = new Set<Reason>(['DataTakenBack', 'RestoredDataServes']);
+/** The member's data is in quarantine, where a restore that was later aborted moved it. */
+const RESTORE_ROLLBACK_REASONS: ReadonlySet<string> = new Set<Reason>([
+  'DataTakenBack',
+  'RestoredDataServes',
+]);
 
 export function needsHuman(reason: string): boolean {
-  return NEEDS_A_HUMAN.has(reason);
+  return INTERVENTION_REASONS.has(reason);
 }
 
 export function givesUp(reason: string): boolean {
-  return GIVES_UP.has(reason);
+  return DESTRUCTIVE_REASONS.has(reason);
 }
 
 export function saysDataDiffers(reason: string): boolean {
-  return DATA_DIFFERS.has(reason);
+  return DATA_MISMATCH_REASONS.has(reason);
 }
 
 export function warns(reason: string): boolean {
-  return WARNS.has(reason);
+  return WARNING_REASONS.has(reason);
 }
 
-/** Whether an agent reports that no quorum answers it. */
+/** Returns whether an agent reports that it cannot reach a quorum. */
 export function missesQuorum(reason: string): boolean {
-  return MISSES_QUORUM.has(reason);
+  return NO_QUORUM_REASONS.has(reason);
 }
 
 export function getsDataBack(reason: string): boolean {
-  return GETS_DATA_BACK.has(reason);
+  return RESTORE_ROLLBACK_REASONS.has(reason);
 }

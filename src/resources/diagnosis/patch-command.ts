@@ -1,4 +1,4 @@
-/** How the commands begin, with the flags that lead to the same namespace. */
+/** The prefixes of suggested commands, with the flags that select the same namespace. */
 export type Programs = {
   /** Such as `kubectl etcd -n db`. */
   readonly program: string;
@@ -6,7 +6,7 @@ export type Programs = {
   readonly kubectl: string;
 };
 
-/** Sets fields of the spec, and leaves all others. */
+/** Returns a command that sets the specified spec fields and leaves all other fields unchanged. */
 export function patchCommand(kubectl: string, name: string, spec: object): string {
   return `${kubectl} patch etcd ${name} --type=merge -p '${JSON.stringify({ spec })}'`;
 }

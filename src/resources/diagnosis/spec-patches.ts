@@ -1,4 +1,4 @@
-/** Changes of a spec that end a trouble, as patches that work as typed. */
+/** Computes the spec patches that fix common problems. */
 
 import { numberOf } from '../../api/quantity.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
@@ -9,27 +9,32 @@ import { etcdResourcesOf } from '../container-resources.ts';
 const MEBIBYTE = 1024 ** 2;
 const GIBIBYTE = 1024 ** 3;
 
-/** What etcd's container may take, in bytes; undefined where it has no limit. */
+/** Returns the memory limit of the etcd container in bytes, or undefined if there is no limit. */
 export function memoryLimitOf({ resources }: Pick<EtcdClusterSpec, 'resources'>): number | undefined {
   return numberOf(etcdResourcesOf(resources).limits?.['memory'] ?? '');
 }
 
-/** Twice the memory that etcd may take now, or twice its database, and no less than where nobody says how much. */
+/**
+ * Returns a patch that sets the memory limit to twice the current limit or database size, and at least to the default.
+ */
 export function moreMemory(spec: EtcdClusterSpec, databaseBytes = 0): object {
   const { requests, limits } = etcdResourcesOf(spec.resources);
-  const usual = memoryLimitOf({}) ?? GIBIBYTE;
-  const bytes = Math.max(memoryLimitOf(spec) ?? usual, databaseBytes);
-  const memory = `${Math.ceil(Math.max(2 * bytes, usual) / MEBIBYTE)}Mi`;
+  const defaults = memoryLimitOf({}) ?? GIBIBYTE;
+  const bytes = Math.max(memoryLimitOf(spec) ?? defaults, databaseBytes);
+  const memory = `${Math.ceil(Math.max(2 * bytes, defaults) / MEBIBYTE)}Mi`;
   return { resources: { ...(requests === undefined ? {} : { requests }), limits: { ...limits, memory } } };
 }
 
-/** The size at which etcd refuses writes, in bytes: what the spec asks for, or less where the volume does not hold it. */
+/**
+ * Returns the database size in bytes at which etcd rejects writes: the spec's quota, or less if the volume is too
+ * small.
+ */
 export function quotaBytesOf({ storage, etcd }: EtcdClusterSpec): number {
-  const wanted = numberOf(etcd?.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT) ?? QUOTA_BYTES_DEFAULT;
-  return Math.min(wanted, quotaFitting(numberOf(volumeSizeOf(storage)) ?? 0));
+  const configured = numberOf(etcd?.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT) ?? QUOTA_BYTES_DEFAULT;
+  return Math.min(configured, quotaFitting(numberOf(volumeSizeOf(storage)) ?? 0));
 }
 
-/** Twice the database that etcd may have now, on a volume that holds it. Volumes never shrink. */
+/** Returns a patch that doubles the quota and expands the volume if necessary. Volumes never shrink. */
 export function moreSpace(spec: EtcdClusterSpec): object {
   const volumeBytes = numberOf(volumeSizeOf(spec.storage)) ?? 0;
   const quotaBytes = 2 * quotaBytesOf(spec);
@@ -43,14 +48,17 @@ export function moreSpace(spec: EtcdClusterSpec): object {
   };
 }
 
-/** What etcd asks of a node unless it is told otherwise; undefined where it asks for no more now. */
+/**
+ * Returns a patch that resets etcd's resource requests to the defaults, or undefined if they do not exceed the
+ * defaults.
+ */
 export function fewerRequests({ resources }: EtcdClusterSpec): object | undefined {
-  const usual = etcdResourcesOf(undefined).requests ?? {};
-  const asked = etcdResourcesOf(resources).requests ?? {};
-  const isMore = Object.entries(usual).some(
-    ([name, quantity]) => (numberOf(asked[name] ?? 0) ?? 0) > (numberOf(quantity) ?? 0),
+  const defaults = etcdResourcesOf(undefined).requests ?? {};
+  const current = etcdResourcesOf(resources).requests ?? {};
+  const isMore = Object.entries(defaults).some(
+    ([name, quantity]) => (numberOf(current[name] ?? 0) ?? 0) > (numberOf(quantity) ?? 0),
   );
-  return isMore ? { resources: { requests: usual } } : undefined;
+  return isMore ? { resources: { requests: defaults } } : undefined;
 }
 
 /** Returns a patch that expands the volumes by `extraBytes`, or doubles them if that amount is unknown. */

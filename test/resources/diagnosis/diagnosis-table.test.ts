@@ -49,7 +49,7 @@ describe('the diagnosis table', () => {
   });
 
   it('does not mistake a crash of a Pod named registry for an image problem', () => {
-    const message = 'back-off 10s restarting failed container=agent pod=registry-0';
+    const message = 'back-off 10s restarting failed container=agent pod=registry-0'; // prose-check: allow
     const symptom = { reason: 'CrashLoopBackOff', member: 'registry-0', container: 'agent', message };
     assert.equal(findCause(symptom), 'ContainerCrashing');
     assert.equal(commandFor(symptom), 'kubectl -n prod logs registry-0 -c agent --previous');
@@ -74,7 +74,14 @@ describe('the diagnosis table', () => {
 
   it('restores the history that the catalog names as the predecessor', () => {
     const schedule = readBackup({ metadata, spec: { schedule: '@daily' } });
-    const catalog = { clusterUID: 'uid', predecessor: 'abc', histories: [], time: '2026-03-01T12:00:00Z' };
+    const catalog = {
+      clusterUID: 'uid',
+      predecessor: 'abc',
+      histories: [],
+      location: 's3://b/',
+      observedGeneration: 1,
+      time: '2026-03-01T12:00:00Z',
+    };
     const backup = { ...schedule, status: { catalog } };
     const symptom = { reason: 'PredecessorBackups' };
     assert.equal(
@@ -90,8 +97,8 @@ describe('the diagnosis table', () => {
   it('expands the volumes by the size of the restored data, or doubles them', () => {
     const spec = { storage: { size: '2Gi' } };
     const restore = readRestore({ metadata });
-    const data = { url: 'https://restore', sha256: '', bytes: 4.5 * 1024 ** 3 };
-    const restores = [{ ...restore, status: { phase: 'Restoring', data } as typeof restore.status }];
+    const data = { url: 'https://restore', listSha256: '', bytes: 4.5 * 1024 ** 3 };
+    const restores = [{ ...restore, status: { phase: 'Restoring' as const, data } }];
     assert.match(commandFor({ reason: 'RestoreLacksRoom' }, { spec, restores }), /"size":"7Gi"/);
     assert.match(commandFor({ reason: 'RestoreLacksRoom' }, { spec }), /"size":"4Gi"/);
   });

@@ -46,9 +46,9 @@ const CASES: readonly (readonly [message: string, advice: RegExp])[] = [
     'no persistent volumes available for this claim and no storage class is set',
     /spec\.storage\.storageClassName .*`kubectl get storageclass`/,
   ],
-  ['container etcd: Back-off pulling image "quay.io/coreos/etcd:v3.6.99"', /spec\.image/],
+  ['container etcd: Back-off pulling image "quay.io/coreos/etcd:v3.6.99"', /spec\.image/], // prose-check: allow
   ['container etcd: Failed to apply default image tag "a b": invalid reference format', /spec\.image/],
-  ['container agent: Back-off pulling image "quorate:0.1.0"', /--agent-image/],
+  ['container agent: Back-off pulling image "quorate:0.1.0"', /--agent-image/], // prose-check: allow
   ['container etcd: secret "proxy" not found', /correct its name/],
   ["container etcd: couldn't find key url in Secret shop/proxy", /correct its name/],
   ['MountVolume.SetUp failed for volume "extra" : configmap "extra" not found', /correct its name/],
@@ -87,7 +87,8 @@ describe('withRemedy', () => {
 
   it('names only the setting for the image of the affected container', () => {
     const settingsFor = (container: string) =>
-      withRemedy('Back-off pulling image "x:1"', 'ImagePullBackOff', container).match(
+      withRemedy('Failed to pull image "x:1"', 'ImagePullBackOff', container).match(
+        // prose-check: allow
         /spec\.image|--agent-image/g,
       );
     assert.deepEqual(settingsFor('etcd'), ['spec.image']);
