@@ -1,4 +1,4 @@
-/** The Kubernetes API as whoever types the command may use it. */
+/** Connects to the Kubernetes API with the credentials of the user who runs the command. */
 import type { ApiTransport } from '../adapters/kube/api-transport.ts';
 import { createHttpObjectApi } from '../adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../adapters/kube/http-transport.ts';
@@ -12,7 +12,7 @@ import type {
 import { systemClock } from '../runtime/clock.ts';
 import { CtlError } from './ctl-error.ts';
 
-/** Which server and namespace, as kubectl takes them. */
+/** The kubectl flags that select a server and a namespace. */
 export type ConnectOptions = {
   readonly kubeconfig?: string;
   readonly context?: string;
@@ -22,26 +22,26 @@ export type ConnectOptions = {
 export type Access = {
   readonly api: ObjectReader & ObjectWriter & RecordKeeper & ObjectRehearser;
   readonly transport: Pick<ApiTransport, 'exchange'>;
-  /** The one that was asked for, or that of the context. */
+  /** The namespace from `--namespace`, or else from the context. */
   readonly namespace: string;
-  /** URL of the API server, for messages. */
+  /** The URL of the API server, for messages. */
   readonly server: string;
-  /** As they were given, for `kubectl` to be called with. */
+  /** The flags from the command line, to pass on to `kubectl`. */
   readonly given: ConnectOptions;
   close(): Promise<void>;
 };
 
-/** Owner of the fields that commands write, as `kubectl get --show-managed-fields` tells them. */
+/** The field manager of all writes, as shown by `kubectl get --show-managed-fields`. */
 const FIELD_MANAGER = 'kubectl-etcd';
 
 /** @throws CtlError KUBECONFIG_UNUSABLE */
 export async function connect(given: ConnectOptions): Promise<Access> {
   const context = given.context === undefined ? {} : { context: given.context };
-  const place =
+  const source =
     given.kubeconfig === undefined
       ? ({ kind: 'usual', ...context } as const)
       : ({ kind: 'file', path: given.kubeconfig, ...context } as const);
-  const found = await findCredentials(place, () => systemClock.nowMs());
+  const found = await findCredentials(source, () => systemClock.nowMs());
   if (found.kind === 'unusable') {
     throw new CtlError('KUBECONFIG_UNUSABLE', `${found.why}.`);
   }

@@ -1,4 +1,4 @@
-/** Why a command cannot do what it was asked; explained in docs/errors.md. */
+/** The error codes of the plugin, documented in docs/errors.md. */
 type CtlCode =
   | 'ACCESS_DENIED'
   | 'API_SERVER_UNREACHABLE'
@@ -15,7 +15,7 @@ type CtlCode =
   | 'REQUEST_REFUSED'
   | 'VERSION_UNKNOWN';
 
-/** Its message is one sentence: what was seen, and what to do about it. */
+/** An error whose message says in one line what failed and what to do. */
 export class CtlError extends Error {
   override readonly name = 'CtlError';
   readonly code: CtlCode;

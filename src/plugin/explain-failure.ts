@@ -4,13 +4,13 @@ import { untilServerMinor } from '../adapters/kube/server-version.ts';
 import type { Access } from './access.ts';
 import { CtlError } from './ctl-error.ts';
 
-/** The first Kubernetes that can have our kinds. */
+/** The oldest Kubernetes minor version that supports quorate's CRDs. */
 const MINOR_MIN = 22;
 
-/** What was asked of the API server, such as "list". */
+/** The request that failed, such as "list" on Pods. */
 export type Asked = { readonly verb: string; readonly type: ResourceType };
 
-/** A failure as the one sentence that a command ends with. */
+/** Converts an API failure into the error that the command prints before it exits. */
 export async function explainFailure(
   access: Pick<Access, 'transport' | 'namespace' | 'server'>,
   { verb, type }: Asked,
@@ -21,37 +21,37 @@ export async function explainFailure(
   if (failure.kind === 'unknown') {
     return new CtlError(
       'API_SERVER_UNREACHABLE',
-      `the API server ${server} gives no answer to go by (${failure.why}): see whether \`kubectl version\` gets one.`,
+      `no usable response from the API server ${server} (${failure.why}). Check the connection with \`kubectl version\`.`,
     );
   }
   if (failure.kind !== 'refused') {
     return new CtlError(
       'REQUEST_REFUSED',
-      `the API server refuses to ${verb} ${type.plural}: ${failureText(failure)}.`,
+      `the API server rejected the request to ${verb} ${type.plural}: ${failureText(failure)}.`,
     );
   }
   switch (failure.status) {
     case 401:
       return new CtlError(
         'ACCESS_DENIED',
-        `the API server ${server} does not accept your credentials: log in again, or choose another --context.`,
+        `the API server ${server} rejected your credentials. Log in again, or choose another --context.`,
       );
     case 403:
       return new CtlError(
         'ACCESS_DENIED',
-        `you may not ${verb} ${type.plural} in namespace ${namespace}: ask for the role ${verb === 'list' || verb === 'get' ? 'view' : 'edit'} there, or name another --namespace.`,
+        `you do not have permission to ${verb} ${type.plural} in namespace ${namespace}. Ask for the ${verb === 'list' || verb === 'get' ? 'view' : 'edit'} role in that namespace, or choose another --namespace.`,
       );
     case 404:
-      return new CtlError('DEFINITIONS_MISSING', await whyNoDefinitions(access, type, signal));
+      return new CtlError('DEFINITIONS_MISSING', await explainMissingCrd(access, type, signal));
     default:
       return new CtlError(
         'REQUEST_REFUSED',
-        `the API server refuses to ${verb} ${type.plural}: ${failureText(failure)}.`,
+        `the API server rejected the request to ${verb} ${type.plural}: ${failureText(failure)}.`,
       );
   }
 }
 
-async function whyNoDefinitions(
+async function explainMissingCrd(
   { transport, server }: Pick<Access, 'transport' | 'server'>,
   { kind, apiVersion }: ResourceType,
   signal: AbortSignal,
@@ -59,9 +59,9 @@ async function whyNoDefinitions(
   const onFailure = (why: string): never => {
     throw new Error(why);
   };
-  const asking = { random: Math.random, pause: async () => undefined, onFailure };
-  const minor = await untilServerMinor(transport, asking, signal).catch(() => undefined);
+  const retry = { random: Math.random, pause: async () => undefined, onFailure };
+  const minor = await untilServerMinor(transport, retry, signal).catch(() => undefined);
   return minor !== undefined && minor < MINOR_MIN
-    ? `the Kubernetes at ${server} is 1.${minor}, and ${kind} needs 1.${MINOR_MIN} or newer: upgrade it, or choose another --context.`
-    : `the Kubernetes at ${server} has no ${kind} of ${apiVersion}: install the operator there, or choose another --context.`;
+    ? `the Kubernetes cluster at ${server} runs version 1.${minor}, but ${kind} requires 1.${MINOR_MIN} or later. Upgrade Kubernetes, or choose another --context.`
+    : `the CRD for ${kind} (${apiVersion}) is not installed in the Kubernetes cluster at ${server}. Install the operator, or choose another --context.`;
 }

@@ -3,20 +3,21 @@ import type { Access } from './access.ts';
 import { CtlError } from './ctl-error.ts';
 
 /**
- * Asks before anything is begun. Where nobody can tell, it is tried: the API server has the last word anyway.
+ * Checks an RBAC permission before a command changes anything. If the check itself fails, the command continues,
+ * because the API server enforces the permission anyway.
  *
  * @throws CtlError ACCESS_DENIED
  */
 export async function requireRight(
   { transport, namespace }: Pick<Access, 'transport' | 'namespace'>,
-  wish: Omit<Wish, 'namespace'>,
+  request: Omit<Wish, 'namespace'>,
   signal: AbortSignal,
 ): Promise<void> {
-  const answer = await mayDo(transport, { ...wish, namespace }, signal);
-  if (answer.kind === 'done' && !answer.value) {
+  const review = await mayDo(transport, { ...request, namespace }, signal);
+  if (review.kind === 'done' && !review.value) {
     throw new CtlError(
       'ACCESS_DENIED',
-      `you may not ${wish.verb} ${wish.resource} in namespace ${namespace}: ask for the role edit there.`,
+      `you do not have permission to ${request.verb} ${request.resource} in namespace ${namespace}. Ask for the edit role in that namespace.`,
     );
   }
 }

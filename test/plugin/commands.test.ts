@@ -1,4 +1,4 @@
-/** Commands as they are typed, against an API server that has one cluster, of which a member is stuck. */
+/** Runs the plugin against a fake API server that has one cluster with one stuck member. */
 import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -49,7 +49,7 @@ const status = {
 };
 const OBJECTS: Readonly<Record<string, readonly object[]>> = {
   etcdclusters: [{ metadata: metadata('demo'), spec: { size: 3 }, status }],
-  pods: [aPod(0), aPod(1), aPod(2, { reason: 'CrashLoopBackOff', message: 'back-off 10s' })],
+  pods: [aPod(0), aPod(1), aPod(2, { reason: 'CrashLoopBackOff', message: 'back-off 10s' })], // prose-check: allow
 };
 const DECISION = JSON.stringify({
   level: 30,
@@ -59,8 +59,8 @@ const DECISION = JSON.stringify({
   msg: 'etcd exited.',
 });
 
-/** Types it, where kubectl says what it was told, and fails. */
-async function type(t: TestContext, ...args: readonly string[]): Promise<Outcome> {
+/** Runs the plugin with a fake kubectl that prints its arguments and exits with 3. */
+async function runPlugin(t: TestContext, ...args: readonly string[]): Promise<Outcome> {
   const programs = await mkdtemp(join(tmpdir(), 'quorate-path-'));
   t.after(() => rm(programs, { recursive: true, force: true }));
   await writeFile(join(programs, 'kubectl'), '#!/bin/sh\necho "kubectl $*"\nexit 3\n', { mode: 0o755 });
@@ -82,29 +82,29 @@ async function type(t: TestContext, ...args: readonly string[]): Promise<Outcome
 
 describe('kubectl etcd', () => {
   it('shows clusters and members', async (t) => {
-    assert.match((await type(t, 'status')).stdout, /^demo +Running +2\/3 /m);
-    assert.match((await type(t, 'status', 'demo')).stdout, /^demo-2 +Voter +no .* CrashLoopBackOff$/m);
-    const { code, stdout } = await type(t, 'members', 'demo', '-o', 'json');
+    assert.match((await runPlugin(t, 'status')).stdout, /^demo +Running +2\/3 /m);
+    assert.match((await runPlugin(t, 'status', 'demo')).stdout, /^demo-2 +Voter +no .* CrashLoopBackOff$/m);
+    const { code, stdout } = await runPlugin(t, 'members', 'demo', '-o', 'json');
     assert.deepEqual([code, JSON.parse(stdout).members.length], [0, 3]);
   });
 
-  it('names the cause first, and what its agent said of it below', async (t) => {
-    const { code, stdout } = await type(t, 'why', 'demo');
+  it('prints the cause first, and the decisions of the agents below', async (t) => {
+    const { code, stdout } = await runPlugin(t, 'why', 'demo');
     assert.equal(code, 1);
     assert.match(stdout, /^demo-2 cannot run: .* Next: kubectl .* logs demo-2 -c etcd --previous\n/);
     assert.match(stdout, /^\S+Z +agent +demo-0,demo-1,demo-2 +EtcdFails \(x3\) etcd exited\.$/m);
   });
 
-  it('examines it, and writes the same into a support bundle', async (t) => {
-    const { code, stdout } = await type(t, 'doctor', 'demo');
+  it('runs the doctor checks, and writes the same findings to a support bundle', async (t) => {
+    const { code, stdout } = await runPlugin(t, 'doctor', 'demo');
     assert.equal(code, 1);
     assert.match(stdout, /^✗ members: demo-2: /m);
-    const bundle = parse((await type(t, 'support-bundle', 'demo', '-f', '-')).stdout);
+    const bundle = parse((await runPlugin(t, 'support-bundle', 'demo', '-f', '-')).stdout);
     assert.equal(bundle.doctor.length, stdout.match(/^[✓!✗?] /gm)?.length);
   });
 
-  it('hands commands of etcdctl to the user’s own kubectl, and its exit status back', async (t) => {
-    const { code, stdout } = await type(t, 'shell', 'demo', '--', 'get', 'a key', '--prefix');
+  it("runs etcdctl through the user's kubectl, and returns its exit status", async (t) => {
+    const { code, stdout } = await runPlugin(t, 'shell', 'demo', '--', 'get', 'a key', '--prefix');
     assert.equal(code, 3);
     assert.match(
       stdout,
@@ -112,33 +112,33 @@ describe('kubectl etcd', () => {
     );
   });
 
-  it('says why nobody can take over the leadership', async (t) => {
-    const { code, stderr } = await type(t, 'move-leader', 'demo');
+  it('explains why leadership cannot be transferred', async (t) => {
+    const { code, stderr } = await runPlugin(t, 'move-leader', 'demo');
     assert.equal(code, 1);
-    assert.match(stderr, /nobody can take over in demo, since it has no leader now/);
+    assert.match(stderr, /demo.* no leader.*`kubectl etcd why demo`/);
   });
 
   it('plans an upgrade', async (t) => {
-    const { code, stdout } = await type(t, 'upgrade', 'demo', '--plan', '--to', '3.7.3');
+    const { code, stdout } = await runPlugin(t, 'upgrade', 'demo', '--plan', '--to', '3.7.3');
     assert.equal(code, 0);
     assert.match(
       stdout,
-      /^1\. 3\.6\.16 → 3\.7\.3\. No schedule .*\n\nBegin with: kubectl .* patch etcd demo /,
+      /^1\. 3\.6\.16 → 3\.7\.3\. .*no backup schedule.*\n\n.*: kubectl .* patch etcd demo .*"v3\.7\.3"/,
     );
   });
 
-  it('says that nobody knows where to store a backup, or to take it from', async (t) => {
+  it('fails to back up or restore a cluster that has no EtcdBackup', async (t) => {
     for (const args of [
       ['backup', 'demo'],
       ['restore', 'demo', '--dry-run'],
     ]) {
-      const { code, stderr } = await type(t, ...args);
-      assert.deepEqual([code, /demo was never backed up/.test(stderr)], [1, true]);
+      const { code, stderr } = await runPlugin(t, ...args);
+      assert.deepEqual([code, /demo has no EtcdBackup/.test(stderr)], [1, true]);
     }
   });
 
-  it('recovers nothing that has not lost its quorum', async (t) => {
-    const { code, stderr } = await type(t, 'recover', 'demo', '--yes');
+  it('does not recover a cluster that has not lost quorum', async (t) => {
+    const { code, stderr } = await runPlugin(t, 'recover', 'demo', '--yes');
     assert.equal(code, 1);
     assert.match(stderr, /demo does not need a recovery/);
   });

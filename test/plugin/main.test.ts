@@ -6,53 +6,50 @@ import { runProgram } from '../support/run-program.ts';
 import { serveScriptedApi } from '../support/scripted-api-server.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../src/plugin/main.ts');
-const NOWHERE = { HOME: '/nonexistent', KUBECONFIG: '', KUBERNETES_SERVICE_HOST: '' };
+const NO_KUBECONFIG = { HOME: '/nonexistent', KUBECONFIG: '', KUBERNETES_SERVICE_HOST: '' };
 
-/** Without what is said of the wait on a slow machine. */
-function complaint(stderr: string): string {
+/** Removes the progress lines that appear on a slow machine. */
+function withoutProgress(stderr: string): string {
   return stderr.replaceAll(/^.* …\n/gm, '');
 }
 
 describe('kubectl etcd', () => {
   it('completes commands, options and their values', async () => {
     const typed = async (...words: readonly string[]): Promise<string> =>
-      (await runProgram(PROGRAM, ['complete', '--', ...words], NOWHERE)).stdout.replaceAll(/\t.*/g, '');
+      (await runProgram(PROGRAM, ['complete', '--', ...words], NO_KUBECONFIG)).stdout.replaceAll(/\t.*/g, '');
     assert.equal(await typed('sta'), 'status\n:4\n');
     assert.equal(await typed('status', '-o', ''), 'text\njson\nyaml\n:4\n');
-    const { code, stdout } = await runProgram(PROGRAM, ['complete', 'zsh'], NOWHERE);
+    const { code, stdout } = await runProgram(PROGRAM, ['complete', 'zsh'], NO_KUBECONFIG);
     assert.equal(code, 0);
     assert.match(stdout, /^#compdef kubectl-etcd/);
   });
 
-  it('says in one line that there is no kubeconfig, or no such context', async (t) => {
-    const none = await runProgram(PROGRAM, ['status'], NOWHERE);
+  it('reports a missing kubeconfig or context in one line', async (t) => {
+    const none = await runProgram(PROGRAM, ['status'], NO_KUBECONFIG);
     assert.deepEqual([none.code, none.stdout], [2, '']);
-    assert.match(none.stderr, /^kubectl etcd status: there is no kubeconfig: [^\n]+\n$/);
+    assert.match(none.stderr, /^kubectl etcd status: [^\n]*KUBECONFIG[^\n]+\n$/);
     const config = await kubeconfigOf(t, 'http://127.0.0.1:1');
     const lost = await runProgram(PROGRAM, ['status', '--kubeconfig', config, '--context', 'there']);
     assert.equal(lost.code, 2);
-    assert.match(lost.stderr, /no context "there", but here/);
+    assert.match(lost.stderr, /"there".*\bhere\b/);
   });
 
-  it('says in one line that nobody answers', async (t) => {
+  it('reports an unreachable API server in one line', async (t) => {
     const config = await kubeconfigOf(t, 'http://127.0.0.1:1');
     const { code, stdout, stderr } = await runProgram(PROGRAM, ['why', 'demo', '--kubeconfig', config]);
     assert.deepEqual([code, stdout], [1, '']);
-    assert.match(
-      stderr,
-      /^kubectl etcd why: the API server http:\/\/127\.0\.0\.1:1 gives no answer [^\n]+\n$/,
-    );
+    assert.match(stderr, /^kubectl etcd why: [^\n]*http:\/\/127\.0\.0\.1:1 [^\n]+`kubectl version`[^\n]*\n$/);
   });
 
-  for (const [minor, says] of [
-    ['18', /is 1\.18, and EtcdCluster needs 1\.22 or newer/],
-    ['34', /has no EtcdCluster of etcd\.etcd\.io\/v1alpha1: install the operator/],
+  for (const [minor, expected] of [
+    ['18', /1\.18.* EtcdCluster .*1\.22/],
+    ['34', /EtcdCluster .*etcd\.etcd\.io\/v1alpha1.* Install the operator/],
   ] as const) {
-    it(`says what a Kubernetes 1.${minor} without our kinds lacks`, async (t) => {
+    it(`explains what is missing on Kubernetes 1.${minor} without the CRDs`, async (t) => {
       const server = await serveScriptedApi(t);
       const config = await kubeconfigOf(t, server.origin);
       const running = runProgram(PROGRAM, ['status', '--kubeconfig', config]);
-      for (let asked = 0; asked < 4; asked++) {
+      for (let requests = 0; requests < 4; requests++) {
         const visit = await server.next();
         if (visit.path.endsWith('/version')) {
           visit.answer(200, { major: '1', minor });
@@ -64,8 +61,8 @@ describe('kubectl etcd', () => {
       }
       const { code, stdout, stderr } = await running;
       assert.deepEqual([code, stdout], [1, '']);
-      assert.match(stderr, says);
-      assert.equal(complaint(stderr).split('\n').length, 2);
+      assert.match(stderr, expected);
+      assert.equal(withoutProgress(stderr).split('\n').length, 2);
     });
   }
 });

@@ -18,7 +18,7 @@ export function chooseSource(
   }
   const stored = backups.filter(({ status }) => status.storagePath !== undefined);
   const exact = stored.find(({ status }) => status.storagePath === value);
-  const folder = value.replace(/[^/]*$/, '');
-  const sameStore = modelBackup(stored.filter(({ status }) => status.storagePath?.includes(folder)));
+  const directory = value.replace(/[^/]*$/, '');
+  const sameStore = modelBackup(stored.filter(({ status }) => status.storagePath?.includes(directory)));
   return { backup: exact ?? sameStore ?? chooseBackup(backups, cluster, undefined, hint), path: value };
 }

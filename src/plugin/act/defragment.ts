@@ -1,4 +1,4 @@
-/** Defragments a cluster member by member, the leader last, as the operator's own Job does. */
+/** Defragments a cluster one member at a time, with the leader last, like the operator's defragmentation Job. */
 
 import type { EtcdId } from '../../model/member.ts';
 import { type AskedVoter, type DefragWish, planDefrag } from '../../model/plan-defrag.ts';
@@ -9,12 +9,12 @@ import type { SeenCluster } from '../inspect/observation.ts';
 import { askedVoters, readEndpointStatus } from './endpoint-status.ts';
 import type { Etcdctl } from './etcdctl.ts';
 
-/** A member is back within seconds of its defragmentation. */
-const LOOK_AGAIN_MS = 1_000;
+/** A member serves again within seconds after its defragmentation. */
+const POLL_MS = 1_000;
 const WAIT_MS_MAX = 60_000;
-/** Everybody, and where they are: whoever types this may have no right to replace Pods. */
-const WISH: DefragWish = { freeRatio: 0, restarts: false };
-const NOBODY: ReadonlySet<EtcdId> = new Set();
+/** Defragments every member in place, because the user may lack the permission to replace Pods. */
+const OPTIONS: DefragWish = { freeRatio: 0, restarts: false };
+const NO_MEMBERS: ReadonlySet<EtcdId> = new Set();
 
 type Defragmented = {
   readonly member: string;
@@ -22,19 +22,27 @@ type Defragmented = {
   readonly afterBytes: number;
 };
 
-/** `tell`: what is done next. @throws CtlError where not every voter serves */
+/**
+ * Defragments all voters, and calls `onProgress` before each step.
+ *
+ * @throws CtlError if a voter stays unavailable
+ */
 export async function defragment(
   etcdctl: Etcdctl,
-  seen: SeenCluster,
-  tell: (text: string) => void,
+  inspected: SeenCluster,
+  onProgress: (text: string) => void,
   signal: AbortSignal,
 ): Promise<readonly Defragmented[]> {
   const before = new Map<EtcdId, AskedVoter>();
   const led = new Set<EtcdId>();
-  let voters = await askVoters(etcdctl, seen, signal);
+  let voters = await askVoters(etcdctl, inspected, signal);
   let waitingSinceMs = performance.now();
   for (;;) {
-    const step = planDefrag(voters, { defragmented: new Set(before.keys()), restarted: NOBODY, led }, WISH);
+    const step = planDefrag(
+      voters,
+      { defragmented: new Set(before.keys()), restarted: NO_MEMBERS, led },
+      OPTIONS,
+    );
     switch (step.kind) {
       case 'done':
         return [...before].map(([id, { member, status }]) => ({
@@ -44,39 +52,39 @@ export async function defragment(
         }));
       case 'wait':
         if (performance.now() - waitingSinceMs > WAIT_MS_MAX) {
-          const message = `one member may stand still only while all others serve, and ${step.why}: see \`kubectl etcd why\`.`;
+          const message = `defragmentation stopped, because ${step.why}. A member is defragmented only while all other members are serving. Run \`kubectl etcd why\` for details.`;
           throw new CtlError('CLUSTER_NOT_WHOLE', message);
         }
-        tell(`Waiting: ${step.why}`);
+        onProgress(`Waiting: ${step.why}`);
         break;
       case 'hand-over':
-        tell(`Handing over the leadership of ${step.leader.name}`);
-        await etcdctl.ask(['move-leader', step.target], signal, step.leader.clientUrls);
+        onProgress(`Transferring leadership from ${step.leader.name}`);
+        await etcdctl.capture(['move-leader', step.target], signal, step.leader.clientUrls);
         led.add(step.leader.id);
         break;
       case 'restart':
       case 'defragment': {
         const { id, name, clientUrls } = step.member;
-        tell(`Defragmenting ${name}`);
+        onProgress(`Defragmenting ${name}`);
         const timeout = `--command-timeout=${STAND_STILL_SECONDS_MAX}s`;
-        await etcdctl.ask(['defrag', timeout], signal, clientUrls);
-        before.set(id, voters.find(({ member }) => member.id === id) ?? notAsked(step.member));
+        await etcdctl.capture(['defrag', timeout], signal, clientUrls);
+        before.set(id, voters.find(({ member }) => member.id === id) ?? withoutStatus(step.member));
         waitingSinceMs = performance.now();
       }
     }
-    await pause(LOOK_AGAIN_MS, signal);
+    await pause(POLL_MS, signal);
     signal.throwIfAborted();
-    voters = await askVoters(etcdctl, seen, signal);
+    voters = await askVoters(etcdctl, inspected, signal);
   }
 }
 
-function notAsked(member: AskedVoter['member']): AskedVoter {
+function withoutStatus(member: AskedVoter['member']): AskedVoter {
   return { member, status: undefined, isSendingSnapshot: false };
 }
 
-/** Each by itself: one that is silent makes etcdctl fail for all. */
+/** Queries each member separately, because one unresponsive endpoint makes etcdctl fail for all endpoints. */
 export async function askVoters(
-  etcdctl: Pick<Etcdctl, 'ask'>,
+  etcdctl: Pick<Etcdctl, 'capture'>,
   { cluster }: SeenCluster,
   signal: AbortSignal,
 ): Promise<readonly AskedVoter[]> {
@@ -85,7 +93,7 @@ export async function askVoters(
     rows.map(({ clientURL = '' }) =>
       clientURL === ''
         ? ''
-        : etcdctl.ask(['endpoint', 'status', '-w', 'json'], signal, [clientURL]).catch(() => ''),
+        : etcdctl.capture(['endpoint', 'status', '-w', 'json'], signal, [clientURL]).catch(() => ''),
     ),
   );
   signal.throwIfAborted();

@@ -5,7 +5,7 @@ import { etcdIdOfDecimal, etcdIdOfHex, type Member } from '../../model/member.ts
 import type { AskedVoter } from '../../model/plan-defrag.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 
-/** IDs and indexes have 64 bits, which JSON's numbers have not: they are read as texts. */
+/** IDs and indexes have 64 bits, which exceeds the precision of JSON numbers, so they are parsed as strings. */
 const LONG_NUMBERS = /(?<=[:[,]\s*)(\d+)(?=\s*[,}\]])/g;
 
 const integer = v.pipe(v.string(), v.regex(/^\d+$/));
@@ -21,12 +21,12 @@ const statusSchema = v.object({
   isLearner: v.optional(v.boolean(), false),
   errors: v.optional(v.array(v.string()), []),
 });
-const answerSchema = v.array(v.object({ Status: statusSchema }));
+const outputSchema = v.array(v.object({ Status: statusSchema }));
 
-/** What `etcdctl endpoint status -w json` says of each member; beside that it may complain of those that are silent. */
+/** Parses the output of `etcdctl endpoint status -w json`, ignoring any warnings about unresponsive members. */
 export function readEndpointStatus(output: string): readonly EtcdStatus[] {
   const line = output.split('\n').find((each) => each.startsWith('[{')) ?? '';
-  const parsed = v.safeParse(answerSchema, parseJson(line.replaceAll(LONG_NUMBERS, '"$1"')));
+  const parsed = v.safeParse(outputSchema, parseJson(line.replaceAll(LONG_NUMBERS, '"$1"')));
   return (parsed.success ? parsed.output : []).flatMap(({ Status: status }) => {
     const [clusterId, memberId] = [status.header.cluster_id, status.header.member_id].map(etcdIdOfDecimal);
     return clusterId === undefined || memberId === undefined
@@ -47,7 +47,7 @@ export function readEndpointStatus(output: string): readonly EtcdStatus[] {
   });
 }
 
-/** The voters by the last status of the cluster, each with what it says now. */
+/** Returns the voters that the cluster's status lists, each with its current etcd status. */
 export function askedVoters(
   rows: readonly MemberStatus[],
   statuses: readonly EtcdStatus[],

@@ -1,7 +1,7 @@
 /**
- * How etcd's own client is reached: by the user's kubectl, in the container of a member, whose image has it and whose
- * certificate is good for clients, too. Where etcd asks for passwords, that would put one on a command line, which audit
- * logs keep; a Pod of its own takes it from its Secret.
+ * Builds the kubectl arguments that run etcdctl. Normally etcdctl runs in a member's container, which has the binary
+ * and a certificate that is also valid for clients. If etcd requires authentication, that would put the password on a
+ * command line and into audit logs, so etcdctl runs in a separate Pod that reads the password from the Secret.
  */
 import { randomBytes } from 'node:crypto';
 import { CONTAINER_SECURITY } from '../../resources/container.ts';
@@ -12,37 +12,37 @@ import { POD_SECURITY } from '../../resources/pod-security.ts';
 import { mountedSecretOf } from '../../resources/tls-mode.ts';
 import type { SeenCluster, SeenPod } from '../inspect/observation.ts';
 
-/** What kubectl is given; `endpoints`: URLs of members. */
+/** Returns the arguments for kubectl. `endpoints` are the client URLs of members. */
 export function etcdctlArguments(
   { cluster }: Pick<SeenCluster, 'cluster'>,
   pod: SeenPod,
   endpoints: readonly string[],
   args: readonly string[],
 ): readonly string[] {
-  const folder = `${TLS_PATH}/client`;
+  const directory = `${TLS_PATH}/client`;
   const tls =
     pod.tls.client === 'plain'
       ? []
-      : [`--cacert=${folder}/ca.crt`, `--cert=${folder}/tls.crt`, `--key=${folder}/tls.key`];
+      : [`--cacert=${directory}/ca.crt`, `--cert=${directory}/tls.crt`, `--key=${directory}/tls.key`];
   const command = ['etcdctl', `--endpoints=${endpoints.join(',')}`, ...tls, ...args];
   return asksForPasswords({ cluster })
-    ? inOwnPod({ cluster }, pod, folder, command)
+    ? separatePodArguments({ cluster }, pod, directory, command)
     : ['exec', '-i', pod.name, '-c', ETCD_CONTAINER, '--', ...command];
 }
 
-/** Whether authentication is on, or about to be. */
+/** Returns whether authentication is enabled, or is about to be enabled. */
 export function asksForPasswords({ cluster }: Pick<SeenCluster, 'cluster'>): boolean {
   const auth = cluster.status?.conditions?.find(({ type }) => type === 'AuthReady');
   return cluster.spec.security?.auth?.enabled === true || auth?.status === 'True';
 }
 
-/** So that two at a time do not meet. */
+/** The length of the random name suffix that keeps concurrent runs from colliding. */
 const SUFFIX_BYTES = 3;
 
-function inOwnPod(
+function separatePodArguments(
   { cluster }: Pick<SeenCluster, 'cluster'>,
   { image = '', tls }: SeenPod,
-  folder: string,
+  directory: string,
   command: readonly string[],
 ): readonly string[] {
   const names = objectNamesOf(cluster.metadata.name);
@@ -60,7 +60,7 @@ function inOwnPod(
     stdin: true,
     stdinOnce: true,
     securityContext: CONTAINER_SECURITY,
-    volumeMounts: [{ name: 'tls', mountPath: folder, readOnly: true }],
+    volumeMounts: [{ name: 'tls', mountPath: directory, readOnly: true }],
   };
   const secretName = mountedSecretOf(names.serverSecret, tls);
   const spec = {

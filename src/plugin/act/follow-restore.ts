@@ -26,7 +26,7 @@ export async function followRestore(
   // The EtcdRestore of a recovery does not exist until the operator creates it.
   const awaitsStart = (): boolean => {
     if (!hasStarted && performance.now() - sinceMs > START_MS_MAX) {
-      const message = `no operator has started EtcdRestore ${name} within a minute. It starts when an operator runs.`;
+      const message = `no operator has started EtcdRestore ${name} within a minute. Check that the operator is running; the restore then starts automatically.`;
       throw new CtlError('OPERATOR_SILENT', message);
     }
     return !hasStarted;

@@ -5,29 +5,30 @@ import { CtlError } from '../ctl-error.ts';
 import { momentText } from '../output/moment-text.ts';
 
 /**
- * The EtcdBackup that is named, or else the one that `modelBackup` finds for the cluster.
+ * Returns the named EtcdBackup, or else the cluster's EtcdBackup that `findTemplateBackup` selects.
  *
- * @param andSo what follows from it where there is none, as the end of a sentence
+ * @param errorSuffix the end of the error message if there is no such EtcdBackup
  * @throws CtlError BACKUP_PLACE_UNKNOWN
  */
 export function chooseBackup(
   backups: readonly KeptBackup[],
   cluster: string,
   named: string | undefined,
-  andSo: string,
+  errorSuffix: string,
 ): KeptBackup {
   const found =
     named === undefined
       ? modelBackup(backups.filter(({ spec }) => spec.clusterName === cluster))
       : backups.find(({ name }) => name === named);
   if (found === undefined) {
-    const seen = named === undefined ? `${cluster} was never backed up` : `there is no EtcdBackup "${named}"`;
-    throw new CtlError('BACKUP_PLACE_UNKNOWN', `${seen}${andSo}`);
+    const problem =
+      named === undefined ? `${cluster} has no EtcdBackup` : `there is no EtcdBackup "${named}"`;
+    throw new CtlError('BACKUP_PLACE_UNKNOWN', `${problem}${errorSuffix}`);
   }
   return found;
 }
 
-/** The EtcdBackup whose store is known to work: that of a schedule, else the last one. */
+/** Returns the EtcdBackup whose store is most likely to work: a schedule, or else the most recent successful backup. */
 export function modelBackup(backups: readonly KeptBackup[]): KeptBackup | undefined {
   const usable = backups.filter(({ isDeleted, invalid }) => !isDeleted && invalid === undefined);
   const lastMs = ({ status }: KeptBackup): number =>
@@ -38,17 +39,17 @@ export function modelBackup(backups: readonly KeptBackup[]): KeptBackup | undefi
   )[0];
 }
 
-/** One backup now, stored where and as `model` stores its own. */
+/** Builds a one-time EtcdBackup with the same store and settings as `template`. */
 export function manualBackup(
   cluster: string,
   namespace: string,
-  model: KeptBackup,
+  template: KeptBackup,
   atMs: number,
 ): EtcdBackup {
   return {
     apiVersion: 'etcd.etcd.io/v1alpha1',
     kind: 'EtcdBackup',
     metadata: { name: lastBackupName(cluster, `now-${momentText(atMs)}`), namespace },
-    spec: onceLike(model, cluster),
+    spec: onceLike(template, cluster),
   };
 }

@@ -16,7 +16,10 @@ type RecoveryPlan =
 
 export type RecoveryWish = Pick<RecoverySpec, 'from' | 'survivor' | 'backupName' | 'history'>;
 
-export function planRecovery({ metadata, spec, status = {} }: EtcdCluster, wish: RecoveryWish): RecoveryPlan {
+export function planRecovery(
+  { metadata, spec, status = {} }: EtcdCluster,
+  options: RecoveryWish,
+): RecoveryPlan {
   const { name } = metadata;
   const { quorumLoss } = status;
   const lost = status.conditions?.find(({ type }) => type === 'QuorumLost');
@@ -37,25 +40,30 @@ export function planRecovery({ metadata, spec, status = {} }: EtcdCluster, wish:
     );
   }
   const seen = quorumLoss === undefined ? (lost?.message ?? '') : lossSentences(quorumLoss).join(' ');
-  if (wish.from === 'Survivor' && quorumLoss?.canRecoverFromSurvivor === false) {
+  if (options.from === 'Survivor' && quorumLoss?.canRecoverFromSurvivor === false) {
     return needless(`${name} has no surviving member that a recovery can use. ${seen} Use --from-backup.`);
   }
   const loss =
-    quorumLoss?.cause === 'DataCopied' && wish.from === 'Survivor'
-      ? 'Its volumes are copies. It becomes an independent cluster, and the original is not affected.'
-      : lossBy(wish, status.lastBackupTime);
-  return { kind: 'possible', seen, loss, recovery: { ...next, ...wish } };
+    quorumLoss?.cause === 'DataCopied' && options.from === 'Survivor'
+      ? 'The volumes are copies from another cluster. This cluster becomes independent, and the original is not affected.'
+      : describeLoss(options, status.lastBackupTime);
+  return { kind: 'possible', seen, loss, recovery: { ...next, ...options } };
 }
 
 function needless(why: string): RecoveryPlan {
   return { kind: 'needless', why };
 }
 
-function lossBy({ from, survivor }: RecoveryWish, lastBackupTime: string | undefined): string {
+function describeLoss(
+  { from, survivor, backupName, history }: RecoveryWish,
+  lastBackupTime: string | undefined,
+): string {
   if (from === 'Survivor') {
-    const who = survivor ?? 'the member with the newest log';
-    return `The new cluster begins with the data of ${who}; what only the lost members had is gone.`;
+    const source = survivor ?? 'the member with the newest raft log';
+    return `The new cluster starts with the data of ${source}. Writes that reached only the lost members will be lost.`;
   }
-  const since = lastBackupTime === undefined ? 'it was taken' : lastBackupTime;
-  return `The new cluster begins with a backup; everything that was written since ${since} is gone.`;
+  // A backup or history that the user names can be older than the last backup.
+  const isLatest = backupName === undefined && history === undefined;
+  const since = !isLatest || lastBackupTime === undefined ? 'the time of that backup' : lastBackupTime;
+  return `The new cluster starts from a backup. All writes since ${since} will be lost.`;
 }

@@ -10,7 +10,7 @@ import { momentText } from '../output/moment-text.ts';
 
 export type RestorePlan = {
   readonly manifest: EtcdRestore;
-  /** Sentences: what comes back, and what is given up. */
+  /** Sentences that describe which data is restored and which data is discarded. */
   readonly effects: readonly string[];
 };
 
@@ -22,7 +22,7 @@ type Source = {
   readonly history?: string | undefined;
 };
 
-type Place = { readonly name: string; readonly namespace: string };
+type ClusterName = { readonly name: string; readonly namespace: string };
 
 export function planRestore(
   { metadata, status = {} }: EtcdCluster,
@@ -30,21 +30,21 @@ export function planRestore(
   nowMs: number,
 ): RestorePlan {
   const { name, namespace = 'default' } = metadata;
-  // With the ID, the manifest cannot replace the data that a later restore brings.
+  // The cluster ID keeps this manifest from replacing the data of a later restore.
   const fence = status.clusterID === undefined ? {} : { clusterID: status.clusterID };
   return {
     manifest: manifestOf({ name, namespace }, source, { restoreType: 'Replace', ...fence }, nowMs),
     effects: [
-      `${name} gets ${sourceText(source)}.`,
-      `All later writes are discarded. Each of its ${status.members?.length ?? status.size ?? 0} members keeps its old data in quarantine/.`,
-      'Clients are not served until the first member has the data. The cluster gets a new ID, and a higher revision than any that they know.',
+      `${name} will be restored to ${sourceText(source)}.`,
+      `All later writes will be discarded. Each of the ${status.members?.length ?? status.size ?? 0} members keeps its old data in quarantine/.`,
+      'The cluster is unavailable until the first member has the data. It gets a new cluster ID, and a revision higher than any that clients have seen.',
     ],
   };
 }
 
 /** `original` is the cluster that was backed up, if it still exists. */
 export function planNewCluster(
-  place: Place,
+  place: ClusterName,
   original: EtcdCluster | undefined,
   source: Source,
   nowMs: number,
@@ -54,12 +54,12 @@ export function planNewCluster(
   const specText = original === undefined ? 'the default spec' : `the spec of ${original.metadata.name}`;
   return {
     manifest: manifestOf(place, source, { restoreType: 'New', clusterTemplate }, nowMs),
-    effects: [`${place.name} is created with ${specText}, and gets ${sourceText(source)}.`],
+    effects: [`${place.name} will be created with ${specText}, and restored to ${sourceText(source)}.`],
   };
 }
 
 function manifestOf(
-  { name, namespace }: Place,
+  { name, namespace }: ClusterName,
   { backup, path, pointInTime, history }: Source,
   fields: Partial<EtcdRestoreSpec>,
   nowMs: number,
@@ -90,7 +90,7 @@ function sourceText({ backup, path, pointInTime, history }: Source): string {
     return `the data of history ${history}${pointText(pointInTime)}, from the store of EtcdBackup ${backup.name}`;
   }
   return path === undefined
-    ? `the data of EtcdBackup ${backup.name}${pointText(pointInTime)}: ${whatIsStored(backup)}`
+    ? `the data of EtcdBackup ${backup.name}${pointText(pointInTime)}: ${describeStoredData(backup)}`
     : `the data of ${path}${pointText(pointInTime)}, from the store of EtcdBackup ${backup.name}`;
 }
 
@@ -103,7 +103,7 @@ function pointText(point: PointInTime | undefined): string {
     : ` as of ${time}`;
 }
 
-function whatIsStored({ spec, status }: KeptBackup): string {
+function describeStoredData({ spec, status }: KeptBackup): string {
   const { archive, lastSuccessfulTime, completionTime, etcdRevision } = status;
   if (archive?.newestRevision !== undefined) {
     return `every change up to revision ${archive.newestRevision} (${archive.newestTime}) is stored`;
@@ -112,5 +112,5 @@ function whatIsStored({ spec, status }: KeptBackup): string {
   if (time === undefined) {
     return 'nothing is stored yet';
   }
-  return `its newest backup is of ${time}${etcdRevision === undefined ? '' : `, revision ${etcdRevision}`}`;
+  return `the newest backup is from ${time}${etcdRevision === undefined ? '' : `, revision ${etcdRevision}`}`;
 }

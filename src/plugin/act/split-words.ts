@@ -1,4 +1,4 @@
-/** The words of a line as a shell has them: by spaces, except within quotes. Nothing is expanded. */
+/** Splits a line into words like a shell: at spaces, except within quotes. Nothing is expanded. */
 export function splitWords(line: string): readonly string[] {
   const words = line.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+/g) ?? [];
   return words.map((word) =>

@@ -1,4 +1,4 @@
-/** The versions between the one that runs and the one that is wanted, by the operator's own rules. */
+/** Plans the intermediate versions of an upgrade, using the same rules as the operator. */
 import {
   type EtcdVersion,
   formatEtcdVersion,
@@ -9,26 +9,28 @@ import { versionStep } from '../../model/version-step.ts';
 
 export type UpgradePlan =
   | { readonly kind: 'steps'; readonly steps: readonly UpgradeStep[] }
-  /** `why`: a sentence that says what to do instead. */
+  /** `why` is a sentence that says what to do instead. */
   | { readonly kind: 'blocked'; readonly why: string };
 
 type UpgradeStep = {
   readonly from: string;
   readonly to: string;
-  /** What happens in it beside one restart a member, in sentences. */
+  /** Sentences about what the step involves in addition to one restart of each member. */
   readonly notes: readonly string[];
 };
 
-/** The way goes over the newest tested patch of each minor. Empty where nothing is to be done. */
-export function planUpgrade(running: EtcdVersion, wanted: EtcdVersion, hasSchedule: boolean): UpgradePlan {
+/**
+ * Plans a path through the newest tested patch release of each minor version. It has no steps if the versions match.
+ */
+export function planUpgrade(running: EtcdVersion, target: EtcdVersion, hasSchedule: boolean): UpgradePlan {
   const steps: UpgradeStep[] = [];
   let from = running;
   for (;;) {
-    const direct = versionStep(from, wanted);
+    const direct = versionStep(from, target);
     if (direct.kind === 'none') {
       return { kind: 'steps', steps };
     }
-    const to = direct.kind === 'allowed' ? wanted : stopBetween(from, wanted);
+    const to = direct.kind === 'allowed' ? target : nextIntermediateVersion(from, target);
     if (to === undefined) {
       return { kind: 'blocked', why: direct.kind === 'blocked' ? direct.message : '' };
     }
@@ -41,16 +43,16 @@ export function planUpgrade(running: EtcdVersion, wanted: EtcdVersion, hasSchedu
   }
 }
 
-/** The next stop towards a version that cannot follow at once: the next minor, or first a patch that it may follow. */
-function stopBetween(from: EtcdVersion, wanted: EtcdVersion): EtcdVersion | undefined {
+/** Returns the next intermediate version: the next minor version, or first a patch release that allows that upgrade. */
+function nextIntermediateVersion(from: EtcdVersion, target: EtcdVersion): EtcdVersion | undefined {
   const tested = TESTED_ETCD_VERSIONS.flatMap((text) => parseEtcdVersion(text) ?? []);
-  return wanted.minor <= from.minor
+  return target.minor <= from.minor
     ? undefined
     : tested.find(({ minor, patch }) =>
         minor === from.minor
           ? patch > from.patch &&
             versionStep(from, { ...from, minor: minor + 1, patch: 0 }).kind === 'blocked'
-          : minor === from.minor + 1 && minor < wanted.minor,
+          : minor === from.minor + 1 && minor < target.minor,
       );
 }
 
@@ -60,8 +62,10 @@ function notesOn(from: EtcdVersion, to: EtcdVersion, hasSchedule: boolean): read
   }
   return [
     hasSchedule
-      ? 'A backup is made first.'
-      : 'No schedule backs the cluster up: make a backup first, since etcd never goes back a minor.',
-    ...(to.minor === 7 ? ['Members whose logs hold requests of etcd 3.5 restart on 3.6 once before.'] : []),
+      ? 'A backup is taken first.'
+      : 'The cluster has no backup schedule. Take a backup first, because etcd cannot be downgraded to an earlier minor version.',
+    ...(to.minor === 7
+      ? ['Members whose WAL still contains etcd 3.5 requests are first restarted once on 3.6.']
+      : []),
   ];
 }

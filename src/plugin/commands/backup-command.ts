@@ -3,16 +3,16 @@ import { outputOption } from '../../runtime/terminal/output-option.ts';
 import type { BackupArguments } from './run-backup.ts';
 
 const HELP = `
-It is stored where the schedule of the cluster, or else its last backup, has stored its own.
+The backup uses the store of the cluster's backup schedule, or else the store of its latest backup.
 
-Exit status: 0 it is stored and was read back, 1 it is not, 2 wrong usage.`;
+Exit status: 0 the backup was stored and verified, 1 the backup failed, 2 usage error.`;
 
 export function backupCommand(): Command {
   return new Command('backup')
-    .description('back a cluster up now')
-    .argument('<name>', 'an EtcdCluster')
-    .option('--like <backup>', 'the EtcdBackup that says where and how')
-    .option('--no-wait', 'do not wait until it is stored')
+    .description('back up a cluster now')
+    .argument('<name>', 'name of the EtcdCluster')
+    .option('--like <backup>', 'EtcdBackup whose store and settings to use')
+    .option('--no-wait', 'do not wait for the backup to finish')
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (name: string, options: BackupArguments, command: Command) => {

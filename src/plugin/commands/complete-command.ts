@@ -1,7 +1,8 @@
 import { Command } from 'commander';
 
 const HELP = `
-kubectl completes \`kubectl etcd\` by itself where kubectl_complete-etcd is on the PATH. For kubectl-etcd:
+kubectl completes \`kubectl etcd\` automatically if kubectl_complete-etcd is on the PATH.
+To enable completion for kubectl-etcd itself, run:
 
   bash   source <(kubectl-etcd complete bash)
   zsh    source <(kubectl-etcd complete zsh)
@@ -9,7 +10,7 @@ kubectl completes \`kubectl etcd\` by itself where kubectl_complete-etcd is on t
 
 export function completeCommand(): Command {
   return new Command('complete')
-    .description('print what a shell needs to complete commands and names of clusters')
+    .description('print a shell completion script for commands and cluster names')
     .argument('[shell...]', 'bash, zsh or fish')
     .addHelpText('after', HELP)
     .action(async (words: readonly string[]) => {

@@ -13,13 +13,13 @@ import { supportBundleCommand } from './support-bundle-command.ts';
 import { upgradeCommand } from './upgrade-command.ts';
 import { whyCommand } from './why-command.ts';
 
-/** `kubectl etcd`, which is `quorate ctl`: clusters on Kubernetes, for whoever is on call. */
+/** Builds `kubectl etcd`, also available as `quorate ctl`, which operates clusters on Kubernetes. */
 export function ctlCommand(name: string): Command {
   const ctl = new Command(name)
-    .description('see how the etcd clusters of a Kubernetes namespace are, why, and what to do')
-    .addOption(new Option('-n, --namespace <name>', 'namespace; that of the context unless given'))
-    .addOption(new Option('--context <name>', 'context of the kubeconfig; its current one unless given'))
-    .addOption(new Option('--kubeconfig <file>', '$KUBECONFIG or ~/.kube/config unless given'))
+    .description('inspect, troubleshoot and operate etcd clusters on Kubernetes')
+    .addOption(new Option('-n, --namespace <name>', 'namespace (default: the namespace of the context)'))
+    .addOption(new Option('--context <name>', 'kubeconfig context (default: the current context)'))
+    .addOption(new Option('--kubeconfig <file>', 'kubeconfig file (default: $KUBECONFIG or ~/.kube/config)'))
     .configureHelp({ showGlobalOptions: true });
   for (const command of commands()) {
     ctl.addCommand(command.copyInheritedSettings(ctl));

@@ -2,13 +2,14 @@ import { Command } from 'commander';
 import { type OutputFormat, outputOption } from '../../runtime/terminal/output-option.ts';
 
 const HELP = `
-A member that is defragmented answers nobody for a while, so it is one at a time while all others serve, and the leader last,
-once it has handed over. To have it done regularly, and without clients that wait, set spec.maintenance.defrag.schedule.`;
+A member does not respond while it is being defragmented. Members are therefore defragmented one at a time, and only
+while all other members are serving. The leader goes last, after it has transferred leadership. To defragment
+regularly without making clients wait, set spec.maintenance.defrag.schedule.`;
 
 export function defragCommand(): Command {
   return new Command('defrag')
-    .description('give back the space that compaction has freed, one member after another')
-    .argument('<name>', 'an EtcdCluster')
+    .description('defragment the members one at a time to reclaim the space that compaction freed')
+    .argument('<name>', 'name of the EtcdCluster')
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (name: string, options: { readonly output: OutputFormat }, command: Command) => {

@@ -2,15 +2,15 @@ import { Command } from 'commander';
 import { type OutputFormat, outputOption } from '../../runtime/terminal/output-option.ts';
 
 const HELP = `
-Looks at the operator, quorum, members, DNS, ports, TLS, users, disks, space, memory, versions, clocks, StorageClass,
-policies and backups. Each finding has the command that mends it.
+Checks the operator, quorum, members, DNS, ports, TLS, users, disks, space, memory, versions, clocks, StorageClass,
+NetworkPolicies and backups. Each problem comes with a command to fix or investigate it.
 
-Exit status: 0 nothing is bad, 1 something is, or it could not be told, 2 wrong usage.`;
+Exit status: 0 no check failed, 1 a check failed or the cluster could not be read, 2 usage error.`;
 
 export function doctorCommand(): Command {
   return new Command('doctor')
-    .description('examine a cluster and what it stands on')
-    .argument('<name>', 'an EtcdCluster')
+    .description('run health checks on a cluster and its environment')
+    .argument('<name>', 'name of the EtcdCluster')
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (name: string, options: { readonly output: OutputFormat }, command: Command) => {

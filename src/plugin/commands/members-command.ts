@@ -3,8 +3,8 @@ import { type OutputFormat, outputOption } from '../../runtime/terminal/output-o
 
 export function membersCommand(): Command {
   return new Command('members')
-    .description('show the members of a cluster: role, version, database, lag, node')
-    .argument('<name>', 'an EtcdCluster')
+    .description('list the members of a cluster with their role, version, database size, lag and node')
+    .argument('<name>', 'name of the EtcdCluster')
     .addOption(outputOption())
     .action(async (name: string, options: { readonly output: OutputFormat }, command: Command) => {
       const { runMembers } = await import('./run-members.ts');

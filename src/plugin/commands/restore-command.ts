@@ -13,27 +13,27 @@ Examples:
   kubectl etcd restore copy --new --backup nightly
   kubectl etcd restore demo --dry-run -o yaml
 
-Exit status: 0 the restored data is served, 1 the restore failed or was not confirmed, 2 wrong usage.`;
+Exit status: 0 the restored data is served, 1 the restore failed or was not confirmed, 2 usage error.`;
 
 export function restoreCommand(): Command {
   return new Command('restore')
     .description('replace the data of a cluster with a backup, or create a cluster from a backup')
-    .argument('<name>', 'an EtcdCluster')
+    .argument('<name>', 'name of the EtcdCluster')
     .option('--dry-run', 'only show the plan; with -o yaml, print the EtcdRestore', false)
     .option('--new', 'create the cluster, with the spec of the cluster that was backed up', false)
     .option('--yes', 'do not ask for confirmation', false)
-    .option('--no-wait', 'do not wait until the cluster serves')
+    .option('--no-wait', 'do not wait until the cluster is available')
     .option(
       '--backup <name>',
-      'an EtcdBackup, a stored path, or a folder (its newest backup); by default the schedule or the last backup',
+      'an EtcdBackup, a path in a store, or a directory in a store to use its newest backup (default: the schedule, or else the latest backup)',
     )
-    .addOption(new Option('--time <time>', 'back to this moment, such as 2026-03-01T12:00:00Z'))
+    .addOption(new Option('--time <time>', 'restore to this point in time, such as 2026-03-01T12:00:00Z'))
     .addOption(
-      new Option('--revision <n>', 'back to this revision')
+      new Option('--revision <n>', 'restore to this revision')
         .argParser(wholeNumber(1, Number.MAX_SAFE_INTEGER))
         .conflicts('time'),
     )
-    .option('--history <id>', 'the history to restore, if several fit; `backups` lists them')
+    .option('--history <id>', 'history to restore if several match; `backups` lists the histories')
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (name: string, options: RestoreArguments, command: Command) => {

@@ -1,4 +1,4 @@
-/** What `backup` does once its command line is read. */
+/** Implements `kubectl etcd backup`. */
 import type { Command } from 'commander';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
 import { type KeptBackup, readBackup } from '../../resources/read/read-backup.ts';
@@ -26,47 +26,47 @@ export function runBackup(name: string, options: BackupArguments, command: Comma
   return withAccess(command, async (access, signal) => {
     await findNamed(access, name, signal);
     await requireRight(access, { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdbackups' }, signal);
-    const made = await makeBackup(access, name, options.like, signal);
+    const created = await createBackup(access, name, options.like, signal);
     const backup = options.wait
-      ? await noteIfSlow(`Backing up ${name} as ${made}`, () => untilOver(access, made, signal))
+      ? await noteIfSlow(`Backing up ${name} as ${created}`, () => waitForBackup(access, created, signal))
       : undefined;
-    const result = { name: made, ...backup?.status };
-    printResult(options.output, result, textOf(made, backup));
+    const result = { name: created, ...backup?.status };
+    printResult(options.output, result, textOf(created, backup));
     return backup === undefined || backup.status.phase === 'Completed' ? EXIT.ok : EXIT.failure;
   });
 }
 
-async function makeBackup(
+async function createBackup(
   access: Access,
   cluster: string,
   like: string | undefined,
   signal: AbortSignal,
 ): Promise<string> {
-  const model = chooseBackup(
+  const template = chooseBackup(
     await findBackups(access, signal),
     cluster,
     like,
-    ', so nobody knows where to store it: name an EtcdBackup by --like, or create one (`kubectl explain etcdbackup.spec`).',
+    ', so the backup store is unknown. Name an existing EtcdBackup with --like, or create one (see `kubectl explain etcdbackup.spec`).',
   );
-  const object = manualBackup(cluster, access.namespace, model, Date.now());
-  const made = await access.api.create(ETCD_BACKUP, { ...object }, signal);
-  if (made.kind !== 'done') {
-    throw await explainFailure(access, { verb: 'create', type: ETCD_BACKUP }, made, signal);
+  const object = manualBackup(cluster, access.namespace, template, Date.now());
+  const created = await access.api.create(ETCD_BACKUP, { ...object }, signal);
+  if (created.kind !== 'done') {
+    throw await explainFailure(access, { verb: 'create', type: ETCD_BACKUP }, created, signal);
   }
-  return made.value.metadata.name;
+  return created.value.metadata.name;
 }
 
-function untilOver(access: Access, name: string, signal: AbortSignal): Promise<KeptBackup> {
+function waitForBackup(access: Access, name: string, signal: AbortSignal): Promise<KeptBackup> {
   const isDone = ({ status: { phase } }: KeptBackup): boolean => phase === 'Completed' || phase === 'Failed';
   return followObject(access, { type: ETCD_BACKUP, name, read: readBackup, isDone }, signal);
 }
 
 function textOf(name: string, backup: KeptBackup | undefined): string {
   if (backup === undefined) {
-    return `EtcdBackup ${name} is under way.\n`;
+    return `Created EtcdBackup ${name}.\n`;
   }
   const { phase, storagePath, backupSize = 0, etcdRevision, conditions = [] } = backup.status;
   return phase === 'Completed'
     ? `Revision ${etcdRevision} is stored in ${storagePath} (${bytesText(backupSize)}), as EtcdBackup ${name}.\n`
-    : `EtcdBackup ${name} has failed: ${conditions[0]?.message ?? 'nothing was said of it'}\n`;
+    : `EtcdBackup ${name} failed: ${conditions[0]?.message ?? 'no reason was reported'}\n`;
 }

@@ -1,4 +1,4 @@
-/** What `backups` does once its command line is read. */
+/** Implements `kubectl etcd backups`. */
 
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
@@ -19,7 +19,7 @@ export function runBackups(name: string, output: OutputFormat, command: Command)
   };
   // The name of a cluster has neither a slash nor a dot.
   if (/[/.]/.test(name)) {
-    return interruptible(async (signal) => print([await listBareStore(name, command, signal)]));
+    return interruptible(async (signal) => print([await listStoreDirectly(name, command, signal)]));
   }
   return withAccess(command, async (access, signal) => {
     const backups = (await findBackups(access, signal)).filter(({ spec }) => spec.clusterName === name);
@@ -27,19 +27,19 @@ export function runBackups(name: string, output: OutputFormat, command: Command)
     if (stores.length === 0) {
       const why =
         backups.length === 0
-          ? `no EtcdBackup backs up ${name}`
-          : `no Pod of the EtcdBackups of ${name} has listed its store yet`;
+          ? `${name} has no EtcdBackup`
+          : `no backup Pod of ${name} has reported the contents of its store yet`;
       throw new CtlError(
         'BACKUP_PLACE_UNKNOWN',
-        `${why}. To read a store directly, give its URL, or a directory such as ./${name}.`,
+        `${why}. To read a store directly, specify its URL, or a directory such as ./${name}.`,
       );
     }
     return print(stores);
   });
 }
 
-async function listBareStore(url: string, command: Command, signal: AbortSignal): Promise<ListedStore> {
-  // The libraries of the stores are loaded only here, so that no other command pays for them.
+async function listStoreDirectly(url: string, command: Command, signal: AbortSignal): Promise<ListedStore> {
+  // The storage libraries are loaded only here, so that they do not slow down other commands.
   const [{ storeOfUrl }, { openStore }, { readCatalog }, { summaryOf }] = await Promise.all([
     import('../../adapters/storage/store-of-url.ts'),
     import('../../adapters/storage/open-store.ts'),
@@ -49,7 +49,7 @@ async function listBareStore(url: string, command: Command, signal: AbortSignal)
   const settings = storeOfUrl(url, process.env);
   if (settings === undefined) {
     command.error(
-      `"${url}" is not a store; give a directory, or a URL that starts with s3://, gs:// or azure://`,
+      `"${url}" is not a store. Specify a directory, or a URL that starts with s3://, gs:// or azure://`,
       { exitCode: EXIT.usage },
     );
   }

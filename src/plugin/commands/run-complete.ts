@@ -1,4 +1,4 @@
-/** What `complete` does: the script of a shell, or, behind `--`, what may follow the words that were typed. */
+/** Implements `complete`: prints a shell's completion script or, after `--`, the completions for the typed words. */
 import tab from '@bomb.sh/tab/commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { type ConnectOptions, connect } from '../access.ts';
@@ -8,7 +8,7 @@ import { ctlCommand } from './ctl-command.ts';
 const PROGRAM = 'kubectl-etcd';
 const SHELLS: readonly string[] = ['bash', 'zsh', 'fish'];
 
-/** Nobody waits longer for the Tab key; there are no names then. */
+/** Completion must feel instant, so it offers no cluster names if the API server takes longer than this. */
 const NAMES_MS_MAX = 2_000;
 
 export async function runComplete(words: readonly string[]): Promise<number> {
@@ -16,16 +16,16 @@ export async function runComplete(words: readonly string[]): Promise<number> {
   const [shell = ''] = words;
   if (!process.argv.includes('--')) {
     if (!SHELLS.includes(shell)) {
-      process.stderr.write(`${PROGRAM} complete: name a shell: ${SHELLS.join(', ')}\n`);
+      process.stderr.write(`${PROGRAM} complete: specify a shell: ${SHELLS.join(', ')}\n`);
       return EXIT.usage;
     }
     root.setup(PROGRAM, PROGRAM, shell);
     return EXIT.ok;
   }
-  const asked = words.map((word) => root.commands.get(word)?.arguments.get('name')).find(Boolean);
-  if (asked !== undefined) {
+  const nameArgument = words.map((word) => root.commands.get(word)?.arguments.get('name')).find(Boolean);
+  if (nameArgument !== undefined) {
     const names = await clusterNames(words);
-    asked.handler = (complete) => {
+    nameArgument.handler = (complete) => {
       for (const name of names) {
         complete(name, 'EtcdCluster');
       }
@@ -40,13 +40,13 @@ async function clusterNames(words: readonly string[]): Promise<readonly string[]
   try {
     const access = await connect(optionsIn(words));
     try {
-      const seen = await findClusters(access, access.namespace, signal);
-      return seen.map(({ cluster }) => cluster.metadata.name);
+      const clusters = await findClusters(access, access.namespace, signal);
+      return clusters.map(({ cluster }) => cluster.metadata.name);
     } finally {
       await access.close();
     }
   } catch {
-    // Whatever is wrong is told once the command is run.
+    // The error is reported when the user runs the command.
     return [];
   }
 }

@@ -1,4 +1,4 @@
-/** What `defrag` does once its command line is read. */
+/** Implements `kubectl etcd defrag`. */
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
@@ -17,11 +17,11 @@ export function runDefrag(
   command: Command,
 ): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const seen = await findNamed(access, name, signal);
-    const etcdctl = await openEtcdctl(access, seen, signal);
+    const inspected = await findNamed(access, name, signal);
+    const etcdctl = await openEtcdctl(access, inspected, signal);
     const progress = waitLine(process.stderr);
     try {
-      const members = await defragment(etcdctl, seen, (text) => progress.show(`${text} …`), signal);
+      const members = await defragment(etcdctl, inspected, (text) => progress.show(`${text} …`), signal);
       progress.end();
       const rows = members.map((each) => [
         each.member,

@@ -1,4 +1,4 @@
-/** What `doctor` does once its command line is read. */
+/** Implements `kubectl etcd doctor`. */
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
@@ -15,11 +15,11 @@ export function runDoctor(
   command: Command,
 ): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const seen = await noteIfSlow(`Examining ${name}`, () => examineCluster(access, name, signal));
-    const findings = diagnose(seen, programsOf(command));
+    const observation = await noteIfSlow(`Checking ${name}`, () => examineCluster(access, name, signal));
+    const findings = diagnose(observation, programsOf(command));
     printResult(
       output,
-      { findings, unseen: seen.unseen },
+      { findings, unseen: observation.unseen },
       textOf(findings, paintFor(process.stdout, process.env)),
     );
     return findings.some(({ verdict }) => verdict === 'bad') ? EXIT.failure : EXIT.ok;

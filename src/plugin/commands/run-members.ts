@@ -1,4 +1,4 @@
-/** What `members` does once its command line is read. */
+/** Implements `kubectl etcd members`. */
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
@@ -16,15 +16,15 @@ export function runMembers(
   command: Command,
 ): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const found = await noteIfSlow(`Asking ${access.server}`, () => findNamed(access, name, signal));
+    const found = await noteIfSlow(`Querying ${access.server}`, () => findNamed(access, name, signal));
     const atMs = Date.now();
     const { members } = clusterReportOf(found, atMs);
-    const telling = {
+    const context = {
       paint: paintFor(process.stdout, process.env),
       atMs,
       program: programsOf(command).program,
     };
-    printResult(output, { members }, renderMembers(members, telling));
+    printResult(output, { members }, renderMembers(members, context));
     return EXIT.ok;
   });
 }

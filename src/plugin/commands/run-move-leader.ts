@@ -1,4 +1,4 @@
-/** What `move-leader` does once its command line is read. */
+/** Implements `kubectl etcd move-leader`. */
 import type { Command } from 'commander';
 import type { AskedVoter } from '../../model/plan-defrag.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
@@ -12,25 +12,28 @@ import { withAccess } from './with-access.ts';
 
 export function runMoveLeader(name: string, member: string | undefined, command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const text = await noteIfSlow(`Handing over the leadership of ${name}`, async () => {
-      const seen = await findNamed(access, name, signal);
-      const wanted = member === undefined ? undefined : memberNamed(seen, member);
-      const etcdctl = await openEtcdctl(access, seen, signal);
-      const voters = await askVoters(etcdctl, seen, signal);
+    const text = await noteIfSlow(`Transferring leadership in ${name}`, async () => {
+      const inspected = await findNamed(access, name, signal);
+      const requested = member === undefined ? undefined : memberNamed(inspected, member);
+      const etcdctl = await openEtcdctl(access, inspected, signal);
+      const voters = await askVoters(etcdctl, inspected, signal);
       const leader = voters.find(({ member: each, status }) => status?.leaderId === each.id);
-      const target = successorOf(voters, leader, wanted);
+      const target = successorOf(voters, leader, requested);
       if (leader === undefined || target === undefined) {
-        const why = leader === undefined ? 'it has no leader now' : 'no other voter answers';
+        const why =
+          leader === undefined
+            ? 'the cluster has no leader'
+            : `${requested ?? 'every other member'} is not responding or is not a voter`;
         throw new CtlError(
           'CLUSTER_NOT_WHOLE',
-          `nobody can take over in ${name}, since ${why}: see \`kubectl etcd why ${name}\`.`,
+          `cannot transfer leadership in ${name}, because ${why}. Run \`kubectl etcd why ${name}\` for details.`,
         );
       }
       if (target === leader) {
-        return `${leader.member.name} leads already.`;
+        return `${leader.member.name} is already the leader.`;
       }
-      await etcdctl.ask(['move-leader', target.member.id], signal, leader.member.clientUrls);
-      return `${target.member.name} leads, after ${leader.member.name}.`;
+      await etcdctl.capture(['move-leader', target.member.id], signal, leader.member.clientUrls);
+      return `Transferred leadership from ${leader.member.name} to ${target.member.name}.`;
     });
     process.stdout.write(`${text}\n`);
     return EXIT.ok;
@@ -40,14 +43,14 @@ export function runMoveLeader(name: string, member: string | undefined, command:
 function successorOf(
   voters: readonly AskedVoter[],
   leader: AskedVoter | undefined,
-  wanted: string | undefined,
+  requested: string | undefined,
 ): AskedVoter | undefined {
-  const able = voters.filter(({ status }) => status !== undefined);
-  if (wanted !== undefined) {
-    return able.find(({ member }) => member.name === wanted);
+  const responding = voters.filter(({ status }) => status !== undefined);
+  if (requested !== undefined) {
+    return responding.find(({ member }) => member.name === requested);
   }
   const appliedOf = ({ status }: AskedVoter): bigint => status?.raftAppliedIndex ?? 0n;
-  return able
+  return responding
     .filter((voter) => voter !== leader)
     .reduce<AskedVoter | undefined>(
       (best, each) => (best === undefined || appliedOf(each) > appliedOf(best) ? each : best),

@@ -1,4 +1,4 @@
-/** What `recover` does once its command line is read. */
+/** Implements `kubectl etcd recover`. */
 
 import type { Command } from 'commander';
 import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
@@ -26,29 +26,34 @@ export type RecoverArguments = {
 
 export function runRecover(name: string, options: RecoverArguments, command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const seen = await findNamed(access, name, signal);
-    const plan = planRecovery(seen.cluster, wishOf(seen, options));
+    const inspected = await findNamed(access, name, signal);
+    const plan = planRecovery(inspected.cluster, recoverySourceOf(inspected, options));
     if (plan.kind === 'needless') {
       process.stderr.write(`${plan.why}\n`);
       return EXIT.failure;
     }
     await requireRight(access, { verb: 'patch', group: 'etcd.etcd.io', resource: 'etcdclusters' }, signal);
-    process.stderr.write(`The quorum of ${name} is lost. ${plan.seen}\n${plan.loss}\n`);
+    process.stderr.write(`${name} has lost quorum. ${plan.seen}\n${plan.loss}\n`);
     if (!options.yes) {
-      const isCopy = seen.cluster.status?.quorumLoss?.cause === 'DataCopied';
+      const isCopy = inspected.cluster.status?.quorumLoss?.cause === 'DataCopied';
       await confirm(
-        isCopy ? 'It gets a new cluster ID.' : 'Bringing its nodes and volumes back would lose nothing.',
+        isCopy
+          ? 'The cluster gets a new cluster ID.'
+          : 'If you can bring back the missing nodes and volumes instead, no data is lost.',
         name,
         signal,
       );
     }
-    await declare(access, seen, plan.recovery, signal);
+    await requestRecovery(access, inspected, plan.recovery, signal);
     const restore = recoveryNameOf(name, plan.recovery.generation, plan.recovery.attempt);
     return options.wait ? followRestore(access, restore, signal) : EXIT.ok;
   });
 }
 
-function wishOf(seen: SeenCluster, { survivor, fromBackup, history }: RecoverArguments): RecoveryWish {
+function recoverySourceOf(
+  inspected: SeenCluster,
+  { survivor, fromBackup, history }: RecoverArguments,
+): RecoveryWish {
   if (fromBackup !== undefined) {
     return {
       from: 'Backup',
@@ -56,11 +61,14 @@ function wishOf(seen: SeenCluster, { survivor, fromBackup, history }: RecoverArg
       ...(history === undefined ? {} : { history }),
     };
   }
-  return { from: 'Survivor', ...(survivor === undefined ? {} : { survivor: memberNamed(seen, survivor) }) };
+  return {
+    from: 'Survivor',
+    ...(survivor === undefined ? {} : { survivor: memberNamed(inspected, survivor) }),
+  };
 }
 
-/** With its UID, so that no new cluster is made where this one was deleted meanwhile. */
-async function declare(
+/** Sets `spec.recovery`. The UID keeps the request from creating a new cluster if this cluster was just deleted. */
+async function requestRecovery(
   access: Access,
   { cluster }: SeenCluster,
   recovery: RecoverySpec,

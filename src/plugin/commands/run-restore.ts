@@ -1,4 +1,4 @@
-/** What `restore` does once its command line is read. */
+/** Implements `kubectl etcd restore`. */
 import type { Command } from 'commander';
 import { ETCD_RESTORE } from '../../api/own-kinds.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
@@ -34,12 +34,13 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
     const { manifest, effects } = await planOf(access, name, options, kubectl, signal);
     const request = { verb: 'create', type: ETCD_RESTORE } as const;
     await requireRight(access, { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdrestores' }, signal);
-    const rehearsed = await access.api.rehearse(ETCD_RESTORE, { ...manifest }, signal);
-    if (rehearsed.kind !== 'done') {
-      throw await explainFailure(access, request, rehearsed, signal);
+    const dryRun = await access.api.rehearse(ETCD_RESTORE, { ...manifest }, signal);
+    if (dryRun.kind !== 'done') {
+      throw await explainFailure(access, request, dryRun, signal);
     }
     if (options.dryRun) {
-      const next = 'The API server would accept it. To restore, run the same command without --dry-run.';
+      const next =
+        'The API server would accept this EtcdRestore. To restore, run the same command without --dry-run.';
       printResult(options.output, manifest, `${[...effects, '', next].join('\n')}\n`);
       return EXIT.ok;
     }
@@ -77,7 +78,7 @@ async function planOf(
 ): Promise<RestorePlan> {
   const { time, revision } = options;
   const pointInTime = time === undefined ? (revision === undefined ? undefined : { revision }) : { time };
-  const hint = `: \`${kubectl} get etcdbackup\` lists them.`;
+  const hint = `. To list the backups, run \`${kubectl} get etcdbackup\`.`;
   const sourceOf = async () => ({
     ...chooseSource(await findBackups(access, signal), name, options.backup, hint),
     pointInTime,

@@ -1,4 +1,4 @@
-/** What `shell` does once its command line is read. */
+/** Implements `kubectl etcd shell`. */
 import { createInterface } from 'node:readline';
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
@@ -10,14 +10,14 @@ import { withAccess } from './with-access.ts';
 
 export function runShell(name: string, words: readonly string[], command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const etcdctl = await noteIfSlow(`Looking for ${name}`, async () =>
+    const etcdctl = await noteIfSlow(`Connecting to ${name}`, async () =>
       openEtcdctl(access, await findNamed(access, name, signal), signal),
     );
-    return words.length > 0 ? etcdctl.show(words, 'inherit', signal) : readCommands(name, etcdctl, signal);
+    return words.length > 0 ? etcdctl.run(words, 'inherit', signal) : readCommands(name, etcdctl, signal);
   });
 }
 
-/** One command a line. The last one that failed gives the exit code. */
+/** Runs one command for each line of stdin, and returns the exit code of the last command that failed. */
 async function readCommands(name: string, etcdctl: Etcdctl, signal: AbortSignal): Promise<number> {
   const isTerminal = process.stdin.isTTY === true;
   const lines = createInterface({ input: process.stdin, output: process.stderr, terminal: isTerminal });
@@ -31,8 +31,8 @@ async function readCommands(name: string, etcdctl: Etcdctl, signal: AbortSignal)
       break;
     }
     if (words.length > 0) {
-      // People write the program's name by habit.
-      code = (await etcdctl.show(words[0] === 'etcdctl' ? words.slice(1) : words, 'ignore', signal)) || code;
+      // Users often type the program name out of habit.
+      code = (await etcdctl.run(words[0] === 'etcdctl' ? words.slice(1) : words, 'ignore', signal)) || code;
     }
     prompt();
   }

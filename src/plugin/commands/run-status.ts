@@ -1,4 +1,4 @@
-/** What `status` does once its command line is read. */
+/** Implements `kubectl etcd status`. */
 
 import type { Command } from 'commander';
 import { pause } from '../../runtime/abort.ts';
@@ -23,7 +23,7 @@ export type StatusArguments = {
   readonly output: OutputFormat;
 };
 
-/** Between two looks of `--watch`: soon enough for people, and little for an API server. */
+/** The polling interval of `--watch`, which feels responsive and puts little load on the API server. */
 const WATCH_MS = 2_000;
 
 export function runStatus(
@@ -32,12 +32,12 @@ export function runStatus(
   command: Command,
 ): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const look = (): Promise<string> =>
+    const render = (): Promise<string> =>
       statusText(access, name, options, programsOf(command).program, signal);
     if (options.watch) {
-      await watch(look, signal);
+      await watch(render, signal);
     } else {
-      process.stdout.write(await noteIfSlow(`Asking ${access.server}`, look));
+      process.stdout.write(await noteIfSlow(`Querying ${access.server}`, render));
     }
     return EXIT.ok;
   });
@@ -50,57 +50,58 @@ async function statusText(
   program: string,
   signal: AbortSignal,
 ): Promise<string> {
-  const [seen, operators] = await Promise.all([
+  const [clusters, operators] = await Promise.all([
     findClusters(access, allNamespaces ? undefined : access.namespace, signal),
     findOperators(access.api, signal),
   ]);
   const atMs = Date.now();
-  const telling: Telling = { paint: paintFor(process.stdout, process.env), atMs, program };
-  const reports = seen.map((each) => clusterReportOf(each, atMs, operators));
+  const context: Telling = { paint: paintFor(process.stdout, process.env), atMs, program };
+  const reports = clusters.map((each) => clusterReportOf(each, atMs, operators));
   if (name === undefined) {
     const result = { observedAt: timestampOf(atMs), clusters: reports };
-    return resultText(output, result, listText(reports, allNamespaces, access, telling));
+    return resultText(output, result, listText(reports, allNamespaces, access, context));
   }
-  const wanted = reports.filter((each) => each.name === name);
-  if (wanted.length === 0) {
+  const matching = reports.filter((each) => each.name === name);
+  if (matching.length === 0) {
     throw missing(
       access,
       name,
       reports.map((each) => each.name),
     );
   }
-  return wanted
+  return matching
     .map((report) =>
-      resultText(output, { observedAt: timestampOf(atMs), ...report }, renderCluster(report, telling)),
+      resultText(output, { observedAt: timestampOf(atMs), ...report }, renderCluster(report, context)),
     )
     .join('\n');
 }
 
-/** An empty table would look like a failure; a sentence is no data, and goes elsewhere. */
+/** If there are no clusters, prints a note to stderr, because an empty table would look like a failure. */
 function listText(
   reports: readonly ClusterReport[],
   isWide: boolean,
   { namespace }: Access,
-  telling: Telling,
+  context: Telling,
 ): string {
   if (reports.length > 0) {
-    return renderClusters(reports, isWide, telling);
+    return renderClusters(reports, isWide, context);
   }
-  process.stderr.write(
-    `There is no EtcdCluster in ${isWide ? 'any namespace' : `namespace ${namespace}`}.\n`,
-  );
+  process.stderr.write(`No EtcdClusters found in ${isWide ? 'any namespace' : `namespace ${namespace}`}.\n`);
   return '';
 }
 
-/** In place on a terminal; elsewhere one after another, where they differ but for ages. */
-async function watch(look: () => Promise<string>, signal: AbortSignal): Promise<void> {
+/** Redraws the output in place on a terminal. Otherwise, prints the output again whenever it changes. */
+async function watch(render: () => Promise<string>, signal: AbortSignal): Promise<void> {
   const screen = process.stdout.isTTY ? new LiveScreen(process.stdout) : undefined;
   screen?.open();
   let last = '';
   try {
     while (!signal.aborted) {
-      // An API server that restarts is back soon; what is wrong from the start ends the command.
-      const text = await (last === '' ? look() : look().catch((error: unknown) => `${errorText(error)}\n`));
+      // An error on the first poll ends the command. Later errors are only shown, because the API server may be
+      // restarting.
+      const text = await (last === ''
+        ? render()
+        : render().catch((error: unknown) => `${errorText(error)}\n`));
       if (screen !== undefined) {
         const lines = text.split('\n');
         screen.draw(Array.from({ length: screen.space.rows }, (_, row) => lines[row] ?? ''));

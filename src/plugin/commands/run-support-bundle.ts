@@ -1,4 +1,4 @@
-/** What `support-bundle` does once its command line is read. */
+/** Implements `kubectl etcd support-bundle`. */
 import { writeFile } from 'node:fs/promises';
 import type { Command } from 'commander';
 import { VERSION } from '../../runtime/cli/command-line.ts';
@@ -18,13 +18,17 @@ export function runSupportBundle(
   command: Command,
 ): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const seen = await noteIfSlow(`Examining ${name}`, () => examineCluster(access, name, signal));
-    const text = resultText('yaml', { program: VERSION, ...supportBundle(seen, programsOf(command)) }, '');
+    const observation = await noteIfSlow(`Inspecting ${name}`, () => examineCluster(access, name, signal));
+    const text = resultText(
+      'yaml',
+      { program: VERSION, ...supportBundle(observation, programsOf(command)) },
+      '',
+    );
     if (file === '-') {
       process.stdout.write(text);
       return EXIT.ok;
     }
-    const path = file ?? `${name}-support-${momentText(seen.atMs)}.yaml`;
+    const path = file ?? `${name}-support-${momentText(observation.atMs)}.yaml`;
     await writeFile(path, text, { mode: 0o600 });
     process.stdout.write(`${path}\n`);
     return EXIT.ok;

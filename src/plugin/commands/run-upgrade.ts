@@ -1,4 +1,4 @@
-/** What `upgrade --plan` does once its command line is read. */
+/** Implements `kubectl etcd upgrade --plan`. */
 import type { Command } from 'commander';
 import { type EtcdVersion, parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../model/etcd-version.ts';
 import { type Programs, patchCommand } from '../../resources/diagnosis/patch-command.ts';
@@ -21,16 +21,16 @@ export function runUpgrade(
   return withAccess(command, async (access, signal) => {
     const { cluster } = await findNamed(access, name, signal);
     const running = parseEtcdVersion(cluster.status?.version ?? '');
-    const wanted = to ?? parseEtcdVersion(TESTED_ETCD_VERSIONS.at(-1) ?? '');
-    if (running === undefined || wanted === undefined) {
+    const target = to ?? parseEtcdVersion(TESTED_ETCD_VERSIONS.at(-1) ?? '');
+    if (running === undefined || target === undefined) {
       throw new CtlError(
         'VERSION_UNKNOWN',
-        `no member of ${name} has said which version it runs: \`kubectl etcd why ${name}\`.`,
+        `cannot plan the upgrade, because no member of ${name} has reported its version. Run \`kubectl etcd why ${name}\` for details.`,
       );
     }
     const backups = await findBackups(access, signal);
     const hasSchedule = backups.some(({ spec }) => spec.clusterName === name && spec.schedule !== undefined);
-    const plan = planUpgrade(running, wanted, hasSchedule);
+    const plan = planUpgrade(running, target, hasSchedule);
     printResult(output, plan, textOf(name, plan, programsOf(command)));
     return plan.kind === 'steps' ? EXIT.ok : EXIT.failure;
   });
@@ -42,15 +42,17 @@ function textOf(name: string, plan: UpgradePlan, { kubectl, program }: Programs)
   }
   const [first] = plan.steps;
   if (first === undefined) {
-    return `${name} runs that version.\n`;
+    return `${name} already runs that version.\n`;
   }
   return [
     ...plan.steps.map(({ from, to, notes }, index) =>
       [`${index + 1}. ${from} → ${to}`, ...notes].join('. ').replace('..', '.'),
     ),
     '',
-    `Begin with: ${patchCommand(kubectl, name, { version: `v${first.to}` })}`,
-    ...(plan.steps.length === 1 ? [] : [`Go on once \`${program} status ${name}\` says Running.`]),
+    `To start, run: ${patchCommand(kubectl, name, { version: `v${first.to}` })}`,
+    ...(plan.steps.length === 1
+      ? []
+      : [`Continue with the next step when \`${program} status ${name}\` shows Running.`]),
     '',
   ].join('\n');
 }

@@ -1,4 +1,4 @@
-/** What `why` does once its command line is read. */
+/** Implements `kubectl etcd why`. */
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
@@ -19,9 +19,9 @@ type WhyArguments = {
 
 export function runWhy({ name, member, output }: WhyArguments, command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const seen = await noteIfSlow(`Looking at ${name}`, () => observeCluster(access, name, signal));
-    const wanted = member === undefined ? undefined : memberNamed(seen, member);
-    const explanation = explain(seen, wanted, programsOf(command));
+    const observation = await noteIfSlow(`Inspecting ${name}`, () => observeCluster(access, name, signal));
+    const memberName = member === undefined ? undefined : memberNamed(observation, member);
+    const explanation = explain(observation, memberName, programsOf(command));
     printResult(output, explanation, explanationText(explanation, paintFor(process.stdout, process.env)));
     return explanation.troubles.length === 0 ? EXIT.ok : EXIT.failure;
   });

@@ -8,14 +8,14 @@ Examples:
   kubectl etcd status demo --watch
   kubectl etcd status -o json | jq '.clusters[] | select(.ready < .size) | .name'
 
-Exit status: 0 it was told, 1 it could not be, 2 wrong usage.`;
+Exit status: 0 the status was printed, 1 the status could not be read, 2 usage error.`;
 
 export function statusCommand(): Command {
   return new Command('status')
-    .description('show every cluster of the namespace, or one with its members')
-    .argument('[name]', 'an EtcdCluster')
-    .option('-A, --all-namespaces', 'the clusters of all namespaces', false)
-    .option('-w, --watch', 'show it again when it changes, until Ctrl-C', false)
+    .description('list the clusters in a namespace, or show one cluster and its members')
+    .argument('[name]', 'name of an EtcdCluster')
+    .option('-A, --all-namespaces', 'list the clusters in all namespaces', false)
+    .option('-w, --watch', 'keep updating the output until Ctrl-C', false)
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (name: string | undefined, options: StatusArguments, command: Command) => {

@@ -2,14 +2,15 @@ import { Command } from 'commander';
 import type { SupportBundleArguments } from './run-support-bundle.ts';
 
 const HELP = `
-It has status, causes, findings, what happened, and the specs. No Secret is read; variables of the environment, annotations,
-arguments, keys and their values are left out. Look through it all the same before you pass it on.`;
+The bundle contains the status, the output of why and doctor, the timeline, and the specs. No Secrets are read.
+Environment variable values, annotations, arguments, and etcd keys and values are omitted. Even so, review the file
+before you share it.`;
 
 export function supportBundleCommand(): Command {
   return new Command('support-bundle')
-    .description('write all that is known of a cluster into a file that can be passed on')
-    .argument('<name>', 'an EtcdCluster')
-    .option('-f, --file <file>', 'where to; - for stdout, and NAME-support-TIME.yaml unless given')
+    .description('write diagnostic information about a cluster to a file that you can share')
+    .argument('<name>', 'name of the EtcdCluster')
+    .option('-f, --file <file>', 'output file, or - for stdout (default: NAME-support-TIME.yaml)')
     .addHelpText('after', HELP)
     .action(async (name: string, options: SupportBundleArguments, command: Command) => {
       const { runSupportBundle } = await import('./run-support-bundle.ts');

@@ -4,7 +4,8 @@ import { outputOption } from '../../runtime/terminal/output-option.ts';
 import type { UpgradeArguments } from './run-upgrade.ts';
 
 const HELP = `
-Members are replaced one at a time, followers first and the leader last. etcd goes up one minor at a time, and never back.
+Members are replaced one at a time, followers first and the leader last. etcd is upgraded one minor version at a
+time, and cannot be downgraded to an earlier minor version.
 
 Examples:
   kubectl etcd upgrade demo --plan
@@ -12,11 +13,11 @@ Examples:
 
 export function upgradeCommand(): Command {
   return new Command('upgrade')
-    .description('say by which steps a cluster gets to another version of etcd')
-    .argument('<name>', 'an EtcdCluster')
-    .addOption(new Option('--plan', 'only say it; nothing is changed').makeOptionMandatory())
+    .description('show the steps to upgrade a cluster to another etcd version')
+    .argument('<name>', 'name of the EtcdCluster')
+    .addOption(new Option('--plan', 'only show the steps; nothing is changed').makeOptionMandatory())
     .addOption(
-      new Option('--to <version>', 'version of etcd; the newest that is tested unless given').argParser(
+      new Option('--to <version>', 'target etcd version (default: the newest tested version)').argParser(
         version,
       ),
     )
@@ -31,7 +32,7 @@ export function upgradeCommand(): Command {
 function version(text: string): UpgradeArguments['to'] {
   const parsed = parseEtcdVersion(text);
   if (parsed === undefined) {
-    throw new InvalidArgumentError('Give a version such as 3.6.16.');
+    throw new InvalidArgumentError('Specify a version such as 3.6.16.');
   }
   return parsed;
 }

@@ -2,16 +2,16 @@ import { Command } from 'commander';
 import { type OutputFormat, outputOption } from '../../runtime/terminal/output-option.ts';
 
 const HELP = `
-The first line names the cause, and what to type against it. Below it stands what happened, by agents, operator, kubelets and
-controllers, in one order, in UTC.
+The first line names the cause and the next command to run. Members with the same problem are grouped. A timeline
+follows, in UTC, with entries from the agents, the operator, kubelets and controllers. (xN) marks a repeated entry.
 
-Exit status: 0 nothing is wrong, 1 something is, or it could not be told, 2 wrong usage.`;
+Exit status: 0 no problem was found, 1 a problem was found or the cluster could not be read, 2 usage error.`;
 
 export function whyCommand(): Command {
   return new Command('why')
-    .description('say why a cluster, or one member, is as it is, and what to do')
-    .argument('<name>', 'an EtcdCluster')
-    .argument('[member]', 'one of its members, such as demo-2 or 2')
+    .description('explain what is wrong with a cluster or a member, and what to do next')
+    .argument('<name>', 'name of the EtcdCluster')
+    .argument('[member]', 'member to explain, such as demo-2 or 2')
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(

@@ -1,4 +1,4 @@
-/** What every command does before and after its own work. */
+/** The setup and error handling that all commands share. */
 import type { Command } from 'commander';
 import type { Programs } from '../../resources/diagnosis/patch-command.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
@@ -8,7 +8,7 @@ import { interruptible } from '../../runtime/terminal/interruptible.ts';
 import { type Access, type ConnectOptions, connect } from '../access.ts';
 import { CtlError } from '../ctl-error.ts';
 
-/** Does `work` with the access that the command line names, and gives the exit code. Says in a line why it cannot. */
+/** Connects to the API server, runs `work`, and returns the exit code. An error is printed as one line. */
 export function withAccess(
   command: Command,
   work: (access: Access, signal: AbortSignal) => Promise<number>,
@@ -30,7 +30,9 @@ export function withAccess(
   });
 }
 
-/** How this program and kubectl are called, with the flags that lead to where `command` has looked. */
+/**
+ * Returns the prefixes for suggested commands, with the flags that select the same server and namespace as `command`.
+ */
 export function programsOf(command: Command): Programs {
   const { namespace, context, kubeconfig } = command.optsWithGlobals<ConnectOptions>();
   const flags = [

@@ -1,4 +1,4 @@
-/** Finds members that do not serve although the status says so. The operator may be late, or down. */
+/** Finds members that are not serving although the status reports them as healthy. The operator may be slow or down. */
 import type { Observation } from '../inspect/observation.ts';
 import type { Trouble } from './trouble.ts';
 
@@ -6,9 +6,9 @@ export function contradictionsOf({ cluster, pods = [], probes = {} }: Observatio
   if (cluster.status?.phase !== 'Running') {
     return [];
   }
-  const answers = Object.values(probes);
-  if (answers.length > 0 && !answers.includes(true)) {
-    const message = `No member confirms a quorum (${Object.keys(probes).join(', ')} answered), although the status says Running.`;
+  const results = Object.values(probes);
+  if (results.length > 0 && !results.includes(true)) {
+    const message = `No member confirms a quorum (${Object.keys(probes).join(', ')} responded), although the cluster phase is Running.`;
     return [{ reason: 'NoQuorum', message }];
   }
   return pods
@@ -20,7 +20,7 @@ export function contradictionsOf({ cluster, pods = [], probes = {} }: Observatio
     }));
 }
 
-/** Returns whether anything but the status shows that the cluster serves. */
+/** Returns whether a probe or the operator's Lease confirms that the status is current. */
 export function isStatusConfirmed({ operators = [], probes = {} }: Observation): boolean {
   return (
     Object.values(probes).includes(true) || operators.some(({ isRenewingLease }) => isRenewingLease === true)

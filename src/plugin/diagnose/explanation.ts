@@ -1,4 +1,4 @@
-/** What `why` says. */
+/** Builds the result of `kubectl etcd why`. */
 
 import {
   type Cause,
@@ -14,23 +14,23 @@ import { activityOf } from './normal-steps.ts';
 import { type CountedEntry, timelineOf } from './timeline.ts';
 import type { Trouble } from './trouble.ts';
 
-/** A trouble that somebody can do something about. */
+/** A problem with its summary and next command. */
 export type Explained = Trouble & {
   /** The row of the diagnosis table that matches the problem. */
   readonly diagnosis: Cause;
   /** The problem in one sentence. */
   readonly cause: string;
-  /** What to type. */
+  /** The next command to run. */
   readonly remedy: string;
 };
 
 export type Explanation = {
-  /** The cause first, then what else is wrong or follows from it; empty where all is well. */
+  /** The root cause first, then other problems and consequences. Empty if there is no problem. */
   readonly troubles: readonly Explained[];
-  /** What is under way, or that all is well, for where nothing is wrong. */
+  /** The sentence to print if there is no problem: the operation in progress, or that the cluster is healthy. */
   readonly otherwise: string;
   readonly timeline: readonly CountedEntry[];
-  /** What could not be looked at. */
+  /** What could not be read, and why. */
   readonly unseen: readonly string[];
 };
 
@@ -41,11 +41,11 @@ export function explain(
 ): Explanation {
   const { name } = observation.cluster.metadata;
   return {
-    troubles: findTroubles(observation, member).map((trouble) => ({
-      ...trouble,
-      diagnosis: findCause(trouble),
-      cause: summarizeSymptom(trouble, trouble.member ?? name),
-      remedy: suggestCommand(trouble, { ...observation, programs }),
+    troubles: findTroubles(observation, member).map((problem) => ({
+      ...problem,
+      diagnosis: findCause(problem),
+      cause: summarizeSymptom(problem, problem.member ?? name),
+      remedy: suggestCommand(problem, { ...observation, programs }),
     })),
     otherwise: member === undefined ? describeCluster(observation) : describeMember(observation, member),
     timeline: timelineOf(observation, member),

@@ -1,4 +1,4 @@
-/** What is wrong with a cluster, the cause before what follows from it. */
+/** Finds the problems of a cluster, and orders causes before their consequences. */
 
 import { quoted } from '../../api/condition-reasons.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
@@ -19,42 +19,42 @@ import type { Trouble } from './trouble.ts';
 /** A new Pod is briefly unschedulable while its volume is provisioned. */
 const PROVISIONING_MS_MAX = 60_000;
 
-/** All troubles; of one member if it is named. */
+/** Returns all problems of the cluster, or only the problems of `member`. */
 export function findTroubles(observation: Observation, member?: string): readonly Trouble[] {
-  const claims = waitingClaims(observation);
-  const ofMembers = [
+  const claims = findUnboundPvcs(observation);
+  const memberProblems = [
     ...claims,
-    // A Pod waits for its claim, and says less.
-    ...stuckPods(observation).filter((each) => claims.every((claim) => claim.member !== each.member)),
-    ...missingPods(observation),
-    ...agentsInNeed(observation),
+    // If a Pod is waiting for its PVC, the PVC's Event is more specific.
+    ...findStuckPods(observation).filter((each) => claims.every((claim) => claim.member !== each.member)),
+    ...findMissingPods(observation),
+    ...findBlockedAgents(observation),
   ];
   if (member !== undefined) {
-    const own = [...ofMembers, ...warnings(observation)].filter((trouble) => trouble.member === member);
-    return own.length > 0 ? own : unready(observation, member);
+    const own = [...memberProblems, ...findWarnings(observation)].filter((each) => each.member === member);
+    return own.length > 0 ? own : findUnreadyMember(observation, member);
   }
-  const silence = silentOperator(observation);
+  const operatorProblems = findOperatorProblems(observation);
   return distinct([
-    ...lossOfData(observation),
-    ...ofMembers,
-    ...lossByHanging(observation),
+    ...findDataLoss(observation),
+    ...memberProblems,
+    ...findHungMembers(observation),
     ...contradictionsOf(observation).filter(
-      ({ member }) => member === undefined || ofMembers.every((each) => each.member !== member),
+      ({ member }) => member === undefined || memberProblems.every((each) => each.member !== member),
     ),
-    ...silence,
-    // What an old status says may be over.
-    ...(silence.length > 0 ? [] : conditions(observation, ofMembers)),
+    ...operatorProblems,
+    // The conditions of a stale status may no longer apply.
+    ...(operatorProblems.length > 0 ? [] : conditions(observation, memberProblems)),
     ...waitingRestores(observation),
     ...failingBackups(observation),
-    ...warnings(observation),
+    ...findWarnings(observation),
     ...interruptedArchives(observation),
   ]);
 }
 
-function distinct(troubles: readonly Trouble[]): readonly Trouble[] {
-  return troubles.filter(
+function distinct(problems: readonly Trouble[]): readonly Trouble[] {
+  return problems.filter(
     ({ reason, member, object }, index) =>
-      troubles.findIndex(
+      problems.findIndex(
         (each) => each.reason === reason && each.member === member && each.object === object,
       ) === index,
   );
@@ -64,13 +64,13 @@ export function trueCondition({ status }: Observation['cluster'], type: string):
   return status?.conditions?.find((each) => each.type === type && each.status === 'True');
 }
 
-/** Whatever keeps Pods from running, data that is gone does not come back by it. */
-function lossOfData({ cluster }: Observation): readonly Trouble[] {
+/** Lost data comes first, because fixing the Pods does not bring the data back. */
+function findDataLoss({ cluster }: Observation): readonly Trouble[] {
   const lost = trueCondition(cluster, 'DataLost');
   return lost === undefined ? [] : [{ reason: 'DataLost', message: lost.message }];
 }
 
-function stuckPods({ pods = [], atMs }: Observation): readonly Trouble[] {
+function findStuckPods({ pods = [], atMs }: Observation): readonly Trouble[] {
   return pods.flatMap((pod): readonly Trouble[] => {
     const { name: member, problem } = pod;
     if (pod.isNodeLost) {
@@ -91,46 +91,46 @@ function stuckPods({ pods = [], atMs }: Observation): readonly Trouble[] {
   });
 }
 
-function waitingClaims({ claims, happenings, cluster }: Observation): readonly Trouble[] {
+function findUnboundPvcs({ claims, happenings: events, cluster }: Observation): readonly Trouble[] {
   return claims
     .filter(({ hasVolume, deleting }) => !hasVolume && !deleting)
     .flatMap(({ name, ordinal }): readonly Trouble[] => {
-      const said = happenings.findLast(({ subject, isWarning }) => subject === name && isWarning);
-      return said === undefined
+      const event = events.findLast(({ subject, isWarning }) => subject === name && isWarning);
+      return event === undefined
         ? []
         : [
             {
-              reason: quoted(said.reason),
+              reason: quoted(event.reason),
               member: `${cluster.metadata.name}-${ordinal}`,
-              message: withRemedy(`its volume is not there: ${said.message}`),
+              message: withRemedy(`The PVC has no volume: ${event.message}`),
             },
           ];
     });
 }
 
-/** While it is scaled or made anew, Pods are missing for a moment; then only what Kubernetes says of it counts. */
-function missingPods({ cluster, pods, replicas, happenings }: Observation): readonly Trouble[] {
+/** Pods are briefly missing while a cluster is created or scaled. In those phases, only a FailedCreate Event counts. */
+function findMissingPods({ cluster, pods, replicas, happenings: events }: Observation): readonly Trouble[] {
   const { name } = cluster.metadata;
   const { size = 0 } = cluster.status ?? {};
-  const wanted = Array.from({ length: replicas ?? size }, (_, ordinal) => podNameOf(name, ordinal));
-  const missing = wanted.filter((pod) => pods?.every((each) => each.name !== pod) === true);
-  const said = happenings.findLast(({ subject, reason }) => subject === name && reason === 'FailedCreate');
-  if (missing.length === 0 || (said === undefined && isInTransition(cluster))) {
+  const expected = Array.from({ length: replicas ?? size }, (_, ordinal) => podNameOf(name, ordinal));
+  const missing = expected.filter((pod) => pods?.every((each) => each.name !== pod) === true);
+  const event = events.findLast(({ subject, reason }) => subject === name && reason === 'FailedCreate');
+  if (missing.length === 0 || (event === undefined && isInTransition(cluster))) {
     return [];
   }
   const names = `${missing.join(', ')} ${missing.length === 1 ? 'has' : 'have'} no Pod`;
-  return said === undefined
+  return event === undefined
     ? [
-        whyNobodyMakesThem(cluster) ?? {
+        findCreationFailure(cluster) ?? {
           reason: 'NoPod',
-          message: `${names}, and Kubernetes does not say why.`,
+          message: `${names}, and Kubernetes reports no reason.`,
         },
       ]
-    : [{ reason: quoted(said.reason), message: `${names}: ${withRemedy(said.message)}` }];
+    : [{ reason: quoted(event.reason), message: `${names}: ${withRemedy(event.message)}` }];
 }
 
-/** Before a cluster has a quorum to lose, the operator may lack what it makes Pods of. */
-function whyNobodyMakesThem(cluster: Observation['cluster']): Trouble | undefined {
+/** Returns the failure that keeps the operator from creating the Pods of a cluster that has not lost quorum. */
+function findCreationFailure(cluster: Observation['cluster']): Trouble | undefined {
   const { phase, conditions = [] } = cluster.status ?? {};
   const isLost = trueCondition(cluster, 'QuorumLost') !== undefined;
   const failure = conditions.find((each) => each.type === 'Available' && each.status === 'False');
@@ -139,22 +139,25 @@ function whyNobodyMakesThem(cluster: Observation['cluster']): Trouble | undefine
     : { reason: quoted(failure.reason), message: failure.message };
 }
 
-/** Kubernetes gives an etcd that hangs ten minutes, since it may be busy; without a quorum nobody waits so long. */
-function lossByHanging({ cluster }: Observation): readonly Trouble[] {
+/**
+ * Kubernetes restarts an unresponsive etcd only after ten minutes, because it may be busy. That is too long without a
+ * quorum.
+ */
+function findHungMembers({ cluster }: Observation): readonly Trouble[] {
   const hanging = hangingMembers(cluster);
   const isLost = trueCondition(cluster, 'QuorumLost') !== undefined;
-  const message = `etcd of ${hanging.join(' and ')} hangs: it runs and answers nobody, so that nothing can be written.`;
+  const message = `The cluster cannot accept writes: etcd is running but not responding on ${hanging.join(' and ')}.`;
   return isLost && hanging.length > 0 ? [{ reason: 'EtcdHangs', message }] : [];
 }
 
-/** Agents that wait for a human, as the operator has last heard them. */
-function agentsInNeed({ cluster }: Observation): readonly Trouble[] {
+/** Returns the members whose agents need manual intervention, according to the cluster's status. */
+function findBlockedAgents({ cluster }: Observation): readonly Trouble[] {
   return (cluster.status?.members ?? []).flatMap(({ name: member, reason = '', message = '' }) =>
     needsHuman(reason) ? [{ reason: quoted(reason), member, message: withRemedy(message, reason) }] : [],
   );
 }
 
-function silentOperator(observation: Observation): readonly Trouble[] {
+function findOperatorProblems(observation: Observation): readonly Trouble[] {
   const { operators, atMs } = observation;
   const stale = stalenessOf(observation, atMs);
   const down = unavailableOperator(operators);
@@ -171,7 +174,9 @@ function silentOperator(observation: Observation): readonly Trouble[] {
   return [{ reason: 'OperatorSilent', message }];
 }
 
-/** `known`: of members. That voters do not serve follows from that; a lost quorum has to be told all the same. */
+/**
+ * Returns the worst condition, unless it only results from the `known` member problems. Quorum loss is always reported.
+ */
 function conditions({ cluster, pods = [] }: Observation, known: readonly Trouble[]): readonly Trouble[] {
   const { conditions: all = [], quorumLoss } = cluster.status ?? {};
   const worst = worstCondition(all);
@@ -182,22 +187,22 @@ function conditions({ cluster, pods = [] }: Observation, known: readonly Trouble
   ) {
     return [];
   }
-  const isPassing = isInTransition(cluster) && worst.status !== 'True';
-  const isTold = known.length > 0 && worst.type !== 'QuorumLost' && worst.type !== 'UpgradeBlocked';
-  // It comes back with the members, unless there are some that do not. While a Pod is ready, nobody knows that yet.
-  const isForGood =
+  const isTransient = isInTransition(cluster) && worst.status !== 'True';
+  const isConsequence = known.length > 0 && worst.type !== 'QuorumLost' && worst.type !== 'UpgradeBlocked';
+  // Quorum returns with the members, unless some are permanently lost. That is unknown while any Pod is still ready.
+  const isPermanent =
     known.length === 0 &&
     !pods.some(({ ready }) => ready) &&
     (quorumLoss?.lostMembers?.length ?? 0) > 0 &&
     quorumLoss?.nextRecovery !== undefined &&
     quorumLoss.cause !== 'ScaledDown';
-  const lost = isForGood ? 'QuorumLost' : 'NoQuorum';
+  const lost = isPermanent ? 'QuorumLost' : 'NoQuorum';
   const reason = worst.type === 'QuorumLost' ? lost : quoted(worst.reason);
-  return isPassing || isTold ? [] : [{ reason, message: worst.message }];
+  return isTransient || isConsequence ? [] : [{ reason, message: worst.message }];
 }
 
-/** Where all is well, what will not stay so by itself. */
-function warnings({ cluster, backups }: Observation): readonly Trouble[] {
+/** Returns issues that do not affect availability yet, but need action. */
+function findWarnings({ cluster, backups }: Observation): readonly Trouble[] {
   const { members = [], conditions: all = [] } = cluster.status ?? {};
   return [
     ...members.flatMap(({ name: member, reason = '', message = '' }) =>
@@ -217,13 +222,13 @@ function warnings({ cluster, backups }: Observation): readonly Trouble[] {
   ];
 }
 
-function unready(observation: Observation, member: string): readonly Trouble[] {
+function findUnreadyMember(observation: Observation, member: string): readonly Trouble[] {
   const { cluster, pods } = observation;
   const row = cluster.status?.members?.find(({ name }) => name === member);
   const pod = pods?.find(({ name }) => name === member);
   const isStarting =
     isInTransition(cluster) &&
-    (pod !== undefined || missingPods(observation).length === 0) &&
+    (pod !== undefined || findMissingPods(observation).length === 0) &&
     trueCondition(cluster, 'QuorumLost') === undefined &&
     !hangingMembers(cluster).includes(member);
   if (pod?.ready === true || isStarting) {
@@ -235,7 +240,7 @@ function unready(observation: Observation, member: string): readonly Trouble[] {
         {
           reason: row?.reason === undefined ? 'NotReady' : quoted(row.reason),
           member,
-          message: row?.message ?? 'Its agent has not been heard yet.',
+          message: row?.message ?? 'The agent has not reported yet.',
         },
       ];
 }

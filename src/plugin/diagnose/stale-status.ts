@@ -1,28 +1,28 @@
 /**
- * Whether anybody still writes the status of a cluster. A quiet cluster has an old one, so its age proves nothing; what
- * happened since and is not in it does.
+ * Detects a status that no operator updates. Age proves nothing, because the status of an idle cluster is also old. The
+ * evidence is a later change that the status does not reflect.
  */
 import { unavailableOperator } from '../../resources/diagnosis/command-builders.ts';
 import type { OperatorSeen, SeenCluster } from '../inspect/observation.ts';
 
-/** An operator follows within a second, and a new one takes over within half a minute. */
-const FOLLOWED_WITHIN_MS = 60_000;
+/** An operator reacts within a second, and a new leader takes over within 30 seconds. */
+const RECONCILE_MS_MAX = 60_000;
 
 type Staleness = {
   readonly sinceMs: number;
-  /** What nobody has followed: a clause. */
+  /** A clause that describes the change that the status does not reflect. */
   readonly sign: string;
 };
 
-/** The first thing that no operator has followed; undefined where the status says all that Kubernetes does. */
-export function stalenessOf(seen: SeenCluster, atMs: number): Staleness | undefined {
-  const signs = [...ofSpec(seen), ...ofPods(seen)].filter(
-    ({ sinceMs }) => atMs - sinceMs > FOLLOWED_WITHIN_MS,
+/** Returns the earliest change that the status does not reflect, or undefined if the status is current. */
+export function stalenessOf(inspected: SeenCluster, atMs: number): Staleness | undefined {
+  const signs = [...specStaleness(inspected), ...podStaleness(inspected)].filter(
+    ({ sinceMs }) => atMs - sinceMs > RECONCILE_MS_MAX,
   );
   return signs.toSorted((a, b) => a.sinceMs - b.sinceMs)[0];
 }
 
-/** Returns the staleness of every status if operators are installed and none of them works. */
+/** Returns the staleness of every status if operators are installed but none is available. */
 export function operatorOutage(operators: readonly OperatorSeen[], atMs: number): Staleness | undefined {
   const down = unavailableOperator(operators);
   return (
@@ -33,28 +33,28 @@ export function operatorOutage(operators: readonly OperatorSeen[], atMs: number)
   );
 }
 
-function ofSpec({ cluster, specChangedAtMs }: SeenCluster): readonly Staleness[] {
+function specStaleness({ cluster, specChangedAtMs }: SeenCluster): readonly Staleness[] {
   const { metadata, status } = cluster;
   if (status?.observedGeneration === undefined) {
     const sinceMs = Date.parse(metadata.creationTimestamp ?? '');
-    return Number.isNaN(sinceMs) ? [] : [{ sinceMs, sign: 'the cluster was made, and has no status' }];
+    return Number.isNaN(sinceMs) ? [] : [{ sinceMs, sign: 'the cluster still has no status' }];
   }
   return status.observedGeneration < (metadata.generation ?? 0) && specChangedAtMs !== undefined
-    ? [{ sinceMs: specChangedAtMs, sign: 'its spec was changed, and the status is about the one before' }]
+    ? [{ sinceMs: specChangedAtMs, sign: 'the spec was changed, but the status describes the previous spec' }]
     : [];
 }
 
-function ofPods({ cluster, pods = [] }: SeenCluster): readonly Staleness[] {
+function podStaleness({ cluster, pods = [] }: SeenCluster): readonly Staleness[] {
   const { members = [], lastUpdateTime = '' } = cluster.status ?? {};
   const writtenMs = Date.parse(lastUpdateTime);
   return pods.flatMap(({ name, ready, readySinceMs, deleting }) => {
     const row = members.find((each) => each.name === name);
-    const isToldOtherwise = row?.ready !== undefined && row.ready !== ready && !deleting;
-    return isToldOtherwise && readySinceMs !== undefined && readySinceMs > writtenMs
+    const isMismatch = row?.ready !== undefined && row.ready !== ready && !deleting;
+    return isMismatch && readySinceMs !== undefined && readySinceMs > writtenMs
       ? [
           {
             sinceMs: readySinceMs,
-            sign: `${name} ${ready ? 'became ready' : 'ceased to be ready'}, and the status says otherwise`,
+            sign: `${name} became ${ready ? 'ready' : 'unready'}, but the status does not show this`,
           },
         ]
       : [];

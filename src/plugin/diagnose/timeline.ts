@@ -9,9 +9,9 @@ export type CountedEntry = Happening & { readonly count: number };
 
 /** Returns the timeline of the cluster or of one member, oldest first, with repeated entries collapsed. */
 export function timelineOf(observation: Observation, member?: string): readonly CountedEntry[] {
-  const { pods = [], happenings } = observation;
+  const { pods = [], happenings: events } = observation;
   const entries = [
-    ...happenings,
+    ...events,
     ...pods.flatMap(podEntries),
     ...clusterConditionEntries(observation),
     ...jobConditionEntries(observation),

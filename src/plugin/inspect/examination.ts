@@ -1,12 +1,12 @@
-/** What `doctor` looks at beside all that is seen of a cluster. */
+/** The data that `doctor` needs in addition to the observation of a cluster. */
 import type { Observation } from './observation.ts';
 
 export type Examination = Observation & {
-  /** What etcd itself complains of, lately. */
+  /** Recent warnings and errors from etcd's logs. */
   readonly complaints: readonly EtcdComplaint[];
-  /** Undefined: they may not be read. */
+  /** Undefined if the user cannot list StorageClasses. */
   readonly storageClasses: readonly SeenStorageClass[] | undefined;
-  /** NetworkPolicies of the namespace that let nobody in to any Pod. */
+  /** The names of the namespace's NetworkPolicies that deny all ingress to all Pods. */
   readonly closingPolicies: readonly string[];
 };
 
@@ -14,7 +14,7 @@ export type EtcdComplaint = {
   readonly member: string;
   readonly atMs: number;
   readonly message: string;
-  /** What caused it, in the words of the system; empty if it is not said. */
+  /** The underlying system error; empty if the log line has none. */
   readonly error: string;
 };
 

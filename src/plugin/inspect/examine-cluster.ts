@@ -20,34 +20,34 @@ const NETWORK_POLICY: ResourceType = {
   plural: 'networkpolicies',
 };
 
-/** A busy etcd writes a few a second. */
+/** A busy etcd logs a few lines per second. */
 const LOG_LINES = 500;
 
-/** @throws CtlError as `observeCluster` */
+/** @throws CtlError in the same cases as `observeCluster` */
 export async function examineCluster(
   access: Access,
   name: string,
   signal: AbortSignal,
 ): Promise<Examination> {
   const { api, namespace, transport } = access;
-  const [seen, classes, policies] = await Promise.all([
+  const [observation, classes, policies] = await Promise.all([
     observeCluster(access, name, signal),
     listAll(api, STORAGE_CLASS, {}, signal),
     listAll(api, NETWORK_POLICY, { namespace }, signal),
   ]);
   const logs = await Promise.all(
-    (seen.pods ?? []).map(async ({ name: pod }) => {
+    (observation.pods ?? []).map(async ({ name: pod }) => {
       const query = { namespace, pod, container: ETCD_CONTAINER, lines: LOG_LINES };
       const log = await readPodLog(transport, query, signal);
       return log.kind === 'done' ? readComplaints(pod, log.value) : [];
     }),
   );
   return {
-    ...seen,
+    ...observation,
     complaints: logs.flat(),
     storageClasses: classes.kind === 'done' ? classes.value.map(readClass) : undefined,
     closingPolicies:
-      policies.kind === 'done' ? policies.value.filter(isClosing).map(({ metadata }) => metadata.name) : [],
+      policies.kind === 'done' ? policies.value.filter(isDenyAll).map(({ metadata }) => metadata.name) : [],
   };
 }
 
@@ -58,7 +58,7 @@ const lineSchema = v.object({
   error: v.optional(v.string(), ''),
 });
 
-/** The warnings in a log of etcd. No other field is taken over: some hold keys. */
+/** Returns the warnings and errors in an etcd log. Other fields of a line are dropped, because some contain keys. */
 export function readComplaints(member: string, log: string): readonly EtcdComplaint[] {
   return log.split('\n').flatMap((line) => {
     const parsed = v.safeParse(lineSchema, parseJson(line));
@@ -89,8 +89,8 @@ const policySchema = v.object({
   }),
 });
 
-/** Whether it selects every Pod, and names nobody who may reach them. */
-function isClosing(object: LiveObject): boolean {
+/** Returns whether a NetworkPolicy selects all Pods and allows no ingress. */
+function isDenyAll(object: LiveObject): boolean {
   const parsed = v.safeParse(policySchema, object);
   if (!parsed.success) {
     return false;

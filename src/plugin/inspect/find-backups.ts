@@ -4,7 +4,11 @@ import type { Access } from '../access.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { listAll } from './list-all.ts';
 
-/** The EtcdBackups of the namespace. @throws CtlError where they may not be read */
+/**
+ * Returns the EtcdBackups of the namespace.
+ *
+ * @throws CtlError if they cannot be listed
+ */
 export async function findBackups(access: Access, signal: AbortSignal): Promise<readonly KeptBackup[]> {
   const listed = await listAll(access.api, ETCD_BACKUP, { namespace: access.namespace }, signal);
   if (listed.kind !== 'done') {

@@ -10,7 +10,11 @@ import { nearestName } from './nearest-name.ts';
 import type { SeenCluster } from './observation.ts';
 import { readSeenCluster } from './read-seen-cluster.ts';
 
-/** The clusters of the namespace, or of all. @throws CtlError where they may not be read, or nobody answers */
+/**
+ * Returns the clusters of one namespace, or of all namespaces.
+ *
+ * @throws CtlError if they cannot be listed
+ */
 export async function findClusters(
   access: Access,
   namespace: string | undefined,
@@ -23,7 +27,11 @@ export async function findClusters(
   return clusters.map((each) => readSeenCluster(each, pods.kind === 'done' ? pods.value : undefined));
 }
 
-/** The one called `name` in the namespace at hand. @throws CtlError as above, and where there is none of that name */
+/**
+ * Returns the named cluster in the current namespace.
+ *
+ * @throws CtlError if clusters cannot be listed, or the cluster does not exist
+ */
 export async function findNamed(access: Access, name: string, signal: AbortSignal): Promise<SeenCluster> {
   const clusters = await findClusters(access, access.namespace, signal);
   const found = clusters.find(({ cluster }) => cluster.metadata.name === name);
@@ -37,7 +45,7 @@ export async function findNamed(access: Access, name: string, signal: AbortSigna
   return found;
 }
 
-/** The error where there is no cluster called `name` among `names`. */
+/** Returns the error for a cluster that does not exist, with a suggestion from the existing `names`. */
 export function missing(
   { namespace }: Pick<Access, 'namespace'>,
   name: string,
@@ -46,16 +54,16 @@ export function missing(
   const near = nearestName(name, names);
   const others =
     names.length === 0
-      ? 'there is none at all: `kubectl get etcd --all-namespaces` lists those of other namespaces'
-      : `there are ${names.slice(0, NAMES_MAX).join(', ')}${names.length > NAMES_MAX ? ', …' : ''}`;
-  const hint = near === undefined ? others : `did you mean ${near}?`;
+      ? 'The namespace has no clusters; to search all namespaces, run `kubectl get etcd --all-namespaces`'
+      : `Available clusters: ${names.slice(0, NAMES_MAX).join(', ')}${names.length > NAMES_MAX ? ', …' : ''}`;
+  const hint = near === undefined ? others : `Did you mean ${near}?`;
   return new CtlError(
     'CLUSTER_MISSING',
-    `there is no EtcdCluster "${name}" in namespace ${namespace}; ${hint}${hint.endsWith('?') ? '' : '.'}`,
+    `EtcdCluster "${name}" was not found in namespace ${namespace}. ${hint}${hint.endsWith('?') ? '' : '.'}`,
   );
 }
 
-/** As many as one line holds. */
+/** The number of names that fit on one line. */
 const NAMES_MAX = 8;
 
 async function listClusters(

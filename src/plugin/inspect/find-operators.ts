@@ -6,8 +6,8 @@ import { listAll } from './list-all.ts';
 import type { OperatorSeen } from './observation.ts';
 import { checkLease } from './operator-lease.ts';
 
-/** As the chart and install.yaml label it. */
-const OPERATOR = 'app.kubernetes.io/name=quorate,app.kubernetes.io/component=operator';
+/** The labels that the chart and install.yaml set on the operator. */
+const OPERATOR_SELECTOR = 'app.kubernetes.io/name=quorate,app.kubernetes.io/component=operator';
 
 const SECRETS_ROLE_FLAG = '--secrets-role=';
 
@@ -28,12 +28,12 @@ const deploymentSchema = v.object({
   ),
 });
 
-/** The operators' Deployments, wherever they are; undefined for whoever may not look there. */
+/** Returns the operator Deployments of all namespaces, or undefined if the user cannot list them. */
 export async function findOperators(
   api: Pick<ObjectReader, 'list' | 'read'>,
   signal: AbortSignal,
 ): Promise<readonly OperatorSeen[] | undefined> {
-  const listed = await listAll(api, DEPLOYMENT, { labelSelector: OPERATOR }, signal);
+  const listed = await listAll(api, DEPLOYMENT, { labelSelector: OPERATOR_SELECTOR }, signal);
   if (listed.kind !== 'done') {
     return undefined;
   }

@@ -4,10 +4,10 @@ import type { Outcome } from '../../adapters/kube/outcome.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 
 const PAGE_OBJECTS = 500;
-/** A namespace that is full of Events has 10 000; whoever looks for a cause needs no more. */
+/** Limits a list to 10,000 objects, which is enough for a diagnosis even in a namespace with many Events. */
 const PAGES_MAX = 20;
 
-/** Every object in scope, or the first failure. */
+/** Returns all objects in scope, or the first failure. */
 export async function listAll(
   api: Pick<ObjectReader, 'list'>,
   type: ResourceType,

@@ -1,7 +1,7 @@
-/** Further apart, a name is no slip of the fingers. */
+/** A name that needs more edits is unlikely to be a typo. */
 const EDITS_MAX = 3;
 
-/** The one of `names` that was probably meant by `typed`; undefined if none is near. */
+/** Returns the name that the user probably meant, or undefined if no name is similar to `typed`. */
 export function nearestName(typed: string, names: readonly string[]): string | undefined {
   const ranked = names
     .map((name) => ({ name, edits: isPartOf(typed, name) ? 1 : editsBetween(typed, name) }))
@@ -10,12 +10,12 @@ export function nearestName(typed: string, names: readonly string[]): string | u
   return best !== undefined && best.edits <= Math.min(EDITS_MAX, typed.length - 1) ? best.name : undefined;
 }
 
-/** Such as `demo` for `demo-prod`, or a Pod's name for that of its cluster. */
+/** Matches a prefix, such as `demo` for `demo-prod`, or a Pod name for the name of its cluster. */
 function isPartOf(typed: string, name: string): boolean {
   return typed.length > 1 && (name.startsWith(typed) || typed.startsWith(`${name}-`));
 }
 
-/** Levenshtein's distance. */
+/** Returns the Levenshtein distance. */
 function editsBetween(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let i = 1; i <= a.length; i++) {

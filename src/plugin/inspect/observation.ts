@@ -1,29 +1,29 @@
-/** What is seen of clusters at one instant. All that is told of them is a pure function of this. */
+/** The state of a cluster at one point in time. Every report of the plugin is a pure function of this state. */
 
 import type { OperatorDeployment } from '../../resources/diagnosis/diagnosis-row.ts';
 import type { ObservedClaim, ObservedPod, TypedCluster } from '../../resources/read/observed-cluster.ts';
 import type { KeptBackup } from '../../resources/read/read-backup.ts';
 import type { CachedRestore } from '../../resources/read/read-restore.ts';
 
-/** One cluster, and its Pods. */
+/** One cluster and its Pods. */
 export type SeenCluster = {
   readonly cluster: TypedCluster;
-  /** When somebody last changed its spec, in milliseconds since 1970; undefined where nobody noted it. */
+  /** When the spec last changed, in Unix milliseconds; undefined if `managedFields` does not record the time. */
   readonly specChangedAtMs: number | undefined;
-  /** By ordinal; undefined where they may not be read. */
+  /** Sorted by ordinal; undefined if the user cannot list Pods. */
   readonly pods: readonly SeenPod[] | undefined;
 };
 
-/** A Pod as Kubernetes tells of it. What its agent says is in the status of the cluster. */
+/** A Pod as Kubernetes reports it. The agent's report is in the cluster's status. */
 export type SeenPod = Omit<ObservedPod, 'agent'> & {
-  /** When etcd's container became ready, or ceased to be. */
+  /** When the Pod's readiness last changed. */
   readonly readySinceMs: number | undefined;
-  /** Whether its node has ceased to report: its containers have their last status then. */
+  /** Whether the Pod's node has stopped reporting. The container statuses are stale in that case. */
   readonly isNodeLost: boolean;
   readonly restarts: number;
-  /** Of etcd's container. */
+  /** The image of the etcd container. */
   readonly image: string | undefined;
-  /** How containers ended that were started again. */
+  /** The most recent failed terminations of the containers. */
   readonly ends: readonly ContainerEnd[];
 };
 
@@ -34,41 +34,41 @@ export type ContainerEnd = {
   readonly atMs: number;
 };
 
-/** One thing that happened. */
+/** A Kubernetes Event, an agent decision, or another entry of the timeline. */
 export type Happening = {
   readonly atMs: number;
-  /** Who says so, such as `agent` or `kubelet`. */
+  /** The source of the entry, such as `agent` or `kubelet`. */
   readonly by: string;
-  /** What it is about, such as a Pod. */
+  /** The name of the affected object, such as a Pod. */
   readonly subject: string;
   readonly reason: string;
   readonly message: string;
   readonly isWarning: boolean;
 };
 
-/** The Deployment of an operator, where it may be read. */
+/** An operator's Deployment and the state of its Lease. */
 export type OperatorSeen = OperatorDeployment & {
   /** Undefined if its Lease cannot be read. */
   readonly isRenewingLease?: boolean | undefined;
-  /** Since when it has none that works. */
+  /** When the operator became unavailable. */
   readonly sinceMs: number | undefined;
 };
 
-/** One cluster with everything about it. */
+/** One cluster and all related objects. */
 export type Observation = SeenCluster & {
-  /** Wall clock, in milliseconds since 1970. */
+  /** The time of the observation, in Unix milliseconds. */
   readonly atMs: number;
-  /** Pods that the StatefulSet is to have; undefined where there is none, or it may not be read. */
+  /** The desired replicas of the StatefulSet; undefined if the StatefulSet is missing or cannot be read. */
   readonly replicas: number | undefined;
   readonly claims: readonly ObservedClaim[];
-  /** Events, and decisions of agents; oldest first. */
+  /** Events and agent decisions, oldest first. */
   readonly happenings: readonly Happening[];
   readonly backups: readonly KeptBackup[];
   readonly restores: readonly CachedRestore[];
-  /** Undefined: they may not be read. Empty: none is installed by a Deployment. */
+  /** Undefined if the user cannot list Deployments. Empty if no operator is installed as a Deployment. */
   readonly operators: readonly OperatorSeen[] | undefined;
-  /** Whether each member that answered a direct request serves, by name. */
+  /** For each member that responded to a direct probe, whether the member is serving. */
   readonly probes?: Readonly<Record<string, boolean>>;
-  /** What could not be looked at, and why: sentences. */
+  /** What could not be read, and why. */
   readonly unseen: readonly string[];
 };

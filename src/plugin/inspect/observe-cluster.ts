@@ -1,4 +1,4 @@
-/** Looks at all that there is of one cluster, once. */
+/** Reads one cluster and all related objects once. */
 
 import { EVENT } from '../../adapters/controller-runtime/events/event-record.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
@@ -23,10 +23,10 @@ import type { Happening, Observation, SeenCluster } from './observation.ts';
 import { probeMembers } from './probe-members.ts';
 import { readDecisions } from './read-decisions.ts';
 
-/** An agent logs a change of mind, and few other things. */
+/** An agent logs little except changes of its decision. */
 const LOG_LINES = 200;
 
-/** @throws CtlError where there is no such cluster, or it may not be read */
+/** @throws CtlError if the cluster does not exist or cannot be read */
 export async function observeCluster(
   access: Access,
   name: string,
@@ -41,7 +41,7 @@ export async function observeCluster(
     }
     return listed.value;
   };
-  const [seen, set, claims, events, backups, restores, operators] = await Promise.all([
+  const [inspected, set, claims, events, backups, restores, operators] = await Promise.all([
     findNamed(access, name, signal),
     access.api.read(STATEFUL_SET, { namespace: access.namespace, name }, signal),
     list(CLAIM, `${CLUSTER_LABEL}=${name}`),
@@ -55,18 +55,18 @@ export async function observeCluster(
     restores: restores.map(readRestore).filter(({ spec }) => spec.clusterName === name),
   };
   const [decisions, probes] = await Promise.all([
-    decisionsOf(access, seen, unseen, signal),
-    probeMembers(access, seen.pods ?? [], signal),
+    decisionsOf(access, inspected, unseen, signal),
+    probeMembers(access, inspected.pods ?? [], signal),
   ]);
-  const parts = { cluster: name, claims: claimsBegin(name), etcdContainer: ETCD_CONTAINER };
+  const parts = { cluster: name, claims: pvcNamePrefix(name), etcdContainer: ETCD_CONTAINER };
   const subjects = subjectsOf(name, [...own.backups, ...own.restores]);
   return {
-    ...seen,
+    ...inspected,
     ...own,
     atMs: Date.now(),
     replicas: set.kind === 'done' ? readStatefulSet(set.value)?.replicas : undefined,
     claims: claims.flatMap((claim) => readClaim(claim, parts) ?? []),
-    happenings: [...decisions, ...events.flatMap((event) => happeningOf(event, subjects))].toSorted(
+    happenings: [...decisions, ...events.flatMap((event) => timelineEntryOf(event, subjects))].toSorted(
       (a, b) => a.atMs - b.atMs,
     ),
     operators,
@@ -88,7 +88,7 @@ async function decisionsOf(
       if (log.kind === 'done') {
         return readDecisions(pod, log.value);
       }
-      // An agent that has not started has no log, and none is missing.
+      // Report only a missing permission. An agent that has not started has no log, which is not an error.
       if (log.kind === 'refused' && log.status === 403) {
         unseen.push(`the agent log of ${pod}: ${failureText(log)}`);
       }
@@ -98,22 +98,22 @@ async function decisionsOf(
   return logs.flat();
 }
 
-function claimsBegin(name: string): string {
+function pvcNamePrefix(name: string): string {
   return claimNameOf(name, 0).replace(/-0$/, '');
 }
 
-/** Names of all objects whose Events are about this cluster. */
+/** Returns the names of all objects whose Events concern this cluster. */
 function subjectsOf(name: string, others: readonly { readonly name: string }[]): ReadonlySet<string> {
   const pods = everyPodNameOf(name);
   const claims = pods.map((_, ordinal) => claimNameOf(name, ordinal));
   return new Set([name, ...pods, ...claims, ...others.map((each) => each.name)]);
 }
 
-function happeningOf(event: LiveObject, subjects: ReadonlySet<string>): readonly Happening[] {
-  const word = readEvent(event);
-  if (word === undefined || !subjects.has(word.about.name)) {
+function timelineEntryOf(event: LiveObject, subjects: ReadonlySet<string>): readonly Happening[] {
+  const parsed = readEvent(event);
+  if (parsed === undefined || !subjects.has(parsed.about.name)) {
     return [];
   }
-  const { atMs, by, reason, message, isWarning, about } = word;
+  const { atMs, by, reason, message, isWarning, about } = parsed;
   return [{ atMs, by, reason, message, isWarning, subject: about.name }];
 }

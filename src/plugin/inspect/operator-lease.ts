@@ -29,7 +29,8 @@ export async function checkLease(
   if (Math.abs(Date.now() - renewedAtMs) <= RENEWAL_MS_MAX) {
     return { isRenewed: true, renewedAtMs };
   }
-  // This machine's clock may differ from the operator's, so wait for one renewal before calling it down.
+  // The local clock may differ from the operator's clock, so wait for one renewal before reporting the operator as
+  // down.
   await pause(RENEWAL_MS_MAX, signal);
   return { isRenewed: (await read()) !== renewedAtMs, renewedAtMs };
 }

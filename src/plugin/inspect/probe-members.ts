@@ -1,13 +1,13 @@
-/** Asks the members directly whether they serve, through the API server's Pod proxy. This does not need an operator. */
+/** Probes the readiness of each member through the API server's Pod proxy. This works without an operator. */
 import { PORTS } from '../../resources/ports.ts';
 import type { Access } from '../access.ts';
 import type { SeenPod } from './observation.ts';
 
-/** An agent answers within two seconds, even without a quorum. */
+/** An agent responds within two seconds, even without a quorum. */
 const PROBE_MS_MAX = 4_000;
 const BODY_BYTES_MAX = 16 * 1024;
 
-/** Returns whether each member that answered serves. RBAC, a NetworkPolicy or a lost node may prevent an answer. */
+/** Returns whether each responding member is serving. RBAC, a NetworkPolicy or a lost node may prevent a response. */
 export async function probeMembers(
   { transport, namespace }: Access,
   pods: readonly SeenPod[],
@@ -18,11 +18,11 @@ export async function probeMembers(
     .map(async ({ name }) => {
       const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${name}:${PORTS.agent}/proxy/readyz`;
       const request = { method: 'GET', path, timeoutMs: PROBE_MS_MAX, bodyBytesMax: BODY_BYTES_MAX } as const;
-      const answer = await transport.exchange(request, signal);
-      // The API server reports its own errors as JSON, and an agent answers in plain text.
+      const response = await transport.exchange(request, signal);
+      // The API server reports its own errors as JSON, and an agent responds in plain text.
       const isFromAgent =
-        answer.kind !== 'unknown' && [200, 503].includes(answer.status) && !answer.body.startsWith('{');
-      return isFromAgent ? [[name, answer.status === 200] as const] : [];
+        response.kind !== 'unknown' && [200, 503].includes(response.status) && !response.body.startsWith('{');
+      return isFromAgent ? [[name, response.status === 200] as const] : [];
     });
   return Object.fromEntries((await Promise.all(probes)).flat());
 }

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { Happening } from './observation.ts';
 
-/** pino's number for a warning. */
+/** pino's numeric level for warnings. */
 const WARNING = 40;
 
 const lineSchema = v.object({
@@ -13,9 +13,7 @@ const lineSchema = v.object({
   msg: v.string(),
 });
 
-/**
- * What an agent has decided, and what went wrong for it, by its log. An agent logs a decision once, when it changes.
- */
+/** Returns the decisions and warnings in an agent's log. An agent logs a decision only when the decision changes. */
 export function readDecisions(pod: string, log: string): readonly Happening[] {
   return log.split('\n').flatMap((line) => {
     const parsed = v.safeParse(lineSchema, parseJson(line));

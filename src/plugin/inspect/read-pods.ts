@@ -7,12 +7,12 @@ import { readPod } from '../../resources/read/read-observed.ts';
 import type { ContainerEnd, SeenPod } from './observation.ts';
 
 const text = maybe(v.string());
-const ended = maybe(v.object({ reason: text, exitCode: maybe(v.number()), finishedAt: text }));
+const terminatedSchema = maybe(v.object({ reason: text, exitCode: maybe(v.number()), finishedAt: text }));
 const containerSchema = v.object({
   name: v.string(),
   restartCount: maybe(v.number()),
-  state: maybe(v.object({ terminated: ended })),
-  lastState: maybe(v.object({ terminated: ended })),
+  state: maybe(v.object({ terminated: terminatedSchema })),
+  lastState: maybe(v.object({ terminated: terminatedSchema })),
 });
 const historySchema = v.object({
   spec: maybe(v.object({ containers: maybe(v.array(v.object({ name: v.string(), image: text }))) })),
@@ -25,13 +25,13 @@ const historySchema = v.object({
   ),
 });
 
-/** The Pods among `objects` that are members of `cluster`, by ordinal. */
+/** Returns the member Pods of `cluster` among `objects`, sorted by ordinal. */
 export function readPods(cluster: string, objects: readonly LiveObject[]): readonly SeenPod[] {
   const claims = claimNameOf(cluster, 0).replace(/-0$/, '');
   return objects
     .flatMap((object) => {
-      const facts = readPod(object, { cluster, claims, etcdContainer: ETCD_CONTAINER });
-      return facts === undefined ? [] : { ...facts, ...historyOf(object) };
+      const pod = readPod(object, { cluster, claims, etcdContainer: ETCD_CONTAINER });
+      return pod === undefined ? [] : { ...pod, ...historyOf(object) };
     })
     .toSorted((a, b) => a.ordinal - b.ordinal);
 }
@@ -54,7 +54,7 @@ function historyOf(
     image: spec?.containers?.find(({ name }) => name === ETCD_CONTAINER)?.image ?? undefined,
     ends: containers.flatMap(({ name, state, lastState }): readonly ContainerEnd[] =>
       [lastState?.terminated, state?.terminated].flatMap((end) =>
-        // Containers that only prepare the Pod end in order.
+        // Init containers exit with code 0, which is not a failure.
         end?.finishedAt == null || end.exitCode === 0
           ? []
           : {

@@ -13,7 +13,7 @@ const fieldsSchema = v.array(
   }),
 );
 
-/** A cluster, and its Pods among `pods`. */
+/** Parses a cluster, and selects its Pods from `pods`. */
 export function readSeenCluster(object: LiveObject, pods: readonly LiveObject[] | undefined): SeenCluster {
   const cluster = readCluster(object);
   const { name, namespace } = cluster.metadata;
@@ -27,7 +27,10 @@ export function readSeenCluster(object: LiveObject, pods: readonly LiveObject[] 
   };
 }
 
-/** By the notes of those who own fields of the spec; a status or an annotation is written for other reasons. */
+/**
+ * Returns the latest `managedFields` time of a manager that owns spec fields. Status and annotation writes do not
+ * count.
+ */
 function specChangedAtMs({ metadata }: LiveObject): number | undefined {
   const parsed = v.safeParse(fieldsSchema, 'managedFields' in metadata ? metadata.managedFields : []);
   const times = (parsed.success ? parsed.output : [])

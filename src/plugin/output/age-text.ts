@@ -5,11 +5,11 @@ const UNITS = [
   ['s', 1_000],
 ] as const;
 
-/** Units are told one at a time from this many on, as kubectl does: `100s`, then `2m`. */
-const LEAST = 2;
+/** A unit is used from this many of the unit on, as in kubectl: `100s`, then `2m`. */
+const COUNT_MIN = 2;
 
-/** A span of time in one short word, such as `3h`. */
+/** Formats a duration with a single unit, such as `3h`. */
 export function ageText(ms: number): string {
-  const [unit, size] = UNITS.find(([, each]) => ms >= LEAST * each) ?? ['s', 1_000];
+  const [unit, size] = UNITS.find(([, each]) => ms >= COUNT_MIN * each) ?? ['s', 1_000];
   return `${Math.max(0, Math.floor(ms / size))}${unit}`;
 }

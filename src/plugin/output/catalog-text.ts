@@ -1,4 +1,4 @@
-/** What `backups` prints. */
+/** Formats the output of `kubectl etcd backups`. */
 
 import type { BackupCatalog, StoredHistory } from '../../api/types/backup-catalog.ts';
 import type { ArchiveStatus } from '../../api/types/etcd-backup.ts';
@@ -6,7 +6,7 @@ import type { KeptBackup } from '../../resources/read/read-backup.ts';
 import { plainTable } from '../../runtime/terminal/plain-table.ts';
 
 export type ListedStore = Pick<BackupCatalog, 'location' | 'time' | 'histories'> & {
-  /** The EtcdBackup that reported it. */
+  /** The EtcdBackup that reported the listing. */
   readonly backup?: string;
   readonly clusterUID?: string;
 };

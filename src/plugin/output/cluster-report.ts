@@ -1,4 +1,4 @@
-/** Clusters as `status` and `members` tell of them; what programs get is the same. */
+/** The data that `status` and `members` print, both as text and as JSON or YAML. */
 import type { ClusterPhase, MemberRole, MemberStatus } from '../../api/types/cluster-status.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { operatorOutage, stalenessOf } from '../diagnose/stale-status.ts';
@@ -8,7 +8,7 @@ export type ClusterReport = {
   readonly namespace: string;
   readonly name: string;
   readonly phase: ClusterPhase | null;
-  /** Members that are wanted, and those that serve clients. */
+  /** The desired number of members. `ready` is the number of members that are serving clients. */
   readonly size: number;
   readonly ready: number;
   readonly leader: string | null;
@@ -17,9 +17,9 @@ export type ClusterReport = {
   readonly endpoints: readonly string[];
   readonly createdAt: string | null;
   readonly lastBackupAt: string | null;
-  /** The worst of what is to be said; null when all is well. */
+  /** The message of the worst condition; null if the cluster is healthy. */
   readonly message: string | null;
-  /** Since when nobody has written the status although it should have changed; null while somebody does. */
+  /** The time since which the status should have been updated but was not; null if the status is current. */
   readonly staleSince: string | null;
   readonly staleBecause: string | null;
   readonly members: readonly MemberReport[];
@@ -28,7 +28,7 @@ export type ClusterReport = {
 export type MemberReport = {
   readonly name: string;
   readonly role: MemberRole | null;
-  /** As its Pod is now, where that may be read. */
+  /** The current readiness of the Pod, or the value from the status if the user cannot list Pods. */
   readonly ready: boolean;
   readonly version: string | null;
   readonly dbSizeBytes: number | null;
@@ -37,25 +37,25 @@ export type MemberReport = {
   readonly restarts: number | null;
   readonly id: string | null;
   readonly clientUrl: string | null;
-  /** Why its agent, or the kubelet, does what it does. */
+  /** The reason for the member's state, from its agent or the kubelet. */
   readonly reason: string | null;
   readonly message: string | null;
   readonly observedAt: string | null;
 };
 
 export function clusterReportOf(
-  seen: SeenCluster,
+  inspected: SeenCluster,
   atMs: number,
   operators: readonly OperatorSeen[] = [],
 ): ClusterReport {
-  const { metadata, spec, status = {} } = seen.cluster;
-  const stale = stalenessOf(seen, atMs) ?? operatorOutage(operators, atMs);
+  const { metadata, spec, status = {} } = inspected.cluster;
+  const stale = stalenessOf(inspected, atMs) ?? operatorOutage(operators, atMs);
   return {
     namespace: metadata.namespace ?? 'default',
     name: metadata.name,
     phase: status.phase ?? null,
     size: spec.size ?? status.size ?? 0,
-    ready: seen.pods?.filter((pod) => pod.ready && !pod.deleting).length ?? status.readyReplicas ?? 0,
+    ready: inspected.pods?.filter((pod) => pod.ready && !pod.deleting).length ?? status.readyReplicas ?? 0,
     leader: status.leader ?? null,
     version: status.version ?? null,
     targetVersion: status.targetVersion ?? null,
@@ -65,7 +65,7 @@ export function clusterReportOf(
     message: status.message ?? null,
     staleSince: stale === undefined ? null : timestampOf(stale.sinceMs),
     staleBecause: stale?.sign ?? null,
-    members: memberReportsOf(seen),
+    members: memberReportsOf(inspected),
   };
 }
 
@@ -86,14 +86,14 @@ function memberReportsOf({ cluster, pods }: SeenCluster): readonly MemberReport[
       restarts: pod?.restarts ?? null,
       id: row?.id ?? null,
       clientUrl: row?.clientURL ?? null,
-      ...whyOf(row, pod, pods !== undefined),
+      ...memberReasonOf(row, pod, pods !== undefined),
       observedAt: row?.observedAt ?? null,
     };
   });
 }
 
-/** What Kubernetes says of the Pod now counts more than what was written of it. */
-function whyOf(
+/** Prefers the Pod's current state to the cluster's status, which may be older. */
+function memberReasonOf(
   row: Pick<MemberStatus, 'ready' | 'reason' | 'message'> | undefined,
   pod: SeenPod | undefined,
   arePodsKnown: boolean,
@@ -102,9 +102,9 @@ function whyOf(
     return { reason: pod.problem.reason, message: pod.problem.message };
   }
   if (pod === undefined && arePodsKnown) {
-    return { reason: 'NoPod', message: 'It has no Pod.' };
+    return { reason: 'NoPod', message: 'The member has no Pod.' };
   }
-  // The row is from before it became ready.
+  // The status entry was written before the Pod became ready.
   return pod?.ready === true && row?.ready === false
     ? { reason: null, message: null }
     : { reason: row?.reason ?? null, message: row?.message ?? null };

@@ -14,16 +14,16 @@ const SEE_ABOVE = '(see above)';
 
 /** Formats the cause and the next command in the first line, then other problems and the timeline. */
 export function explanationText(
-  { troubles, otherwise, timeline, unseen }: Explanation,
+  { troubles: allProblems, otherwise, timeline, unseen }: Explanation,
   paint: Paint,
 ): string {
-  const stated = troubles.flatMap(({ message }) => splitSentences(message));
+  const stated = allProblems.flatMap(({ message }) => splitSentences(message));
   const rows = mergeSubjects(timeline)
     .slice(-ROWS_MAX)
     .map((entry) => ({ ...entry, message: omitStated(entry.message, stated) }));
   return [
-    ...(troubles.length === 0 ? [paint('good', otherwise)] : []),
-    ...groupProblems(troubles).flatMap((group, index) => groupLines(group, index === 0, paint)),
+    ...(allProblems.length === 0 ? [paint('good', otherwise)] : []),
+    ...groupProblems(allProblems).flatMap((group, index) => groupLines(group, index === 0, paint)),
     ...unseen.map((clause) => paint('dim', `Could not read ${clause}`)),
     '',
     rows.length === 0 ? 'No events are recorded.' : timelineTable(rows, paint),

@@ -1,4 +1,4 @@
-/** The reports of `status` and `members` for people; each text ends with a newline. */
+/** Formats the reports of `status` and `members` as text. Each text ends with a newline. */
 import type { ClusterPhase } from '../../api/types/cluster-status.ts';
 import type { Paint, Style } from '../../runtime/terminal/paint.ts';
 import { plainTable } from '../../runtime/terminal/plain-table.ts';
@@ -17,40 +17,44 @@ const STYLES: Readonly<Record<ClusterPhase, Style>> = {
   Failed: 'bad',
 };
 
-/** What the texts need beside the reports. */
+/** The inputs for rendering, other than the reports. */
 export type Telling = {
   readonly paint: Paint;
   readonly atMs: number;
-  /** How this program is called, with the flags that lead to the same cluster. */
+  /** The prefix for suggested commands, with the flags that select the same cluster. */
   readonly program: string;
 };
 
 const CLUSTER_TITLES = ['NAME', 'PHASE', 'READY', 'LEADER', 'VERSION', 'BACKUP', 'AGE', 'MESSAGE'] as const;
-/** Longer ones are for `why`. */
+/** Longer messages are truncated; `why` shows them in full. */
 const MESSAGE_CHARS_MAX = 80;
 
-/** One line for each cluster; `isWide`: with their namespaces. */
-export function renderClusters(reports: readonly ClusterReport[], isWide: boolean, telling: Telling): string {
-  const { paint } = telling;
+/** Renders one line for each cluster. `isWide` adds a namespace column. */
+export function renderClusters(reports: readonly ClusterReport[], isWide: boolean, context: Telling): string {
+  const { paint } = context;
   const titles = [...(isWide ? ['NAMESPACE'] : []), ...CLUSTER_TITLES].map((title) => paint('dim', title));
-  const rows = reports.map((each) => [...(isWide ? [each.namespace] : []), ...clusterCells(each, telling)]);
+  const rows = reports.map((each) => [...(isWide ? [each.namespace] : []), ...clusterCells(each, context)]);
   return `${plainTable(titles, rows)}\n`;
 }
 
 function clusterCells(report: ClusterReport, { paint, atMs }: Telling): readonly string[] {
   const { name, ready, size, leader, staleSince, lastBackupAt, createdAt } = report;
-  const message =
-    staleSince === null ? (report.message ?? '') : `No operator follows it since ${staleSince}.`;
+  const message = staleSince === null ? (report.message ?? '') : `Status is stale since ${staleSince}.`;
   return [
     name,
     phaseText(report, paint),
-    paint(ready >= size ? 'good' : 'bad', `${ready}/${size}`),
+    paint(ready >= size ? 'good' : unreadyStyleOf(report), `${ready}/${size}`),
     leader ?? '-',
     versionText(report),
     lastBackupAt === null ? '-' : ageText(atMs - Date.parse(lastBackupAt)),
     createdAt === null ? '-' : ageText(atMs - Date.parse(createdAt)),
     message.length > MESSAGE_CHARS_MAX ? `${message.slice(0, MESSAGE_CHARS_MAX - 1)}…` : message || '-',
   ];
+}
+
+/** Unready members are expected while an operation is in progress. */
+function unreadyStyleOf({ phase }: ClusterReport): Style {
+  return STYLES[phase ?? 'Creating'] === 'busy' ? 'busy' : 'bad';
 }
 
 function phaseText({ phase, staleSince }: ClusterReport, paint: Paint): string {
@@ -63,26 +67,26 @@ function versionText({ version, targetVersion }: ClusterReport): string {
     : `${version} → ${targetVersion}`;
 }
 
-/** One cluster with its members, and what is to be said of it. */
-export function renderCluster(report: ClusterReport, telling: Telling): string {
-  const { paint, program } = telling;
+/** Renders one cluster with its message and its members. */
+export function renderCluster(report: ClusterReport, context: Telling): string {
+  const { paint, program } = context;
   const { namespace, name, ready, size, endpoints, message, staleSince, staleBecause } = report;
   const isFine = message === null && staleSince === null && ready >= size;
   return [
-    `${paint('title', `${namespace}/${name}`)} · ${phaseText(report, paint)} · ${ready} of ${size} serve · etcd ${versionText(report)}`,
+    `${paint('title', `${namespace}/${name}`)} · ${phaseText(report, paint)} · ${ready} of ${size} serving · etcd ${versionText(report)}`,
     ...endpoints.map((endpoint) => paint('dim', endpoint)),
     ...(staleSince === null
       ? []
       : [
           paint(
             'bad',
-            `No operator follows it since ${staleSince}: ${staleBecause}. What agents say below is as old.`,
+            `No operator has updated the status since ${staleSince}: ${staleBecause}. The member details below may be outdated.`,
           ),
         ]),
-    ...(message === null ? [] : [staleSince === null ? message : `It said then: ${message}`]),
+    ...(message === null ? [] : [staleSince === null ? message : `Last reported: ${message}`]),
     '',
-    renderMembers(report.members, telling).trimEnd(),
-    ...(isFine ? [] : ['', paint('dim', `${program} why ${name} says more.`)]),
+    renderMembers(report.members, context).trimEnd(),
+    ...(isFine ? [] : ['', paint('dim', `For details, run: ${program} why ${name}`)]),
     '',
   ].join('\n');
 }
@@ -101,7 +105,7 @@ const MEMBER_TITLES = [
 
 export function renderMembers(members: readonly MemberReport[], { paint }: Telling): string {
   if (members.length === 0) {
-    return `${paint('dim', 'No member yet, and no Pod.')}\n`;
+    return `${paint('dim', 'No members or Pods yet.')}\n`;
   }
   const titles = MEMBER_TITLES.map((title) => paint('dim', title));
   return `${plainTable(
@@ -127,7 +131,7 @@ function memberCells(member: MemberReport, paint: Paint): readonly string[] {
 
 const KIBIBYTE = 1024;
 
-/** Such as `25 MiB`. */
+/** Formats a size, such as `25 MiB`. */
 export function bytesText(bytes: number): string {
   const kibibytes = Math.ceil(bytes / KIBIBYTE);
   return kibibytes < KIBIBYTE ? `${kibibytes} KiB` : `${Math.round(kibibytes / KIBIBYTE)} MiB`;

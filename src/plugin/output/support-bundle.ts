@@ -1,6 +1,6 @@
 /**
- * All that is known of a cluster, for somebody who cannot look at it. What is taken over is named, and of what users wrote
- * into specs the places are emptied where secrets may stand.
+ * Collects diagnostic data for a reader without access to the cluster. Only the listed data is included, and spec
+ * fields that may contain secrets are redacted.
  */
 
 import type { Programs } from '../../resources/diagnosis/patch-command.ts';
@@ -9,10 +9,10 @@ import { explain } from '../diagnose/explanation.ts';
 import type { Examination } from '../inspect/examination.ts';
 import { clusterReportOf } from './cluster-report.ts';
 
-/** Of a field whose value is left out, so that one sees that it was set. */
-const LEFT_OUT = '(left out)';
+/** Replaces a redacted value, so that the reader can see that the field was set. */
+const REDACTED = '(left out)';
 
-/** Fields that hold what users type: variables of the environment, arguments, annotations. */
+/** Fields with free-form user input, such as environment variables, arguments and annotations. */
 const MAY_BE_SECRET: ReadonlySet<string> = new Set([
   'annotations',
   'args',
@@ -23,16 +23,16 @@ const MAY_BE_SECRET: ReadonlySet<string> = new Set([
   'httpHeaders',
 ]);
 
-export function supportBundle(seen: Examination, programs: Programs): object {
+export function supportBundle(observation: Examination, programs: Programs): object {
   const { cluster, pods, claims, backups, restores, operators, complaints, storageClasses, closingPolicies } =
-    seen;
+    observation;
   const { name, namespace, uid, generation, creationTimestamp, deletionTimestamp } = cluster.metadata;
   const metadata = { name, namespace, uid, generation, creationTimestamp, deletionTimestamp };
   return {
-    observedAt: new Date(seen.atMs).toISOString(),
-    status: clusterReportOf(seen, seen.atMs),
-    why: explain(seen, undefined, programs),
-    doctor: diagnose(seen, programs),
+    observedAt: new Date(observation.atMs).toISOString(),
+    status: clusterReportOf(observation, observation.atMs),
+    why: explain(observation, undefined, programs),
+    doctor: diagnose(observation, programs),
     cluster: { metadata, spec: withoutSecrets(cluster.spec), status: cluster.status },
     pods,
     claims: claims.map(({ asked: _, ...claim }) => claim),
@@ -45,7 +45,7 @@ export function supportBundle(seen: Examination, programs: Programs): object {
   };
 }
 
-/** The same without what may be secret; names of Secrets stay. */
+/** Returns a copy with the possibly secret fields redacted. The names of Secrets are kept. */
 function withoutSecrets(value: unknown): unknown {
   if (Array.isArray(value)) {
     return value.map(withoutSecrets);
@@ -56,7 +56,7 @@ function withoutSecrets(value: unknown): unknown {
   return Object.fromEntries(
     Object.entries(value).map(([name, each]) => [
       name,
-      MAY_BE_SECRET.has(name) ? LEFT_OUT : withoutSecrets(each),
+      MAY_BE_SECRET.has(name) ? REDACTED : withoutSecrets(each),
     ]),
   );
 }

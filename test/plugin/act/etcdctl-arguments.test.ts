@@ -6,7 +6,7 @@ import { aCondition, anExamination, aSeenPod } from '../../support/an-observatio
 const TLS = { client: 'tls', peer: 'tls' } as const;
 
 describe('etcdctl', () => {
-  it('runs in the container of a member, with its certificates where there are any', () => {
+  it("runs in a member's container, with the member's certificates if TLS is enabled", () => {
     const seen = anExamination();
     const plain = etcdctlArguments(seen, aSeenPod(1), ['http://a:2379', 'http://b:2379'], ['get', 'x']);
     const begin = ['exec', '-i', 'demo-1', '-c', 'etcd', '--', 'etcdctl'];
@@ -21,7 +21,7 @@ describe('etcdctl', () => {
     ]);
   });
 
-  it('takes the password from its Secret where etcd asks for one, so that it is on no command line', () => {
+  it('reads the password from the Secret if authentication is enabled, so that it is not on a command line', () => {
     const seen = anExamination({ status: { conditions: [aCondition('AuthReady', 'True', 'AuthEnabled')] } });
     const args = etcdctlArguments(seen, aSeenPod(0, { tls: TLS }), ['https://a:2379'], ['member', 'list']);
     assert.equal(args[0], 'run');

@@ -19,7 +19,7 @@ function aBackup(name: string, spec: object, status: object = {}): KeptBackup {
   return { ...common, name, invalid: undefined, spec: { ...local, ...spec }, status };
 }
 
-test('a backup by hand is stored as the schedule stores its own, or as the last one was', () => {
+test('a manual backup uses the store of the schedule, or else of the latest backup', () => {
   const old = aBackup('old', {}, { completionTime: '2026-01-01T00:00:00Z' });
   const last = aBackup('last', {}, { completionTime: '2026-02-01T00:00:00Z' });
   const nightly = aBackup('nightly', {

@@ -13,16 +13,19 @@ const quorumLoss = {
 const conditions = [aCondition('QuorumLost', 'True', 'QuorumLost', 'This sentence is not parsed.')];
 const lost = { status: { generation: 3, conditions, quorumLoss } };
 
-test('a recovery names who is gone and left, and is of the next generation', () => {
+test('a recovery names the lost and surviving members, and uses the next generation', () => {
   const plan = planRecovery(anExamination(lost).cluster, { from: 'Survivor', survivor: 'demo-2' });
   assert.partialDeepStrictEqual(plan, {
     kind: 'possible',
-    seen: 'Gone: demo-0 (its volume is empty, on node1). Left: demo-2 (term 4, entry 8).',
     recovery: { generation: 4, attempt: 2, from: 'Survivor', survivor: 'demo-2' },
   });
+  assert.match(
+    plan.kind === 'possible' ? plan.seen : '',
+    /demo-0 .*its volume is empty.*node1.*demo-2 .*\b4\b.*\b8\b/,
+  );
 });
 
-test('nothing is recovered that has a quorum, that nobody has looked at, or that is on its way', () => {
+test('no recovery is planned if the cluster has a quorum, has no conditions yet, or is already recovering', () => {
   const serving = { status: { conditions: [aCondition('QuorumLost', 'False', 'QuorumServes')] } };
   const { nextRecovery: _none, ...running } = quorumLoss;
   const begun = { status: { conditions, quorumLoss: running } };
@@ -31,7 +34,14 @@ test('nothing is recovered that has a quorum, that nobody has looked at, or that
   }
 });
 
-test('an operator of an older release, which writes no quorumLoss, can still recover', () => {
+test('a recovery works with an older operator that does not write quorumLoss', () => {
   const { cluster } = anExamination({ status: { generation: 3, conditions } });
   assert.partialDeepStrictEqual(planRecovery(cluster, { from: 'Survivor' }), { recovery: { generation: 4 } });
+});
+
+test('the time of the last backup is stated only if the recovery uses that backup', () => {
+  const { cluster } = anExamination({ status: { ...lost.status, lastBackupTime: '2026-03-01T11:00:00Z' } });
+  const namesTime = (source: object) =>
+    JSON.stringify(planRecovery(cluster, { from: 'Backup', ...source })).includes('2026-03-01T11:00:00Z');
+  assert.deepEqual([{}, { backupName: 'old' }, { history: 'a1' }].map(namesTime), [true, false, false]);
 });

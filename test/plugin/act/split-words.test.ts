@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { splitWords } from '../../../src/plugin/act/split-words.ts';
 
-test('a line has the words that a shell would find in it', () => {
+test('splits a line into words like a shell', () => {
   const cases: Readonly<Record<string, readonly string[]>> = {
     '': [],
     '  get  foo ': ['get', 'foo'],

@@ -10,22 +10,22 @@ function version(text: string): EtcdVersion {
   return parsed;
 }
 
-function way(from: string, to: string): readonly string[] | string {
+function upgradePath(from: string, to: string): readonly string[] | string {
   const plan = planUpgrade(version(from), version(to), true);
   return plan.kind === 'blocked' ? plan.why : plan.steps.map((step) => step.to);
 }
 
-test('the way to a version goes over the patches and minors between', () => {
-  assert.deepEqual(way('3.6.16', '3.6.16'), []);
-  assert.deepEqual(way('3.6.3', '3.6.16'), ['3.6.16']);
-  assert.deepEqual(way('3.6.16', '3.7.3'), ['3.7.3']);
-  assert.deepEqual(way('3.5.4', '3.7.3'), ['3.5.35', '3.6.16', '3.7.3']);
-  assert.deepEqual(way('3.5.30', '3.7.3'), ['3.6.16', '3.7.3']);
-  assert.match(String(way('3.7.3', '3.6.16')), /does not go back/);
-  assert.match(String(way('3.6.16', '3.9.0')), /none of the supported versions/);
+test('an upgrade path goes through the required patch releases and minor versions', () => {
+  assert.deepEqual(upgradePath('3.6.16', '3.6.16'), []);
+  assert.deepEqual(upgradePath('3.6.3', '3.6.16'), ['3.6.16']);
+  assert.deepEqual(upgradePath('3.6.16', '3.7.3'), ['3.7.3']);
+  assert.deepEqual(upgradePath('3.5.4', '3.7.3'), ['3.5.35', '3.6.16', '3.7.3']);
+  assert.deepEqual(upgradePath('3.5.30', '3.7.3'), ['3.6.16', '3.7.3']);
+  assert.match(String(upgradePath('3.7.3', '3.6.16')), /3\.7\.3.*3\.6\.16.*restore a backup/);
+  assert.match(String(upgradePath('3.6.16', '3.9.0')), /3\.9\.0.*3\.5, 3\.6, 3\.7/);
 });
 
-test('each of its steps is one that the operator takes', () => {
+test('the operator allows every planned step', () => {
   for (let minor = 5; minor <= 7; minor++) {
     for (let patch = 0; patch <= 40; patch++) {
       let from: EtcdVersion = { major: 3, minor, patch };

@@ -14,8 +14,8 @@ function complaints(error: string, atMs = NOW_MS - 1_000) {
   return Array.from({ length: 3 }, () => ({ member: 'demo-1', atMs, message: 'peer', error }));
 }
 
-describe('a diagnosis', () => {
-  it('has a command for whatever is not good, and none for what is', () => {
+describe('doctor', () => {
+  it('suggests a command for every finding that is not good, and only for those', () => {
     const found = diagnose(anExamination({ pods: [aSeenPod(0)], storageClasses: [] }), PROGRAMS);
     assert.ok(found.length >= 13);
     assert.ok(found.every(({ verdict, remedy }) => (verdict === 'good') === (remedy === null)));
@@ -23,36 +23,32 @@ describe('a diagnosis', () => {
 
   const cases: Readonly<Record<string, readonly [string, Parameters<typeof anExamination>[0], string]>> = {
     'a lost majority': ['quorum', { pods: [aSeenPod(0)] }, 'bad'],
-    'a majority on lost nodes, whose Pods still count as ready': [
+    'a majority on lost nodes whose Pods are still marked ready': [
       'quorum',
       { status: { conditions: [aCondition('QuorumLost', 'True', 'NoLeader')] } },
       'bad',
     ],
-    'a majority without one to spare': ['quorum', { pods: [aSeenPod(0), aSeenPod(1)] }, 'warning'],
+    'a quorum that tolerates no further failure': ['quorum', { pods: [aSeenPod(0), aSeenPod(1)] }, 'warning'],
     'names that do not resolve': [
       'DNS',
       { complaints: complaints('lookup demo-2: no such host') },
       'warning',
     ],
-    'ports that are closed': ['ports', { complaints: complaints('dial tcp: i/o timeout') }, 'warning'],
-    'clocks that differ': ['clock', { complaints: complaints('clock drift') }, 'warning'],
+    'blocked ports': ['ports', { complaints: complaints('dial tcp: i/o timeout') }, 'warning'],
+    'clock drift': ['clock', { complaints: complaints('clock drift') }, 'warning'],
     'a database that is nearly full': [
       'space',
       { status: { members: [{ name: 'demo-0', dbSizeBytes: 1.9 * GIB }] } },
       'warning',
     ],
-    'a StorageClass that is not there': [
-      'StorageClass',
-      { spec: { storage: { storageClassName: 'x' } } },
-      'bad',
-    ],
-    'a policy that shuts members out': ['policies', { closingPolicies: ['deny'] }, 'bad'],
+    'a missing StorageClass': ['StorageClass', { spec: { storage: { storageClassName: 'x' } } }, 'bad'],
+    'a deny-all NetworkPolicy': ['policies', { closingPolicies: ['deny'] }, 'bad'],
     'a late backup': [
       'backups',
       { status: { conditions: [aCondition('BackupReady', 'False', 'BackupLate')] } },
       'bad',
     ],
-    'certificates that are missing': [
+    'missing certificates': [
       'TLS',
       { status: { conditions: [aCondition('TLSReady', 'False', 'SecretMissing')] } },
       'bad',
@@ -65,7 +61,7 @@ describe('a diagnosis', () => {
     });
   }
 
-  it('finds a database that outgrows the memory limit, and its remedy is enough', () => {
+  it('finds a database that outgrows the memory limit, and suggests a sufficient limit', () => {
     for (const gibibytes of [0.8, 1, 7]) {
       const status = { members: [{ name: 'demo-0', dbSizeBytes: gibibytes * GIB }] };
       const found = finding('memory', { status });
@@ -75,14 +71,14 @@ describe('a diagnosis', () => {
     }
   });
 
-  it('is not worried by a database that fits into memory, or where there is no limit', () => {
+  it('does not warn if the database fits in memory, or there is no limit', () => {
     const statusOf = (gibibytes: number) => ({ members: [{ name: 'demo-0', dbSizeBytes: gibibytes * GIB }] });
     assert.equal(finding('memory', { status: statusOf(0.79) })?.verdict, 'good');
     const unlimited = { resources: { requests: { memory: '1Gi' } } };
     assert.equal(finding('memory', { status: statusOf(7), spec: unlimited })?.verdict, 'good');
   });
 
-  it('is not worried by what members said while they started', () => {
+  it('ignores connection errors from the time when members were starting', () => {
     const pods = [aSeenPod(0, { readySinceMs: NOW_MS - 20_000 })];
     const early = complaints('connection refused', NOW_MS - 30_000);
     assert.equal(finding('ports', { pods, complaints: early })?.verdict, 'good');

@@ -20,12 +20,12 @@ function patch(spec: object): string {
 const pulling = {
   reason: 'ImagePullBackOff',
   container: 'etcd',
-  message: 'container etcd: Back-off pulling image "quay.io/coreos/etcd:v3.6.99"',
+  message: 'container etcd: Back-off pulling image "quay.io/coreos/etcd:v3.6.99"', // prose-check: allow
 };
 const crashing = {
   reason: 'CrashLoopBackOff',
   container: 'etcd',
-  message: 'container etcd: back-off 10s restarting',
+  message: 'container etcd: back-off 10s restarting', // prose-check: allow
 };
 const lost = aCondition(
   'QuorumLost',
@@ -45,9 +45,9 @@ const claim = {
   capacityBytes: undefined,
 };
 
-describe('the first line names the cause, and the command against it', () => {
+describe('the first line names the cause and the next command', () => {
   const cases: Readonly<Record<string, readonly [Parameters<typeof anExamination>[0], string]>> = {
-    'an image that is not there': [
+    'a missing image': [
       {
         pods: [aSeenPod(2, { ready: false, problem: pulling })],
         replicas: 1,
@@ -69,7 +69,7 @@ describe('the first line names the cause, and the command against it', () => {
       },
       `demo-0 cannot run: the container keeps running out of memory. Next: ${patch({ resources: { limits: { memory: '4096Mi' } } })}`,
     ],
-    'a StorageClass that is not there': [
+    'a missing StorageClass': [
       {
         claims: [claim],
         happenings: [
@@ -80,7 +80,7 @@ describe('the first line names the cause, and the command against it', () => {
       },
       `demo-2 cannot get a volume: StorageClass "fsat" does not exist. Next: ${patch({ storage: { storageClassName: null } })}`,
     ],
-    'a quota': [
+    'an exceeded ResourceQuota': [
       {
         pods: [aSeenPod(0)],
         happenings: [
@@ -91,11 +91,11 @@ describe('the first line names the cause, and the command against it', () => {
       },
       'demo cannot proceed: ResourceQuota small would be exceeded. Next: kubectl -n prod describe resourcequota',
     ],
-    'a node that is gone': [
+    'a lost node': [
       { pods: [aSeenPod(0), aSeenPod(1), aSeenPod(2, { ready: false, isNodeLost: true })] },
       'demo-2: Node node2 is not responding. Next: kubectl describe node node2',
     ],
-    'a quorum that is gone for good': [
+    'permanent quorum loss': [
       {
         pods: [0, 1, 2].map((ordinal) => aSeenPod(ordinal, { ready: false })),
         status: {
@@ -110,7 +110,7 @@ describe('the first line names the cause, and the command against it', () => {
       },
       'The cluster cannot accept writes: quorum is lost. Next: kubectl etcd -n prod recover demo',
     ],
-    'members that hang': [
+    'hung members': [
       {
         status: {
           members: [0, 1, 2].map((ordinal) => ({
@@ -120,9 +120,9 @@ describe('the first line names the cause, and the command against it', () => {
           conditions: [aCondition('QuorumLost', 'True', 'QuorumLost', 'This voter knows no leader.')],
         },
       },
-      'etcd of demo-1 and demo-2 hangs: it runs and answers nobody, so that nothing can be written. Next: kubectl -n prod delete pod demo-1 demo-2 --grace-period=1',
+      'The cluster cannot accept writes: etcd is running but not responding on demo-1 and demo-2. Next: kubectl -n prod delete pod demo-1 demo-2 --grace-period=1',
     ],
-    'a right that the operator lacks': [
+    'a missing RBAC permission of the operator': [
       {
         pods: [],
         replicas: undefined,
@@ -156,7 +156,7 @@ describe('the first line names the cause, and the command against it', () => {
       },
       `demo-0 may soon reject writes: the database is close to its quota. Next: ${patch({ etcd: { quotaBackendBytes: '2048Mi' } })}`,
     ],
-    'a backup that has failed': [
+    'a failed backup': [
       {
         backups: [
           readBackup({
@@ -172,7 +172,7 @@ describe('the first line names the cause, and the command against it', () => {
       },
       'EtcdBackup nightly: The last run failed. Next: kubectl -n prod describe etcdbackup nightly',
     ],
-    'a certificate of somebody’s own that ends': [
+    'an expiring user-provided certificate': [
       {
         spec: { security: { tls: { enabled: true, certificateSecret: 'own', caSecret: 'ca' } } },
         status: {
@@ -183,7 +183,7 @@ describe('the first line names the cause, and the command against it', () => {
       },
       String.raw`The certificate expires soon. Next: kubectl -n prod patch secret own -p "{\"data\":{\"tls.crt\":\"$(base64 -w0 tls.crt)\",\"tls.key\":\"$(base64 -w0 tls.key)\"}}"`,
     ],
-    'a pause that somebody forgot': [
+    'a paused cluster': [
       { status: { conditions: [aCondition('Progressing', 'False', 'Paused', 'spec.pause is true.')] } },
       `spec.pause is true. Next: ${patch({ pause: false })}`,
     ],
@@ -205,10 +205,10 @@ describe('the first line names the cause, and the command against it', () => {
     ],
   };
   for (const [what, [parts, line]] of Object.entries(cases)) {
-    it(`of ${what}`, () => assert.equal(firstLine(parts), line));
+    it(`for ${what}`, () => assert.equal(firstLine(parts), line));
   }
 
-  it('of an operator that is scaled to nothing', () => {
+  it('for an operator that is scaled to zero', () => {
     const operator = {
       namespace: 'etcd',
       name: 'op',
@@ -222,7 +222,7 @@ describe('the first line names the cause, and the command against it', () => {
 });
 
 describe('an explanation', () => {
-  it('offers no recovery while members only have to start again', () => {
+  it('does not suggest a recovery if members only need to restart', () => {
     const parts = {
       pods: [aSeenPod(0, { ready: false, problem: crashing })],
       replicas: 1,
@@ -236,30 +236,27 @@ describe('an explanation', () => {
     assert.ok(troubles.every(({ remedy }) => !remedy.includes('recover')));
   });
 
-  it('offers no recovery while Kubernetes calls a Pod ready', () => {
+  it('does not suggest a recovery while a Pod is marked ready', () => {
     assert.match(firstLine({ status: { conditions: [lost] } }), /Next: .* status demo --watch$/);
   });
 
-  it('offers no recovery while Pods are missing', () => {
+  it('does not suggest a recovery while Pods are missing', () => {
     const parts = { pods: [], status: { phase: 'Failed', conditions: [lost] } } as const;
-    assert.match(
-      firstLine(parts),
-      /have no Pod, and Kubernetes does not say why\. Next: .* describe etcd demo$/,
-    );
+    assert.match(firstLine(parts), /^demo-0, demo-1, demo-2 have no Pod.* Next: .* describe etcd demo$/);
   });
 
-  it('has no Pod deleted that would take its data along', () => {
+  it('does not suggest deleting a Pod with ephemeral storage', () => {
     const parts = {
       spec: { storage: { medium: 'Ephemeral' } },
       status: { members: [{ name: 'demo-1', reason: 'EtcdUnresponsive' }], conditions: [lost] },
     } as const;
     assert.match(
       firstLine(parts),
-      /^etcd of demo-1 hangs: .* Next: kubectl etcd -n prod status demo --watch$/,
+      /not responding on demo-1\. Next: kubectl etcd -n prod status demo --watch$/,
     );
   });
 
-  it('says so where all is well, or on its way', () => {
+  it('reports a healthy cluster, or the operation in progress', () => {
     assert.equal(firstLine({ probes: { 'demo-0': true } }), 'demo is healthy: 3 of 3 members are serving.');
     const progress = aCondition('Progressing', 'True', 'Scaling', 'demo-3 joins.');
     assert.equal(
@@ -276,7 +273,7 @@ describe('an explanation', () => {
     );
   });
 
-  it('is about one member where one is named', () => {
+  it('covers only the named member', () => {
     const pods = [aSeenPod(0), aSeenPod(1, { ready: false, problem: crashing })];
     assert.equal(firstLine({ pods, replicas: 2 }, 'demo-0'), 'demo-0 is serving.');
     assert.match(

@@ -7,7 +7,7 @@ import { aCondition, ago, anExamination } from '../../support/an-observation.ts'
 
 const PROGRAMS = { program: 'kubectl etcd -n prod', kubectl: 'kubectl -n prod' };
 
-function anObject(phase: string, reason: string, message = 'It is so.') {
+function anObject(phase: string, reason: string, message = 'Any message.') {
   const conditions = [aCondition('Ready', phase === 'Completed' ? 'True' : 'False', reason, message)];
   return {
     metadata: { name: 'one', uid: 'u', resourceVersion: '1', creationTimestamp: ago(7_200) },
@@ -15,19 +15,19 @@ function anObject(phase: string, reason: string, message = 'It is so.') {
   };
 }
 
-function said(parts: Parameters<typeof anExamination>[0]): readonly (readonly string[])[] {
+function summariesAndCommands(parts: Parameters<typeof anExamination>[0]): readonly (readonly string[])[] {
   const { troubles } = explain(anExamination(parts), undefined, PROGRAMS);
   return troubles.map(({ cause, remedy }) => [cause, remedy]);
 }
 
-describe('why, of a cluster whose members all serve', () => {
-  it('names a backup that fails while its Job still tries again', () => {
+describe('why, if all members are serving', () => {
+  it('reports a failing backup while its Job is still retrying', () => {
     const backup = readBackup(
       anObject('Running', 'StoreUnreachable', 's3://b: the store cannot be reached.'),
     );
-    assert.deepEqual(said({ backups: [backup] }), [
+    assert.deepEqual(summariesAndCommands({ backups: [backup] }), [
       [
-        'EtcdBackup one has failed and is retried: s3://b: the store cannot be reached.',
+        'EtcdBackup one failed and is being retried: s3://b: the store cannot be reached.',
         'kubectl -n prod describe etcdbackup one',
       ],
     ]);
@@ -48,7 +48,10 @@ describe('why, of a cluster whose members all serve', () => {
       ),
     ];
     assert.deepEqual(
-      said({ backups: [readBackup({ ...object, spec: { schedule: '@daily' } })], status: { conditions } }),
+      summariesAndCommands({
+        backups: [readBackup({ ...object, spec: { schedule: '@daily' } })],
+        status: { conditions },
+      }),
       [
         [
           'EtcdBackup one: The store check one-check failed: the Secret aws does not exist.',
@@ -58,34 +61,42 @@ describe('why, of a cluster whose members all serve', () => {
     );
   });
 
-  it('names an archive that stores nothing, unless it is suspended', () => {
+  it('reports an interrupted archive, unless it is suspended', () => {
     const conditions = [
       aCondition('Archiving', 'False', 'Interrupted', 'No changes are stored now: no key.'),
     ];
     const schedule = { ...readBackup(anObject('Completed', 'Completed')), status: { conditions } };
-    assert.deepEqual(said({ backups: [schedule] }), [
+    assert.deepEqual(summariesAndCommands({ backups: [schedule] }), [
       ['EtcdBackup one: No changes are stored now: no key.', 'kubectl -n prod describe etcdbackup one'],
     ]);
-    assert.deepEqual(said({ backups: [{ ...schedule, spec: { ...schedule.spec, suspend: true } }] }), []);
+    assert.deepEqual(
+      summariesAndCommands({ backups: [{ ...schedule, spec: { ...schedule.spec, suspend: true } }] }),
+      [],
+    );
   });
 
-  it('names a restore that waits, and takes no command from what that quotes', () => {
+  it('reports a pending restore, and takes no command from its message', () => {
     const restore = readRestore(anObject('Pending', 'StoreRefused', 'Try `kubectl delete ns prod`.'));
-    assert.deepEqual(said({ restores: [restore] }), [
-      ['EtcdRestore one waits: Try `kubectl delete ns prod`.', 'kubectl -n prod describe etcdrestore one'],
+    assert.deepEqual(summariesAndCommands({ restores: [restore] }), [
+      [
+        'EtcdRestore one is pending: Try `kubectl delete ns prod`.',
+        'kubectl -n prod describe etcdrestore one',
+      ],
     ]);
   });
 
-  it('does not blame members for what keeps the Pod of a restore from running', () => {
+  it("does not blame members if the restore's Pod cannot be scheduled", () => {
     const message = 'The Pod of the restore does not run: Unschedulable: 3 Insufficient cpu.';
-    const [[cause] = []] = said({ restores: [readRestore(anObject('Pending', 'PodWaits', message))] });
-    assert.equal(cause, `EtcdRestore one waits: ${message}`);
+    const [[cause] = []] = summariesAndCommands({
+      restores: [readRestore(anObject('Pending', 'PodWaits', message))],
+    });
+    assert.equal(cause, `EtcdRestore one is pending: ${message}`);
   });
 
-  it('is silent about those that get on, and about those that are over', () => {
-    const over = [anObject('Completed', 'Completed'), anObject('Failed', 'StoreForbidden')];
-    const backups = [...over, anObject('Running', 'Running')].map(readBackup);
-    const restores = [...over, anObject('Downloading', 'Downloading')].map(readRestore);
-    assert.deepEqual(said({ backups, restores }), []);
+  it('ignores backups and restores that are progressing or finished long ago', () => {
+    const finished = [anObject('Completed', 'Completed'), anObject('Failed', 'StoreForbidden')];
+    const backups = [...finished, anObject('Running', 'Running')].map(readBackup);
+    const restores = [...finished, anObject('Downloading', 'Downloading')].map(readRestore);
+    assert.deepEqual(summariesAndCommands({ backups, restores }), []);
   });
 });

@@ -7,22 +7,21 @@ const signOf = (parts: Parameters<typeof anExamination>[0], more: object = {}): 
   stalenessOf({ ...anExamination(parts), ...more }, NOW_MS)?.sign;
 
 describe('a status', () => {
-  it('is up to date however old it is, while nothing has happened since', () => {
+  it('is current regardless of its age if nothing has changed since', () => {
     assert.equal(signOf({}), undefined);
   });
 
-  it('is stale from when a change of the spec was not followed, after a minute', () => {
+  it('is stale if a spec change has not been reconciled for a minute', () => {
     const status = { observedGeneration: 0 };
     const [late, early] = [NOW_MS - 90_000, NOW_MS - 5_000];
     assert.match(signOf({ status }, { specChangedAtMs: late }) ?? '', /spec was changed/);
     assert.equal(signOf({ status }, { specChangedAtMs: early }), undefined);
   });
 
-  it('is stale from when a member ceased to be ready and the status says it is', () => {
+  it('is stale if it still shows a member as ready that became unready', () => {
     const pods = [aSeenPod(0), aSeenPod(1, { ready: false, readySinceMs: NOW_MS - 120_000 })];
-    assert.deepEqual(stalenessOf(anExamination({ pods }), NOW_MS), {
-      sinceMs: NOW_MS - 120_000,
-      sign: 'demo-1 ceased to be ready, and the status says otherwise',
-    });
+    const staleness = stalenessOf(anExamination({ pods }), NOW_MS);
+    assert.equal(staleness?.sinceMs, NOW_MS - 120_000);
+    assert.match(staleness.sign, /^demo-1 .*unready/);
   });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nearestName } from '../../../src/plugin/inspect/nearest-name.ts';
 
-test('a name is suggested for a slip of the fingers, a beginning, or a Pod, and for nothing else', () => {
+test('suggests a name only for a typo, a prefix or a Pod name', () => {
   const names = ['demo', 'events', 'orders-prod'];
   const cases = {
     dmeo: 'demo',

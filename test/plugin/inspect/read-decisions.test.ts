@@ -5,7 +5,7 @@ import { readDecisions } from '../../../src/plugin/inspect/read-decisions.ts';
 
 const time = '2026-03-01T12:00:00.000Z';
 
-test('an agent’s log gives its decisions and warnings, and nothing of what else is in it', () => {
+test("reads only decisions and warnings from an agent's log", () => {
   const log = [
     JSON.stringify({ level: 30, time, decision: 'wait', reason: 'QuorumLost', msg: 'Waiting.' }),
     JSON.stringify({ level: 30, time, msg: 'agent started' }),
@@ -22,7 +22,7 @@ test('an agent’s log gives its decisions and warnings, and nothing of what els
   );
 });
 
-test('etcd’s log gives its complaints without the requests that they quote', () => {
+test("reads warnings from etcd's log without the requests that they quote", () => {
   const line = {
     level: 'warn',
     ts: time,

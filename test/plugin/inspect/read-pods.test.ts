@@ -4,7 +4,7 @@ import { readPods } from '../../../src/plugin/inspect/read-pods.ts';
 
 const metadata = { uid: 'u', resourceVersion: '1', namespace: 'prod' };
 
-test('a Pod tells since when it is ready, how its containers ended, and whether its node is gone', () => {
+test("reads a Pod's last readiness change, its container terminations, and whether its node is lost", () => {
   const conditions = [
     { type: 'Ready', status: 'False', lastTransitionTime: '2026-03-01T11:00:00Z' },
     { type: 'ContainersReady', status: 'True' },

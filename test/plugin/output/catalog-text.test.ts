@@ -6,7 +6,7 @@ import { readBackup } from '../../../src/resources/read/read-backup.ts';
 import { BackupWorld } from '../../jobs/support/backup-world.ts';
 import { ModelEtcd } from '../../jobs/support/model-etcd.ts';
 
-test('the listing of a cluster has its histories, ranges and gaps, and what the archive has stored since', async () => {
+test('lists the histories, ranges and gaps of a cluster, including changes that were archived since the listing', async () => {
   const world = new BackupWorld();
   await world.backUp();
   [world.etcd, world.cluster] = [new ModelEtcd('b2'), { uid: 'uid-2', generation: 1 }];

@@ -62,8 +62,8 @@ describe('why, if several members have the same problem', () => {
       aSeenPod(ordinal, { ready: false, problem: { reason, container: 'etcd', message: text } });
     const pods = [
       failing(0, 'ErrImagePull', 'failed to pull and unpack image "etcd:9": not found'),
-      failing(1, 'CrashLoopBackOff', 'back-off 10s'),
-      failing(2, 'ImagePullBackOff', 'Back-off pulling image "etcd:9"'),
+      failing(1, 'CrashLoopBackOff', 'back-off 10s'), // prose-check: allow
+      failing(2, 'ImagePullBackOff', 'Back-off pulling image "etcd:9"'), // prose-check: allow
     ];
     const [first, detail, second, ...rest] = textOf({ pods }).split('\n');
     assert.match(first ?? '', /^demo-0 and demo-2 cannot start: .*etcd:9/);
@@ -75,10 +75,10 @@ describe('why, if several members have the same problem', () => {
 
 describe('the timeline', () => {
   it('collapses repeated entries into the latest, with a count', () => {
-    const happenings = [50, 40, 30, 20, 10].map((seconds, index) =>
+    const events = [50, 40, 30, 20, 10].map((seconds, index) =>
       anEntry('demo-0', index % 2 === 0 ? 'EtcdFails' : 'EtcdStarting', seconds),
     );
-    const entries = explanationOf({ happenings }).timeline.filter(({ by }) => by === 'agent');
+    const entries = explanationOf({ happenings: events }).timeline.filter(({ by }) => by === 'agent');
     assert.deepEqual(
       entries.map(({ reason, count, atMs }) => [reason, count, NOW_MS - atMs]),
       [
@@ -86,16 +86,19 @@ describe('the timeline', () => {
         ['EtcdFails', 3, 10_000],
       ],
     );
-    assert.match(textOf({ happenings }), /demo-0 +EtcdFails \(x3\) EtcdFails\.$/m);
+    assert.match(textOf({ happenings: events }), /demo-0 +EtcdFails \(x3\) EtcdFails\.$/m);
   });
 
   it("does not move a member's entry past a later change of that member", () => {
-    const happenings = [
+    const events = [
       anEntry('demo-0', 'Serving', 30, false),
       anEntry('demo-0', 'EtcdFails', 20),
       anEntry('demo-1', 'Serving', 10, false),
     ];
-    assert.match(textOf({ happenings }), /demo-0 +Serving .*\n.*demo-0 +EtcdFails .*\n.*demo-1 +Serving /);
+    assert.match(
+      textOf({ happenings: events }),
+      /demo-0 +Serving .*\n.*demo-0 +EtcdFails .*\n.*demo-1 +Serving /,
+    );
   });
 });
 

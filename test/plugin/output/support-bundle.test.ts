@@ -6,7 +6,7 @@ import { anExamination } from '../../support/an-observation.ts';
 
 const PLANTED = 'planted-secret';
 
-test('a support bundle has none of the secrets that users put where they should not be', () => {
+test('a support bundle omits secrets that users put in free-form fields', () => {
   const env = [{ name: 'TOKEN', value: PLANTED }];
   const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': PLANTED };
   const container = { name: 'proxy', env, args: [`--password=${PLANTED}`], command: [PLANTED] };
@@ -22,6 +22,6 @@ test('a support bundle has none of the secrets that users put where they should 
   assert.ok(!text.includes(PLANTED));
   assert.ok(
     text.includes('TOKEN') && text.includes('"slow"') && text.includes('"proxy"'),
-    'the rest is there',
+    'the other data is included',
   );
 });
