@@ -1,16 +1,16 @@
-/** How long to wait after failures in a row. */
+/** The parameters of exponential backoff after consecutive failures. */
 export type BackOffRule = {
-  /** The longest wait after the first failure; it doubles with each further one. */
+  /** The maximum delay after the first failure. It doubles with each further failure. */
   readonly baseMs: number;
   readonly capMs: number;
 };
 
 /**
- * The wait after this many failures in a row, at least 1. The upper half of it is left to chance, so that
- * many who failed together do not come back together.
+ * Returns the delay after `failures` consecutive failures (at least 1). The delay is random within the upper half of
+ * its range, so that clients that failed together do not retry together.
  */
 export function backOffDelayMs(rule: BackOffRule, failures: number, random: () => number): number {
-  // 2^30 times any base is beyond every cap; beyond 2^1023 numbers end.
-  const wholeMs = Math.min(rule.capMs, rule.baseMs * 2 ** Math.min(Math.max(failures, 1) - 1, 30));
-  return wholeMs / 2 + (random() * wholeMs) / 2;
+  // 2^30 times any base exceeds every cap, and an exponent above 1023 would overflow.
+  const maxMs = Math.min(rule.capMs, rule.baseMs * 2 ** Math.min(Math.max(failures, 1) - 1, 30));
+  return maxMs / 2 + (random() * maxMs) / 2;
 }

@@ -11,80 +11,81 @@ import { shareFairly } from './fair-share.ts';
 import type { TlsMaterial } from './tls-material.ts';
 import { trustAnchors } from './trust-anchors.ts';
 
-/** No request to one of our servers has more in its headers than a few hundred bytes. */
+/** Legitimate requests to quorate's servers have only a few hundred bytes of headers. */
 const HEADER_BYTES_MAX = 8 * 1024;
 
-/** How many connections are open at once, and how many of them one address may have: all where that is left out. */
-type Room = { readonly connections: number; readonly perAddress?: number };
+/** The maximum number of open connections in total and, optionally, for each client address. */
+type ConnectionLimits = { readonly connections: number; readonly perAddress?: number };
 
-/** How long a client may take, in milliseconds. */
+/** The timeouts for clients, in milliseconds. */
 export type Patience = {
-  /** From connecting, or from the answer before, to the last byte of a request. */
+  /** The time from the connection, or from the previous response, to the last byte of a request. */
   readonly requestMs: number;
-  /** Without taking anything of an answer, or without asking again after it. */
+  /** The time for which a client may stop reading a response, or stay idle after a response. */
   readonly answerMs: number;
   readonly handshakeMs: number;
-  /** Slow clients are looked for this often; Node's own 30 s would let them stay far beyond their time. */
+  /** The interval between checks for slow clients. Node's default of 30 s would let them far exceed their timeout. */
   readonly checkMs: number;
 };
 
-const PATIENCE: Patience = { requestMs: 10_000, answerMs: 5_000, handshakeMs: 5_000, checkMs: 1_000 };
+const DEFAULT_TIMEOUTS: Patience = { requestMs: 10_000, answerMs: 5_000, handshakeMs: 5_000, checkMs: 1_000 };
 
-/** An HTTP server that no client can keep busy by being slow, large, or many. */
+/** Creates an HTTP server that is protected against slow clients, large headers and too many connections. */
 export function createBoundedServer(
-  room: Room,
+  limits: ConnectionLimits,
   listener: RequestListener,
-  patience: Patience = PATIENCE,
+  timeouts: Patience = DEFAULT_TIMEOUTS,
 ): Server {
-  const server = createServer(boundsOf(patience), listener);
-  return bounded(server, room, patience);
+  const server = createServer(serverOptionsOf(timeouts), listener);
+  return applyLimits(server, limits, timeouts);
 }
 
 /**
- * The same over TLS 1.2 or newer, and only for clients that show a certificate of a CA in `material`. Other
- * material is taken up for new connections by `showTo`.
+ * Creates a bounded server for TLS 1.2 or later that requires a client certificate from a CA in `material`. Use
+ * `setServerTlsMaterial` to reload the certificates for new connections.
  */
 export function createBoundedSecureServer(
-  room: Room,
+  limits: ConnectionLimits,
   material: TlsMaterial,
   listener: RequestListener,
-  patience: Patience = PATIENCE,
+  timeouts: Patience = DEFAULT_TIMEOUTS,
 ): SecureServer {
   const server = createSecureServer(
     {
-      ...boundsOf(patience),
+      ...serverOptionsOf(timeouts),
       ...contextOf(material),
       requestCert: true,
       rejectUnauthorized: true,
-      handshakeTimeout: patience.handshakeMs,
+      handshakeTimeout: timeouts.handshakeMs,
     },
     listener,
   );
-  return bounded(server, room, patience);
+  return applyLimits(server, limits, timeouts);
 }
 
 /**
- * The same over TLS 1.2 or newer, for clients that show no certificate. It refuses every connection until `showTo` has
- * given it one to show, and listens meanwhile, so that an address that is taken is known at once.
+ * Creates a bounded server for TLS 1.2 or later that does not require client certificates. It rejects all connections
+ * until `setServerTlsMaterial` provides a certificate. It can listen before that, so that a port conflict is detected
+ * immediately.
  */
 export function createOpenSecureServer(
-  room: Room,
+  limits: ConnectionLimits,
   listener: RequestListener,
-  patience: Patience = PATIENCE,
+  timeouts: Patience = DEFAULT_TIMEOUTS,
 ): SecureServer {
   const server = createSecureServer(
-    { ...boundsOf(patience), handshakeTimeout: patience.handshakeMs },
+    { ...serverOptionsOf(timeouts), handshakeTimeout: timeouts.handshakeMs },
     listener,
   );
-  return bounded(server, room, patience);
+  return applyLimits(server, limits, timeouts);
 }
 
-/** From now on `server` shows and trusts what is in `material`; connections that are open stay as they are. */
+/** Replaces the certificate and the trusted CAs of `server`. Open connections are not affected. */
 export function showTo(server: SecureServer, material: TlsMaterial): void {
   server.setSecureContext(contextOf(material));
 }
 
-function boundsOf({ requestMs, answerMs, checkMs }: Patience): ServerOptions {
+function serverOptionsOf({ requestMs, answerMs, checkMs }: Patience): ServerOptions {
   return {
     maxHeaderSize: HEADER_BYTES_MAX,
     requestTimeout: requestMs,
@@ -94,15 +95,19 @@ function boundsOf({ requestMs, answerMs, checkMs }: Patience): ServerOptions {
   };
 }
 
-function bounded<S extends Server | SecureServer>(server: S, room: Room, { answerMs }: Patience): S {
-  server.maxConnections = room.connections;
-  if (room.perAddress !== undefined) {
-    shareFairly(server, room.perAddress);
+function applyLimits<S extends Server | SecureServer>(
+  server: S,
+  limits: ConnectionLimits,
+  { answerMs }: Patience,
+): S {
+  server.maxConnections = limits.connections;
+  if (limits.perAddress !== undefined) {
+    shareFairly(server, limits.perAddress);
   }
-  // Node has no bound for who asks on and on and takes no answer. While an answer is made, the connection may be
-  // silent for as long as that takes: status is waited for.
+  // Node has no timeout for a client that keeps sending requests but reads no responses. The timeout starts only when
+  // the response is complete, because a status request may be a long poll.
   server.prependListener('request', (_: IncomingMessage, response: ServerResponse) => {
-    // Whoever asked may have hung up meanwhile; then there is no socket any more, whatever its type says.
+    // The client may have disconnected. The socket is then null, regardless of its declared type.
     response.once('prefinish', () => response.socket?.setTimeout(answerMs));
   });
   return server;

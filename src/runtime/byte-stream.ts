@@ -1,7 +1,7 @@
-/** Bytes on their way: read once, from the beginning to the end, as fast as whoever reads them. */
+/** A stream of bytes that is read once, from start to end, at the pace of its consumer. */
 export type ByteStream = AsyncIterable<Uint8Array>;
 
-/** What went by in a stream. */
+/** The size and checksum of a stream's contents. */
 export type StreamFacts = {
   readonly bytes: number;
   /** In hexadecimal. */

@@ -1,18 +1,18 @@
 import { pause, stoppable } from './abort.ts';
 
-/** Time as the rest of the code may read it and wait for it; tests and the simulator bring their own. */
+/** The source of time and delays. Tests and the simulator provide their own implementations. */
 export type Clock = {
-  /** Milliseconds on a monotonic clock; only differences mean anything. */
+  /** Returns milliseconds on a monotonic clock. Only differences are meaningful. */
   nowMs(): number;
-  /** The wall clock in RFC 3339, for people only: no rule compares it (F67). */
+  /** Returns the wall-clock time in RFC 3339, for display only. No decision depends on this value (F67). */
   timestamp(): string;
-  /** Resolves after `ms`, or as soon as `signal` fires; never rejects. */
+  /** Resolves after `ms`, or as soon as `signal` aborts. Never rejects. */
   pause(ms: number, signal: AbortSignal): Promise<void>;
-  /** Does `work` under a signal that fires with `signal` or after `ms`, whichever is first. */
+  /** Runs `work` with a signal that aborts when `signal` aborts or after `ms`, whichever is first. */
   bounded<T>(ms: number, signal: AbortSignal, work: (scope: AbortSignal) => Promise<T>): Promise<T>;
 };
 
-/** The clock of this process. */
+/** The real clock. */
 export const systemClock: Clock = {
   nowMs: () => performance.now(),
   timestamp: () => new Date().toISOString(),

@@ -1,74 +1,76 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { Socket } from 'node:net';
 
-/** Every TCP connection this process dials, until disposed of. */
-type DialledSockets = Disposable & {
-  /** Ends them all, and from now on each one as soon as it is dialled. */
+/** Tracks all outbound TCP connections of this process until it is disposed. */
+type OutboundSockets = Disposable & {
+  /** Closes all connections, and closes every later connection as soon as it is opened. */
   end(): void;
 };
 
-/** Where Node says of each socket that it begins to connect (a built-in channel since Node 18). */
-const DIALLED = 'net.client.socket';
+/** The diagnostics channel on which Node announces each connecting socket (built in since Node 18). */
+const SOCKET_CHANNEL = 'net.client.socket';
 
 /**
- * The system itself goes on for two minutes. No single question waits longer than 1.5 s for its answer, and
- * the first lost packet is sent again after 1 s.
+ * The kernel would keep trying for two minutes. No single request waits longer than 1.5 s for its response, and the
+ * first lost packet is retransmitted after 1 s.
  */
 const CONNECT_MS_MAX = 2_000;
 
 /**
- * Holds every TCP connection that this process dials from now on, whichever library does so. grpc-js (1.14)
- * sets no limit to connecting, and lets go of an attempt without ending it: where packets are dropped, as on
- * the way to the address of a Pod that is gone, that keeps an otherwise finished process alive, and a member
- * that is back under its address unfound.
+ * Tracks every TCP connection that any library in this process opens from now on, and applies a connect timeout.
+ * grpc-js 1.14 has no connect timeout, and abandons an attempt without closing its socket. If packets are dropped, such
+ * as to the address of a deleted Pod, that socket keeps a finished process alive, and delays the discovery of a member
+ * that has returned at the same address.
  */
-export function holdDialledSockets(): DialledSockets {
-  const held = new Set<Socket>();
-  let isEnded = false;
-  const hold = (message: unknown): void => {
+export function holdDialledSockets(): OutboundSockets {
+  const tracked = new Set<Socket>();
+  let isClosed = false;
+  const track = (message: unknown): void => {
     const socket = socketIn(message);
     if (socket === undefined) {
       return;
     }
-    held.add(socket);
-    const limit = setTimeout(() => endConnecting(socket), CONNECT_MS_MAX).unref();
+    tracked.add(socket);
+    const limit = setTimeout(() => abortConnecting(socket), CONNECT_MS_MAX).unref();
     socket.once('connect', () => clearTimeout(limit));
     socket.once('close', () => {
       clearTimeout(limit);
-      held.delete(socket);
+      tracked.delete(socket);
     });
-    if (isEnded) {
-      // Not at once: a socket that is destroyed before it connects comes back to life by connecting.
-      process.nextTick(() => endNow(socket));
+    if (isClosed) {
+      // Deferred, because a socket that is destroyed before its connect call is revived by that call.
+      process.nextTick(() => closeSocket(socket));
     }
   };
-  subscribe(DIALLED, hold);
+  subscribe(SOCKET_CHANNEL, track);
   return {
     end: () => {
-      isEnded = true;
-      for (const socket of held) {
-        endNow(socket);
+      isClosed = true;
+      for (const socket of tracked) {
+        closeSocket(socket);
       }
     },
     [Symbol.dispose]: () => {
-      unsubscribe(DIALLED, hold);
+      unsubscribe(SOCKET_CHANNEL, track);
     },
   };
 }
 
 function socketIn(message: unknown): Socket | undefined {
-  const isOne = typeof message === 'object' && message !== null && 'socket' in message;
-  return isOne && message.socket instanceof Socket ? message.socket : undefined;
+  const hasSocket = typeof message === 'object' && message !== null && 'socket' in message;
+  return hasSocket && message.socket instanceof Socket ? message.socket : undefined;
 }
 
-function endNow(socket: Socket): void {
-  endConnecting(socket);
+function closeSocket(socket: Socket): void {
+  abortConnecting(socket);
   socket.destroy();
 }
 
-/** Who connects expects errors; who is connected may not. */
-function endConnecting(socket: Socket): void {
+/**
+ * Emits an error only on a connecting socket, because the owner of an established connection may have no error handler.
+ */
+function abortConnecting(socket: Socket): void {
   if (socket.connecting) {
-    socket.destroy(new Error('the connection was given up before it was made'));
+    socket.destroy(new Error('the connection attempt was aborted'));
   }
 }

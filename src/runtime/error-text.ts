@@ -1,4 +1,4 @@
-/** One clause for people out of whatever was thrown, with the code that libraries hide in `cause`. */
+/** Formats any thrown value as one clause, including an error code that a library nested in `cause`. */
 export function errorText(error: unknown): string {
   if (!(error instanceof Error)) {
     return String(error);
@@ -7,7 +7,7 @@ export function errorText(error: unknown): string {
   return code === undefined || error.message.includes(code) ? error.message : `${error.message} (${code})`;
 }
 
-/** The `code` of an error or of its nearest cause that has one, such as `ECONNREFUSED`. */
+/** Returns the `code` of an error, or of its nearest cause that has a code, such as `ECONNREFUSED`. */
 export function errorCode(error: unknown): string | undefined {
   let current: unknown = error;
   for (let depth = 0; depth < CAUSE_DEPTH_MAX && current instanceof Error; depth++) {

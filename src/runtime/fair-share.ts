@@ -1,8 +1,8 @@
 import type { Server, Socket } from 'node:net';
 
 /**
- * Has `server` take no more than `perAddressMax` connections from one address; what comes beyond that is closed at
- * once. Who holds all it can get then leaves room for others, such as a kubelet and its probes.
+ * Limits `server` to `perAddressMax` connections from each address, and closes further connections immediately. One
+ * client then cannot lock out others, such as the kubelet's probes.
  */
 export function shareFairly(server: Server, perAddressMax: number): void {
   const open = new Map<string, number>();

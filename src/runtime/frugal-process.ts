@@ -1,11 +1,11 @@
 /**
- * How an agent's Node is started so that it stays small. It waits for others most of its life, so speed of
- * computation buys nothing. Measured on Node 24.21, one settled agent: 97 MB without, 71 MB with all this,
- * of which 52 MB are pages of the Node binary that all agents of a machine share.
+ * Node settings that minimize an agent's memory use. An agent mostly waits, so computation speed does not matter. On
+ * Node 24.21, an idle agent uses 97 MB without these settings and 71 MB with them. Of that, 52 MB are pages of the Node
+ * binary that all agents on a machine share.
  */
 
-/** No optimising compiler, no WebAssembly, and a young generation of 1 MiB. */
-const FRUGAL_NODE_FLAGS: readonly string[] = [
+/** No optimizing compiler, no WebAssembly, and a young generation of 1 MiB. */
+const LOW_MEMORY_NODE_FLAGS: readonly string[] = [
   '--max-semi-space-size=1',
   '--optimize-for-size',
   '--no-opt',
@@ -13,16 +13,19 @@ const FRUGAL_NODE_FLAGS: readonly string[] = [
   '--v8-pool-size=1',
 ];
 
-/** The flags of a frugal Node that runs `program`. Node strips types with WebAssembly, so sources go without lite mode. */
+/**
+ * Returns the Node flags for `program`. TypeScript sources run without lite mode, because type stripping needs
+ * WebAssembly.
+ */
 export function frugalNodeFlagsFor(program: string): readonly string[] {
   return program.endsWith('.ts')
-    ? FRUGAL_NODE_FLAGS.filter((flag) => flag !== '--lite-mode')
-    : FRUGAL_NODE_FLAGS;
+    ? LOW_MEMORY_NODE_FLAGS.filter((flag) => flag !== '--lite-mode')
+    : LOW_MEMORY_NODE_FLAGS;
 }
 
 /**
- * glibc keeps what start-up freed unless larger pieces are mapped and given back; two threads are plenty
- * for a few small files.
+ * glibc retains the memory that startup freed, unless larger allocations use mmap and are returned to the kernel. Two
+ * threads are enough for a few small files.
  */
 export const FRUGAL_ENVIRONMENT: Readonly<Record<string, string>> = {
   MALLOC_ARENA_MAX: '1',

@@ -1,6 +1,6 @@
 /**
- * HTTP as the agent needs it: bounded in time and size, and with "nobody listens" told apart from "no
- * answer", because the first is proof of an address and the second proves nothing.
+ * An HTTP client with limits on time and size. It distinguishes a refused connection, which proves that the address is
+ * reachable, from a missing response, which proves nothing.
  */
 import {
   Agent as HttpAgent,
@@ -23,9 +23,9 @@ type HttpRequest = {
   readonly body?: string;
   /** The name to expect in the server's certificate instead of the URL's host. */
   readonly serverName?: string;
-  /** PEM of the CAs to trust in place of the system's, or of those of `identity`. */
+  /** The CAs to trust, in PEM, instead of the system's CAs or those of `identity`. */
   readonly ca?: string;
-  /** The whole exchange, from connecting to the last byte. */
+  /** The timeout for the entire exchange, from connecting to the last byte. */
   readonly timeoutMs: number;
 };
 
@@ -36,11 +36,11 @@ export type HttpAnswer =
       readonly header: (name: string) => string;
       readonly body: string;
     }
-  /** The address lives and nobody listens on the port. */
+  /** The address is reachable, but no process listens on the port. */
   | { readonly kind: 'refused' }
-  /** The name has no address. */
+  /** The host name does not resolve. */
   | { readonly kind: 'unresolved'; readonly why: string }
-  /** Nothing came in time, or the connection broke: the request may or may not have been carried out. */
+  /** The request timed out or the connection broke. The server may or may not have executed the request. */
   | { readonly kind: 'unknown'; readonly why: string };
 
 export type HttpClient = {
@@ -49,23 +49,23 @@ export type HttpClient = {
 };
 
 export type HttpClientOptions = {
-  /** What is shown to servers under https, and whom it trusts among them; asked for at every request. */
+  /** Returns the client certificate and the trusted CAs for HTTPS. Called for every request. */
   readonly identity?: () => TlsMaterial | undefined;
-  /** How names become addresses; the system's resolver unless given. */
+  /** The DNS lookup function. The default is the system's resolver. */
   readonly lookup?: LookupFunction;
-  /** To one server at a time; requests beyond that wait for one another. */
+  /** The maximum number of connections to one server. Further requests are queued. */
   readonly connectionsMax?: number;
 };
 
-/** Bodies we read are member lists, statuses and API objects of a few KiB; metrics are the largest. */
+/** Typical bodies are member lists, statuses and API objects of a few KiB; metrics are the largest. */
 const BODY_BYTES_MAX = 1024 * 1024;
 /** One agent talks to at most eight peers, two ports each, and the API server. */
 const CONNECTIONS_PER_ORIGIN_MAX = 4;
-/** An idle connection is kept a little longer than the slowest steady poll. */
+/** An idle connection stays open slightly longer than the longest regular polling interval. */
 const KEEP_ALIVE_MS = 10_000;
 
 /**
- * An HTTP client over Node's own: it is in the process anyway, and needs no WebAssembly, which costs an
+ * Creates a client on Node's http module, which is already loaded and needs no WebAssembly. WebAssembly would cost an
  * agent 10 MB (ADR 0007).
  */
 export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
@@ -77,11 +77,11 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
     send: (request, signal) => {
       const isSecure = request.url.startsWith('https:');
       const open = isSecure ? openSecure : openPlain;
-      const how: RequestOptions = {
+      const requestOptions: RequestOptions = {
         agent: isSecure ? secure.agent() : plain,
         ...(lookup === undefined ? {} : { lookup }),
       };
-      return send(open, how, request, within(signal, request.timeoutMs));
+      return send(open, requestOptions, request, within(signal, request.timeoutMs));
     },
     close: async () => {
       plain.destroy();
@@ -90,7 +90,7 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
   };
 }
 
-/** The connections of one identity; those of another are not used again. */
+/** The connection pool for one TLS identity. Connections of a previous identity are not reused. */
 class SecurePool {
   readonly #options: AgentOptions;
   readonly #identity: () => TlsMaterial | undefined;
@@ -107,7 +107,7 @@ class SecurePool {
     const material = this.#identity();
     if (material !== undefined && material !== this.#shown) {
       const { certificate: cert, key, ca } = material;
-      // Requests under way end on their own connections.
+      // Closes the connections of the previous identity, including those with requests in flight.
       this.#agent.destroy();
       this.#agent = new HttpsAgent({ ...this.#options, cert, key, ca: trustAnchors(ca) });
       this.#shown = material;
@@ -122,7 +122,7 @@ class SecurePool {
 
 async function send(
   open: typeof openPlain,
-  how: RequestOptions,
+  requestOptions: RequestOptions,
   request: HttpRequest,
   signal: AbortSignal,
 ): Promise<HttpAnswer> {
@@ -132,7 +132,7 @@ async function send(
       ...(serverName === undefined ? {} : { servername: serverName }),
       ...(ca === undefined ? {} : { ca: trustAnchors(ca) }),
     };
-    const exchange = open(url, { ...how, ...server, method, headers: { ...headers }, signal });
+    const exchange = open(url, { ...requestOptions, ...server, method, headers: { ...headers }, signal });
     const response = await answerTo(exchange, body, signal);
     const text = await readAnswer(BODY_BYTES_MAX, response);
     return {

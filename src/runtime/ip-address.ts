@@ -1,17 +1,17 @@
-/** How IP addresses are written. */
+/** Formats and classifies IP addresses. */
 import { isIPv6 } from 'node:net';
 
-/** `address` as it stands in a URL: IPv6 in brackets. Names stay as they are. */
+/** Formats `address` as the host of a URL, with brackets around an IPv6 address. Host names are unchanged. */
 export function urlHostOf(address: string): string {
   return isIPv6(address) ? `[${address}]` : address;
 }
 
-/** The one text for an IPv6 address that Kubernetes writes, too (RFC 5952); all else stays as it is. */
+/** Returns the canonical form of an IPv6 address (RFC 5952), which Kubernetes also uses. Other input is unchanged. */
 export function canonicalAddress(address: string): string {
   return URL.parse(`http://[${address}]`)?.hostname.slice(1, -1) ?? address;
 }
 
-/** Whether `address` stands for every address of the machine. */
+/** Returns whether `address` is the IPv4 or IPv6 wildcard address. */
 export function isEveryAddress(address: string): boolean {
   return address === '0.0.0.0' || canonicalAddress(address) === '::';
 }

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import type { Server } from 'node:net';
 import { isEveryAddress } from './ip-address.ts';
 
-/** Where a server listens; `0.0.0.0` and `::` are every address, IPv4 and IPv6, as they are for etcd. */
+/** The address on which a server listens. As in etcd, both `0.0.0.0` and `::` mean all IPv4 and IPv6 addresses. */
 export type ListenAddress = { readonly host: string; readonly port: number };
 
-/** Reads `:8080`, `127.0.0.1:8080` or `[::1]:8080`; undefined for anything else. */
+/** Parses `:8080`, `127.0.0.1:8080` or `[::1]:8080`. Returns undefined for anything else. */
 export function parseListenAddress(text: string): ListenAddress | undefined {
   const match = /^(?:\[(?<six>[0-9a-fA-F:]+)\]|(?<host>[^:\s]*)):(?<port>[0-9]{1,5})$/.exec(text);
   const port = Number(match?.groups?.['port'] ?? Number.NaN);
@@ -16,13 +16,16 @@ export function parseListenAddress(text: string): ListenAddress | undefined {
   return { host: host === '' ? '::' : host, port };
 }
 
-/** Resolves once `server` listens; rejects when the address is in use or not the machine's. */
+/** Resolves when `server` is listening. Rejects if the address is in use or is not a local address. */
 export async function listenAt(server: Server, { host, port }: ListenAddress): Promise<void> {
   server.listen(listenOptionsOf({ host, port }));
   await once(server, 'listening');
 }
 
-/** For Node's `listen`, which takes a server without a host to `::`, or to `0.0.0.0` where the kernel has no IPv6. */
+/**
+ * Returns the options for Node's `listen`. Without a host, Node binds to `::`, or to `0.0.0.0` if the kernel has no
+ * IPv6.
+ */
 export function listenOptionsOf({ host, port }: ListenAddress): {
   readonly host?: string;
   readonly port: number;

@@ -3,12 +3,12 @@ import type { LogLevel } from './log-level.ts';
 
 export type { Logger };
 
-/** All that code which only has something to say needs of a logger. */
+/** The part of a logger that most code needs. */
 export type Log = Pick<Logger, 'info' | 'warn' | 'error'>;
 
 /**
- * A logger that writes JSON lines to standard output at once: an agent may be killed at any moment, and
- * its last line is the one that matters.
+ * Creates a logger that writes JSON lines to stdout synchronously. An agent can be killed at any time, and its last
+ * line is the most important.
  */
 export function createLogger(level: LogLevel, bindings: Readonly<Record<string, unknown>>): Logger {
   return pino(

@@ -3,31 +3,30 @@ import { dirname } from 'node:path';
 import { errorCode } from './error-text.ts';
 
 /**
- * Makes the folder at `path` with those above it; what is there already stays as it is.
+ * Creates the directory at `path` and its parents, leaving existing directories unchanged. Node's recursive mkdir never
+ * returns if the kernel reports ENOENT below an existing directory, as it does everywhere in /proc (seen on Node 20 and
+ * 24).
  *
- * Node's own recursive mkdir never returns where the kernel answers ENOENT below a folder that exists, as
- * it does everywhere in /proc (seen on Node 20 and 24).
- *
- * @throws the system's error, such as EACCES, ENOSPC, or EEXIST where a file is in the way
+ * @throws the system error, such as EACCES, ENOSPC, or EEXIST if a file has that name
  */
 export function makeFolder(path: string, mode: number): void {
   const parent = dirname(path);
-  if (isFolder(path)) {
+  if (isExistingDirectory(path)) {
     return;
   }
-  if (parent !== path && !isFolder(parent)) {
+  if (parent !== path && !isExistingDirectory(parent)) {
     makeFolder(parent, mode);
   }
   try {
     mkdirSync(path, { mode });
   } catch (error) {
-    // Somebody else may have been faster.
-    if (errorCode(error) !== 'EEXIST' || !isFolder(path)) {
+    // Another process may have created the directory first.
+    if (errorCode(error) !== 'EEXIST' || !isExistingDirectory(path)) {
       throw error;
     }
   }
 }
 
-function isFolder(path: string): boolean {
+function isExistingDirectory(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }

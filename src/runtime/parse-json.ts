@@ -1,4 +1,4 @@
-/** What JSON says; undefined, which JSON cannot say, if `text` is none. */
+/** Parses JSON. Returns undefined, which JSON cannot represent, if `text` is invalid. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -1,6 +1,8 @@
 import { Gauge, type Registry } from 'prom-client';
 
-/** What operator and agents tell of their own process, by the names that Prometheus' client libraries use. */
+/**
+ * Registers the process metrics of the operator and the agents, with the standard names of Prometheus client libraries.
+ */
 export function describeProcess(registers: Registry[]): void {
   new Gauge({
     name: 'process_resident_memory_bytes',
@@ -12,7 +14,7 @@ export function describeProcess(registers: Registry[]): void {
   });
   new Gauge({
     name: 'process_cpu_seconds_total',
-    help: 'Processor time this process has used, in seconds.',
+    help: 'Total user and system CPU time of this process in seconds.',
     registers,
     collect() {
       const { user, system } = process.cpuUsage();

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 
-/** What to run: `file` is looked up on the PATH of `environment`. */
+/** A command to run. `file` is resolved with the PATH of `environment`. */
 type Command = {
   readonly file: string;
   readonly args: readonly string[];
@@ -10,21 +10,21 @@ type Command = {
   readonly timeoutMs: number;
 };
 
-/** How a command ended; `output` is the last of what it wrote to stdout and stderr. */
+/** The result of a command. `output` is the end of its combined stdout and stderr. */
 export type CommandResult =
   | { readonly kind: 'exited'; readonly code: number | null; readonly output: string }
   | { readonly kind: 'timed-out'; readonly output: string }
-  /** `reason` is the system's word, such as ENOENT: no such program. */
+  /** `reason` is the system error code, such as ENOENT if the program does not exist. */
   | { readonly kind: 'not-started'; readonly reason: string };
 
 /** Enough for the error messages at the end of a failed build. */
 const OUTPUT_CHARS_MAX = 64 * 1024;
 
 /**
- * Runs a command to its end, in a process group of its own, so that the compilers that `go build` starts
- * end with it when time is up or `signal` aborts.
+ * Runs a command in its own process group, so that a timeout or an abort also kills its children, such as the compilers
+ * that `go build` starts.
  *
- * @throws the signal's reason when it aborts, once the command is gone
+ * @throws the signal's reason if the signal aborts, after the command has exited
  */
 export async function runCommand(command: Command, signal: AbortSignal): Promise<CommandResult> {
   signal.throwIfAborted();
@@ -36,11 +36,11 @@ export async function runCommand(command: Command, signal: AbortSignal): Promise
     detached: true,
   });
   let output = '';
-  const keep = (chunk: string): void => {
+  const appendOutput = (chunk: string): void => {
     output = (output + chunk).slice(-OUTPUT_CHARS_MAX);
   };
-  child.stdout.setEncoding('utf8').on('data', keep);
-  child.stderr.setEncoding('utf8').on('data', keep);
+  child.stdout.setEncoding('utf8').on('data', appendOutput);
+  child.stderr.setEncoding('utf8').on('data', appendOutput);
   const kill = (): void => killGroup(child.pid);
   const stop = AbortSignal.any([signal, timeout]);
   stop.addEventListener('abort', kill, { once: true });
@@ -60,7 +60,7 @@ function killGroup(pid: number | undefined): void {
   try {
     process.kill(-pid, 'SIGKILL');
   } catch {
-    // It ended by itself just now (ESRCH); its 'close' event is on the way.
+    // The process has just exited (ESRCH); its 'close' event follows.
   }
 }
 

@@ -1,8 +1,8 @@
-/** What one end of a TLS connection shows, and whom it trusts. PEM texts. */
+/** The certificate, key and trusted CAs of one side of a TLS connection, in PEM. */
 export type TlsMaterial = {
-  /** With intermediate certificates where there are any. */
+  /** Includes intermediate certificates, if there are any. */
   readonly certificate: string;
   readonly key: string;
-  /** The CAs that are trusted. */
+  /** The trusted CAs. */
   readonly ca: string;
 };

@@ -1,14 +1,17 @@
 import { X509Certificate } from 'node:crypto';
 
 const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
-/** The purposes `serverAuth` and `clientAuth` (RFC 5280, §4.2.1.12), as OpenSSL notes them behind a certificate: X509_CERT_AUX. */
+/**
+ * The purposes `serverAuth` and `clientAuth` (RFC 5280, §4.2.1.12), in the X509_CERT_AUX format that OpenSSL appends to
+ * a certificate.
+ */
 const TRUSTED_FOR_TLS = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
 const LINE = /.{1,64}/g;
 
 /**
- * The CAs in `pem` for Node's TLS, so that each of them is trusted as etcd trusts it (Go, crypto/x509). OpenSSL asks
- * for a root above an intermediate CA, unless the certificate says itself what it is trusted for. Node has an option for
- * that, too, but not for servers, and gRPC does not pass it on (Node 24, grpc-js 1.14).
+ * Converts the CAs in `pem` so that Node trusts each CA as etcd does (Go's crypto/x509). OpenSSL requires a root above
+ * an intermediate CA, unless the certificate is explicitly marked as trusted. Node has an option for this, but not for
+ * servers, and gRPC does not pass the option on (Node 24, grpc-js 1.14).
  */
 export function trustAnchors(pem: string): string {
   return pem.replace(PEM_CERTIFICATE, (each) => {
@@ -21,7 +24,7 @@ export function trustAnchors(pem: string): string {
   });
 }
 
-/** Undefined for a root, and for what cannot be read: whoever gets that says what is wrong with it. */
+/** Returns undefined for a root CA, and for an unparsable certificate, whose error the consumer of the PEM reports. */
 function derOfIntermediate(pem: string): Buffer | undefined {
   try {
     const certificate = new X509Certificate(pem);

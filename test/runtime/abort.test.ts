@@ -2,25 +2,25 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { pause, within } from '../../src/runtime/abort.ts';
 
-const FOR_EVER_MS = 1_000_000;
+const VERY_LONG_MS = 1_000_000;
 
-describe('a bounded signal', () => {
-  it('fires with the signal it bounds', () => {
+describe('a signal with a timeout', () => {
+  it('aborts with its parent signal', () => {
     const stop = new AbortController();
-    const bounded = within(stop.signal, FOR_EVER_MS);
+    const bounded = within(stop.signal, VERY_LONG_MS);
     assert.equal(bounded.aborted, false);
     stop.abort();
     assert.equal(bounded.aborted, true);
   });
 
-  it('fires by itself when its time is up', async (t) => {
-    await pause(FOR_EVER_MS, within(t.signal, 1));
+  it('aborts when the timeout expires', async (t) => {
+    await pause(VERY_LONG_MS, within(t.signal, 1));
   });
 });
 
 describe('a pause', () => {
-  it('ends when its time is up, and early with the signal; it never rejects', async (t) => {
+  it('resolves after its delay, or early if the signal aborts, and never rejects', async (t) => {
     await pause(1, t.signal);
-    await pause(FOR_EVER_MS, AbortSignal.abort(new Error('no matter')));
+    await pause(VERY_LONG_MS, AbortSignal.abort(new Error('ignored')));
   });
 });

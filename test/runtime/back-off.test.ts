@@ -10,17 +10,17 @@ describe('backOffDelayMs', () => {
     assert.deepEqual(delays, [100, 200, 400, 800, 1_000, 1_000, 1_000]);
   });
 
-  it('leaves the upper half to chance', () => {
+  it('is random within the upper half of its range', () => {
     const rule = fc.record({
       baseMs: fc.integer({ min: 1, max: 1_000 }),
       capMs: fc.integer({ min: 1_000, max: 60_000 }),
     });
-    const chance = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
+    const randomValue = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
     fc.assert(
-      fc.property(rule, fc.nat(2_000), chance, (each, failures, drawn) => {
-        const whole = backOffDelayMs(each, failures, () => 1);
+      fc.property(rule, fc.nat(2_000), randomValue, (each, failures, drawn) => {
+        const maximum = backOffDelayMs(each, failures, () => 1);
         const delay = backOffDelayMs(each, failures, () => drawn);
-        assert.ok(delay >= whole / 2 && delay <= whole && whole <= each.capMs);
+        assert.ok(delay >= maximum / 2 && delay <= maximum && maximum <= each.capMs);
       }),
     );
   });

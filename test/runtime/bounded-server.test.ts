@@ -1,4 +1,7 @@
-/** What it is for is tried on every listener in test/listeners; here is what must not fall victim to it. */
+/**
+ * test/listeners checks the limits on every listener. This file checks that the limits do not affect legitimate
+ * clients.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { RequestListener } from 'node:http';
@@ -7,8 +10,8 @@ import { it, type TestContext } from 'node:test';
 import { createBoundedServer } from '../../src/runtime/bounded-server.ts';
 
 async function connected(t: TestContext, listener: RequestListener): Promise<() => Socket> {
-  const patience = { requestMs: 1_000, answerMs: 50, handshakeMs: 1_000, checkMs: 20 };
-  const server = createBoundedServer({ connections: 8 }, listener, patience).listen(0, '127.0.0.1');
+  const timeouts = { requestMs: 1_000, answerMs: 50, handshakeMs: 1_000, checkMs: 20 };
+  const server = createBoundedServer({ connections: 8 }, listener, timeouts).listen(0, '127.0.0.1');
   await once(server, 'listening');
   t.after(() => {
     server.close();
@@ -18,13 +21,13 @@ async function connected(t: TestContext, listener: RequestListener): Promise<() 
   return () => connect(port, '127.0.0.1');
 }
 
-async function ask(socket: Socket, path: string): Promise<string> {
+async function sendRequest(socket: Socket, path: string): Promise<string> {
   socket.write(`GET ${path} HTTP/1.1\r\nhost: x\r\n\r\n`);
   const [answer] = await once(socket, 'data');
   return String(answer);
 }
 
-it('a client that waits for its answer is not hung up on, even over a connection that was used before', async (t) => {
+it('does not disconnect a client that is waiting for a response, even on a reused connection', async (t) => {
   const released = Promise.withResolvers<void>();
   const open = await connected(t, async ({ url }, response) => {
     if (url === '/wait') {
@@ -33,11 +36,11 @@ it('a client that waits for its answer is not hung up on, even over a connection
     response.end('ok');
   });
   const waits = open();
-  assert.match(await ask(waits, '/'), /ok$/);
-  const answer = ask(waits, '/wait');
-  // Another one with nothing to wait for is hung up on meanwhile.
+  assert.match(await sendRequest(waits, '/'), /ok$/);
+  const answer = sendRequest(waits, '/wait');
+  // An idle client is disconnected during the same time.
   const idle = open();
-  await ask(idle, '/');
+  await sendRequest(idle, '/');
   await once(idle, 'close');
   released.resolve();
   assert.match(await answer, /ok$/);

@@ -7,23 +7,23 @@ import { fullListener } from '../support/full-listener.ts';
 import { serveTcp } from '../support/http-origin.ts';
 
 const HOST = '127.0.0.1';
-/** No question waits as long for its answer. */
+/** Longer than any request waits for its response. */
 const LONG_MS = 60_000;
 
-describe('a connection that this process dials', () => {
-  it('is given up when nothing comes back for too long', async (t) => {
+describe('an outbound connection', () => {
+  it('is aborted if connecting takes too long', async (t) => {
     const port = await fullListener(t, HOST);
-    using _held = holdDialledSockets();
+    using _tracker = holdDialledSockets();
     t.mock.timers.enable({ apis: ['setTimeout'] });
     const socket = connect({ host: HOST, port });
-    const failed = assert.rejects(once(socket, 'connect'), /was given up before it was made/);
+    const failed = assert.rejects(once(socket, 'connect'), /aborted/);
     t.mock.timers.tick(LONG_MS);
     await failed;
   });
 
-  it('is left alone once it is made', async (t) => {
+  it('is not affected after it is established', async (t) => {
     const origin = await serveTcp(t, (accepted) => accepted.pipe(accepted));
-    using _held = holdDialledSockets();
+    using _tracker = holdDialledSockets();
     t.mock.timers.enable({ apis: ['setTimeout'] });
     const socket = connect({ host: HOST, port: Number(new URL(origin).port) });
     await once(socket, 'connect');
@@ -33,24 +33,24 @@ describe('a connection that this process dials', () => {
     socket.destroy();
   });
 
-  it('ends with all others, whether it was made, is being made, or begins only then', async (t) => {
-    using dialled = holdDialledSockets();
+  it('is closed by end(), whether it is established, connecting, or opened later', async (t) => {
+    using tracker = holdDialledSockets();
     const port = Number(new URL(await serveTcp(t)).port);
     const made = connect({ host: HOST, port });
     await once(made, 'connect');
     const hanging = connect({ host: HOST, port: await fullListener(t, HOST) });
     const failed = once(hanging, 'error');
     const closed = once(made, 'close');
-    dialled.end();
+    tracker.end();
     await Promise.all([failed, closed]);
     const late = connect({ host: HOST, port });
-    await assert.rejects(once(late, 'connect'), /was given up before it was made/);
+    await assert.rejects(once(late, 'connect'), /aborted/);
   });
 
-  it('is nobody’s concern any more once the hold is disposed of', async (t) => {
-    const dialled = holdDialledSockets();
-    dialled.end();
-    dialled[Symbol.dispose]();
+  it('is not tracked after the tracker is disposed', async (t) => {
+    const tracker = holdDialledSockets();
+    tracker.end();
+    tracker[Symbol.dispose]();
     const socket = connect({ host: HOST, port: Number(new URL(await serveTcp(t)).port) });
     await once(socket, 'connect');
     socket.destroy();

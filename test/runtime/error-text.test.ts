@@ -7,13 +7,13 @@ function withCode(message: string, code: string, cause?: unknown): Error {
 }
 
 describe('the text of an error', () => {
-  it('is its message, and its code where the message does not have it', () => {
+  it('is the message, plus the code if the message does not contain it', () => {
     assert.equal(errorText(new Error('out of order')), 'out of order');
     assert.equal(errorText(withCode('connect ECONNREFUSED', 'ECONNREFUSED')), 'connect ECONNREFUSED');
     assert.equal(errorText(withCode('fetch failed', 'ECONNRESET')), 'fetch failed (ECONNRESET)');
   });
 
-  it('has the code that a library hid in its cause', () => {
+  it('includes a code that a library nested in the cause', () => {
     const hidden = new Error('fetch failed', {
       cause: new Error('socket', { cause: withCode('x', 'EPIPE') }),
     });
@@ -21,13 +21,13 @@ describe('the text of an error', () => {
     assert.equal(errorCode(withCode('outer', 'OUTER', withCode('inner', 'INNER'))), 'OUTER');
   });
 
-  it('is whatever was thrown where that was no error', () => {
+  it('is the thrown value as a string if that value is not an Error', () => {
     assert.equal(errorText('no luck'), 'no luck');
     assert.equal(errorText(undefined), 'undefined');
     assert.equal(errorCode('no luck'), undefined);
   });
 
-  it('comes to an end where causes go round in a circle, or a code is no text', () => {
+  it('handles cyclic causes and codes that are not strings', () => {
     const circle = new Error('round');
     circle.cause = circle;
     assert.equal(errorText(circle), 'round');

@@ -5,9 +5,9 @@ import { describe, it, type TestContext } from 'node:test';
 import { createHttpClient, type HttpClient, type HttpClientOptions } from '../../src/runtime/http-client.ts';
 import { refusingOrigin, serveHttp, serveTcp } from '../support/http-origin.ts';
 
-/** Long enough to be no part of the test that expects an answer. */
+/** Long enough never to expire in a test that expects a response. */
 const TIMEOUT_MS = 20_000;
-/** For what nobody will ever answer. */
+/** The timeout for requests that never get a response. */
 const SOON_MS = 30;
 
 function aClient(t: TestContext, options: HttpClientOptions = {}): HttpClient {
@@ -17,7 +17,7 @@ function aClient(t: TestContext, options: HttpClientOptions = {}): HttpClient {
 }
 
 describe('an HTTP request', () => {
-  it('is answered with status, headers and body', async (t) => {
+  it('returns the status, headers and body', async (t) => {
     const origin = await serveHttp(t, (request, response) => {
       text(request).then((body) => {
         response.writeHead(418, { 'X-Etcd-Cluster-ID': 'cf', 'set-cookie': ['a=1', 'b=2'] });
@@ -42,12 +42,12 @@ describe('an HTTP request', () => {
     assert.equal(answer.body, 'PUT /some/path?with=query application/json the body');
   });
 
-  it('is refused where nobody listens', async (t) => {
+  it('is refused if no process listens on the port', async (t) => {
     const url = await refusingOrigin();
     assert.deepEqual(await aClient(t).send({ url, timeoutMs: TIMEOUT_MS }, t.signal), { kind: 'refused' });
   });
 
-  it('is unresolved where the name has no address', async (t) => {
+  it('is unresolved if the host name does not resolve', async (t) => {
     const lookup: LookupFunction = (host, _options, callback) => {
       callback(Object.assign(new Error(`${host} has no address`), { code: 'ENOTFOUND' }), '', 4);
     };
@@ -59,7 +59,7 @@ describe('an HTTP request', () => {
     assert.match(answer.why, /demo-7\.demo-peer has no address/);
   });
 
-  it('uses the lookup it was given for every name', async (t) => {
+  it('uses the provided lookup function for every name', async (t) => {
     const origin = await serveHttp(t, (_request, response) => response.end('here'));
     const lookup: LookupFunction = (_host, options, callback) => {
       if (options.all === true) {
@@ -73,19 +73,19 @@ describe('an HTTP request', () => {
     assert.ok(answer.kind === 'answered' && answer.body === 'here');
   });
 
-  it('is unknown where the server accepts and says nothing', async (t) => {
+  it('is unknown if the server accepts the connection but does not respond', async (t) => {
     const url = await serveTcp(t);
     const answer = await aClient(t).send({ url, timeoutMs: SOON_MS }, t.signal);
     assert.deepEqual(answer, { kind: 'unknown', why: 'no answer in time' });
   });
 
-  it('is unknown where the body never ends', async (t) => {
+  it('is unknown if the body never ends', async (t) => {
     const url = await serveHttp(t, (_request, response) => response.write('the first half'));
     const answer = await aClient(t).send({ url, timeoutMs: SOON_MS }, t.signal);
     assert.deepEqual(answer, { kind: 'unknown', why: 'no answer in time' });
   });
 
-  it('is unknown where the connection breaks half-way', async (t) => {
+  it('is unknown if the connection breaks during the response', async (t) => {
     const url = await serveTcp(t, (socket) => {
       socket.once('data', () => socket.end('HTTP/1.1 200 OK\r\ncontent-length: 100\r\n\r\nhalf'));
     });
@@ -93,12 +93,12 @@ describe('an HTTP request', () => {
     assert.equal(answer.kind, 'unknown');
   });
 
-  it('is unknown where something that is no HTTP server answers', async (t) => {
+  it('is unknown if the server does not speak HTTP', async (t) => {
     const url = await serveTcp(t, (socket) => socket.end('SSH-2.0-OpenSSH_9.6\r\n'));
     assert.equal((await aClient(t).send({ url, timeoutMs: TIMEOUT_MS }, t.signal)).kind, 'unknown');
   });
 
-  it('is unknown where the body is larger than any we read, and stops reading it', async (t) => {
+  it('is unknown if the body exceeds the size limit, and stops reading the body', async (t) => {
     const chunk = Buffer.alloc(64 * 1024);
     const url = await serveHttp(t, (_request, response) => {
       const fill = (): void => {
@@ -114,37 +114,37 @@ describe('an HTTP request', () => {
     assert.match(answer.why, /larger than/);
   });
 
-  it('is unknown when it is given up, before or while it waits', async (t) => {
+  it('is unknown if it is aborted before or while it waits', async (t) => {
     const url = await serveTcp(t);
     const client = aClient(t);
-    const givenUp = new AbortController();
-    const pending = client.send({ url, timeoutMs: TIMEOUT_MS }, givenUp.signal);
-    givenUp.abort();
+    const controller = new AbortController();
+    const pending = client.send({ url, timeoutMs: TIMEOUT_MS }, controller.signal);
+    controller.abort();
     assert.equal((await pending).kind, 'unknown');
     assert.equal((await client.send({ url, timeoutMs: TIMEOUT_MS }, AbortSignal.abort())).kind, 'unknown');
   });
 
-  it('is unknown, and no crash, where the URL is none', async (t) => {
+  it('is unknown, and does not throw, if the URL is invalid', async (t) => {
     for (const url of ['', 'http://', 'http://fd00::1:2382/status', '/status']) {
       const answer = await aClient(t).send({ url, timeoutMs: TIMEOUT_MS }, t.signal);
       assert.equal(answer.kind, 'unknown', url);
     }
   });
 
-  it('does not wait for one slow server to ask another', async (t) => {
-    const silent = await serveTcp(t);
+  it('is not delayed by requests to another, slow server', async (t) => {
+    const unresponsive = await serveTcp(t);
     const origin = await serveHttp(t, (_request, response) => response.end('here'));
     const client = aClient(t);
-    const givenUp = new AbortController();
+    const controller = new AbortController();
     const stuck = Array.from({ length: 10 }, () =>
-      client.send({ url: silent, timeoutMs: TIMEOUT_MS }, givenUp.signal),
+      client.send({ url: unresponsive, timeoutMs: TIMEOUT_MS }, controller.signal),
     );
     assert.equal((await client.send({ url: origin, timeoutMs: TIMEOUT_MS }, t.signal)).kind, 'answered');
-    givenUp.abort();
+    controller.abort();
     assert.ok((await Promise.all(stuck)).every((answer) => answer.kind === 'unknown'));
   });
 
-  it('keeps its connections: many requests open few', async (t) => {
+  it('reuses connections', async (t) => {
     let connections = 0;
     const url = await serveTcp(t, (socket) => {
       connections += 1;

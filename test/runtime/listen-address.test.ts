@@ -4,7 +4,7 @@ import { it } from 'node:test';
 import { listenAt, parseListenAddress } from '../../src/runtime/listen-address.ts';
 import { NO_SIX_ON_LOOPBACK } from '../support/six-on-loopback.ts';
 
-it('an address to listen at has a port, and brackets around IPv6', () => {
+it('a listen address requires a port, and brackets around an IPv6 address', () => {
   assert.deepEqual(parseListenAddress('[::1]:8080'), { host: '::1', port: 8080 });
   assert.deepEqual(parseListenAddress('127.0.0.1:0'), { host: '127.0.0.1', port: 0 });
   assert.deepEqual(parseListenAddress(':8080'), { host: '::', port: 8080 });
@@ -14,7 +14,7 @@ it('an address to listen at has a port, and brackets around IPv6', () => {
 });
 
 for (const host of ['0.0.0.0', '::']) {
-  it(`a server at ${host} is found under both families`, { skip: NO_SIX_ON_LOOPBACK }, async (t) => {
+  it(`a server on ${host} is reachable over IPv4 and IPv6`, { skip: NO_SIX_ON_LOOPBACK }, async (t) => {
     const server = createServer((_, response) => response.end('here'));
     t.after(() => server.close());
     await listenAt(server, { host, port: 0 });

@@ -7,7 +7,7 @@ import { temporaryFolder } from '../support/local-cluster-kit.ts';
 
 const MODE = 0o700;
 
-test('makes a folder and those above it, and is content with what is there', (t) => {
+test('creates a directory and its parents, and accepts an existing directory', (t) => {
   const path = join(temporaryFolder(t), 'a', 'b', 'c');
   makeFolder(path, MODE);
   makeFolder(path, MODE);
@@ -15,7 +15,7 @@ test('makes a folder and those above it, and is content with what is there', (t)
   assert.equal(statSync(path).mode & 0o777, MODE);
 });
 
-test('fails where no folder can be made', (t) => {
+test('fails if the directory cannot be created', (t) => {
   const file = join(temporaryFolder(t), 'file');
   writeFileSync(file, '');
   assert.throws(() => makeFolder(file, MODE), { code: 'EEXIST' });

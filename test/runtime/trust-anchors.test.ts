@@ -1,4 +1,4 @@
-/** Which CAs our own ends of a TLS connection trust: the same as etcd. */
+/** quorate's TLS clients and servers must trust the same CAs as etcd. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
@@ -13,14 +13,14 @@ import { aForeignCa, type ForeignCa } from '../adapters/pki/a-foreign-ca.ts';
 const DAY_MS = 86_400_000;
 
 let root: ForeignCa;
-let between: ForeignCa;
+let intermediate: ForeignCa;
 let stranger: ForeignCa;
 let leaf: KeyPair;
 
 before(async () => {
   const nowMs = Date.now();
   root = await aForeignCa('root', 'P-256', nowMs);
-  between = await aForeignCa('between', 'P-256', nowMs, root);
+  intermediate = await aForeignCa('between', 'P-256', nowMs, root);
   stranger = await aForeignCa('between', 'P-256', nowMs, root);
   const request = {
     commonName: 'root',
@@ -29,11 +29,11 @@ before(async () => {
     usages: ['server', 'client'],
     lifeMs: DAY_MS,
   } as const;
-  leaf = await issueLeaf(between, request, nowMs);
+  leaf = await issueLeaf(intermediate, request, nowMs);
 });
 
-/** What a client hears that trusts `clientTrusts`, from a server that trusts `serverTrusts`; both show `leaf`. */
-async function answerTo(t: TestContext, clientTrusts: string, serverTrusts: string): Promise<string> {
+/** Returns the response for a client and a server that trust the specified CAs. Both present `leaf`. */
+async function requestWithTrust(t: TestContext, clientTrusts: string, serverTrusts: string): Promise<string> {
   const { certificate, key } = leaf;
   const server = createBoundedSecureServer(
     { connections: 4 },
@@ -52,18 +52,18 @@ async function answerTo(t: TestContext, clientTrusts: string, serverTrusts: stri
   return answer.kind === 'answered' ? answer.body : answer.kind;
 }
 
-describe('a CA that another one has signed', () => {
-  it('is trusted by clients and servers though its root is not there', async (t) => {
-    assert.equal(await answerTo(t, between.certificate, between.certificate), 'hello');
+describe('an intermediate CA', () => {
+  it('is trusted by clients and servers without its root', async (t) => {
+    assert.equal(await requestWithTrust(t, intermediate.certificate, intermediate.certificate), 'hello');
   });
 
-  it('vouches for nobody but those it has signed', async (t) => {
-    assert.equal(await answerTo(t, stranger.certificate, between.certificate), 'unknown');
-    assert.equal(await answerTo(t, between.certificate, stranger.certificate), 'unknown');
+  it('validates only the certificates that it signed', async (t) => {
+    assert.equal(await requestWithTrust(t, stranger.certificate, intermediate.certificate), 'unknown');
+    assert.equal(await requestWithTrust(t, intermediate.certificate, stranger.certificate), 'unknown');
   });
 });
 
-it('a root stays as it is, and so does what is no certificate', () => {
+it('leaves a root CA and invalid input unchanged', () => {
   for (const text of [root.certificate, 'nonsense', '', root.certificate.replace(/A/g, 'B')]) {
     assert.equal(trustAnchors(text), text);
   }

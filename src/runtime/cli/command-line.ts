@@ -3,10 +3,10 @@ import manifest from '../../../package.json' with { type: 'json' };
 import { failWith } from './fail-with.ts';
 import { exitOnUsageErrors } from './usage-errors.ts';
 
-/** The one of `package.json`, of which a bundle gets no more. */
+/** The version from `package.json`. A bundle includes no other field of that file. */
 export const VERSION: string = manifest.version;
 
-/** Runs the one of `commands` that the arguments of this process name. */
+/** Runs the command that the process arguments select from `commands`. */
 export function runCommandLine(description: string, commands: readonly Command[]): void {
   const program = new Command('quorate').description(description).version(VERSION);
   for (const command of commands) {
@@ -15,7 +15,7 @@ export function runCommandLine(description: string, commands: readonly Command[]
   runCommand(program);
 }
 
-/** Runs a program that is one command, with or without others below it. */
+/** Runs a program that consists of one command, with or without subcommands. */
 export function runCommand(program: Command): void {
   exitOnUsageErrors(program);
   program.parseAsync().catch(failWith);

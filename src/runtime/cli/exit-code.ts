@@ -1,9 +1,9 @@
-/** What every command's exit code means; documented in docs/errors.md. */
+/** The exit codes of all commands, documented in docs/errors.md. */
 export const EXIT = {
-  /** It did what was asked, and everything it checked held. */
+  /** The command succeeded, and all of its checks passed. */
   ok: 0,
-  /** It failed, or something it checked did not hold. */
+  /** The command or one of its checks failed. */
   failure: 1,
-  /** The command line or the configuration is wrong; nothing was done. */
+  /** The command line or the configuration is invalid; nothing was done. */
   usage: 2,
 } as const;

@@ -2,8 +2,8 @@ import type { Command } from 'commander';
 import { EXIT } from './exit-code.ts';
 
 /**
- * Makes every command of the tree exit with 2, after one clear line, when its command line is wrong; of
- * itself commander would exit with 1. Asking for help is no error.
+ * Makes `command` and its subcommands print one line and exit with 2 on a usage error; commander's default is 1. A
+ * request for help is not an error.
  */
 export function exitOnUsageErrors(command: Command): Command {
   command.exitOverride(({ exitCode, code }) =>
@@ -16,7 +16,9 @@ export function exitOnUsageErrors(command: Command): Command {
   return command;
 }
 
-/** commander begins with `error:` and may suggest a spelling on a line of its own. */
+/**
+ * Joins commander's message into one line. It starts with `error:` and may have a spelling suggestion on a second line.
+ */
 function oneLine(command: Command, text: string): string {
   const clause = text
     .replace(/^error: /, '')
@@ -25,7 +27,7 @@ function oneLine(command: Command, text: string): string {
   return `${pathOf(command)}: ${clause}\n`;
 }
 
-/** Such as `quorate demo`. */
+/** Returns the full name of a command, such as `quorate demo`. */
 export function pathOf(command: Command): string {
   return command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`;
 }

@@ -1,7 +1,7 @@
-/** Ctrl-C, a polite kill, and a terminal that was closed. */
+/** Ctrl-C, a graceful kill, and a closed terminal. */
 const INTERRUPTIONS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Runs `action` with a signal that fires on the first interruption; a second one ends the process. */
+/** Runs `action` with a signal that aborts on the first interruption. A second interruption terminates the process. */
 export async function interruptible<T>(action: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const interruption = new AbortController();
   const interrupt = (): void => interruption.abort(new Error('interrupted'));

@@ -1,11 +1,11 @@
-/** A picture redrawn in place on a terminal's alternate screen: only lines that changed are written. */
+/** Redraws output in place on a terminal's alternate screen, writing only the lines that changed. */
 export type ScreenStream = {
   readonly columns?: number;
   readonly rows?: number;
   write(text: string): unknown;
 };
 
-/** For terminals that do not tell their size, or say 0. */
+/** For terminals that do not report their size, or report 0. */
 const SIZE_DEFAULT = { columns: 80, rows: 24 };
 
 // xterm control sequences (invisible-island.net/xterm/ctlseqs): alternate screen, cursor, erasing.
@@ -35,7 +35,7 @@ export class LiveScreen {
     this.#stream.write(ENTER);
   }
 
-  /** Shows `lines`, made for the present `space`. */
+  /** Draws `lines`, which must fit the current `space`. */
   draw(lines: readonly string[]): void {
     if (!this.#isOpen) {
       return;
@@ -53,7 +53,7 @@ export class LiveScreen {
     }
   }
 
-  /** Gives the terminal back as it was; safe to call twice. */
+  /** Restores the terminal's previous contents. It is safe to call this twice. */
   close(): void {
     if (this.#isOpen) {
       this.#isOpen = false;

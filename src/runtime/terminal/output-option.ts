@@ -2,9 +2,9 @@ import { Option } from 'commander';
 
 export type OutputFormat = 'text' | 'json' | 'yaml';
 
-/** `-o, --output`: what a command prints on stdout. */
+/** Returns the `-o, --output` option, which selects the format of stdout. */
 export function outputOption(): Option {
-  return new Option('-o, --output <format>', 'what to print on stdout')
+  return new Option('-o, --output <format>', 'output format')
     .choices(['text', 'json', 'yaml'] satisfies OutputFormat[])
     .default('text');
 }

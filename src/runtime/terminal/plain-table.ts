@@ -1,7 +1,7 @@
 import Table from 'cli-table3';
 
-/** No lines: it is read by eyes and by `awk`. */
-const NO_LINES = {
+/** Tables have no borders, so that both people and `awk` can read them. */
+const NO_BORDERS = {
   top: '',
   'top-mid': '',
   'top-left': '',
@@ -19,10 +19,10 @@ const NO_LINES = {
   middle: '  ',
 };
 
-/** Columns as wide as they have to be, without a line at the end. */
+/** Formats a table with columns that fit their contents, without a trailing newline. */
 export function plainTable(titles: readonly string[], rows: readonly (readonly string[])[]): string {
   const table = new Table({
-    chars: NO_LINES,
+    chars: NO_BORDERS,
     head: [...titles],
     style: { head: [], border: [], 'padding-left': 0, 'padding-right': 0 },
   });

@@ -1,12 +1,12 @@
 import { dump } from 'js-yaml';
 import type { OutputFormat } from './output-option.ts';
 
-/** Prints a result in the format asked for: as an object for programs, or `text` for people. */
+/** Prints `result` as JSON or YAML, or prints `text`, depending on `format`. */
 export function printResult(format: OutputFormat, result: unknown, text: string): void {
   process.stdout.write(resultText(format, result, text));
 }
 
-/** The same as a text, which ends with a newline. */
+/** Returns what `printResult` prints, including the trailing newline. */
 export function resultText(format: OutputFormat, result: unknown, text: string): string {
   if (format === 'text') {
     return text;

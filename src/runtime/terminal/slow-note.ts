@@ -1,9 +1,9 @@
 import { type ProgressStream, waitLine } from './wait-line.ts';
 
-/** What is over sooner needs no word. */
+/** Faster work needs no progress message. */
 const SLOW_MS = 1_000;
 
-/** Does `work`, and says on `stream` what is being done if that takes longer than a second. */
+/** Runs `work`, and shows `text` on `stream` if the work takes longer than a second. */
 export async function noteIfSlow<T>(
   text: string,
   work: () => Promise<T>,

@@ -1,24 +1,24 @@
-/** Where progress is written: stderr, or what stands in for it. */
+/** The destination of progress messages: stderr, or a fake in tests. */
 export type ProgressStream = {
   readonly isTTY?: boolean;
   readonly columns?: number;
   write(text: string): unknown;
 };
 
-/** Says what is being waited for. */
-type WaitLine = {
+/** Shows the current progress message. */
+type ProgressLine = {
   readonly show: (text: string) => void;
-  /** Clears what is live on the terminal. */
+  /** Clears the message from the terminal. */
   readonly end: () => void;
 };
 
-/** For terminals that do not tell their width, or say 0. */
+/** For terminals that do not report their width, or report 0. */
 const COLUMNS_DEFAULT = 80;
 
 const CLEAR_LINE = '\r\u001b[2K';
 
-/** On a terminal one line redrawn in place, elsewhere one line for each text that differs from the last. */
-export function waitLine(stream: ProgressStream): WaitLine {
+/** Creates a line that is redrawn in place on a terminal. Other streams get a new line whenever the text changes. */
+export function waitLine(stream: ProgressStream): ProgressLine {
   let shown = '';
   if (stream.isTTY !== true) {
     const show = (text: string): void => {

@@ -3,16 +3,16 @@ import { test } from 'node:test';
 import { wholeNumber } from '../../../src/runtime/cli/option-values.ts';
 import fc from '../../support/fast-check.ts';
 
-test('takes whole numbers in their range, written as people write them', () => {
+test('accepts only plain decimal integers within the range', () => {
   const read = wholeNumber(0, 9);
   assert.equal(read('0'), 0);
   assert.equal(read('9'), 9);
   for (const text of ['10', '-1', '1.0', '1e0', '01', ' 1', '', '0x1', 'nine']) {
-    assert.throws(() => read(text), /Give a whole number from 0 to 9\./, text);
+    assert.throws(() => read(text), /from 0 to 9\./, text);
   }
 });
 
-test('gives back every number it takes', () => {
+test('returns every accepted number unchanged', () => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 32 - 1 }), (number) => {
       assert.equal(wholeNumber(0, 2 ** 32 - 1)(String(number)), number);

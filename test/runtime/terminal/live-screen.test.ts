@@ -23,7 +23,7 @@ test('writes only the lines that changed', () => {
   assert.deepEqual(stream.written, ['\u001b[2;1HTWO\u001b[K']);
 });
 
-test('draws everything anew when the terminal was resized', () => {
+test('redraws everything after the terminal is resized', () => {
   const stream = { ...aStream(), columns: 80, rows: 2 };
   const screen = new LiveScreen(stream);
   screen.open();
@@ -35,7 +35,7 @@ test('draws everything anew when the terminal was resized', () => {
   assert.match(stream.written[0] ?? '', /one.*two/s);
 });
 
-test('gives the terminal back once, and draws nothing afterwards', () => {
+test('restores the terminal once, and draws nothing afterwards', () => {
   const stream = aStream();
   const screen = new LiveScreen(stream);
   screen.open();
@@ -46,7 +46,7 @@ test('gives the terminal back once, and draws nothing afterwards', () => {
   assert.match(stream.written[1] ?? '', /\?25h.*\?1049l/s);
 });
 
-test('assumes a common size where the terminal tells none', () => {
+test('uses a default size if the terminal reports none', () => {
   assert.deepEqual(new LiveScreen(aStream()).space, { columns: 80, rows: 24 });
   assert.deepEqual(new LiveScreen(aStream(0, 0)).space, { columns: 80, rows: 24 });
 });
