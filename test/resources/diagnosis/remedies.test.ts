@@ -88,7 +88,6 @@ describe('withRemedy', () => {
   it('names only the setting for the image of the affected container', () => {
     const settingsFor = (container: string) =>
       withRemedy('Failed to pull image "x:1"', 'ImagePullBackOff', container).match(
-        // prose-check: allow
         /spec\.image|--agent-image/g,
       );
     assert.deepEqual(settingsFor('etcd'), ['spec.image']);
