@@ -1,4 +1,5 @@
-# Every night into a bucket, a month of them, and every change in between.
+# A nightly backup to an S3 bucket, kept for 30 days, with continuous backup for point-in-time recovery (PITR).
+# See docs/how-to/backup.md.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdBackup
 metadata:

@@ -1,5 +1,5 @@
-# At home in somebody else's cluster: an image from a mirror, a quota that counts limits, users from the range that
-# OpenShift gives a namespace, and a container beside etcd.
+# A cluster for a restricted environment. It uses an image from a private registry, sets limits for a ResourceQuota that
+# requires them, lets OpenShift assign the user ID, and adds a sidecar container. See docs/how-to/scheduling-and-resources.md.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -23,7 +23,7 @@ spec:
   podTemplate:
     imagePullSecrets:
       - name: mirror
-    # Merged as `kubectl patch` does it.
+    # Merged into the Pod spec as a strategic merge patch, like `kubectl patch`.
     spec:
       securityContext:
         $patch: replace

@@ -1,5 +1,7 @@
-# etcd asks clients who they are. The password of root is made up, and kept in Secret etcd-auth-root; that of app is
-# yours: kubectl create secret generic etcd-auth-app --from-literal=password=...
+# A cluster that requires authentication. The operator generates the root password and stores it in the Secret
+# etcd-auth-root. See docs/how-to/authentication.md. Create the password of the user "app" yourself:
+#
+#   kubectl create secret generic etcd-auth-app --from-literal=password=...
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -17,7 +19,8 @@ spec:
           passwordSecret:
             name: etcd-auth-app
           roles: [app]
-        # No password: whoever shows the certificate in Secret etcd-auth-user-dashboard-tls, which the operator issues.
+        # This user has no password. It authenticates with the client certificate that the operator issues and stores in the
+        # Secret etcd-auth-user-dashboard-tls.
         - name: dashboard
           roles: [reader]
       roles:

@@ -1,4 +1,4 @@
-# No Pods, all data and the whole membership kept, until `size` is 1 or more again.
+# A hibernated cluster. It runs no Pods, and keeps its data and membership. To resume the cluster, set `size` to 1 or more.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:

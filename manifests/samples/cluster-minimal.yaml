@@ -1,4 +1,4 @@
-# Three members with every default.
+# A three-member cluster with default settings.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:

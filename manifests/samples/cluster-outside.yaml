@@ -1,5 +1,6 @@
-# For clients outside of Kubernetes: a load balancer that lets in one network, and certificates with the names and
-# addresses under which clients reach it. With type NodePort, name the nodes' addresses instead.
+# A cluster for clients outside Kubernetes. A load balancer accepts connections from one network, and the server
+# certificates include the names and addresses that those clients connect to. With type NodePort, list the addresses of
+# the nodes in `extraSANs` instead. See docs/how-to/connecting-applications.md.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:

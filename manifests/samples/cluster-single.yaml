@@ -1,4 +1,4 @@
-# One member, for development: it is gone while its Pod is, and `size: 3` makes more of it at any time.
+# A single-member cluster for development. It is unavailable while its Pod is down. You can set `size: 3` at any time.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,5 +1,6 @@
-# Everything encrypted, with certificates that the operator makes, renews and replaces. It has to be let into the
-# namespace's Secrets once; TLSReady tells the command. Clients take the Secret etcd-tls-client-tls.
+# A cluster with TLS for all traffic. The operator issues and renews the certificates. Clients use the Secret
+# etcd-tls-client-tls. The operator needs access to Secrets in this namespace. If access is missing, the TLSReady condition
+# shows the command that grants it. See docs/how-to/tls.md.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# What one usually sets, in plain text.
+# A cluster with the most commonly used settings, without TLS. For production, see cluster-production.yaml.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:

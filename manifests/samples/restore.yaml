@@ -1,4 +1,4 @@
-# A new cluster from the newest of these backups.
+# Restores the newest backup of the schedule my-etcd-nightly into a new cluster. See docs/how-to/restore.md.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdRestore
 metadata:
