@@ -1,6 +1,6 @@
-# What the API server refuses of quorate's kinds that no schema can say; for Kubernetes 1.30 and newer.
+# Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:3cd2b90fcba840a2187dc0e60901aa07d5577c521d71e348c7cc2e9de628882c
+# Sources: sha256:b5b95f517fec04f1505f96f1868196d18f0040ce2dfff6f5ccd368b8e5173095
 #
 #   kubectl apply --server-side -f admission.yaml
 ---
@@ -346,7 +346,7 @@ metadata:
 spec:
   policyName: quorate-operator-limits
   validationActions: [Deny]
-  # Where nobody may write but who may change the operator itself.
+  # The limits are in the operator's namespace, so only users who can change the operator can change them.
   paramRef:
     name: quorate-operator-limits
     namespace: quorate-system

@@ -1,6 +1,6 @@
-# The operator of quorate, and the kinds it serves. On Kubernetes 1.30 and newer, apply admission.yaml, too.
+# The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:3cd2b90fcba840a2187dc0e60901aa07d5577c521d71e348c7cc2e9de628882c
+# Sources: sha256:b5b95f517fec04f1505f96f1868196d18f0040ce2dfff6f5ccd368b8e5173095
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -5070,7 +5070,7 @@ metadata:
     app.kubernetes.io/instance: quorate
     app.kubernetes.io/name: quorate
     app.kubernetes.io/version: 0.1.0
-# Only the operator's own Pods ask for the token.
+# Only the operator's Pods mount the token, by overriding this default.
 automountServiceAccountToken: false
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -5083,48 +5083,49 @@ metadata:
     app.kubernetes.io/name: quorate
     app.kubernetes.io/version: 0.1.0
 rules:
-  # What the operator may do wherever it serves clusters, and nothing else. A test compares this with what it does.
+  # The operator's RBAC rules in every namespace that it manages. A test compares them with the operator's API calls.
 
-  # It takes a cluster on and lets it go: finalizer and annotations, by server-side apply.
+  # `patch` adds and removes a cluster's finalizer and annotations, using server-side apply.
   - apiGroups: [etcd.etcd.io]
     resources: [etcdclusters]
     verbs: [list, watch, patch]
   - apiGroups: [etcd.etcd.io]
     resources: [etcdbackups, etcdrestores]
     verbs: [list, watch]
-  # Objects of backups go after their `ttl`. `create` and `get` are for schedules, whose Jobs make such objects: what they may do,
-  # the operator must be allowed to, or it could not grant it.
+  # `delete` removes EtcdBackups after their `ttl`. The Jobs of a schedule need `create` and `get` to record their runs, and the
+  # operator can grant only permissions that it holds.
   - apiGroups: [etcd.etcd.io]
     resources: [etcdbackups]
     verbs: [create, get, delete]
-  # A restore may create a cluster, and deletes that cluster again if it fails before the cluster gets any Pod.
+  # A restore can create a cluster. If the restore fails before that cluster has any Pod, the operator deletes the cluster.
   - apiGroups: [etcd.etcd.io]
     resources: [etcdclusters]
     verbs: [create, delete]
-  # It holds the object of a restore until the cluster has one data or the other, and makes one where a spec declares a recovery.
+  # `patch` keeps a finalizer on an EtcdRestore until the restore is complete or rolled back. `create` starts the recovery that a
+  # cluster's spec requests.
   - apiGroups: [etcd.etcd.io]
     resources: [etcdrestores]
     verbs: [get, create, patch]
-  # Jobs move data between clusters and stores. That of a restore goes once every member has the data.
+  # Jobs copy data between clusters and backup stores. A restore Job is deleted after every member has received the data.
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [batch]
     resources: [cronjobs]
     verbs: [get, list, watch, create, patch, delete]
-  # One for each schedule that stores the changes between its backups, too.
+  # Each schedule with continuous backup has one Deployment.
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [etcd.etcd.io]
     resources: [etcdclusters/status, etcdbackups/status, etcdrestores/status]
     verbs: [patch]
-  # Objects of a cluster name it as the owner whose deletion waits for them (OwnerReferencesPermissionEnforcement).
+  # The owner references on a cluster's objects set `blockOwnerDeletion` (see OwnerReferencesPermissionEnforcement).
   - apiGroups: [etcd.etcd.io]
     resources: [etcdclusters/finalizers]
     verbs: [update]
 
-  # Applying an object that is absent takes `create` beside `patch`.
+  # Server-side apply needs `create` in addition to `patch` if the object does not exist.
   - apiGroups: ['']
     resources: [services, serviceaccounts]
     verbs: [get, list, watch, create, patch]
@@ -5137,36 +5138,37 @@ rules:
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch, delete]
-  # `update` is for the agents: what they may do, the operator must be allowed to, or it could not grant it.
+  # The agents need `update`, and the operator can grant only permissions that it holds.
   - apiGroups: ['']
     resources: [configmaps]
     verbs: [get, list, watch, create, patch, update, delete]
-  # Each cluster's agents get a Role of their own, by names: get the StatefulSet and its Pods, get and update the record.
+  # The agents of each cluster get their own Role, restricted by name. It allows them to get the StatefulSet and its Pods, and to
+  # get and update the formation record.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [roles, rolebindings]
     verbs: [get, list, watch, create, patch]
 
-  # Pods are made by the StatefulSet; the operator replaces outdated ones, one at a time.
+  # The StatefulSet creates the Pods. The operator deletes outdated Pods, one at a time.
   - apiGroups: ['']
     resources: [pods]
     verbs: [get, list, watch, delete]
-  # It evicts none itself: the Job that defragments a cluster does, and what that may do, the operator must be allowed to.
+  # The operator does not evict Pods. The defragmentation Job does, and the operator can grant only permissions that it holds.
   - apiGroups: ['']
     resources: [pods/eviction]
     verbs: [create]
-  # Volumes are claimed before their Pods are wanted, and grow. Deleted are only those of members that were scaled away and
-  # have left, where a cluster's `retentionPolicy.whenScaled` is `Delete`.
+  # The operator creates PVCs before their Pods, and expands them. It deletes the PVC of a member that was removed by a scale-down
+  # if `retentionPolicy.whenScaled` is `Delete`, PVCs that were never bound, and PVCs of local volumes on lost nodes.
   - apiGroups: ['']
     resources: [persistentvolumeclaims]
     verbs: [get, list, watch, create, patch, delete]
-  # It writes its own, and reads why a Pod cannot be made or started.
+  # The operator records its own Events, and reads Events to find out why a Pod cannot be created or started.
   - apiGroups: ['']
     resources: [events]
     verbs: [list, create, update]
 
-  # What the operator may do where it serves all namespaces, beside the other rules.
+  # Additional RBAC rules for an operator that manages all namespaces.
 
-  # Whether the node that has a member's local volume is gone for good. Without this, people delete such a volume themselves.
+  # Detects that the node of a member's local volume is permanently lost. Without these rules, you must delete the PVC manually.
   - apiGroups: ['']
     resources: [persistentvolumes]
     verbs: [get]
@@ -5184,11 +5186,11 @@ metadata:
     app.kubernetes.io/name: quorate
     app.kubernetes.io/version: 0.1.0
 rules:
-  # What the operator does about certificates, in the namespaces where it may. It never lists or watches any Secret.
+  # RBAC rules for managing certificates, granted per namespace. The operator never lists or watches Secrets.
   - apiGroups: ['']
     resources: [secrets]
     verbs: [get, create, update]
-  # Asks cert-manager, where `spec.security.tls.issuerRef` names an issuer.
+  # Requests certificates from cert-manager if `spec.security.tls.issuerRef` is set.
   - apiGroups: [cert-manager.io]
     resources: [certificates]
     verbs: [create, patch]
@@ -5258,7 +5260,7 @@ metadata:
     app.kubernetes.io/name: quorate
     app.kubernetes.io/version: 0.1.0
 rules:
-  # A name cannot limit `create`: the API server does not know it yet.
+  # `create` cannot be restricted by name, because the name is not known when the request is authorized.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [create]
@@ -5336,7 +5338,7 @@ spec:
     spec:
       serviceAccountName: quorate-operator
       automountServiceAccountToken: true
-      # Enough to end a pass and to give the Lease back, so that the next one works at once.
+      # Allows time to finish a reconcile and release the Lease, so that the next operator takes over immediately.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -5360,11 +5362,11 @@ spec:
             - --log-level=info
             - --metrics-bind-address=:8080
             - --health-probe-bind-address=:8081
-            # Releases side by side in one namespace do not wait for each other.
+            # Each release has its own Lease, so that releases in the same namespace do not block each other.
             - --lease-name=quorate-operator
             - --secrets-role=quorate-operator-secrets
           env:
-            # Where the Lease is.
+            # The namespace of the leader election Lease.
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef:

@@ -1,7 +1,7 @@
-# What the Prometheus operator needs: whom to scrape, and when to alert. docs/runbooks explains each alert.
-# kube-prometheus-stack selects by the label `release`. If your Helm release has another name, change that label.
+# Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
+# kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:3cd2b90fcba840a2187dc0e60901aa07d5577c521d71e348c7cc2e9de628882c
+# Sources: sha256:b5b95f517fec04f1505f96f1868196d18f0040ce2dfff6f5ccd368b8e5173095
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---
@@ -28,7 +28,7 @@ spec:
       path: /metrics
       interval: 30s
       relabelings:
-        # kube-prometheus-stack applies its rules for the control plane to every job with "etcd" in its name.
+        # kube-prometheus-stack applies its control plane rules to every job with "etcd" in its name.
         - targetLabel: job
           replacement: quorate-member
         - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component]
@@ -50,7 +50,7 @@ spec:
         - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component, __meta_kubernetes_pod_label_app_kubernetes_io_instance]
           regex: archive;(.+)-archive
           targetLabel: backup
-    # The agents, whose port Pods do not declare.
+    # Scrapes the agents. The Pods do not declare the agent's metrics port, so the address is rewritten.
     - port: metrics
       path: /metrics
       interval: 30s
@@ -102,8 +102,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: Etcd cluster is down
-            description: "{{ $labels.namespace }}/{{ $labels.cluster }} has not served with a quorum for five minutes. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why."
+            summary: etcd cluster is down
+            description: Cluster {{ $labels.namespace }}/{{ $labels.cluster }} has had no quorum of serving members for 5 minutes, so reads and writes fail. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
             runbook_url: docs/runbooks/EtcdClusterDown.md
         - alert: EtcdNoLeader
           expr: max by (cluster, namespace) (etcd_server_has_leader{cluster!="",member!=""}) == 0
@@ -111,8 +111,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: Etcd cluster has no leader
-            description: Members of {{ $labels.namespace }}/{{ $labels.cluster }} run and none has a leader, so that nothing can be written. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
+            summary: etcd cluster has no leader
+            description: Members of cluster {{ $labels.namespace }}/{{ $labels.cluster }} are running, but none of them has a leader, so writes fail. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
             runbook_url: docs/runbooks/EtcdNoLeader.md
         - alert: EtcdQuorumAtRisk
           expr: (min by (cluster, namespace) (quorate_cluster_spare_voters) or min by (cluster, namespace) (last_over_time(quorate_cluster_spare_voters[4m]))) == 0 and (max by (cluster, namespace) (quorate_cluster_members_wanted) or max by (cluster, namespace) (last_over_time(quorate_cluster_members_wanted[4m]))) >= 3 and (max by (cluster, namespace) (etcd_cluster_health) or max by (cluster, namespace) (last_over_time(etcd_cluster_health[4m]))) == 1
@@ -120,8 +120,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Etcd cluster is one failure away from losing its quorum
-            description: "{{ $labels.namespace }}/{{ $labels.cluster }} serves, and stops to if one more voter fails. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why."
+            summary: etcd cluster is one failure away from losing quorum
+            description: Cluster {{ $labels.namespace }}/{{ $labels.cluster }} is available, but will lose quorum if one more voting member fails. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
             runbook_url: docs/runbooks/EtcdQuorumAtRisk.md
         - alert: EtcdMemberDown
           expr: (min by (cluster, namespace, member) (quorate_member_serving) or min by (cluster, namespace, member) (last_over_time(quorate_member_serving[4m]))) == 0 unless on (cluster, namespace, member) quorate_member_learner_since_timestamp_seconds
@@ -129,8 +129,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Etcd member does not serve
-            description: "{{ $labels.namespace }}/{{ $labels.member }} has not served clients for ten minutes. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why."
+            summary: etcd member is down
+            description: Member {{ $labels.namespace }}/{{ $labels.member }} has not served clients for 10 minutes. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
             runbook_url: docs/runbooks/EtcdMemberDown.md
         - alert: EtcdLearnerStuck
           expr: time() - max by (cluster, namespace, member) (quorate_member_learner_since_timestamp_seconds) > 900
@@ -138,8 +138,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Etcd member does not become a voter
-            description: "{{ $labels.namespace }}/{{ $labels.member }} has been a learner for a quarter of an hour; it has no vote, and holds up others that join. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why."
+            summary: etcd learner has not been promoted
+            description: Member {{ $labels.namespace }}/{{ $labels.member }} has been a non-voting learner for more than 15 minutes, and can block other members from joining. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
             runbook_url: docs/runbooks/EtcdLearnerStuck.md
         - alert: EtcdAgentSilent
           expr: (min by (cluster, namespace, member) (quorate_member_agent_answering) or min by (cluster, namespace, member) (last_over_time(quorate_member_agent_answering[4m]))) == 0
@@ -147,8 +147,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Agent beside an etcd member does not answer
-            description: The agent of {{ $labels.namespace }}/{{ $labels.member }} does not answer the operator. etcd serves on, but could not start again. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
+            summary: Agent of an etcd member is not responding
+            description: The agent of member {{ $labels.namespace }}/{{ $labels.member }} has not responded to the operator for 10 minutes. etcd keeps serving, but cannot restart without its agent. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
             runbook_url: docs/runbooks/EtcdAgentSilent.md
         - alert: EtcdNeedsHuman
           expr: (max by (cluster, namespace) (quorate_cluster_needs_human) or max by (cluster, namespace) (last_over_time(quorate_cluster_needs_human[4m]))) == 1
@@ -156,8 +156,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Etcd cluster waits for a human
-            description: Something in {{ $labels.namespace }}/{{ $labels.cluster }} does not go on by itself. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
+            summary: etcd cluster requires manual intervention
+            description: Cluster {{ $labels.namespace }}/{{ $labels.cluster }} has a problem that cannot be resolved automatically. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to see the cause and what to do.
             runbook_url: docs/runbooks/EtcdNeedsHuman.md
         - alert: EtcdOperatorSilent
           expr: absent(quorate_operator_leading == 1)
@@ -165,8 +165,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: No etcd operator works
-            description: Clusters serve and heal, but none is changed, and all alerts about them are silent. `kubectl get pods -A -l app.kubernetes.io/component=operator,app.kubernetes.io/name=quorate` shows the operator.
+            summary: No etcd operator is active
+            description: No operator has been active for 10 minutes, or Prometheus cannot scrape it. Clusters keep serving and repair lost members, but spec changes are not applied, and most other alerts cannot fire. Run `kubectl get pods -A -l app.kubernetes.io/component=operator,app.kubernetes.io/name=quorate` to check the operator's Pods.
             runbook_url: docs/runbooks/EtcdOperatorSilent.md
         - alert: EtcdStatusOutdated
           expr: time() - (max by (cluster, namespace) (quorate_cluster_observed_timestamp_seconds) or max by (cluster, namespace) (last_over_time(quorate_cluster_observed_timestamp_seconds[4m]))) > 1200
@@ -174,8 +174,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Etcd operator does not get to a cluster
-            description: The operator has not looked at {{ $labels.namespace }}/{{ $labels.cluster }} for twenty minutes; its status and alerts may be outdated. `kubectl get pods -A -l app.kubernetes.io/component=operator,app.kubernetes.io/name=quorate` shows whose log tells why.
+            summary: etcd operator is not reconciling a cluster
+            description: The operator has not reconciled cluster {{ $labels.namespace }}/{{ $labels.cluster }} for more than 20 minutes, so the cluster's status and alerts may be out of date. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}`, and then read the log of the operator Pod that `kubectl get pods -A -l app.kubernetes.io/component=operator,app.kubernetes.io/name=quorate` lists.
             runbook_url: docs/runbooks/EtcdStatusOutdated.md
         - alert: EtcdNotScraped
           expr: (max by (cluster, namespace) (quorate_cluster_members_serving) or max by (cluster, namespace) (last_over_time(quorate_cluster_members_serving[4m]))) > 0 unless on (cluster, namespace) etcd_server_has_leader{cluster!="",member!=""}
@@ -183,8 +183,8 @@ spec:
           labels:
             severity: info
           annotations:
-            summary: Metrics of an etcd cluster are not collected
-            description: Prometheus does not reach port 2381 of {{ $labels.namespace }}/{{ $labels.cluster }}, so that nothing tells of a lost leader or of slow disks. `kubectl get podmonitors -A` shows whether there is a PodMonitor.
+            summary: Metrics of an etcd cluster are not scraped
+            description: Prometheus is not scraping port 2381 of the members of cluster {{ $labels.namespace }}/{{ $labels.cluster }}, so the alerts for leader loss and slow disks cannot fire. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to check the cluster, and `kubectl get podmonitors -A` to check that a PodMonitor exists.
             runbook_url: docs/runbooks/EtcdNotScraped.md
         - alert: EtcdDatabaseNearQuota
           expr: (max by (cluster, namespace) (quorate_cluster_database_size_bytes) or max by (cluster, namespace) (last_over_time(quorate_cluster_database_size_bytes[4m]))) / (max by (cluster, namespace) (quorate_cluster_database_quota_bytes) or max by (cluster, namespace) (last_over_time(quorate_cluster_database_quota_bytes[4m]))) > 0.8
@@ -192,8 +192,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Etcd database is close to its quota
-            description: The database of {{ $labels.namespace }}/{{ $labels.cluster }} takes {{ $value | humanizePercentage }} of its quota; at 100% etcd refuses writes. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
+            summary: etcd database is close to its quota
+            description: The database of cluster {{ $labels.namespace }}/{{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its quota. At 100%, etcd rejects writes. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to see what to do.
             runbook_url: docs/runbooks/EtcdDatabaseNearQuota.md
         - alert: EtcdDiskSlow
           expr: histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{cluster!="",member!=""}[5m]))) > 0.5
@@ -202,7 +202,7 @@ spec:
             severity: warning
           annotations:
             summary: Disk of an etcd member is slow
-            description: One of a hundred writes of {{ $labels.namespace }}/{{ $labels.member }} to its disk takes {{ $value | humanizeDuration }} or longer. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
+            description: The 99th percentile of WAL fsync latency on member {{ $labels.namespace }}/{{ $labels.member }} is {{ $value | humanizeDuration }}. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
             runbook_url: docs/runbooks/EtcdDiskSlow.md
         - alert: EtcdLeaderFlapping
           expr: max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total{cluster!="",member!=""}[15m])) >= 4
@@ -210,8 +210,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Leader of an etcd cluster changes again and again
-            description: "{{ $labels.namespace }}/{{ $labels.cluster }} has had {{ $value | humanize }} leaders within a quarter of an hour; writes wait at each change. `kubectl get events -n {{ $labels.namespace }} --field-selector involvedObject.name={{ $labels.cluster }},reason=LeaderChanged` shows who led."
+            summary: etcd cluster has frequent leader changes
+            description: Cluster {{ $labels.namespace }}/{{ $labels.cluster }} has had {{ $value | humanize }} leader changes in the last 15 minutes. Writes stall at each change. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to see the leader changes and related Events.
             runbook_url: docs/runbooks/EtcdLeaderFlapping.md
         - alert: EtcdBackupStale
           expr: (max by (cluster, namespace, backup) (quorate_backup_late) or max by (cluster, namespace, backup) (last_over_time(quorate_backup_late[4m]))) == 1
@@ -219,8 +219,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Backup of an etcd cluster is missing
-            description: The schedule {{ $labels.backup }} does not back up {{ $labels.namespace }}/{{ $labels.cluster }} as its spec promises. `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` names the cause.
+            summary: Scheduled backup of an etcd cluster is overdue or failing
+            description: Backup schedule {{ $labels.backup }} of cluster {{ $labels.namespace }}/{{ $labels.cluster }} is overdue or failing. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
             runbook_url: docs/runbooks/EtcdBackupStale.md
         - alert: EtcdBackupUnverified
           expr: time() - ((max by (cluster, namespace, backup) (quorate_backup_last_verified_timestamp_seconds) or max by (cluster, namespace, backup) (last_over_time(quorate_backup_last_verified_timestamp_seconds[4m]))) or (max by (cluster, namespace, backup) (quorate_backup_created_timestamp_seconds) or max by (cluster, namespace, backup) (last_over_time(quorate_backup_created_timestamp_seconds[4m])))) > 31 * 86400
@@ -228,8 +228,8 @@ spec:
           labels:
             severity: info
           annotations:
-            summary: Backups of an etcd cluster were not restored for a month
-            description: Nobody knows whether a backup of {{ $labels.namespace }}/{{ $labels.backup }} can be restored. `kubectl describe etcdbackup {{ $labels.backup }} -n {{ $labels.namespace }}` tells why.
+            summary: Backups of an etcd cluster have not passed a restore test for a month
+            description: No backup of schedule {{ $labels.backup }} of cluster {{ $labels.namespace }}/{{ $labels.cluster }} has passed a restore test in the last 31 days. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to check for failed tests. If the EtcdBackup has no restore test, set spec.drill.
             runbook_url: docs/runbooks/EtcdBackupUnverified.md
         - alert: EtcdArchiveBehind
           expr: ((max by (cluster, namespace, backup) (quorate_archive_lag_seconds) or max by (cluster, namespace, backup) (last_over_time(quorate_archive_lag_seconds[4m]))) > 300 or ((max by (cluster, namespace, backup) (quorate_backup_continuous) or max by (cluster, namespace, backup) (last_over_time(quorate_backup_continuous[4m]))) == 1 unless on (cluster, namespace, backup) quorate_archive_lag_seconds)) and on (cluster, namespace) etcd_server_has_leader{cluster!="",member!=""} == 1
@@ -237,8 +237,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Changes of an etcd cluster are not stored
-            description: "{{ $labels.namespace }}/{{ $labels.backup }} does not store what changes in {{ $labels.namespace }}/{{ $labels.cluster }}: a restore would lose it. `kubectl describe etcdbackup {{ $labels.backup }} -n {{ $labels.namespace }}` tells why."
+            summary: Continuous backup of an etcd cluster is behind
+            description: Continuous backup {{ $labels.backup }} has not stored the recent changes of cluster {{ $labels.namespace }}/{{ $labels.cluster }}, so a restore would lose them. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
             runbook_url: docs/runbooks/EtcdArchiveBehind.md
         - alert: EtcdCertificateExpiring
           expr: (min by (cluster, namespace, certificate) (quorate_certificate_expiry_seconds{certificate!=""}) or min by (cluster, namespace, certificate) (last_over_time(quorate_certificate_expiry_seconds{certificate!=""}[4m]))) < 7 * 86400
@@ -247,7 +247,7 @@ spec:
             severity: warning
           annotations:
             summary: Certificate of an etcd cluster is about to expire
-            description: The certificate {{ $labels.certificate }} of {{ $labels.namespace }}/{{ $labels.cluster }} is good for {{ $value | humanizeDuration }} more and was not renewed in time. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
+            description: Certificate {{ $labels.certificate }} of cluster {{ $labels.namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }} and has not been renewed. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
             runbook_url: docs/runbooks/EtcdCertificateExpiring.md
         - alert: EtcdVersionHasKnownBugs
           expr: (max by (cluster, namespace) (quorate_cluster_known_bugs) or max by (cluster, namespace) (last_over_time(quorate_cluster_known_bugs[4m]))) == 1
@@ -255,8 +255,8 @@ spec:
           labels:
             severity: info
           annotations:
-            summary: Etcd cluster runs a version with known bugs
-            description: The version of {{ $labels.namespace }}/{{ $labels.cluster }} has a serious bug that a newer patch fixes. `kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.
+            summary: etcd cluster runs a version with known bugs
+            description: Cluster {{ $labels.namespace }}/{{ $labels.cluster }} runs an etcd version with a serious bug that is fixed in a newer patch release. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to see which version to upgrade to.
             runbook_url: docs/runbooks/EtcdVersionHasKnownBugs.md
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -280,10 +280,10 @@ spec:
     - port: metrics
       path: /metrics
       interval: 30s
-      # Gauges of clusters carry the cluster's own namespace.
+      # Keeps the `namespace` label of cluster metrics, which is the namespace of the etcd cluster.
       honorLabels: true
       relabelings:
-        # The default, the name of the Service, may contain "etcd"; see the PodMonitor.
+        # The default job name is the Service name, which may contain "etcd". See the PodMonitor.
         - targetLabel: job
           replacement: quorate-operator
       metricRelabelings:

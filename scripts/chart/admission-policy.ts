@@ -1,4 +1,4 @@
-/** What a ValidatingAdmissionPolicy (Kubernetes 1.30) says of our kinds: all that a schema cannot. */
+/** Builds the ValidatingAdmissionPolicies (Kubernetes 1.30) for the rules that a CRD schema cannot express. */
 
 import { ifGiven } from '../../src/api/validation/cel.ts';
 import { LIMITS, SIZE_DEFAULT } from '../../src/api/validation/cluster-request-rules.ts';
@@ -6,9 +6,9 @@ import { KIND_RULES } from '../../src/api/validation/kind-rules.ts';
 import { celVolumeSize } from '../../src/api/validation/storage-rules.ts';
 import { JOB_ANNOTATION } from '../../src/resources/backup/backup-order.ts';
 
-/** The `spec` of a policy, as far as it is made of the rules. */
+/** The fields of a policy's `spec` that are generated from the validation rules. */
 export type PolicySpec = {
-  /** In-process and without a network: nothing but a mistake of ours makes it fail. */
+  /** Policies run inside the API server without network calls, so only a bug in an expression can make one fail. */
   readonly failurePolicy: 'Fail';
   readonly paramKind?: { readonly apiVersion: 'v1'; readonly kind: 'ConfigMap' };
   readonly matchConstraints: { readonly resourceRules: readonly ResourceRule[] };
@@ -30,23 +30,23 @@ type Validation = {
   readonly reason: 'Invalid' | 'Forbidden';
 };
 
-/** Nothing may keep the finalizers of an object from going. */
-const NOT_LEAVING = {
+/** Skips objects that are being deleted, so that a policy never blocks the removal of finalizers. */
+const NOT_DELETING = {
   name: 'not-leaving',
   expression: 'oldObject == null || !has(oldObject.metadata.deletionTimestamp)',
 };
 
-/** The rules that need nothing but the request. */
+/** Returns the policy for the rules that depend only on the admission request. */
 export function requestPolicy(): PolicySpec {
-  const guarded = (['EtcdCluster', 'EtcdBackup', 'EtcdRestore'] as const).flatMap((kind) => {
+  const validations = (['EtcdCluster', 'EtcdBackup', 'EtcdRestore'] as const).flatMap((kind) => {
     const { rules, requests } = KIND_RULES[kind];
     const beyondSchema = rules.flatMap(({ policyCel, message }) =>
       policyCel === undefined ? [] : [{ expression: `object == null || ${policyCel}`, message }],
     );
-    const others = requests
+    const requestRules = requests
       .filter(({ isAboutLimits }) => !isAboutLimits)
       .map(({ policyCel, message }) => ({ expression: policyCel, message }));
-    return [...beyondSchema, ...others].map(({ expression, message }) => ({
+    return [...beyondSchema, ...requestRules].map(({ expression, message }) => ({
       expression: `request.kind.kind != '${kind}' || ${expression}`,
       message,
       reason: 'Invalid' as const,
@@ -56,33 +56,33 @@ export function requestPolicy(): PolicySpec {
     failurePolicy: 'Fail',
     matchConstraints: {
       resourceRules: [
-        matching(['etcdclusters'], ['CREATE', 'UPDATE', 'DELETE']),
-        matching(['etcdbackups', 'etcdrestores'], ['CREATE', 'UPDATE']),
+        buildResourceRule(['etcdclusters'], ['CREATE', 'UPDATE', 'DELETE']),
+        buildResourceRule(['etcdbackups', 'etcdrestores'], ['CREATE', 'UPDATE']),
       ],
     },
-    matchConditions: [NOT_LEAVING],
-    validations: guarded,
+    matchConditions: [NOT_DELETING],
+    validations,
   };
 }
 
-/** The rules that compare with limits, which a ConfigMap holds. `kubectl scale` goes by the subresource. */
+/** Returns the policy that enforces the limits in a ConfigMap. It also matches the subresource of `kubectl scale`. */
 export function limitsPolicy(): PolicySpec {
   return {
     failurePolicy: 'Fail',
     paramKind: { apiVersion: 'v1', kind: 'ConfigMap' },
     matchConstraints: {
-      resourceRules: [matching(['etcdclusters', 'etcdclusters/scale'], ['CREATE', 'UPDATE'])],
+      resourceRules: [buildResourceRule(['etcdclusters', 'etcdclusters/scale'], ['CREATE', 'UPDATE'])],
     },
-    matchConditions: [NOT_LEAVING],
+    matchConditions: [NOT_DELETING],
     variables: [
-      // A request about the object itself has no such field (Kubernetes 1.34).
+      // A request for the main resource has no `subResource` field (Kubernetes 1.34).
       { name: 'isScale', expression: "has(request.subResource) && request.subResource == 'scale'" },
-      { name: 'maxSize', expression: limit(LIMITS.size) },
-      { name: 'maxVolumeSize', expression: limit(LIMITS.volumeSize) },
-      { name: 'size', expression: size('object') },
-      { name: 'oldSize', expression: size('oldObject') },
-      { name: 'volumeSize', expression: volumeSize('object') },
-      { name: 'oldVolumeSize', expression: volumeSize('oldObject') },
+      { name: 'maxSize', expression: celLimit(LIMITS.size) },
+      { name: 'maxVolumeSize', expression: celLimit(LIMITS.volumeSize) },
+      { name: 'size', expression: celClusterSize('object') },
+      { name: 'oldSize', expression: celClusterSize('oldObject') },
+      { name: 'volumeSize', expression: celRequestedVolumeSize('object') },
+      { name: 'oldVolumeSize', expression: celRequestedVolumeSize('oldObject') },
     ],
     validations: KIND_RULES.EtcdCluster.requests
       .filter(({ isAboutLimits }) => isAboutLimits)
@@ -91,8 +91,9 @@ export function limitsPolicy(): PolicySpec {
 }
 
 /**
- * The operator acts on these objects with its own permissions. Their authors must be allowed to do the same directly:
- * a user who can write an EtcdCluster, or create Pods, can already mount any Secret and read the cluster's data.
+ * Returns the policy that checks the permissions of users who create backups and restores. The operator acts on these
+ * objects with its own permissions, so their authors must be allowed to do the same directly. A user who can write an
+ * EtcdCluster, or create Pods, can already mount any Secret and read the cluster's data.
  */
 export function authorsPolicy(): PolicySpec {
   const clusters = "authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace)";
@@ -106,19 +107,21 @@ export function authorsPolicy(): PolicySpec {
   });
   return {
     failurePolicy: 'Fail',
-    matchConstraints: { resourceRules: [matching(['etcdbackups', 'etcdrestores'], ['CREATE', 'UPDATE'])] },
-    matchConditions: [NOT_LEAVING],
+    matchConstraints: {
+      resourceRules: [buildResourceRule(['etcdbackups', 'etcdrestores'], ['CREATE', 'UPDATE'])],
+    },
+    matchConditions: [NOT_DELETING],
     variables: [
       { name: 'isRestore', expression: "request.kind.kind == 'EtcdRestore' && oldObject == null" },
       {
         name: 'isReplace',
         expression: "has(object.spec.restoreType) && object.spec.restoreType == 'Replace'",
       },
-      // A schedule's Job records each of its runs as an EtcdBackup, for which the operator starts nothing.
-      { name: 'isRun', expression: isRun('object') },
+      // A schedule's Job records each run as an EtcdBackup. The operator does not start a backup for such a record.
+      { name: 'isRun', expression: celIsRun('object') },
       {
         name: 'isUnchanged',
-        expression: `oldObject != null && object.spec == oldObject.spec && !(${isRun('oldObject')})`,
+        expression: `oldObject != null && object.spec == oldObject.spec && !(${celIsRun('oldObject')})`,
       },
     ],
     validations: [
@@ -138,30 +141,30 @@ export function authorsPolicy(): PolicySpec {
   };
 }
 
-function isRun(root: 'object' | 'oldObject'): string {
+function celIsRun(root: 'object' | 'oldObject'): string {
   return `!has(${root}.spec.schedule) && has(${root}.metadata.annotations) && '${JOB_ANNOTATION}' in ${root}.metadata.annotations`;
 }
 
-function matching(
+function buildResourceRule(
   resources: readonly string[],
   operations: ResourceRule['operations'],
 ): PolicySpec['matchConstraints']['resourceRules'][number] {
   return { apiGroups: ['etcd.etcd.io'], apiVersions: ['*'], resources, operations };
 }
 
-/** Empty where there is none. */
-function limit(name: string): string {
-  const own = `request.namespace + '.${name}'`;
-  return `!has(params.data) ? '' : ${own} in params.data ? params.data[${own}] : '${name}' in params.data ? params.data['${name}'] : ''`;
+/** Returns CEL for the namespace's limit, or else the global limit, or else an empty string. */
+function celLimit(name: string): string {
+  const namespaced = `request.namespace + '.${name}'`;
+  return `!has(params.data) ? '' : ${namespaced} in params.data ? params.data[${namespaced}] : '${name}' in params.data ? params.data['${name}'] : ''`;
 }
 
-/** A Scale leaves out a size of 0. */
-function size(root: 'object' | 'oldObject'): string {
-  const [replicas, own] = [`${root}.spec.replicas`, `${root}.spec.size`];
-  return `variables.isScale ? ${ifGiven(replicas, replicas, '0')} : ${ifGiven(own, own, String(SIZE_DEFAULT))}`;
+/** Returns CEL for the cluster size. A Scale object omits `replicas` if the size is 0. */
+function celClusterSize(root: 'object' | 'oldObject'): string {
+  const [replicas, specSize] = [`${root}.spec.replicas`, `${root}.spec.size`];
+  return `variables.isScale ? ${ifGiven(replicas, replicas, '0')} : ${ifGiven(specSize, specSize, String(SIZE_DEFAULT))}`;
 }
 
-/** A Scale has no volumes, and so never larger ones than before. */
-function volumeSize(root: 'object' | 'oldObject'): string {
+/** Returns CEL for the volume size. It is 0 for a Scale object, which cannot change the volumes. */
+function celRequestedVolumeSize(root: 'object' | 'oldObject'): string {
   return `variables.isScale ? 0.0 : ${celVolumeSize(`${root}.spec`)}`;
 }

@@ -1,4 +1,4 @@
-/** `manifests/install.yaml` and `admission.yaml`: the chart with its defaults, for `kubectl apply`. */
+/** Renders the chart with its default values into plain manifests for `kubectl apply`. */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
@@ -9,22 +9,22 @@ import { CHART, MONITORING } from '../generate-chart.ts';
 import { HELM } from '../tools/go-tools.ts';
 
 export const INSTALL_FILE = 'manifests/install.yaml';
-/** By itself, since a Kubernetes before 1.30 knows no such objects, and kubectl would fail half-way. */
+/** A separate file, because Kubernetes versions before 1.30 lack these kinds, and kubectl would fail partway through. */
 export const ADMISSION_FILE = 'manifests/admission.yaml';
-/** By itself, since only the Prometheus operator has such kinds. */
+/** A separate file, because these kinds exist only if the Prometheus Operator is installed. */
 export const MONITORING_FILE = `${MONITORING}/prometheus-operator.yaml`;
 export const RELEASE = 'quorate';
 export const RELEASE_NAMESPACE = 'quorate-system';
 
-/** A Helm that is built from its module takes the cluster for an old one otherwise. */
+/** Without this version, a Helm binary that is built from its Go module assumes an old Kubernetes version. */
 const KUBERNETES_VERSION = 'v1.34.0';
 
-/** Rendering takes half a second; only a machine that swaps makes it slow. */
+/** Rendering takes half a second, unless the machine is swapping. */
 const HELM_TIMEOUT_MS = 60_000;
-/** The chart makes 10 KB, and as much again for every ten namespaces. */
-const BYTES_MAX = 16 * 1024 * 1024;
+/** The rendered chart is 10 KB, plus 10 KB for every ten namespaces. */
+const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 
-/** The operator meets Pod Security's strictest standard, and so must whatever else comes here. */
+/** Enforces the `restricted` Pod Security Standard, which the operator meets, for all Pods in the namespace. */
 const NAMESPACE = {
   apiVersion: 'v1',
   kind: 'Namespace',
@@ -34,24 +34,23 @@ const NAMESPACE = {
   },
 };
 
-/** The files whole, by their paths from the checkout's root. `helm`: path of the program. */
+/** Returns the content of each file, keyed by its path in the repository. `helm` is the path of the Helm binary. */
 export async function renderInstall(root: string, helm: string): Promise<ReadonlyMap<string, string>> {
   const rendered = await renderTemplates(root, helm, []);
-  const install = [
-    stringify(NAMESPACE),
-    ...definitionsIn(root),
-    ...rendered.filter((text) => !isPolicy(text)),
-  ];
+  const install = [stringify(NAMESPACE), ...readCrds(root), ...rendered.filter((text) => !isPolicy(text))];
   const monitors = ['serviceMonitor', 'podMonitor', 'prometheusRule'].map(
     (name) => `metrics.${name}.enabled=true,metrics.${name}.labels.release=kube-prometheus-stack`,
   );
   const monitored = await renderTemplates(root, helm, ['--set', monitors.join(',')]);
   return new Map([
-    [INSTALL_FILE, fileOf(header(root, INSTALL_HEAD, INSTALL_FILE), install)],
-    [ADMISSION_FILE, fileOf(header(root, ADMISSION_HEAD, ADMISSION_FILE), rendered.filter(isPolicy))],
+    [INSTALL_FILE, joinDocuments(buildHeader(root, INSTALL_INTRO, INSTALL_FILE), install)],
+    [
+      ADMISSION_FILE,
+      joinDocuments(buildHeader(root, ADMISSION_INTRO, ADMISSION_FILE), rendered.filter(isPolicy)),
+    ],
     [
       MONITORING_FILE,
-      fileOf(header(root, MONITORING_HEAD, MONITORING_FILE), monitored.filter(isForPrometheus)),
+      joinDocuments(buildHeader(root, MONITORING_INTRO, MONITORING_FILE), monitored.filter(isForPrometheus)),
     ],
   ]);
 }
@@ -64,13 +63,13 @@ function isForPrometheus(text: string): boolean {
   return text.startsWith('apiVersion: monitoring.coreos.com/');
 }
 
-function fileOf(head: string, documents: readonly string[]): string {
-  return [head, ...documents.map((text) => text.trim())].join('\n---\n').concat('\n');
+function joinDocuments(header: string, documents: readonly string[]): string {
+  return [header, ...documents.map((text) => text.trim())].join('\n---\n').concat('\n');
 }
 
 /**
- * What the templates make of the chart, one text for each object. `options`: of `helm template`.
- * @throws Error with what Helm said
+ * Runs `helm template` with the extra `options`, and returns one YAML document for each object.
+ * @throws Error with Helm's error output
  */
 export async function renderTemplates(
   root: string,
@@ -78,11 +77,11 @@ export async function renderTemplates(
   options: readonly string[],
   release = RELEASE,
 ): Promise<readonly string[]> {
-  const place = ['--namespace', RELEASE_NAMESPACE, '--kube-version', KUBERNETES_VERSION];
-  const args = ['template', release, join(root, CHART), ...place, ...options];
+  const target = ['--namespace', RELEASE_NAMESPACE, '--kube-version', KUBERNETES_VERSION];
+  const args = ['template', release, join(root, CHART), ...target, ...options];
   const { stdout } = await promisify(execFile)(helm, args, {
     timeout: HELM_TIMEOUT_MS,
-    maxBuffer: BYTES_MAX,
+    maxBuffer: OUTPUT_BYTES_MAX,
   });
   return stdout
     .split(/^---$/m)
@@ -91,8 +90,8 @@ export async function renderTemplates(
 }
 
 /**
- * SHA-256 of all that the file is made of: it tells drift where there is no Helm. What Helm itself makes of it
- * is compared in the integration tests.
+ * Returns the SHA-256 of all inputs of the generated files, so that unit tests can detect drift without Helm. The
+ * integration tests compare the files with Helm's actual output.
  */
 export function sourcesHash(root: string): string {
   const hash = createHash('sha256');
@@ -103,20 +102,20 @@ export function sourcesHash(root: string): string {
   return hash.update(`${RELEASE}\0${JSON.stringify(NAMESPACE)}\0${HELM.version}`).digest('hex');
 }
 
-const INSTALL_HEAD = `# The operator of quorate, and the kinds it serves. On Kubernetes 1.30 and newer, apply admission.yaml, too.`;
-const ADMISSION_HEAD = `# What the API server refuses of quorate's kinds that no schema can say; for Kubernetes 1.30 and newer.`;
-const MONITORING_HEAD = `# What the Prometheus operator needs: whom to scrape, and when to alert. docs/runbooks explains each alert.
-# kube-prometheus-stack selects by the label \`release\`. If your Helm release has another name, change that label.`;
+const INSTALL_INTRO = `# The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.`;
+const ADMISSION_INTRO = `# Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.`;
+const MONITORING_INTRO = `# Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
+# kube-prometheus-stack selects these objects by the \`release\` label. Set the label to the name of the stack's Helm release.`;
 
-function header(root: string, head: string, file: string): string {
-  return `${head}
+function buildHeader(root: string, intro: string, file: string): string {
+  return `${intro}
 # Generated from ${CHART} by \`make manifests\`; do not edit.
 # Sources: sha256:${sourcesHash(root)}
 #
 #   kubectl apply --server-side -f ${basename(file)}`;
 }
 
-function definitionsIn(root: string): readonly string[] {
+function readCrds(root: string): readonly string[] {
   return globSync('manifests/crd/*.yaml', { cwd: root })
     .toSorted()
     .map((path) => readFileSync(join(root, path), 'utf8').replace(/^#.*\n/, ''));

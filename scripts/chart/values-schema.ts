@@ -1,15 +1,15 @@
-/** Reads `values.schema.json`, the one source of the chart's values, their defaults and their documentation. */
+/** Reads `values.schema.json`, the single source of the chart's values, their defaults and their documentation. */
 import * as v from 'valibot';
 
-/** One value that a user may set. */
+/** A value that a user can set. */
 export type ChartValue = {
-  /** Such as `['image', 'tag']`. */
+  /** The path of the value, such as `['image', 'tag']`. */
   readonly path: readonly string[];
   readonly description: string;
   readonly default: unknown;
 };
 
-/** What stands above several values, such as `image`. */
+/** A group of values, such as `image`. */
 export type ChartSection = {
   readonly path: readonly string[];
   readonly description: string;
@@ -35,29 +35,32 @@ const nodeSchema: v.GenericSchema<SchemaNode> = v.object({
   ),
 });
 
-/** What every chart may be given (Helm 3 and 4); no business of this one. */
-const HELMS_OWN = 'global';
+/** Helm 3 and 4 can pass this value to any chart. This chart does not use it. */
+const HELM_GLOBAL = 'global';
 
-/** Every value in the schema's order. @throws Error for one that lacks a description or a default */
+/**
+ * Returns all values and sections in the order of the schema.
+ * @throws Error if a value has no description or no default
+ */
 export function readValuesSchema(text: string): readonly ChartEntry[] {
   const { properties = {} } = v.parse(v.pipe(v.string(), v.parseJson(), nodeSchema), text);
   return Object.entries(properties)
-    .filter(([name]) => name !== HELMS_OWN)
-    .map(([name, node]) => entryOf([name], node));
+    .filter(([name]) => name !== HELM_GLOBAL)
+    .map(([name, node]) => parseEntry([name], node));
 }
 
-/** The values without the sections around them. */
+/** Returns the values of all sections as a flat list. */
 export function valuesIn(entries: readonly ChartEntry[]): readonly ChartValue[] {
   return entries.flatMap((entry) => ('entries' in entry ? valuesIn(entry.entries) : [entry]));
 }
 
-function entryOf(path: readonly string[], node: SchemaNode): ChartEntry {
+function parseEntry(path: readonly string[], node: SchemaNode): ChartEntry {
   const { description, properties } = node;
   if (description === undefined) {
     throw new Error(`values.schema.json: ${path.join('.')} has no description`);
   }
   if (properties !== undefined) {
-    const entries = Object.entries(properties).map(([name, inner]) => entryOf([...path, name], inner));
+    const entries = Object.entries(properties).map(([name, inner]) => parseEntry([...path, name], inner));
     return { path, description, entries };
   }
   if (node.default === undefined) {

@@ -1,10 +1,10 @@
-/** Ways to install the chart that between them render every template; options of `helm template`. */
+/** Sets of `helm template` options that together render every template of the chart. */
 export const CHART_VARIANTS: Readonly<Record<string, readonly string[]>> = {
   'all namespaces': [],
-  'all namespaces, certificates in two': ['--set', 'certificateNamespaces={one,two}'],
+  'all namespaces, with Secret access in two': ['--set', 'certificateNamespaces={one,two}'],
   'two namespaces': ['--set', 'namespaces={one,two}'],
   'two namespaces and the webhook': ['--set', 'namespaces={one,two},admission.webhook.enabled=true'],
-  'everything on': [
+  'all features enabled': [
     '--set',
     'replicas=2',
     '--set',
@@ -32,7 +32,7 @@ export const CHART_VARIANTS: Readonly<Record<string, readonly string[]>> = {
     '--set',
     'affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].preference.matchExpressions[0].operator=Exists',
   ],
-  'as little as possible': [
+  'minimal installation': [
     '--set',
     'metrics.enabled=false,rbac.create=false,serviceAccount.create=false,serviceAccount.name=there-already',
     '--set',

@@ -1,197 +1,207 @@
-/** Every alert: the one source of the chart's rules and of `manifests/monitoring`. A page in docs/runbooks explains each. */
+/**
+ * Defines the Prometheus alerts. The chart's rules and `manifests/monitoring` are generated from this list. Each alert
+ * has a runbook in docs/runbooks.
+ */
 
 export type Alert = {
-  /** Also of its page. */
+  /** The name of the alert and of its runbook. */
   readonly name: string;
-  /** In PromQL. */
+  /** The PromQL expression. */
   readonly expression: string;
-  /** How long it has to hold. */
+  /** How long the expression must be true before the alert fires. */
   readonly for: string;
-  /** `critical` wakes somebody, `warning` waits for the day, `info` for the week. */
+  /** `critical` pages the on-call engineer. `warning` should be handled within a day, and `info` within a week. */
   readonly severity: 'critical' | 'warning' | 'info';
   readonly summary: string;
-  /** A sentence about whom and what, and one command that says why; with Prometheus' `{{ … }}`. */
+  /** A Prometheus template that says what happened, followed by the command that finds the cause. */
   readonly description: string;
 };
 
 const CLUSTER = '{{ $labels.namespace }}/{{ $labels.cluster }}';
 const MEMBER = '{{ $labels.namespace }}/{{ $labels.member }}';
-const DESCRIBE = '`kubectl describe etcdcluster {{ $labels.cluster }} -n {{ $labels.namespace }}` tells why.';
-const DESCRIBE_BACKUP =
-  '`kubectl describe etcdbackup {{ $labels.backup }} -n {{ $labels.namespace }}` tells why.';
-
-/** Longer than one operator takes to follow another; shorter than any of these alerts waits, since clusters are deleted, too. */
-const HANDOVER = '4m';
+const WHY = '`kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}`';
+const FIND_CAUSE = `Run ${WHY} to find the cause.`;
+const LIST_OPERATOR_PODS =
+  '`kubectl get pods -A -l app.kubernetes.io/component=operator,app.kubernetes.io/name=quorate`';
 
 /**
- * What operators say of each cluster, the largest where two do, or else what one has last said. Figures are missing while
- * one takes over from another, and come from another Pod then: without this, every alert would begin to wait anew, and
- * those of an operator that is restarted every few minutes would never fire.
+ * How long the last value of an operator metric stays in use. This is longer than an operator failover, and shorter
+ * than the `for` of any alert that uses it, so that a deleted cluster does not fire an alert.
  */
-function most(metric: string, ...by: readonly string[]): string {
-  return ofClusters('max', metric, by);
+const FAILOVER_WINDOW = '4m';
+
+/**
+ * Returns PromQL for the maximum of an operator metric per cluster, or for its last value if the metric is missing.
+ * During an operator failover, metrics are missing and then come from another Pod. Without this fallback, each failover
+ * would reset the `for` timers, and alerts would never fire if the operator restarted every few minutes.
+ */
+function maxPerCluster(metric: string, ...extraLabels: readonly string[]): string {
+  return aggregatePerCluster('max', metric, extraLabels);
 }
 
-/** The same, the smallest. */
-function least(metric: string, ...by: readonly string[]): string {
-  return ofClusters('min', metric, by);
+/** Works like `maxPerCluster`, but returns PromQL for the minimum. */
+function minPerCluster(metric: string, ...extraLabels: readonly string[]): string {
+  return aggregatePerCluster('min', metric, extraLabels);
 }
 
-function ofClusters(pick: 'max' | 'min', metric: string, more: readonly string[]): string {
-  const by = `${pick} by (${['cluster', 'namespace', ...more].join(', ')})`;
-  return `(${by} (${metric}) or ${by} (last_over_time(${metric}[${HANDOVER}])))`;
+function aggregatePerCluster(
+  operator: 'max' | 'min',
+  metric: string,
+  extraLabels: readonly string[],
+): string {
+  const by = `${operator} by (${['cluster', 'namespace', ...extraLabels].join(', ')})`;
+  return `(${by} (${metric}) or ${by} (last_over_time(${metric}[${FAILOVER_WINDOW}])))`;
 }
 
-/** Only our PodMonitor sets these labels, so the rules ignore any other etcd, such as that of the control plane. */
-const OURS = '{cluster!="",member!=""}';
+/** Only the chart's PodMonitor sets these labels, so the rules ignore any other etcd, such as that of the control plane. */
+const MANAGED_MEMBERS = '{cluster!="",member!=""}';
 
 export const ALERTS: readonly Alert[] = [
   {
     name: 'EtcdClusterDown',
-    // The same as `least` has it; `etcd_cluster_health == 0` is what people look for.
-    expression: `max by (cluster, namespace) (etcd_cluster_health == 0 or last_over_time(etcd_cluster_health[${HANDOVER}]) == 0 unless on (cluster, namespace) etcd_cluster_health)`,
+    // Equivalent to `minPerCluster`, but written out because users search for `etcd_cluster_health == 0`.
+    expression: `max by (cluster, namespace) (etcd_cluster_health == 0 or last_over_time(etcd_cluster_health[${FAILOVER_WINDOW}]) == 0 unless on (cluster, namespace) etcd_cluster_health)`,
     for: '5m',
     severity: 'critical',
-    summary: 'Etcd cluster is down',
-    description: `${CLUSTER} has not served with a quorum for five minutes. ${DESCRIBE}`,
+    summary: 'etcd cluster is down',
+    description: `Cluster ${CLUSTER} has had no quorum of serving members for 5 minutes, so reads and writes fail. ${FIND_CAUSE}`,
   },
   {
     name: 'EtcdNoLeader',
-    expression: `max by (cluster, namespace) (etcd_server_has_leader${OURS}) == 0`,
+    expression: `max by (cluster, namespace) (etcd_server_has_leader${MANAGED_MEMBERS}) == 0`,
     for: '1m',
     severity: 'critical',
-    summary: 'Etcd cluster has no leader',
-    description: `Members of ${CLUSTER} run and none has a leader, so that nothing can be written. ${DESCRIBE}`,
+    summary: 'etcd cluster has no leader',
+    description: `Members of cluster ${CLUSTER} are running, but none of them has a leader, so writes fail. ${FIND_CAUSE}`,
   },
   {
     name: 'EtcdQuorumAtRisk',
-    expression: `${least('quorate_cluster_spare_voters')} == 0 and ${most('quorate_cluster_members_wanted')} >= 3 and ${most('etcd_cluster_health')} == 1`,
+    expression: `${minPerCluster('quorate_cluster_spare_voters')} == 0 and ${maxPerCluster('quorate_cluster_members_wanted')} >= 3 and ${maxPerCluster('etcd_cluster_health')} == 1`,
     for: '10m',
     severity: 'warning',
-    summary: 'Etcd cluster is one failure away from losing its quorum',
-    description: `${CLUSTER} serves, and stops to if one more voter fails. ${DESCRIBE}`,
+    summary: 'etcd cluster is one failure away from losing quorum',
+    description: `Cluster ${CLUSTER} is available, but will lose quorum if one more voting member fails. ${FIND_CAUSE}`,
   },
   {
     name: 'EtcdMemberDown',
-    expression: `${least('quorate_member_serving', 'member')} == 0 unless on (cluster, namespace, member) quorate_member_learner_since_timestamp_seconds`,
+    expression: `${minPerCluster('quorate_member_serving', 'member')} == 0 unless on (cluster, namespace, member) quorate_member_learner_since_timestamp_seconds`,
     for: '10m',
     severity: 'warning',
-    summary: 'Etcd member does not serve',
-    description: `${MEMBER} has not served clients for ten minutes. ${DESCRIBE}`,
+    summary: 'etcd member is down',
+    description: `Member ${MEMBER} has not served clients for 10 minutes. ${FIND_CAUSE}`,
   },
   {
     name: 'EtcdLearnerStuck',
-    // A moment ago is not now: it may have become a voter.
+    // Does not fall back to the last value, because the metric disappears when the learner is promoted.
     expression:
       'time() - max by (cluster, namespace, member) (quorate_member_learner_since_timestamp_seconds) > 900',
     for: '1m',
     severity: 'warning',
-    summary: 'Etcd member does not become a voter',
-    description: `${MEMBER} has been a learner for a quarter of an hour; it has no vote, and holds up others that join. ${DESCRIBE}`,
+    summary: 'etcd learner has not been promoted',
+    description: `Member ${MEMBER} has been a non-voting learner for more than 15 minutes, and can block other members from joining. ${FIND_CAUSE}`,
   },
   {
     name: 'EtcdAgentSilent',
-    expression: `${least('quorate_member_agent_answering', 'member')} == 0`,
+    expression: `${minPerCluster('quorate_member_agent_answering', 'member')} == 0`,
     for: '10m',
     severity: 'warning',
-    summary: 'Agent beside an etcd member does not answer',
-    description: `The agent of ${MEMBER} does not answer the operator. etcd serves on, but could not start again. ${DESCRIBE}`,
+    summary: 'Agent of an etcd member is not responding',
+    description: `The agent of member ${MEMBER} has not responded to the operator for 10 minutes. etcd keeps serving, but cannot restart without its agent. ${FIND_CAUSE}`,
   },
   {
     name: 'EtcdNeedsHuman',
-    expression: `${most('quorate_cluster_needs_human')} == 1`,
+    expression: `${maxPerCluster('quorate_cluster_needs_human')} == 1`,
     for: '10m',
     severity: 'warning',
-    summary: 'Etcd cluster waits for a human',
-    description: `Something in ${CLUSTER} does not go on by itself. ${DESCRIBE}`,
+    summary: 'etcd cluster requires manual intervention',
+    description: `Cluster ${CLUSTER} has a problem that cannot be resolved automatically. Run ${WHY} to see the cause and what to do.`,
   },
   {
     name: 'EtcdOperatorSilent',
     expression: 'absent(quorate_operator_leading == 1)',
     for: '10m',
     severity: 'warning',
-    summary: 'No etcd operator works',
-    description:
-      'Clusters serve and heal, but none is changed, and all alerts about them are silent. `kubectl get pods -A -l app.kubernetes.io/component=operator,app.kubernetes.io/name=quorate` shows the operator.',
+    summary: 'No etcd operator is active',
+    description: `No operator has been active for 10 minutes, or Prometheus cannot scrape it. Clusters keep serving and repair lost members, but spec changes are not applied, and most other alerts cannot fire. Run ${LIST_OPERATOR_PODS} to check the operator's Pods.`,
   },
   {
     name: 'EtcdStatusOutdated',
-    expression: `time() - ${most('quorate_cluster_observed_timestamp_seconds')} > 1200`,
+    expression: `time() - ${maxPerCluster('quorate_cluster_observed_timestamp_seconds')} > 1200`,
     for: '5m',
     severity: 'warning',
-    summary: 'Etcd operator does not get to a cluster',
-    description: `The operator has not looked at ${CLUSTER} for twenty minutes; its status and alerts may be outdated. \`kubectl get pods -A -l app.kubernetes.io/component=operator,app.kubernetes.io/name=quorate\` shows whose log tells why.`,
+    summary: 'etcd operator is not reconciling a cluster',
+    description: `The operator has not reconciled cluster ${CLUSTER} for more than 20 minutes, so the cluster's status and alerts may be out of date. Run ${WHY}, and then read the log of the operator Pod that ${LIST_OPERATOR_PODS} lists.`,
   },
   {
     name: 'EtcdNotScraped',
-    expression: `${most('quorate_cluster_members_serving')} > 0 unless on (cluster, namespace) etcd_server_has_leader${OURS}`,
+    expression: `${maxPerCluster('quorate_cluster_members_serving')} > 0 unless on (cluster, namespace) etcd_server_has_leader${MANAGED_MEMBERS}`,
     for: '30m',
     severity: 'info',
-    summary: 'Metrics of an etcd cluster are not collected',
-    description: `Prometheus does not reach port 2381 of ${CLUSTER}, so that nothing tells of a lost leader or of slow disks. \`kubectl get podmonitors -A\` shows whether there is a PodMonitor.`,
+    summary: 'Metrics of an etcd cluster are not scraped',
+    description: `Prometheus is not scraping port 2381 of the members of cluster ${CLUSTER}, so the alerts for leader loss and slow disks cannot fire. Run ${WHY} to check the cluster, and \`kubectl get podmonitors -A\` to check that a PodMonitor exists.`,
   },
   {
     name: 'EtcdDatabaseNearQuota',
-    expression: `${most('quorate_cluster_database_size_bytes')} / ${most('quorate_cluster_database_quota_bytes')} > 0.8`,
+    expression: `${maxPerCluster('quorate_cluster_database_size_bytes')} / ${maxPerCluster('quorate_cluster_database_quota_bytes')} > 0.8`,
     for: '10m',
     severity: 'warning',
-    summary: 'Etcd database is close to its quota',
-    description: `The database of ${CLUSTER} takes {{ $value | humanizePercentage }} of its quota; at 100% etcd refuses writes. ${DESCRIBE}`,
+    summary: 'etcd database is close to its quota',
+    description: `The database of cluster ${CLUSTER} uses {{ $value | humanizePercentage }} of its quota. At 100%, etcd rejects writes. Run ${WHY} to see what to do.`,
   },
   {
     name: 'EtcdDiskSlow',
-    expression: `histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket${OURS}[5m]))) > 0.5`,
+    expression: `histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket${MANAGED_MEMBERS}[5m]))) > 0.5`,
     for: '10m',
     severity: 'warning',
     summary: 'Disk of an etcd member is slow',
-    description: `One of a hundred writes of ${MEMBER} to its disk takes {{ $value | humanizeDuration }} or longer. ${DESCRIBE}`,
+    description: `The 99th percentile of WAL fsync latency on member ${MEMBER} is {{ $value | humanizeDuration }}. ${FIND_CAUSE}`,
   },
   {
     name: 'EtcdLeaderFlapping',
-    expression: `max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total${OURS}[15m])) >= 4`,
+    expression: `max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total${MANAGED_MEMBERS}[15m])) >= 4`,
     for: '5m',
     severity: 'warning',
-    summary: 'Leader of an etcd cluster changes again and again',
-    description: `${CLUSTER} has had {{ $value | humanize }} leaders within a quarter of an hour; writes wait at each change. \`kubectl get events -n {{ $labels.namespace }} --field-selector involvedObject.name={{ $labels.cluster }},reason=LeaderChanged\` shows who led.`,
+    summary: 'etcd cluster has frequent leader changes',
+    description: `Cluster ${CLUSTER} has had {{ $value | humanize }} leader changes in the last 15 minutes. Writes stall at each change. Run ${WHY} to see the leader changes and related Events.`,
   },
   {
     name: 'EtcdBackupStale',
-    expression: `${most('quorate_backup_late', 'backup')} == 1`,
+    expression: `${maxPerCluster('quorate_backup_late', 'backup')} == 1`,
     for: '5m',
     severity: 'warning',
-    summary: 'Backup of an etcd cluster is missing',
-    description: `The schedule {{ $labels.backup }} does not back up ${CLUSTER} as its spec promises. \`kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}\` names the cause.`,
+    summary: 'Scheduled backup of an etcd cluster is overdue or failing',
+    description: `Backup schedule {{ $labels.backup }} of cluster ${CLUSTER} is overdue or failing. ${FIND_CAUSE}`,
   },
   {
     name: 'EtcdBackupUnverified',
-    expression: `time() - (${most('quorate_backup_last_verified_timestamp_seconds', 'backup')} or ${most('quorate_backup_created_timestamp_seconds', 'backup')}) > 31 * 86400`,
+    expression: `time() - (${maxPerCluster('quorate_backup_last_verified_timestamp_seconds', 'backup')} or ${maxPerCluster('quorate_backup_created_timestamp_seconds', 'backup')}) > 31 * 86400`,
     for: '1h',
     severity: 'info',
-    summary: 'Backups of an etcd cluster were not restored for a month',
-    description: `Nobody knows whether a backup of {{ $labels.namespace }}/{{ $labels.backup }} can be restored. ${DESCRIBE_BACKUP}`,
+    summary: 'Backups of an etcd cluster have not passed a restore test for a month',
+    description: `No backup of schedule {{ $labels.backup }} of cluster ${CLUSTER} has passed a restore test in the last 31 days. Run ${WHY} to check for failed tests. If the EtcdBackup has no restore test, set spec.drill.`,
   },
   {
     name: 'EtcdArchiveBehind',
-    expression: `(${most('quorate_archive_lag_seconds', 'backup')} > 300 or (${most('quorate_backup_continuous', 'backup')} == 1 unless on (cluster, namespace, backup) quorate_archive_lag_seconds)) and on (cluster, namespace) etcd_server_has_leader${OURS} == 1`,
+    expression: `(${maxPerCluster('quorate_archive_lag_seconds', 'backup')} > 300 or (${maxPerCluster('quorate_backup_continuous', 'backup')} == 1 unless on (cluster, namespace, backup) quorate_archive_lag_seconds)) and on (cluster, namespace) etcd_server_has_leader${MANAGED_MEMBERS} == 1`,
     for: '10m',
     severity: 'warning',
-    summary: 'Changes of an etcd cluster are not stored',
-    description: `{{ $labels.namespace }}/{{ $labels.backup }} does not store what changes in ${CLUSTER}: a restore would lose it. ${DESCRIBE_BACKUP}`,
+    summary: 'Continuous backup of an etcd cluster is behind',
+    description: `Continuous backup {{ $labels.backup }} has not stored the recent changes of cluster ${CLUSTER}, so a restore would lose them. ${FIND_CAUSE}`,
   },
   {
     name: 'EtcdCertificateExpiring',
-    expression: `${least('quorate_certificate_expiry_seconds{certificate!=""}', 'certificate')} < 7 * 86400`,
+    expression: `${minPerCluster('quorate_certificate_expiry_seconds{certificate!=""}', 'certificate')} < 7 * 86400`,
     for: '1h',
     severity: 'warning',
     summary: 'Certificate of an etcd cluster is about to expire',
-    description: `The certificate {{ $labels.certificate }} of ${CLUSTER} is good for {{ $value | humanizeDuration }} more and was not renewed in time. ${DESCRIBE}`,
+    description: `Certificate {{ $labels.certificate }} of cluster ${CLUSTER} expires in {{ $value | humanizeDuration }} and has not been renewed. ${FIND_CAUSE}`,
   },
   {
     name: 'EtcdVersionHasKnownBugs',
-    expression: `${most('quorate_cluster_known_bugs')} == 1`,
+    expression: `${maxPerCluster('quorate_cluster_known_bugs')} == 1`,
     for: '1h',
     severity: 'info',
-    summary: 'Etcd cluster runs a version with known bugs',
-    description: `The version of ${CLUSTER} has a serious bug that a newer patch fixes. ${DESCRIBE}`,
+    summary: 'etcd cluster runs a version with known bugs',
+    description: `Cluster ${CLUSTER} runs an etcd version with a serious bug that is fixed in a newer patch release. Run ${WHY} to see which version to upgrade to.`,
   },
 ];

@@ -1,64 +1,67 @@
-/** What the dashboard asks of Prometheus. A test holds every query against what a real cluster serves. */
+/** Defines the dashboard's panels. A scenario test checks every query against the metrics of a real cluster. */
 import type { Panel, Section } from './dashboard.ts';
 
-/** Of one member there are several series for a while after its Pod was replaced, and so of what the operator says. */
-const CHOSEN = 'namespace="$namespace", cluster="$cluster"';
+/**
+ * Matches the selected cluster. Queries must aggregate, because a member or the operator briefly has several series
+ * after its Pod is replaced.
+ */
+const SELECTED = 'namespace="$namespace", cluster="$cluster"';
 const RATE = '$__rate_interval';
 const WEEK_SECONDS = 7 * 86_400;
-/** An agent makes a write a minute, so that they take a longer look. */
+/** Agents probe writes only once a minute, so write rates need a longer range. */
 const RANGES = { read: RATE, write: '5m' } as const;
 
-/** Of the chosen cluster, and that no operator works, which is about none. */
-const CONCERNED = 'alertname=~"Etcd.+", namespace=~"$namespace|", cluster=~"$cluster|"';
+/** Matches the alerts of the selected cluster, and EtcdOperatorSilent, which has no cluster label. */
+const RELEVANT_ALERTS = 'alertname=~"Etcd.+", namespace=~"$namespace|", cluster=~"$cluster|"';
 const ALERTS = [
-  `3 * ALERTS{${CONCERNED}, alertstate="firing", severity="critical"}`,
-  `2 * ALERTS{${CONCERNED}, alertstate="firing"}`,
-  `ALERTS{${CONCERNED}}`,
+  `3 * ALERTS{${RELEVANT_ALERTS}, alertstate="firing", severity="critical"}`,
+  `2 * ALERTS{${RELEVANT_ALERTS}, alertstate="firing"}`,
+  `ALERTS{${RELEVANT_ALERTS}}`,
 ].join(' or ');
 
-/** As the operator sees it; while there is none, as etcd does. */
-const SERVING = `max by (member) (quorate_member_serving{${CHOSEN}} or on (member) etcd_server_has_leader{${CHOSEN}})`;
+/** Whether each member is serving, according to the operator, or according to etcd if no operator is running. */
+const SERVING = `max by (member) (quorate_member_serving{${SELECTED}} or on (member) etcd_server_has_leader{${SELECTED}})`;
 
-const WAITS = `quorate_agent_decisions_total{${CHOSEN}, decision="wait"}`;
+const WAITS = `quorate_agent_decisions_total{${SELECTED}, decision="wait"}`;
 
 export const SECTIONS: readonly Section[] = [
   {
-    title: 'Now',
+    title: 'Current state',
     panels: [
       {
         title: 'Alerts',
         description:
-          'Red wakes somebody, orange waits for the day, and yellow has not lasted long enough yet.',
+          'Red: a critical alert is firing. Orange: a warning or info alert is firing. Yellow: an alert is pending.',
         kind: 'names',
         unit: 'short',
         queries: {
           '{{alertname}}': `max by (alertname) (${ALERTS}) or on () label_replace(vector(0), "alertname", "none", "", "")`,
         },
-        colours: { 0: 'transparent', 1: 'yellow', 2: 'orange', 3: 'red' },
+        colors: { 0: 'transparent', 1: 'yellow', 2: 'orange', 3: 'red' },
       },
-      figure('Serves with a quorum', 'bool_yes_no', `min(etcd_cluster_health{${CHOSEN}})`, {
+      statPanel('Available', 'bool_yes_no', `min(etcd_cluster_health{${SELECTED}})`, {
         0: 'red',
         1: 'green',
       }),
-      figure('Members wanted', 'short', `max(quorate_cluster_members_wanted{${CHOSEN}})`),
-      figure(
-        'Members missing',
+      statPanel('Desired members', 'short', `max(quorate_cluster_members_wanted{${SELECTED}})`),
+      statPanel(
+        'Unavailable members',
         'short',
-        `clamp_min(max(quorate_cluster_members_wanted{${CHOSEN}}) - min(quorate_cluster_members_serving{${CHOSEN}}), 0)`,
+        `clamp_min(max(quorate_cluster_members_wanted{${SELECTED}}) - min(quorate_cluster_members_serving{${SELECTED}}), 0)`,
         { 0: 'green', 1: 'orange' },
       ),
-      // A cluster of one or two members has none to spare on its best day.
-      figure('Spare voters', 'short', `min(quorate_cluster_spare_voters{${CHOSEN}})`, {
+      // Zero is orange rather than red, because even a healthy cluster of one or two members tolerates no failure.
+      statPanel('Failure tolerance', 'short', `min(quorate_cluster_spare_voters{${SELECTED}})`, {
         0: 'orange',
         1: 'green',
       }),
-      figure(
-        'Database of its quota',
+      statPanel(
+        'Database quota usage',
         'percentunit',
-        `max(quorate_cluster_database_size_bytes{${CHOSEN}} / quorate_cluster_database_quota_bytes{${CHOSEN}})`,
+        `max(quorate_cluster_database_size_bytes{${SELECTED}} / quorate_cluster_database_quota_bytes{${SELECTED}})`,
         { 0: 'green', 0.8: 'orange', 1: 'red' },
       ),
-      figure('Waits for a human', 'bool_yes_no', `max(quorate_cluster_needs_human{${CHOSEN}})`, {
+      statPanel('Needs intervention', 'bool_yes_no', `max(quorate_cluster_needs_human{${SELECTED}})`, {
         0: 'green',
         1: 'orange',
       }),
@@ -67,138 +70,138 @@ export const SECTIONS: readonly Section[] = [
         kind: 'states',
         unit: 'short',
         queries: {
-          '{{member}}': `${SERVING} * (1 + max by (member) (etcd_server_is_leader{${CHOSEN}})) or ${SERVING}`,
+          '{{member}}': `${SERVING} * (1 + max by (member) (etcd_server_is_leader{${SELECTED}})) or ${SERVING}`,
         },
-        colours: { 0: 'red', 1: 'green', 2: 'blue' },
-        words: ['does not serve', 'serves', 'leads'],
+        colors: { 0: 'red', 1: 'green', 2: 'blue' },
+        valueLabels: ['not serving', 'serving', 'leader'],
       },
     ],
   },
   {
-    title: 'What clients see',
+    title: 'Request latency and errors',
     panels: [
-      lines('Linearizable reads', 's', answered('read')),
-      lines('Writes', 's', answered('write')),
-      lines('Requests without an answer', 'percentunit', {
-        reads: unanswered('read'),
-        writes: unanswered('write'),
+      linePanel('Linearizable read latency', 's', latencyQueries('read')),
+      linePanel('Write latency', 's', latencyQueries('write')),
+      linePanel('Failed or timed-out requests', 'percentunit', {
+        reads: failureRatio('read'),
+        writes: failureRatio('write'),
       }),
     ],
   },
   {
-    title: 'What members do',
+    title: 'Member activity',
     panels: [
       {
-        title: 'Waits that began',
+        title: 'Agent waits by reason',
         kind: 'bars',
         unit: 'short',
         queries: {
-          // The first of a kind is in no rate, since its counter begins with 1.
+          // A new counter starts at 1, which `increase` misses, so new series are counted separately.
           '{{reason}}': `sum by (reason) (increase(${WAITS}[${RATE}]) > 0 or ${WAITS} unless ${WAITS} offset ${RATE})`,
         },
       },
-      lines('Time to serve', 's', {
-        // Since their agents started: a member that is done before it is first scraped shows in no rate.
-        '{{change}}': `sum by (change) (quorate_agent_change_duration_seconds_sum{${CHOSEN}}) / sum by (change) (quorate_agent_change_duration_seconds_count{${CHOSEN}} > 0)`,
+      linePanel('Average time until a member serves', 's', {
+        // Averages since the agents started, because a rate would miss a change that ends before the first scrape.
+        '{{change}}': `sum by (change) (quorate_agent_change_duration_seconds_sum{${SELECTED}}) / sum by (change) (quorate_agent_change_duration_seconds_count{${SELECTED}} > 0)`,
       }),
-      lines('Round trips to other members, p99', 's', {
-        '{{member}}': quantile('etcd_network_peer_round_trip_time_seconds', 'member'),
+      linePanel('Peer round-trip time, p99', 's', {
+        '{{member}}': p99Query('etcd_network_peer_round_trip_time_seconds', 'member'),
       }),
     ],
   },
   {
     title: 'Disks and databases',
     panels: [
-      lines('Syncs of the log, p99', 's', {
-        '{{member}}': quantile('etcd_disk_wal_fsync_duration_seconds', 'member'),
+      linePanel('WAL fsync latency, p99', 's', {
+        '{{member}}': p99Query('etcd_disk_wal_fsync_duration_seconds', 'member'),
       }),
-      lines('Commits of the database, p99', 's', {
-        '{{member}}': quantile('etcd_disk_backend_commit_duration_seconds', 'member'),
+      linePanel('Backend commit latency, p99', 's', {
+        '{{member}}': p99Query('etcd_disk_backend_commit_duration_seconds', 'member'),
       }),
-      lines('Databases', 'bytes', {
-        '{{member}}': `max by (member) (etcd_mvcc_db_total_size_in_bytes{${CHOSEN}})`,
-        'in use': `max(etcd_mvcc_db_total_size_in_use_in_bytes{${CHOSEN}})`,
+      linePanel('Database size', 'bytes', {
+        '{{member}}': `max by (member) (etcd_mvcc_db_total_size_in_bytes{${SELECTED}})`,
+        'in use': `max(etcd_mvcc_db_total_size_in_use_in_bytes{${SELECTED}})`,
       }),
     ],
   },
   {
     title: 'Load',
     panels: [
-      lines('Traffic of clients', 'Bps', {
-        '{{member}}': `sum by (member) (rate(etcd_network_client_grpc_received_bytes_total{${CHOSEN}}[${RATE}]) + rate(etcd_network_client_grpc_sent_bytes_total{${CHOSEN}}[${RATE}]))`,
+      linePanel('Client traffic', 'Bps', {
+        '{{member}}': `sum by (member) (rate(etcd_network_client_grpc_received_bytes_total{${SELECTED}}[${RATE}]) + rate(etcd_network_client_grpc_sent_bytes_total{${SELECTED}}[${RATE}]))`,
       }),
-      lines('Proposals', 'ops', {
-        applied: `max(rate(etcd_server_proposals_applied_total{${CHOSEN}}[${RATE}]))`,
-        failed: `sum(rate(etcd_server_proposals_failed_total{${CHOSEN}}[${RATE}]))`,
+      linePanel('Proposals', 'ops', {
+        applied: `max(rate(etcd_server_proposals_applied_total{${SELECTED}}[${RATE}]))`,
+        failed: `sum(rate(etcd_server_proposals_failed_total{${SELECTED}}[${RATE}]))`,
       }),
-      lines('Memory of etcd', 'bytes', {
-        '{{member}}': `max by (member) (process_resident_memory_bytes{${CHOSEN}, member!="", job!="quorate-agent"})`,
+      linePanel('etcd memory usage', 'bytes', {
+        '{{member}}': `max by (member) (process_resident_memory_bytes{${SELECTED}, member!="", job!="quorate-agent"})`,
       }),
     ],
   },
   {
     title: 'Backups and certificates',
     panels: [
-      lines('Age of the last backup', 's', {
-        '{{backup}}': `time() - max by (backup) (quorate_backup_last_success_timestamp_seconds{${CHOSEN}})`,
-        '{{backup}}, verified': `time() - max by (backup) (quorate_backup_last_verified_timestamp_seconds{${CHOSEN}})`,
+      linePanel('Age of the last backup', 's', {
+        '{{backup}}': `time() - max by (backup) (quorate_backup_last_success_timestamp_seconds{${SELECTED}})`,
+        '{{backup}}, verified': `time() - max by (backup) (quorate_backup_last_verified_timestamp_seconds{${SELECTED}})`,
       }),
-      lines('Changes not stored yet', 's', {
-        '{{backup}}': `max by (backup) (quorate_archive_lag_seconds{${CHOSEN}})`,
+      linePanel('Continuous backup lag', 's', {
+        '{{backup}}': `max by (backup) (quorate_archive_lag_seconds{${SELECTED}})`,
       }),
       {
-        title: 'Certificates expire in',
+        title: 'Time until certificates expire',
         kind: 'list',
         unit: 's',
         queries: {
-          '{{certificate}}': `bottomk(5, min by (certificate) (quorate_certificate_expiry_seconds{${CHOSEN}, certificate!=""}))`,
+          '{{certificate}}': `bottomk(5, min by (certificate) (quorate_certificate_expiry_seconds{${SELECTED}, certificate!=""}))`,
         },
-        colours: { 0: 'red', [WEEK_SECONDS]: 'green' },
+        colors: { 0: 'red', [WEEK_SECONDS]: 'green' },
       },
     ],
   },
   {
-    title: 'The operator, for all clusters',
+    title: 'Operator (all clusters)',
     panels: [
-      lines('Reconciles', 'ops', {
+      linePanel('Reconciles', 'ops', {
         '{{result}}': `sum by (result) (rate(quorate_operator_reconciles_total[${RATE}]))`,
       }),
-      lines('Duration of a reconcile', 's', {
+      linePanel('Reconcile duration', 's', {
         p99: `histogram_quantile(0.99, sum by (le) (rate(quorate_operator_reconcile_duration_seconds_bucket[${RATE}])))`,
       }),
-      lines('Clusters that wait', 'short', { waiting: 'sum(quorate_operator_queue_depth)' }),
+      linePanel('Work queue depth', 'short', { waiting: 'sum(quorate_operator_queue_depth)' }),
     ],
   },
 ];
 
-function figure(
+function statPanel(
   title: string,
   unit: string,
   query: string,
-  colours: Panel['colours'] = { 0: 'transparent' },
+  colors: Panel['colors'] = { 0: 'transparent' },
 ): Panel {
-  return { title, kind: 'figure', unit, queries: { '': query }, colours };
+  return { title, kind: 'stat', unit, queries: { '': query }, colors };
 }
 
-function lines(title: string, unit: string, queries: Panel['queries']): Panel {
+function linePanel(title: string, unit: string, queries: Panel['queries']): Panel {
   return { title, kind: 'lines', unit, queries };
 }
 
-function quantile(histogram: string, by: string): string {
-  return `histogram_quantile(0.99, sum by (${by}, le) (rate(${histogram}_bucket{${CHOSEN}}[${RATE}])))`;
+function p99Query(histogram: string, by: string): string {
+  return `histogram_quantile(0.99, sum by (${by}, le) (rate(${histogram}_bucket{${SELECTED}}[${RATE}])))`;
 }
 
-/** Of what agents ask `metric` counts, by the second. */
+/** Returns PromQL for the per-second rate of `metric`, for the agents' read or write probes. */
 function rateOf(request: keyof typeof RANGES, metric: string, by = ''): string {
-  return `sum${by} (rate(${metric}{${CHOSEN}, request="${request}"}[${RANGES[request]}]))`;
+  return `sum${by} (rate(${metric}{${SELECTED}, request="${request}"}[${RANGES[request]}]))`;
 }
 
-function answered(request: keyof typeof RANGES): Panel['queries'] {
+function latencyQueries(request: keyof typeof RANGES): Panel['queries'] {
   const buckets = rateOf(request, 'quorate_agent_request_duration_seconds_bucket', ' by (le)');
   return { p50: `histogram_quantile(0.5, ${buckets})`, p99: `histogram_quantile(0.99, ${buckets})` };
 }
 
-function unanswered(request: keyof typeof RANGES): string {
+function failureRatio(request: keyof typeof RANGES): string {
   const failed = rateOf(request, 'quorate_agent_requests_unanswered_total');
   return `${failed} / (${failed} + ${rateOf(request, 'quorate_agent_request_duration_seconds_count')})`;
 }

@@ -1,4 +1,4 @@
-/** Each value of the chart, by what it changes on a real API server, and by what the operator then does. */
+/** Checks the effect of each chart value on the objects in a real API server, or on the operator's behavior. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,7 +20,7 @@ import { messageOf } from './own-objects.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
-/** Of this test alone. */
+/** A loopback address that no other test uses. */
 const HOST = '127.91.19.1';
 
 const ground = anOperatorGround();
@@ -29,27 +29,28 @@ let helm = '';
 type Values = Readonly<Record<string, unknown>>;
 type Installed = readonly unknown[];
 
-/** The objects of the chart as the server has them, with these values by their paths. */
+/** Installs the chart with `values`, keyed by path, and returns the objects that the API server stored. */
 async function install(values: Values, release?: string): Promise<Installed> {
   const options = Object.entries(values).flatMap(([path, value]) => [
     '--set-json',
     `${path}=${JSON.stringify(value)}`,
   ]);
   const texts = await renderTemplates(ROOT, helm, options, release);
-  const answers: unknown[] = [];
+  const stored: unknown[] = [];
   for (const text of texts) {
-    const answer = await applyManifest(ground.client(), parse(text, { uniqueKeys: true }));
-    assert.ok(answer.status < 300, `${messageOf(answer)}\n${text}`);
-    assert.deepEqual(answer.warnings, [], text);
-    answers.push(answer.body);
+    const response = await applyManifest(ground.client(), parse(text, { uniqueKeys: true }));
+    assert.ok(response.status < 300, `${messageOf(response)}\n${text}`);
+    assert.deepEqual(response.warnings, [], text);
+    stored.push(response.body);
   }
-  return answers;
+  return stored;
 }
 
-/** A field of the first object of a kind whose name ends so; undefined where there is no such object. */
-function seen(installed: Installed, [kind, end, path]: Place): unknown {
+/** Returns a field of the first object with this kind and name suffix, or undefined if there is no such object. */
+function readField(installed: Installed, [kind, nameSuffix, path]: FieldLocation): unknown {
   const found = installed.find(
-    (object) => valueAt(object, 'kind') === kind && String(valueAt(object, 'metadata.name')).endsWith(end),
+    (object) =>
+      valueAt(object, 'kind') === kind && String(valueAt(object, 'metadata.name')).endsWith(nameSuffix),
   );
   return found === undefined ? undefined : path.split('/').reduce(valueAtKey, found);
 }
@@ -58,13 +59,13 @@ function valueAtKey(object: unknown, key: string): unknown {
   return Object(object)[key];
 }
 
-type Place = readonly [kind: string, nameEnd: string, path: string];
-/** A value, what else it needs, where it shows, and how. */
-type Case = readonly [value: unknown, others: Values, place: Place, expected: unknown];
+type FieldLocation = readonly [kind: string, nameSuffix: string, path: string];
+/** The value to set, the other values that it requires, the field that it changes, and that field's expected value. */
+type Case = readonly [value: unknown, requiredValues: Values, location: FieldLocation, expected: unknown];
 
-const inDeployment = (path: string): Place => ['Deployment', '', `spec/${path}`];
-const inPod = (path: string): Place => inDeployment(`template/spec/${path}`);
-const inContainer = (path: string): Place => inPod(`containers/0/${path}`);
+const inDeployment = (path: string): FieldLocation => ['Deployment', '', `spec/${path}`];
+const inPod = (path: string): FieldLocation => inDeployment(`template/spec/${path}`);
+const inContainer = (path: string): FieldLocation => inPod(`containers/0/${path}`);
 const DIGEST = `sha256:${'0'.repeat(64)}`;
 const TOLERATION = { key: 'slow', operator: 'Exists' };
 const AFFINITY = {
@@ -150,8 +151,8 @@ const CASES: Readonly<Record<string, Case>> = {
   fullnameOverride: ['etcds', {}, ['Deployment', '', 'metadata/name'], 'etcds'],
 };
 
-/** These show in what the operator does. */
-const DONE = {
+/** The values that are checked through the behavior of a running operator. */
+const OPERATOR_VALUES = {
   'agent.image': 'registry.example/agent:7',
   'agent.pullPolicy': 'Always',
   clusterDomain: 'corp.example',
@@ -160,8 +161,8 @@ const DONE = {
   logLevel: 'error',
 } as const;
 
-/** As the Prometheus operator does, without its schemas. */
-async function defineMonitoring(kind: string): Promise<void> {
+/** Installs a CRD of the Prometheus Operator, without its schema. */
+async function installMonitoringCrd(kind: string): Promise<void> {
   const [group, singular] = ['monitoring.coreos.com', kind.toLowerCase()];
   const name = `${singular}s.${group}`;
   const schema = {
@@ -185,27 +186,27 @@ describe('the chart', () => {
         await ground.client().send('POST', '/api/v1/namespaces', { metadata: { name } });
       }
       for (const kind of ['ServiceMonitor', 'PodMonitor', 'PrometheusRule']) {
-        await defineMonitoring(kind);
+        await installMonitoringCrd(kind);
       }
     },
     { timeout: START_TIMEOUT_MS + 15 * 60_000 },
   );
 
-  describe('a value of the chart', () => {
-    it('is tried here, whichever it is', () => {
+  describe('each chart value', () => {
+    it('has a test case', () => {
       const schema = readFileSync(join(ROOT, CHART, 'values.schema.json'), 'utf8');
       const known = valuesIn(readValuesSchema(schema)).map(({ path }) => path.join('.'));
-      assert.deepEqual([...Object.keys(CASES), ...Object.keys(DONE)].toSorted(), known.toSorted());
+      assert.deepEqual([...Object.keys(CASES), ...Object.keys(OPERATOR_VALUES)].toSorted(), known.toSorted());
     });
 
-    for (const [path, [value, others, place, expected]] of Object.entries(CASES)) {
-      it(`changes what it says: ${path}`, async () => {
-        assert.notDeepEqual(seen(await install(others), place), expected);
-        assert.deepEqual(seen(await install({ ...others, [path]: value }), place), expected);
+    for (const [path, [value, requiredValues, location, expected]] of Object.entries(CASES)) {
+      it(`changes the expected field: ${path}`, async () => {
+        assert.notDeepEqual(readField(await install(requiredValues), location), expected);
+        assert.deepEqual(readField(await install({ ...requiredValues, [path]: value }), location), expected);
       });
     }
 
-    it('may name a label or a variable that the chart has itself: each is there once', async () => {
+    it('can repeat a label or environment variable of the chart without creating a duplicate', async () => {
       const labels = { 'app.kubernetes.io/name': 'mine', 'app.kubernetes.io/version': '9', team: 'a' };
       const more = { ...labels, team: 'b' };
       const installed = await install({
@@ -214,29 +215,29 @@ describe('the chart', () => {
         podAnnotations: { 'kubectl.kubernetes.io/default-container': 'other' },
         env: { POD_NAMESPACE: 'one', QUORATE_AGENT_IMAGE_PULL_POLICY: 'Never' },
       });
-      const pod = seen(installed, inDeployment('template/metadata/labels'));
+      const pod = readField(installed, inDeployment('template/metadata/labels'));
       assert.partialDeepStrictEqual(pod, { ...more, 'app.kubernetes.io/name': 'quorate' });
     });
   });
 
   describe('a release', () => {
     for (const release of ['r'.repeat(53), `${'o'.repeat(45)}operator`, '1.2', '123']) {
-      it(`can be called ${release}`, async () => {
+      it(`can be named ${release}`, async () => {
         const installed = await install(
           { 'admission.webhook.enabled': true, replicas: 2, ...POLICY },
           release,
         );
-        const labels = Object(seen(installed, inDeployment('selector/matchLabels')));
+        const labels = Object(readField(installed, inDeployment('selector/matchLabels')));
         assert.equal(labels['app.kubernetes.io/instance'], release);
       });
     }
   });
 
   describe('the command line of the Deployment', () => {
-    it('is what the operator takes, and does', async (t) => {
-      const values = { ...DONE, namespaces: ['one'], 'admission.webhook.enabled': true };
+    it('starts an operator that applies the chart values', async (t) => {
+      const values = { ...OPERATOR_VALUES, namespaces: ['one'], 'admission.webhook.enabled': true };
       const installed = await install(values, 'r'.repeat(53));
-      const { command, args, env } = Object(seen(installed, inPod('containers/0')));
+      const { command, args, env } = Object(readField(installed, inPod('containers/0')));
       const variables = env.flatMap(({ name, value }: { name: string; value?: string }) =>
         value === undefined ? [] : [[name, value]],
       );
@@ -262,27 +263,30 @@ describe('the chart', () => {
         operator.kill();
         await once(operator, 'close');
       });
-      const elsewhere = await createCluster(ground, await ground.namespace(), 'demo');
+      const unmanaged = await createCluster(ground, await ground.namespace(), 'demo');
       await createCluster(ground, 'one', 'demo');
       const sets = '/apis/apps/v1/namespaces/one/statefulsets';
       const set = await untilObject(ground.client(), sets, 'a StatefulSet', (each) => each !== undefined);
       const containers = Object(valueAt(set, 'spec.template.spec.containers')) as readonly unknown[];
       const agent = containers.find((each) => valueAt(each, 'name') === 'agent');
-      assert.partialDeepStrictEqual(agent, { image: DONE['agent.image'], imagePullPolicy: 'Always' });
+      assert.partialDeepStrictEqual(agent, {
+        image: OPERATOR_VALUES['agent.image'],
+        imagePullPolicy: 'Always',
+      });
       assert.match(JSON.stringify(agent), /corp\.example/);
       assert.ok(args.includes('--workers=3'));
-      assert.equal(valueAt(await elsewhere.read(), 'status'), undefined);
-      const page = await fetch(`http://${HOST}:8080/metrics`, { signal: t.signal });
-      assert.match(await page.text(), /^quorate_operator_leading 1$/m);
+      assert.equal(valueAt(await unmanaged.read(), 'status'), undefined);
+      const metrics = await fetch(`http://${HOST}:8080/metrics`, { signal: t.signal });
+      assert.match(await metrics.text(), /^quorate_operator_leading 1$/m);
       const hooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
-      const service = seen(installed, ['Service', '-webhook', 'metadata/name']);
+      const service = readField(installed, ['Service', '-webhook', 'metadata/name']);
       await untilObject(
         ground.client(),
         hooks,
         `the webhook at ${service}`,
         (each) => valueAt(each, 'webhooks.0.clientConfig.service.name') === service,
       );
-      assert.equal(log, '', 'that it works is told at a lower level');
+      assert.equal(log, '', 'a working operator logs nothing at the error level');
     });
   });
 });

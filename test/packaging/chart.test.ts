@@ -1,4 +1,4 @@
-/** The chart without Helm: what is generated is up to date, and what it says of the program is so. */
+/** Checks without Helm that the chart's generated files are up to date, and that the chart matches the operator. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,50 +21,50 @@ import { LOG_LEVELS } from '../../src/runtime/log-level.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const textOf = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
-const template = (name: string): string => textOf(`${CHART}/templates/${name}`);
-const SCHEMA_TEXT = textOf(`${CHART}/values.schema.json`);
+const readText = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
+const template = (name: string): string => readText(`${CHART}/templates/${name}`);
+const SCHEMA_TEXT = readText(`${CHART}/values.schema.json`);
 const SCHEMA: unknown = JSON.parse(SCHEMA_TEXT);
 const schemaAt = (path: string): unknown => valueAt(SCHEMA, `properties.${path}`);
 
-describe('what is generated of the chart', () => {
+describe('the generated files', () => {
   for (const [path, text] of renderChart(ROOT)) {
-    it(`is what ${path} says (otherwise run \`make manifests\`)`, () => {
-      assert.equal(textOf(path), text);
+    it(`${path} is up to date (if not, run \`make manifests\`)`, () => {
+      assert.equal(readText(path), text);
     });
   }
 
   for (const file of [INSTALL_FILE, ADMISSION_FILE, MONITORING_FILE]) {
-    it(`is what ${file} was made of (otherwise run \`make manifests\`)`, () => {
-      assert.equal(/sha256:([0-9a-f]{64})/.exec(textOf(file))?.[1], sourcesHash(ROOT));
+    it(`${file} was generated from the current chart (if not, run \`make manifests\`)`, () => {
+      assert.equal(/sha256:([0-9a-f]{64})/.exec(readText(file))?.[1], sourcesHash(ROOT));
     });
   }
 
-  it('asks no Kubernetes for what it does not have: policies, since 1.30, are in a file of their own', () => {
-    assert.doesNotMatch(textOf(INSTALL_FILE), /^kind: ValidatingAdmission/m);
-    const kinds = [...textOf(ADMISSION_FILE).matchAll(/^kind: (\w+)$/gm)].map(([, kind]) => kind);
+  it('have the admission policies, which require Kubernetes 1.30, in a separate file', () => {
+    assert.doesNotMatch(readText(INSTALL_FILE), /^kind: ValidatingAdmission/m);
+    const kinds = [...readText(ADMISSION_FILE).matchAll(/^kind: (\w+)$/gm)].map(([, kind]) => kind);
     assert.deepEqual([...new Set(kinds)], ['ValidatingAdmissionPolicy', 'ValidatingAdmissionPolicyBinding']);
   });
 
-  it('has the version of the package, as has the image', () => {
-    const { version } = JSON.parse(textOf('package.json'));
-    const { version: chart, appVersion } = parse(textOf(`${CHART}/Chart.yaml`));
+  it('use the package version for the chart and the image', () => {
+    const { version } = JSON.parse(readText('package.json'));
+    const { version: chart, appVersion } = parse(readText(`${CHART}/Chart.yaml`));
     assert.deepEqual([chart, appVersion], [version, version]);
-    assert.ok(textOf(INSTALL_FILE).includes(`image: quorate:${version}\n`));
+    assert.ok(readText(INSTALL_FILE).includes(`image: quorate:${version}\n`));
   });
 });
 
 describe('the values', () => {
-  it('are documented one by one, and their defaults are what values.yaml says', () => {
+  it('each have a description, and the same default in the schema and in values.yaml', () => {
     const entries = readValuesSchema(SCHEMA_TEXT);
-    const values: unknown = parse(textOf(`${CHART}/values.yaml`));
+    const values: unknown = parse(readText(`${CHART}/values.yaml`));
     for (const { path, default: expected, description } of valuesIn(entries)) {
       assert.deepEqual(valueAt(values, path.join('.')), expected, path.join('.'));
       assert.match(description, /[.;:`)]$/, path.join('.'));
     }
   });
 
-  it('say what the program takes', () => {
+  it('match the operator’s options and memory settings', () => {
     assert.deepEqual([...Object(schemaAt('logLevel.enum'))].toSorted(), [...LOG_LEVELS].toSorted());
     assert.deepEqual(schemaAt('sidecarMode.enum'), ['auto', 'native', 'ordinary']);
     assert.deepEqual(schemaAt('env.default'), FRUGAL_ENVIRONMENT);
@@ -82,18 +82,18 @@ describe('a section of values', () => {
     },
   ];
 
-  it('is written with every default below its description', () => {
+  it('is rendered as YAML with each default below its description', () => {
     assert.match(
       valuesText(entries),
       /# The image\.\nimage:\n {2}# Which \| one\.\n {2}tag:\n {4}- a\n {4}- b\n$/,
     );
   });
 
-  it('is a table with a row for each value', () => {
+  it('is rendered as a table with a row for each value', () => {
     assert.match(valuesTable(entries), /^\| `image\.tag` \| `\["a","b"\]` \| Which \\\| one\. \|$/m);
   });
 
-  it('is refused where something is not documented or has no default', () => {
+  it('is rejected if a value has no description or no default', () => {
     const schemaOf = (node: unknown): string => JSON.stringify({ properties: { size: node } });
     assert.throws(() => readValuesSchema(schemaOf({ default: 3 })), /size has no description/);
     assert.throws(() => readValuesSchema(schemaOf({ description: 'How many.' })), /size has no default/);
@@ -103,19 +103,19 @@ describe('a section of values', () => {
 describe('the Deployment', () => {
   const deployment = template('deployment.yaml');
 
-  it('starts the program of the image with flags that it knows', () => {
+  it('starts the operator from the image, with only flags that the operator accepts', () => {
     assert.ok(deployment.includes(`- ${IMAGE_NODE}\n`));
     assert.ok(deployment.includes(`- ${IMAGE_PROGRAM}\n            - operator\n`));
     const known = operatorCommand().options.map(({ long }) => long);
-    const given = [...deployment.matchAll(/- (--[a-z-]+)=/g)].map(([, flag]) => flag);
+    const flags = [...deployment.matchAll(/- (--[a-z-]+)=/g)].map(([, flag]) => flag);
     assert.deepEqual(
-      given.filter((flag) => !known.includes(flag ?? '')),
+      flags.filter((flag) => !known.includes(flag ?? '')),
       [],
     );
-    assert.ok(given.length >= 7);
+    assert.ok(flags.length >= 7);
   });
 
-  it('sets environment variables that it reads', () => {
+  it('sets only environment variables that the operator reads', () => {
     const read = operatorCommand().options.flatMap(({ envVar }) => envVar ?? []);
     const set = [...deployment.matchAll(/- name: ([A-Z_]+)$/gm)].map(([, name]) => name);
     assert.deepEqual(
@@ -125,13 +125,13 @@ describe('the Deployment', () => {
   });
 });
 
-describe('a template', () => {
-  it('names the Lease that the operator takes', () => {
+describe('the templates', () => {
+  it('grant access to the Lease that the operator uses', () => {
     const name = /--lease-name=(.+)$/m.exec(template('deployment.yaml'))?.[1];
     assert.ok(name !== undefined && template('lease-role.yaml').includes(`resourceNames: [${name}]`));
   });
 
-  it('names the ClusterRole and the ServiceAccount by which the operator is let into a namespace’s Secrets', () => {
+  it('pass the operator the names of its Secrets ClusterRole and its ServiceAccount', () => {
     const role = /--secrets-role=(.+)-secrets$/m.exec(template('deployment.yaml'))?.[1];
     assert.ok(role !== undefined);
     assert.ok(
@@ -145,12 +145,12 @@ describe('a template', () => {
     );
   });
 
-  it('lets the operator reach the agents', () => {
+  it('allow egress from the operator to the agents', () => {
     assert.ok(template('network-policy.yaml').includes(`- port: ${PORTS.agent}\n`));
   });
 
-  it('gives the operator’s Pods the labels by which NetworkPolicies of clusters know them', () => {
-    const labels = /OPERATOR_LABELS = \{([^}]+)\}/.exec(textOf('src/operator/main.ts'))?.[1] ?? '';
+  it('set the operator Pod labels that the clusters’ NetworkPolicies select', () => {
+    const labels = /OPERATOR_LABELS = \{([^}]+)\}/.exec(readText('src/operator/main.ts'))?.[1] ?? '';
     const expected = [...labels.matchAll(/'([^']+)': '([^']+)'/g)].map(
       ([, name, value]) => `${name}: ${value}`,
     );
@@ -160,7 +160,7 @@ describe('a template', () => {
     }
   });
 
-  it('has the agents’ metrics scraped where they are', () => {
+  it('scrape the agents on their metrics port', () => {
     const monitor = template('pod-monitor.yaml');
     assert.ok(monitor.includes(`regex: (.+):${PORTS.metrics}\n`));
     assert.ok(monitor.includes(`replacement: $1:${PORTS.agentMetrics}\n`));

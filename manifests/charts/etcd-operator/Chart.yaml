@@ -1,8 +1,8 @@
 apiVersion: v2
 name: etcd-operator
-description: The operator of quorate, an etcd that organises itself on Kubernetes
+description: The operator of quorate, a self-organizing etcd for Kubernetes
 type: application
-# Both are the version in package.json; a test holds them together.
+# Both versions must equal the version in package.json. A test checks this.
 version: 0.1.0
 appVersion: 0.1.0
 kubeVersion: '>=1.22.0-0'

@@ -1,58 +1,65 @@
 # Generated from values.schema.json by `make manifests`; do not edit.
 
-# Serve only these namespaces, with a Role in each and no cluster-scoped object beside the CRDs. They must
-# exist. Empty: all namespaces, with a ClusterRole. Two operators must never serve the same namespace.
+# The namespaces to manage, which must already exist. The chart creates a Role in each, and no cluster-scoped
+# objects other than the CRDs. If empty, the operator manages all namespaces and uses a ClusterRole. Two
+# operators must never manage the same namespace.
 namespaces: []
 
-# Namespaces in which the operator may keep Secrets, which clusters with `security.tls` need; a RoleBinding in
-# each. They must exist. Of no use beside `namespaces`, where it may anyway. Others are let in by the command
-# that the condition TLSReady of a cluster tells.
+# The namespaces in which the operator can manage Secrets, which clusters with `security.tls` require. They
+# must already exist, and the chart creates a RoleBinding in each. Ignored if `namespaces` is set, because
+# those namespaces always allow access. To allow another namespace later, run the command in the cluster's
+# TLSReady condition.
 certificateNamespaces: []
 
-# Operators; one works, the others wait for its Lease. Clusters run and heal without any. Above one, a
-# PodDisruptionBudget keeps one.
+# The number of operator Pods. One is active, and the others wait for the leader election Lease. etcd clusters
+# keep running and repair lost members without an operator. With more than one replica, a PodDisruptionBudget
+# keeps one available.
 replicas: 1
 
-# The one image of operator and agents.
+# The container image, which the operator and the agents share.
 image:
-  # Where it is, without a tag.
+  # The image repository, without a tag.
   repository: quorate
-  # Which one; empty: the chart's appVersion.
+  # The image tag. Defaults to the chart's appVersion.
   tag: ""
-  # In place of a tag, such as `sha256:…`.
+  # The image digest, such as `sha256:…`. If set, it is used instead of the tag.
   digest: ""
-  # When nodes pull it.
+  # The image pull policy.
   pullPolicy: IfNotPresent
 
-# Secrets to pull the operator's image with. Agents run in the clusters' namespaces and need theirs there.
+# The Secrets for pulling the operator's image. Agents run in the namespace of their etcd cluster, and need
+# their own pull Secrets there.
 imagePullSecrets: []
 
-# The agent beside every etcd. To change its image replaces the Pods of every cluster, one at a time.
+# The agent, the sidecar that manages etcd in each member Pod. Changing its image restarts the Pods of every
+# cluster, one at a time.
 agent:
-  # Its image with tag or digest; empty: the operator's own.
+  # The agent's image, with a tag or digest. Defaults to the operator's image.
   image: ""
-  # When nodes pull it; empty: as for the operator.
+  # The pull policy of the agent's image. Defaults to `image.pullPolicy`.
   pullPolicy: ""
 
-# Domain of the Kubernetes cluster's DNS; `auto`: `cluster.local`, or where DNS does not know that, the one
-# that Kubernetes gives to Pods.
+# The DNS domain of the Kubernetes cluster. `auto` uses `cluster.local`, or the domain in the Pod's DNS
+# configuration if `cluster.local` does not resolve.
 clusterDomain: auto
 
-# How agents stand in their Pods; `auto`: as native sidecars since Kubernetes 1.32.
+# Whether the agent runs as a native sidecar or as an ordinary container. `auto` uses native sidecars on
+# Kubernetes 1.32 and later.
 sidecarMode: auto
 
-# Clusters reconciled at once.
+# The number of clusters that are reconciled concurrently.
 workers: 8
 
-# Least level that is logged.
+# The minimum level of log messages.
 logLevel: info
 
-# How Node is started: a young generation of 1 MiB. With `env`, 81 MB resident in place of 100 with five
-# clusters.
+# Node.js flags for the operator. The default limits the young generation of the heap to 1 MiB. Together with
+# the default `env`, this reduces resident memory from 100 MB to 81 MB with five clusters.
 nodeFlags:
   - --max-semi-space-size=1
 
-# Environment variables by name, such as a proxy's. These make glibc give memory back.
+# Environment variables of the operator, such as proxy settings. The defaults make glibc return freed memory
+# to the operating system.
 env:
   MALLOC_ARENA_MAX: "1"
   MALLOC_MMAP_THRESHOLD_: "16384"
@@ -61,8 +68,8 @@ env:
   MALLOC_TRIM_THRESHOLD_: "32768"
   UV_THREADPOOL_SIZE: "2"
 
-# Compute resources of the operator. It is idle for most of its life, and throttled when it is not, every
-# cluster would wait.
+# The compute resources of the operator. There is no default CPU limit: the operator is mostly idle, and
+# throttling during a burst of work would delay every cluster.
 resources:
   requests:
     cpu: 10m
@@ -70,100 +77,105 @@ resources:
   limits:
     memory: 512Mi
 
-# Who the operator is.
+# The operator's ServiceAccount.
 serviceAccount:
-  # False where it exists already.
+  # Whether to create the ServiceAccount. Set to false to use an existing one.
   create: true
-  # Its name; empty: that of the Deployment.
+  # The name of the ServiceAccount. Defaults to the name of the Deployment.
   name: ""
-  # Its annotations.
+  # Annotations of the ServiceAccount.
   annotations: {}
 
-# What the operator and users may do.
+# RBAC permissions of the operator and of users.
 rbac:
-  # False where somebody else makes the roles and bindings.
+  # Whether to create the roles and bindings. Set to false if you manage them separately.
   create: true
-  # Adds the kinds of etcd.etcd.io to Kubernetes' own roles view, edit and admin. Not with `namespaces`.
+  # Whether to add the etcd.etcd.io resources to the built-in view, edit and admin roles. Ignored if
+  # `namespaces` is set.
   aggregateToUserRoles: true
 
-# Metrics of the operator and of every cluster, on port 8080.
+# Prometheus metrics. The operator serves metrics about itself and about every cluster on port 8080.
 metrics:
-  # Serves them and makes a Service for them.
+  # Whether to serve the operator's metrics and create a Service for them.
   enabled: true
-  # For the Prometheus operator.
+  # A ServiceMonitor that scrapes the operator.
   serviceMonitor:
-    # Makes a ServiceMonitor; its CRD must be there.
+    # Whether to create the ServiceMonitor. Requires the Prometheus Operator's CRDs.
     enabled: false
-    # How often it scrapes.
+    # The scrape interval for the operator.
     interval: 30s
-    # What your Prometheus selects by.
+    # Labels that your Prometheus uses to select the ServiceMonitor.
     labels: {}
-  # Alerts about clusters, their members, backups and certificates, and about the operator.
+  # Alerts for clusters, members, backups, certificates and the operator.
   prometheusRule:
-    # Makes a PrometheusRule; its CRD must be there.
+    # Whether to create the PrometheusRule. Requires the Prometheus Operator's CRDs.
     enabled: false
-    # What your Prometheus selects by.
+    # Labels that your Prometheus uses to select the PrometheusRule.
     labels: {}
-    # Where you publish docs/runbooks: the begin of every `runbook_url`.
+    # The URL at which you publish docs/runbooks. It is the prefix of each alert's `runbook_url`.
     runbooks: docs/runbooks
-  # Scrapes every etcd, and what stores its changes. Some alerts need it.
+  # A PodMonitor that scrapes etcd members, agents and continuous backup Pods.
   podMonitor:
-    # Makes a PodMonitor; its CRD must be there.
+    # Whether to create the PodMonitor, which some alerts depend on. Requires the Prometheus Operator's CRDs.
     enabled: false
-    # How often it scrapes.
+    # The scrape interval for etcd members, agents and continuous backup Pods.
     interval: 30s
-    # What your Prometheus selects by.
+    # Labels that your Prometheus uses to select the PodMonitor.
     labels: {}
-  # A dashboard of every cluster.
+  # A Grafana dashboard for etcd clusters.
   dashboard:
-    # Makes a ConfigMap that Grafana's sidecar reads.
+    # Whether to create a ConfigMap with the dashboard, for Grafana's dashboard sidecar.
     enabled: false
-    # What the sidecar selects by.
+    # Labels that Grafana's sidecar uses to select the ConfigMap.
     labels:
       grafana_dashboard: "1"
 
-# What the API server refuses beyond the rules in the CRDs.
+# Admission checks in addition to the validation rules in the CRDs.
 admission:
-  # What no schema can say, in Kubernetes' own words.
+  # Admission policies for the rules that a CRD schema cannot express.
   policy:
-    # Makes ValidatingAdmissionPolicies, from Kubernetes 1.30 on. Not with `namespaces`.
+    # Whether to create ValidatingAdmissionPolicies on Kubernetes 1.30 and later. Ignored if `namespaces` is
+    # set.
     enabled: true
-  # What clusters may grow to: `max-size`, such as `5`, and `max-volume-size`, such as `100Gi`; with
-  # `NAMESPACE.` before them for one namespace. Empty: no limits.
+  # Limits for etcd clusters: `max-size` is the number of members, such as `5`, and `max-volume-size` is the
+  # size of each volume, such as `100Gi`. Prefix a key with `NAMESPACE.` to apply it to one namespace. If
+  # empty, there are no limits.
   limits: {}
-  # All rules, for API servers that lack policies or rules in CRDs.
+  # A validating webhook that enforces all rules, for API servers that do not support admission policies or
+  # CRD validation rules.
   webhook:
-    # Lets the API server ask the operator. Makes cluster-scoped objects, also with `namespaces`.
+    # Whether to enable the operator's validating webhook. This creates cluster-scoped objects even if
+    # `namespaces` is set.
     enabled: false
 
-# Who may reach the operator, and whom it may reach.
+# A NetworkPolicy that restricts the operator's ingress and egress traffic.
 networkPolicy:
-  # Makes a NetworkPolicy.
+  # Whether to create the NetworkPolicy for the operator.
   enabled: false
-  # Peers that may scrape, as a NetworkPolicy writes them. Empty: everybody.
+  # The NetworkPolicy peers that can scrape the operator's metrics. If empty, all sources are allowed.
   metricsFrom: []
-  # Ports of the API server.
+  # The ports of the Kubernetes API server.
   apiServerPorts:
     - 443
     - 6443
 
-# Further labels of every object of the chart.
+# Additional labels for all objects of the chart.
 commonLabels: {}
 
-# Further labels of the operator's Pods.
+# Additional labels for the operator's Pods.
 podLabels: {}
 
-# Annotations of the operator's Pods.
+# Annotations for the operator's Pods.
 podAnnotations: {}
 
-# Which nodes it may run on.
+# The node selector of the operator's Pods.
 nodeSelector: {}
 
-# Which nodes and neighbours it wants.
+# The affinity rules of the operator's Pods.
 affinity: {}
 
-# Which taints it tolerates. With Kubernetes' own 300 s on a node that is lost, no status would change for so
-# long.
+# The tolerations of the operator's Pods. The defaults move the operator off a failed node after 30 s. With
+# the Kubernetes default, no cluster status would be updated for 300 s.
 tolerations:
   - key: node.kubernetes.io/unreachable
     operator: Exists
@@ -174,8 +186,8 @@ tolerations:
     effect: NoExecute
     tolerationSeconds: 30
 
-# PriorityClass of its Pods.
+# The PriorityClass of the operator's Pods.
 priorityClassName: ""
 
-# Name of the chart's objects; empty: made from the release's name.
+# The name of the chart's objects. By default, it is derived from the release name.
 fullnameOverride: ""

@@ -1,6 +1,6 @@
-# What the operator may do where it serves all namespaces, beside the other rules.
+# Additional RBAC rules for an operator that manages all namespaces.
 
-# Whether the node that has a member's local volume is gone for good. Without this, people delete such a volume themselves.
+# Detects that the node of a member's local volume is permanently lost. Without these rules, you must delete the PVC manually.
 - apiGroups: ['']
   resources: [persistentvolumes]
   verbs: [get]

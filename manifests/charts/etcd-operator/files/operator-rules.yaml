@@ -1,45 +1,46 @@
-# What the operator may do wherever it serves clusters, and nothing else. A test compares this with what it does.
+# The operator's RBAC rules in every namespace that it manages. A test compares them with the operator's API calls.
 
-# It takes a cluster on and lets it go: finalizer and annotations, by server-side apply.
+# `patch` adds and removes a cluster's finalizer and annotations, using server-side apply.
 - apiGroups: [etcd.etcd.io]
   resources: [etcdclusters]
   verbs: [list, watch, patch]
 - apiGroups: [etcd.etcd.io]
   resources: [etcdbackups, etcdrestores]
   verbs: [list, watch]
-# Objects of backups go after their `ttl`. `create` and `get` are for schedules, whose Jobs make such objects: what they may do,
-# the operator must be allowed to, or it could not grant it.
+# `delete` removes EtcdBackups after their `ttl`. The Jobs of a schedule need `create` and `get` to record their runs, and the
+# operator can grant only permissions that it holds.
 - apiGroups: [etcd.etcd.io]
   resources: [etcdbackups]
   verbs: [create, get, delete]
-# A restore may create a cluster, and deletes that cluster again if it fails before the cluster gets any Pod.
+# A restore can create a cluster. If the restore fails before that cluster has any Pod, the operator deletes the cluster.
 - apiGroups: [etcd.etcd.io]
   resources: [etcdclusters]
   verbs: [create, delete]
-# It holds the object of a restore until the cluster has one data or the other, and makes one where a spec declares a recovery.
+# `patch` keeps a finalizer on an EtcdRestore until the restore is complete or rolled back. `create` starts the recovery that a
+# cluster's spec requests.
 - apiGroups: [etcd.etcd.io]
   resources: [etcdrestores]
   verbs: [get, create, patch]
-# Jobs move data between clusters and stores. That of a restore goes once every member has the data.
+# Jobs copy data between clusters and backup stores. A restore Job is deleted after every member has received the data.
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [batch]
   resources: [cronjobs]
   verbs: [get, list, watch, create, patch, delete]
-# One for each schedule that stores the changes between its backups, too.
+# Each schedule with continuous backup has one Deployment.
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [etcd.etcd.io]
   resources: [etcdclusters/status, etcdbackups/status, etcdrestores/status]
   verbs: [patch]
-# Objects of a cluster name it as the owner whose deletion waits for them (OwnerReferencesPermissionEnforcement).
+# The owner references on a cluster's objects set `blockOwnerDeletion` (see OwnerReferencesPermissionEnforcement).
 - apiGroups: [etcd.etcd.io]
   resources: [etcdclusters/finalizers]
   verbs: [update]
 
-# Applying an object that is absent takes `create` beside `patch`.
+# Server-side apply needs `create` in addition to `patch` if the object does not exist.
 - apiGroups: ['']
   resources: [services, serviceaccounts]
   verbs: [get, list, watch, create, patch]
@@ -52,29 +53,30 @@
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch, delete]
-# `update` is for the agents: what they may do, the operator must be allowed to, or it could not grant it.
+# The agents need `update`, and the operator can grant only permissions that it holds.
 - apiGroups: ['']
   resources: [configmaps]
   verbs: [get, list, watch, create, patch, update, delete]
-# Each cluster's agents get a Role of their own, by names: get the StatefulSet and its Pods, get and update the record.
+# The agents of each cluster get their own Role, restricted by name. It allows them to get the StatefulSet and its Pods, and to
+# get and update the formation record.
 - apiGroups: [rbac.authorization.k8s.io]
   resources: [roles, rolebindings]
   verbs: [get, list, watch, create, patch]
 
-# Pods are made by the StatefulSet; the operator replaces outdated ones, one at a time.
+# The StatefulSet creates the Pods. The operator deletes outdated Pods, one at a time.
 - apiGroups: ['']
   resources: [pods]
   verbs: [get, list, watch, delete]
-# It evicts none itself: the Job that defragments a cluster does, and what that may do, the operator must be allowed to.
+# The operator does not evict Pods. The defragmentation Job does, and the operator can grant only permissions that it holds.
 - apiGroups: ['']
   resources: [pods/eviction]
   verbs: [create]
-# Volumes are claimed before their Pods are wanted, and grow. Deleted are only those of members that were scaled away and
-# have left, where a cluster's `retentionPolicy.whenScaled` is `Delete`.
+# The operator creates PVCs before their Pods, and expands them. It deletes the PVC of a member that was removed by a scale-down
+# if `retentionPolicy.whenScaled` is `Delete`, PVCs that were never bound, and PVCs of local volumes on lost nodes.
 - apiGroups: ['']
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, create, patch, delete]
-# It writes its own, and reads why a Pod cannot be made or started.
+# The operator records its own Events, and reads Events to find out why a Pod cannot be created or started.
 - apiGroups: ['']
   resources: [events]
   verbs: [list, create, update]

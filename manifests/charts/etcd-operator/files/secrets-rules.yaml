@@ -1,8 +1,8 @@
-# What the operator does about certificates, in the namespaces where it may. It never lists or watches any Secret.
+# RBAC rules for managing certificates, granted per namespace. The operator never lists or watches Secrets.
 - apiGroups: ['']
   resources: [secrets]
   verbs: [get, create, update]
-# Asks cert-manager, where `spec.security.tls.issuerRef` names an issuer.
+# Requests certificates from cert-manager if `spec.security.tls.issuerRef` is set.
 - apiGroups: [cert-manager.io]
   resources: [certificates]
   verbs: [create, patch]

@@ -1,4 +1,4 @@
-{{/* Name of the release's objects: the release's own name where that says "operator" already. */}}
+{{/* The name of the release's objects: the release name, followed by "-operator" unless it already contains "operator". */}}
 {{- define "operator.fullname" -}}
 {{- $name := printf "%s-operator" .Release.Name -}}
 {{- if contains "operator" .Release.Name -}}
@@ -7,7 +7,7 @@
 {{- .Values.fullnameOverride | default $name | replace "." "-" | trunc 57 | trimSuffix "-" -}}
 {{- end -}}
 
-{{/* A Service's name has 63 characters at most and begins with a letter, which a release's need not. Takes the root and the suffix. */}}
+{{/* A valid Service name: at most 63 characters, starting with a letter even if the release name does not. Arguments: root, suffix. */}}
 {{- define "operator.serviceName" -}}
 {{- $name := regexReplaceAll "^([0-9])" (include "operator.fullname" .root) "r${1}" -}}
 {{- printf "%s-%s" ($name | trunc 55 | trimSuffix "-") .suffix -}}
@@ -17,7 +17,7 @@
 {{- .Values.serviceAccount.name | default (include "operator.fullname" .) -}}
 {{- end -}}
 
-{{/* Never changes, since a Deployment's selector cannot. NetworkPolicies of clusters select the operator by the first two. */}}
+{{/* Never change these labels: a Deployment's selector is immutable. The clusters' NetworkPolicies select the operator by the first two. */}}
 {{- define "operator.selectorLabels" -}}
 app.kubernetes.io/name: quorate
 app.kubernetes.io/component: operator
@@ -28,7 +28,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- include "operator.labelsWith" (dict "root" .) -}}
 {{- end -}}
 
-{{/* Each label once: those that select count first, then `more`, then `commonLabels`. Takes the root and `more`. */}}
+{{/* Merges labels in this order of precedence: selector labels, `more`, `commonLabels`. Arguments: root, more. */}}
 {{- define "operator.labelsWith" -}}
 {{- $own := include "operator.selectorLabels" .root | fromYaml -}}
 {{- $version := dict "app.kubernetes.io/version" .root.Chart.AppVersion -}}
@@ -45,7 +45,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 {{- end -}}
 
-{{/* Binds the Role or ClusterRole of the operator's own name to its ServiceAccount. Takes the root and the kind. */}}
+{{/* Binds a Role or ClusterRole to the operator's ServiceAccount. Arguments: root, kind, role. */}}
 {{- define "operator.binding" -}}
 roleRef:
   apiGroup: rbac.authorization.k8s.io

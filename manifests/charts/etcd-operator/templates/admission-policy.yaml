@@ -22,7 +22,7 @@ spec:
   policyName: {{ $name }}-{{ . }}
   validationActions: [Deny]
   {{- if eq . "limits" }}
-  # Where nobody may write but who may change the operator itself.
+  # The limits are in the operator's namespace, so only users who can change the operator can change them.
   paramRef:
     name: {{ $name }}-limits
     namespace: {{ $root.Release.Namespace }}

@@ -26,7 +26,7 @@ spec:
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
-      # Enough to end a pass and to give the Lease back, so that the next one works at once.
+      # Allows time to finish a reconcile and release the Lease, so that the next operator takes over immediately.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -60,7 +60,7 @@ spec:
             - --webhook-bind-address=:9443
             - --webhook-service={{ include "operator.serviceName" (dict "root" . "suffix" "webhook") }}
             {{- end }}
-            # Releases side by side in one namespace do not wait for each other.
+            # Each release has its own Lease, so that releases in the same namespace do not block each other.
             - --lease-name={{ include "operator.fullname" . }}
             {{- if not .Values.namespaces }}
             - --secrets-role={{ include "operator.fullname" . }}-secrets
@@ -68,7 +68,7 @@ spec:
           {{- $env := .Values.env | default dict }}
           env:
             {{- if not (hasKey $env "POD_NAMESPACE") }}
-            # Where the Lease is.
+            # The namespace of the leader election Lease.
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef:
@@ -111,7 +111,7 @@ spec:
               path: /healthz
               port: health
             periodSeconds: 10
-            {{- /* On a node that is starved it answers late, and a restart costs more of what is lacking. */}}
+            {{- /* The operator responds slowly on an overloaded node, and a restart would add to the load. */}}
             timeoutSeconds: 10
             failureThreshold: 6
           readinessProbe:
@@ -143,7 +143,7 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- if gt (int .Values.replicas) 1 }}
-      # One that waits for the Lease helps only on a node that the leader does not die with.
+      # Spreads the replicas over nodes, so that a standby survives the failure of the leader's node.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname

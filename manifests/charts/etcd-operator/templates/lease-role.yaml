@@ -8,7 +8,7 @@ metadata:
   labels:
     {{- include "operator.labels" . | nindent 4 }}
 rules:
-  # A name cannot limit `create`: the API server does not know it yet.
+  # `create` cannot be restricted by name, because the name is not known when the request is authorized.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [create]

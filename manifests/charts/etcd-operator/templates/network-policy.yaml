@@ -11,7 +11,7 @@ spec:
     matchLabels:
       {{- include "operator.selectorLabels" . | nindent 6 }}
   policyTypes: [Ingress, Egress]
-  # The kubelet's probes always pass: a node reaches its own Pods.
+  # Kubelet probes need no rule, because a node can always reach its own Pods.
   {{- if or .Values.metrics.enabled .Values.admission.webhook.enabled }}
   ingress:
     {{- if .Values.metrics.enabled }}
@@ -24,20 +24,20 @@ spec:
       {{- end }}
     {{- end }}
     {{- if .Values.admission.webhook.enabled }}
-    # The API server, which no selector can name.
+    # From the API server, which a selector cannot match.
     - ports:
         - port: webhook
           protocol: TCP
     {{- end }}
   {{- end }}
   egress:
-    # The API server, which no selector can name.
+    # To the API server, which a selector cannot match.
     - ports:
         {{- range .Values.networkPolicy.apiServerPorts }}
         - port: {{ . }}
           protocol: TCP
         {{- end }}
-    # The members: etcd, which it tells about users and roles, and the agents.
+    # To the members: etcd, to manage users and roles, and the agents.
     - ports:
         - port: 2379
           protocol: TCP
@@ -45,7 +45,7 @@ spec:
           protocol: TCP
         - port: 2383
           protocol: TCP
-    # Names. A policy sees the port of the Pod behind the Service, which is 5353 on OpenShift.
+    # To DNS. A NetworkPolicy matches the port of the Pod behind the Service, which is 5353 on OpenShift.
     - ports:
         {{- range list 53 5353 }}
         - port: {{ . }}

@@ -23,7 +23,7 @@ spec:
       path: /metrics
       interval: {{ .Values.metrics.podMonitor.interval }}
       relabelings:
-        # kube-prometheus-stack applies its rules for the control plane to every job with "etcd" in its name.
+        # kube-prometheus-stack applies its control plane rules to every job with "etcd" in its name.
         - targetLabel: job
           replacement: quorate-member
         - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component]
@@ -31,7 +31,7 @@ spec:
           targetLabel: job
           replacement: quorate-archive
         {{- include "operator.metricNames" . | nindent 8 }}
-    # The agents, whose port Pods do not declare.
+    # Scrapes the agents. The Pods do not declare the agent's metrics port, so the address is rewritten.
     - port: metrics
       path: /metrics
       interval: {{ .Values.metrics.podMonitor.interval }}
@@ -48,7 +48,7 @@ spec:
         {{- include "operator.metricNames" . | nindent 8 }}
 {{- end }}
 
-{{/* Labels by the names that the operator's metrics have, so that alerts can join the two. */}}
+{{/* Adds the labels that the operator's metrics use, so that alerts can join both sets of metrics. */}}
 {{- define "operator.metricNames" -}}
 - sourceLabels: [__meta_kubernetes_pod_label_etcd_etcd_io_cluster, __meta_kubernetes_pod_label_etcd_etcd_io_target_cluster]
   regex: (.*);(.*)

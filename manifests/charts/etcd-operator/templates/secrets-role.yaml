@@ -1,6 +1,6 @@
 {{- /*
-Nobody is given all Secrets of a Kubernetes cluster: the operator keeps certificates only in namespaces that somebody has
-let it into, by a RoleBinding. An operator of some namespaces has them there, by its Roles.
+The operator never gets cluster-wide access to Secrets. It manages certificates only in namespaces that have a RoleBinding
+to this ClusterRole. If `namespaces` is set, the Role in each of those namespaces includes these rules instead.
 */}}
 {{- if and .Values.rbac.create (not .Values.namespaces) }}
 {{- $root := . }}

@@ -10,6 +10,6 @@ metadata:
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-# Only the operator's own Pods ask for the token.
+# Only the operator's Pods mount the token, by overriding this default.
 automountServiceAccountToken: false
 {{- end }}

@@ -14,10 +14,10 @@ spec:
     - port: metrics
       path: /metrics
       interval: {{ .Values.metrics.serviceMonitor.interval }}
-      # Gauges of clusters carry the cluster's own namespace.
+      # Keeps the `namespace` label of cluster metrics, which is the namespace of the etcd cluster.
       honorLabels: true
       relabelings:
-        # The default, the name of the Service, may contain "etcd"; see the PodMonitor.
+        # The default job name is the Service name, which may contain "etcd". See the PodMonitor.
         - targetLabel: job
           replacement: quorate-operator
       metricRelabelings:

@@ -1,4 +1,4 @@
-{{- /* Whoever may view or edit a namespace may view or edit its etcd. `admin` has what `edit` has, and `edit` what `view` has. */}}
+{{- /* Lets users who can view or edit a namespace view or edit its etcd objects. `admin` includes `edit`, which includes `view`. */}}
 {{- if and .Values.rbac.create .Values.rbac.aggregateToUserRoles (not .Values.namespaces) }}
 {{- $name := include "operator.fullname" . }}
 apiVersion: rbac.authorization.k8s.io/v1

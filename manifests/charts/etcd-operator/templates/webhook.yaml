@@ -16,7 +16,8 @@ spec:
       targetPort: webhook
       protocol: TCP
 ---
-# The operator fills in both: so they go with the release, and it need not be allowed to make any.
+# The operator fills in the next two objects. The chart creates them, so that they are deleted with the release and the operator
+# needs no permission to create them.
 apiVersion: v1
 kind: Secret
 metadata:
