@@ -6,39 +6,50 @@ import { ALERTS } from '../../scripts/monitoring/alerts.ts';
 import { readText } from './source-files.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const CHAPTERS = ['What users feel', 'See why', 'What to do', 'When it is over'];
+const HEADINGS = ['Impact', 'Diagnosis', 'Action', 'Resolution'];
+/** The plugin command, a sentence that starts with "Without the", and one plain kubectl command. */
+const DIAGNOSIS_START =
+  /^\n\n {4}kubectl etcd why NAME -n NAMESPACE\n\nWithout the [^\n]+:\n\n {4}kubectl (?!etcd\b)[^\n]+\n\n(?! {4})/;
+const WHY = 'kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}';
+/** Alerts without a `cluster` label, which cannot suggest `kubectl etcd why`. */
+const ALERTS_WITHOUT_CLUSTER: ReadonlySet<string> = new Set(['EtcdOperatorSilent']);
 
-/** The text of each chapter of a page, by its title. */
-function chaptersOf(page: string): ReadonlyMap<string, string> {
-  const [, ...chapters] = page.split(/^## /m);
+/** Returns the text of each section of a runbook, keyed by its heading. */
+function parseSections(runbook: string): ReadonlyMap<string, string> {
+  const [, ...sections] = runbook.split(/^## /m);
   return new Map(
-    chapters.map((chapter) => [chapter.split('\n')[0] ?? '', chapter.slice(chapter.indexOf('\n'))]),
+    sections.map((section) => [section.split('\n')[0] ?? '', section.slice(section.indexOf('\n'))]),
   );
 }
 
-describe('the runbooks', () => {
-  it('are one page for each alert, and no other', () => {
-    const pages = globSync('docs/runbooks/*.md', { cwd: ROOT }).map((path) => basename(path, '.md'));
-    assert.deepEqual(pages.toSorted(), ALERTS.map(({ name }) => name).toSorted());
-  });
+it('each alert has a runbook, and each runbook has an alert', () => {
+  const runbooks = globSync('docs/runbooks/*.md', { cwd: ROOT }).map((path) => basename(path, '.md'));
+  assert.deepEqual(runbooks.toSorted(), ALERTS.map(({ name }) => name).toSorted());
+});
 
-  for (const { name } of ALERTS) {
-    it(`tell of ${name} in order what users feel, one command to see why, what to do, and when it is over`, () => {
-      const page = readText(`docs/runbooks/${name}.md`);
-      const chapters = chaptersOf(page);
-      assert.ok(page.startsWith(`# ${name}\n`));
-      assert.deepEqual([...chapters.keys()], CHAPTERS);
-      assert.ok([...chapters.values()].every((text) => text.trim() !== ''));
-      assert.match(chapters.get('See why') ?? '', /^\n\n {4}kubectl [^\n]+\n\n(?! {4})/);
+for (const { name, description } of ALERTS) {
+  describe(name, () => {
+    it('has a runbook with the sections Impact, Diagnosis, Action and Resolution', () => {
+      const runbook = readText(`docs/runbooks/${name}.md`);
+      const sections = parseSections(runbook);
+      assert.ok(runbook.startsWith(`# ${name}\n`));
+      assert.deepEqual([...sections.keys()], HEADINGS);
+      assert.ok([...sections.values()].every((text) => text.trim() !== ''));
     });
-  }
-});
 
-describe('an alert', () => {
-  it('says whom it is about, and has a command that says why', () => {
-    for (const { name, description } of ALERTS) {
-      assert.match(description, /`kubectl [^`]+`/, name);
-      assert.ok(name === 'EtcdOperatorSilent' || description.includes('{{ $labels.namespace }}'), name);
-    }
+    it('has a diagnosis that starts with `kubectl etcd why`, followed by a plain kubectl command', () => {
+      const sections = parseSections(readText(`docs/runbooks/${name}.md`));
+      assert.match(sections.get('Diagnosis') ?? '', DIAGNOSIS_START);
+    });
+
+    it('has a description that says what happened, and then which command to run', () => {
+      const [, problem = '', command = ''] = /^([^`]+\.) Run `([^`]+)`/.exec(description) ?? [];
+      if (ALERTS_WITHOUT_CLUSTER.has(name)) {
+        assert.match(command, /^kubectl /);
+      } else {
+        assert.match(problem, /\{\{ \$labels\.namespace \}\}\/\{\{ \$labels\.(cluster|member) \}\}/);
+        assert.equal(command, WHY);
+      }
+    });
   });
-});
+}

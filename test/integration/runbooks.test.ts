@@ -1,4 +1,4 @@
-/** The commands of the runbooks, and of the alerts themselves, as somebody types them at night. */
+/** Runs the commands of the runbooks and alerts against a real API server. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -13,42 +13,74 @@ import { kubeconfigFor } from './operator-config.ts';
 import { anOperatorGround, createCluster, startOperator, untilObject } from './operator-kit.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const KUBECTL = kubernetesBinDirectory();
+const KUBECTL_DIRECTORY = kubernetesBinDirectory();
+const PLUGIN_SOURCE = join(ROOT, 'src', 'plugin', 'main.ts');
 
-/** No kubelet runs here, and neither the Prometheus operator, cert-manager nor the metrics server. */
-const NEED_OTHERS = /^kubectl (exec|logs|top)\b|podmonitors|certificates/;
-/** They are judged by the server, and change nothing. */
-const CHANGES = /^kubectl (patch|delete|create)\b/;
+/** These commands need a kubelet, the Prometheus Operator, cert-manager or the metrics server, which do not run here. */
+const SKIPPED = /^kubectl (exec|logs|top)\b|podmonitors|certificates/;
+/** These commands run as a server-side dry run, so that they change nothing. */
+const MUTATING = /^kubectl (patch|delete|create)\b/;
+/** These plugin commands need a running etcd, so the test checks only that they exist. */
+const NEEDS_ETCD = /^kubectl etcd (shell|defrag)\b/;
 
 const ground = anOperatorGround();
 
-/** Every command, once, with the names of these objects in it. */
-function commandsFor(namespace: string): readonly string[] {
-  const pages = globSync('docs/runbooks/*.md', { cwd: ROOT }).map((path) =>
+/** Returns each distinct command of the runbooks and alerts, with its placeholders replaced. */
+function collectCommands(namespace: string): readonly string[] {
+  const runbooks = globSync('docs/runbooks/*.md', { cwd: ROOT }).map((path) =>
     readFileSync(join(ROOT, path), 'utf8'),
   );
-  const typed = pages.flatMap((page) =>
-    [...page.matchAll(/`(kubectl [^`]+)`|^ {4,}(kubectl .+)$/gm)].map(
+  const fromRunbooks = runbooks.flatMap((runbook) =>
+    [...runbook.matchAll(/`(kubectl [^`]+)`|^ {4,}(kubectl .+)$/gm)].map(
       ([, inline, line]) => inline ?? line ?? '',
     ),
   );
-  const said = ALERTS.flatMap(({ description }) =>
+  const fromAlerts = ALERTS.flatMap(({ description }) =>
     [...description.matchAll(/`(kubectl [^`]+)`/g)].map(([, command = '']) =>
       command.replaceAll(/\{\{ \$labels\.(\w+) \}\}/g, (_, label: string) =>
         label === 'cluster' ? 'NAME' : label.toUpperCase(),
       ),
     ),
   );
-  const names = { NAMESPACE: namespace, NAME: 'demo', BACKUP: 'nightly', VERSION: '3.6.17', NODE: 'node-9' };
-  return [...new Set([...typed, ...said])].map((command) =>
-    command.replaceAll(
-      /\b(NAMESPACE|NAME|BACKUP|VERSION|NODE)\b/g,
-      (word) => new Map(Object.entries(names)).get(word) ?? word,
-    ),
+  const placeholders: Readonly<Record<string, string>> = {
+    NAMESPACE: namespace,
+    NAME: 'demo',
+    MEMBER: 'demo-2',
+    BACKUP: 'nightly',
+    VERSION: '3.6.17',
+    NODE: 'node-9',
+  };
+  return [...new Set([...fromRunbooks, ...fromAlerts])].map((command) =>
+    command.replaceAll(/\b[A-Z]+\b/g, (word) => placeholders[word] ?? word),
   );
 }
 
-it('every command works as it is typed', async (t) => {
+/** Returns an environment in which kubectl uses `kubeconfig`, and runs the plugin from its sources. */
+function prepareShell(kubeconfig: string): NodeJS.ProcessEnv {
+  const home = dirname(kubeconfig);
+  const launcher = `#!/bin/sh\nexec '${process.execPath}' '${PLUGIN_SOURCE}' "$@"\n`;
+  writeFileSync(join(home, 'kubectl-etcd'), launcher, { mode: 0o755 });
+  return { KUBECONFIG: kubeconfig, HOME: home, PATH: `${home}:${KUBECTL_DIRECTORY}:/usr/bin:/bin` };
+}
+
+async function assertCommandWorks(command: string, env: NodeJS.ProcessEnv): Promise<void> {
+  const [subcommand] = NEEDS_ETCD.exec(command) ?? [];
+  const dryRun = MUTATING.test(command) ? ' --dry-run=server' : '';
+  const line = subcommand === undefined ? `${command}${dryRun}` : `${subcommand} --help`;
+  const child = spawn('/bin/sh', ['-c', line], { env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const [stdout, stderr, [code]] = await Promise.all([
+    text(child.stdout),
+    text(child.stderr),
+    once(child, 'close'),
+  ]);
+  // `why` also exits with 1 if it finds a problem. It then prints the next command to run.
+  const hasDiagnosed = command.startsWith('kubectl etcd why') && code === 1 && stdout.includes(' Next: ');
+  assert.ok(code === 0 || hasDiagnosed, `${line}\n${stderr}`);
+  // For an unknown subcommand, `--help` prints the general usage.
+  assert.ok(subcommand === undefined || stdout.startsWith(`Usage: ${subcommand} `), `${line}\n${stdout}`);
+}
+
+it('every command in the runbooks and alerts works as written', async (t) => {
   const namespace = await ground.namespace();
   startOperator(t, ground);
   const cluster = await createCluster(ground, namespace, 'demo', { size: 3 });
@@ -65,25 +97,17 @@ it('every command works as it is typed', async (t) => {
       schedule: '0 2 * * *',
     },
   };
-  const made = await client.send('POST', backups, schedule);
-  assert.equal(made.status, 201, JSON.stringify(made.body));
+  const created = await client.send('POST', backups, schedule);
+  assert.equal(created.status, 201, JSON.stringify(created.body));
   await client.send('POST', '/api/v1/nodes', { metadata: { name: 'node-9' } });
   await cluster.right();
   const cronJobs = `/apis/batch/v1/namespaces/${namespace}/cronjobs`;
   await untilObject(client, cronJobs, 'a CronJob', (each) => each !== undefined);
-  const kubeconfig = await kubeconfigFor(t, ground.server());
-  const home = dirname(kubeconfig);
-  const plugin = `#!/bin/sh\nexec '${process.execPath}' '${join(ROOT, 'dist/bin/kubectl-etcd.cjs')}' "$@"\n`;
-  writeFileSync(join(home, 'kubectl-etcd'), plugin, { mode: 0o755 });
-  const env = { KUBECONFIG: kubeconfig, HOME: home, PATH: `${home}:${KUBECTL}:/usr/bin:/bin` };
-  const commands = commandsFor(namespace).filter((command) => !NEED_OTHERS.test(command));
+  const env = prepareShell(await kubeconfigFor(t, ground.server()));
+  const commands = collectCommands(namespace).filter((command) => !SKIPPED.test(command));
   assert.ok(commands.length > 15);
+  assert.ok(commands.includes(`kubectl etcd why demo -n ${namespace}`));
   for (const command of commands) {
-    const line = CHANGES.test(command) ? `${command} --dry-run=server` : command;
-    const child = spawn('/bin/sh', ['-c', line], { env, stdio: ['ignore', 'ignore', 'pipe'] });
-    const [complaint, [code]] = await Promise.all([text(child.stderr), once(child, 'close')]);
-    // `why` exits with 1 if it finds a problem, and writes to stderr only if it fails.
-    const hasDiagnosed = command.startsWith('kubectl etcd why') && code === 1 && complaint === '';
-    assert.ok(code === 0 || hasDiagnosed, `${line}\n${complaint}`);
+    await assertCommandWorks(command, env);
   }
 });
