@@ -7,7 +7,7 @@ const DENIED: Verdict = [
   'the store denies access; grant the role Storage Blob Data Contributor, or a SAS with the permissions rwdl',
 ];
 
-const BY_WORD: Readonly<Record<string, Verdict>> = {
+const BY_ERROR_NAME: Readonly<Record<string, Verdict>> = {
   ContainerNotFound: [
     'STORE_PLACE_MISSING',
     'the container does not exist; create it, or correct azure.container',
@@ -32,12 +32,12 @@ const BY_WORD: Readonly<Record<string, Verdict>> = {
   AuthenticationRequiredError: noIdentity('azure'),
 };
 
-/** Translates an error of Azure's library. */
+/** Translates an error from the Azure SDK into a StoreError. */
 export function azureErrorOf(error: unknown, settings: AzureSettings, name: string): unknown {
   const {
     code,
     statusCode,
-    name: word,
+    name: errorName,
     details,
   } = (error ?? {}) as {
     readonly code?: unknown;
@@ -45,13 +45,15 @@ export function azureErrorOf(error: unknown, settings: AzureSettings, name: stri
     readonly name?: string;
     readonly details?: { readonly errorCode?: unknown };
   };
-  const words = [code, details?.errorCode, word].filter((each): each is string => typeof each === 'string');
+  const names = [code, details?.errorCode, errorName].filter(
+    (each): each is string => typeof each === 'string',
+  );
   return remoteErrorOf(error, {
-    what: `azure://${settings.account}/${settings.container}/${name}`,
+    url: `azure://${settings.account}/${settings.container}/${name}`,
     field: 'azure',
     endpoint: settings.endpoint,
-    word: words.find((each) => each in BY_WORD) ?? '',
+    errorName: names.find((each) => each in BY_ERROR_NAME) ?? '',
     status: statusCode,
-    byWord: BY_WORD,
+    byErrorName: BY_ERROR_NAME,
   });
 }

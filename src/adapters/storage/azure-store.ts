@@ -9,14 +9,14 @@ import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { stallGuardedStore, withGuard } from './stall-guard.ts';
 import type { AzureSettings } from './store-settings.ts';
 
-/** 50,000 of them are 195 GiB. */
+/** Azure allows 50,000 blocks per blob, which is 195 GiB at this size. */
 const BLOCK_BYTES = 4 * 1_024 * 1_024;
-const BLOCKS_AT_ONCE = 2;
+const CONCURRENT_BLOCKS = 2;
 const ATTEMPTS_MAX = 5;
 
-/** A container of Azure Blob Storage. */
+/** Creates a store that is backed by an Azure Blob Storage container. */
 export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX): BackupStore {
-  const container = clientOf(settings);
+  const container = createClient(settings);
   const names = prefixedNames(settings.path);
   const mapped = mapErrors((error, name) => azureErrorOf(error, settings, name));
   const { encryptionScope } = settings;
@@ -32,7 +32,7 @@ export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX):
         ...(encryptionScope === undefined ? {} : { encryptionScope }),
       };
       const body = Readable.from(bytes, { objectMode: false });
-      await mapped(name, () => blob.uploadStream(body, BLOCK_BYTES, BLOCKS_AT_ONCE, options));
+      await mapped(name, () => blob.uploadStream(body, BLOCK_BYTES, CONCURRENT_BLOCKS, options));
     },
     read: async (name, signal) => {
       const blob = container.getBlobClient(names.keyOf(name));
@@ -57,7 +57,7 @@ export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX):
         signal,
       );
     },
-    list: (prefix, signal) => listIn(container, settings, prefix, names, signal),
+    list: (prefix, signal) => listObjects(container, settings, prefix, names, signal),
     remove: async (name, abortSignal) => {
       await mapped(name, () => container.getBlobClient(names.keyOf(name)).deleteIfExists({ abortSignal }));
     },
@@ -72,7 +72,7 @@ function endpointOf({ account, endpoint }: AzureSettings): string {
   return endpoint?.replace(/\/+$/, '') ?? `https://${account}.blob.core.windows.net`;
 }
 
-function clientOf(settings: AzureSettings): ContainerClient {
+function createClient(settings: AzureSettings): ContainerClient {
   const { account, container, accountKey, sasToken } = settings;
   const url = endpointOf(settings);
   const options = { retryOptions: { maxTries: ATTEMPTS_MAX } };
@@ -95,7 +95,7 @@ function podIdentity(): DefaultAzureCredential | WorkloadIdentityCredential {
     : new WorkloadIdentityCredential({ disableInstanceDiscovery: true });
 }
 
-async function* listIn(
+async function* listObjects(
   container: ContainerClient,
   settings: AzureSettings,
   prefix: string,

@@ -1,4 +1,7 @@
-/** Where backups lie: one port, and an adapter for each kind of place. Names are paths with slashes, such as `a/b.json`. */
+/**
+ * The interface to backup storage, with one adapter for each storage type. Object names are slash-separated paths, such
+ * as `a/b.json`.
+ */
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 
 export type StoredObject = {
@@ -7,7 +10,7 @@ export type StoredObject = {
   readonly modifiedAtMs: number;
 };
 
-/** Limits a clean-up to old writes of our own objects. */
+/** Limits a cleanup to old, interrupted writes of objects that quorate owns. */
 export type TidyScope = {
   readonly prefix: string;
   readonly isOwn: (name: string) => boolean;
@@ -15,20 +18,21 @@ export type TidyScope = {
 };
 
 export type BackupStore = {
-  /** For people, such as `s3://bucket/path`. */
+  /** The location of the store for messages, such as `s3://bucket/path`. */
   readonly place: string;
   /**
-   * Stores all of `bytes` under a name that is free, or nothing: whoever reads sees no part of it, and what is there is
-   * never written over. @throws StoreError
+   * Stores `bytes` atomically under an unused name. Readers never see a partial object, and an existing object is never
+   * overwritten.
+   * @throws StoreError
    */
   write(name: string, bytes: ByteStream, signal: AbortSignal): Promise<void>;
-  /** @throws StoreError at once, or while it is read */
+  /** Opens an object for reading. @throws StoreError when opening the object, or later while reading the stream */
   read(name: string, signal: AbortSignal): Promise<ByteStream>;
-  /** All whose names begin with `prefix`, by name. @throws StoreError */
+  /** Lists the objects whose names start with `prefix`, sorted by name. @throws StoreError */
   list(prefix: string, signal: AbortSignal): AsyncIterable<StoredObject>;
-  /** One that is gone already is no error. @throws StoreError */
+  /** Deletes an object. A missing object is not an error. @throws StoreError */
   remove(name: string, signal: AbortSignal): Promise<void>;
-  /** Removes the invisible remains of interrupted writes. @throws StoreError */
+  /** Deletes the data that interrupted writes left behind, which `list` does not show. @throws StoreError */
   tidy(scope: TidyScope, signal: AbortSignal): Promise<void>;
   close(): Promise<void>;
 };

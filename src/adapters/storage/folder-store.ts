@@ -9,49 +9,50 @@ import { mapErrors } from './map-errors.ts';
 import type { Verdict } from './remote-error.ts';
 import { StoreError, type StoreErrorCode } from './store-error.ts';
 
-/** Marks what is still being written. */
-const PART = '.part';
+/** The suffix of a file that is still being written. */
+const PARTIAL_SUFFIX = '.part';
 const FOLDER_MODE = 0o750;
 const FILE_MODE = 0o640;
 
-/** Backups in a folder, such as a mounted volume. */
+/** Creates a store that is backed by a directory, such as a mounted volume. */
 export function createFolderStore(folder: string, hardLink: typeof link = link): BackupStore {
   const mapped = mapErrors(storeErrorOf);
   const pathOf = (name: string): string => join(folder, ...safeSegments(name));
   return {
     place: folder.endsWith('/') ? folder : `${folder}/`,
-    write: (name, bytes, signal) => mapped(name, () => writeWhole(pathOf(name), bytes, hardLink, signal)),
+    write: (name, bytes, signal) =>
+      mapped(name, () => writeAtomically(pathOf(name), bytes, hardLink, signal)),
     read: (name, signal) => mapped(name, () => openToRead(pathOf(name), name, signal)),
-    list: (prefix, signal) => listIn(folder, prefix, signal),
-    remove: (name) => mapped(name, () => removeAt(pathOf(name))),
-    tidy: (scope, signal) => mapped(scope.prefix, () => removeParts(folder, scope, signal)),
+    list: (prefix, signal) => listObjects(folder, prefix, signal),
+    remove: (name) => mapped(name, () => removeFile(pathOf(name))),
+    tidy: (scope, signal) => mapped(scope.prefix, () => removePartialFiles(folder, scope, signal)),
     close: async () => {},
   };
 }
 
-/** A name never leads out of the folder. */
+/** Splits a name into path segments, and rejects a name that could point outside the directory. */
 function safeSegments(name: string): readonly string[] {
   const segments = name.split('/');
   if (segments.some((segment) => segment === '' || segment === '.' || segment === '..')) {
     throw new StoreError(
       'STORE_REFUSED',
-      `"${name}" is no name of a backup: it has an empty part, "." or ".."`,
+      `"${name}" is not a valid backup name: a path segment is empty, "." or ".."`,
     );
   }
   return segments;
 }
 
-/** Beside it first, flushed, and then under its name, unless that is taken. */
-async function writeWhole(
+/** Writes and flushes a temporary file next to `path`, and then gives it the final name unless that name is taken. */
+async function writeAtomically(
   path: string,
   bytes: ByteStream,
   hardLink: typeof link,
   signal: AbortSignal,
 ): Promise<void> {
   makeFolder(dirname(path), FOLDER_MODE);
-  const aside = `${path}.${crypto.randomUUID()}${PART}`;
+  const temporary = `${path}.${crypto.randomUUID()}${PARTIAL_SUFFIX}`;
   try {
-    const file = await open(aside, 'wx', FILE_MODE);
+    const file = await open(temporary, 'wx', FILE_MODE);
     try {
       for await (const chunk of bytes) {
         signal.throwIfAborted();
@@ -61,17 +62,19 @@ async function writeWhole(
     } finally {
       await file.close();
     }
-    await publish(aside, path, hardLink);
+    await publish(temporary, path, hardLink);
   } finally {
-    await unlink(aside).catch(() => undefined);
+    await unlink(temporary).catch(() => undefined);
   }
   await flush(dirname(path));
 }
 
-/** Unlike a rename, a link fails if the name is taken. Without hard links, the name is checked first. */
-async function publish(aside: string, path: string, hardLink: typeof link): Promise<void> {
+/**
+ * Uses a hard link, which unlike a rename fails if the name is taken. Without hard link support, checks the name first.
+ */
+async function publish(temporary: string, path: string, hardLink: typeof link): Promise<void> {
   try {
-    await hardLink(aside, path);
+    await hardLink(temporary, path);
   } catch (error) {
     if (errorCode(error) === 'EEXIST') {
       throw error;
@@ -79,7 +82,7 @@ async function publish(aside: string, path: string, hardLink: typeof link): Prom
     if ((await stat(path).catch(() => undefined)) !== undefined) {
       throw new StoreError('STORE_OBJECT_EXISTS', `an object of this name already exists (${path})`);
     }
-    await rename(aside, path);
+    await rename(temporary, path);
   }
 }
 
@@ -98,7 +101,7 @@ async function flush(folder: string): Promise<void> {
 }
 
 async function openToRead(path: string, name: string, signal: AbortSignal): Promise<ByteStream> {
-  // Opened now, so that a file that is missing is told of before anybody reads.
+  // Open the file now, so that a missing file is reported before the caller starts reading.
   const file = await open(path, 'r');
   return readAll(createReadStream(path, { fd: file, signal }), name);
 }
@@ -111,7 +114,7 @@ async function* readAll(stream: ByteStream, name: string): AsyncGenerator<Uint8A
   }
 }
 
-async function removeAt(path: string): Promise<void> {
+async function removeFile(path: string): Promise<void> {
   try {
     await unlink(path);
   } catch (error) {
@@ -121,40 +124,42 @@ async function removeAt(path: string): Promise<void> {
   }
 }
 
-async function* listIn(
+async function* listObjects(
   folder: string,
   prefix: string,
   signal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
-  for (const name of await filesIn(folder, prefix)) {
+  for (const name of await listFiles(folder, prefix)) {
     signal.throwIfAborted();
-    const facts = name.endsWith(PART) ? undefined : await stat(join(folder, name)).catch(() => undefined);
-    if (facts !== undefined) {
-      yield { name, bytes: facts.size, modifiedAtMs: facts.mtimeMs };
+    const stats = name.endsWith(PARTIAL_SUFFIX)
+      ? undefined
+      : await stat(join(folder, name)).catch(() => undefined);
+    if (stats !== undefined) {
+      yield { name, bytes: stats.size, modifiedAtMs: stats.mtimeMs };
     }
   }
 }
 
-async function removeParts(
+async function removePartialFiles(
   folder: string,
   { prefix, isOwn, olderThanMs }: TidyScope,
   signal: AbortSignal,
 ): Promise<void> {
-  for (const name of await filesIn(folder, prefix)) {
+  for (const name of await listFiles(folder, prefix)) {
     signal.throwIfAborted();
     const [, target] = /^(.+)\.[0-9a-f-]{36}\.part$/.exec(name) ?? [];
-    const facts =
+    const stats =
       target !== undefined && isOwn(target)
         ? await stat(join(folder, name)).catch(() => undefined)
         : undefined;
-    if (facts !== undefined && Date.now() - facts.mtimeMs > olderThanMs) {
-      await removeAt(join(folder, name));
+    if (stats !== undefined && Date.now() - stats.mtimeMs > olderThanMs) {
+      await removeFile(join(folder, name));
     }
   }
 }
 
 /** Returns the sorted names that start with `prefix`. Other directories are not opened, because they may be unreadable. */
-async function filesIn(folder: string, prefix: string, directory = ''): Promise<readonly string[]> {
+async function listFiles(folder: string, prefix: string, directory = ''): Promise<readonly string[]> {
   const entries = await readdir(join(folder, directory), { withFileTypes: true }).catch((error: unknown) => {
     if (errorCode(error) === 'ENOENT') {
       return [];
@@ -169,7 +174,7 @@ async function filesIn(folder: string, prefix: string, directory = ''): Promise<
       entry.name !== 'lost+found' &&
       (prefix.startsWith(`${name}/`) || name.startsWith(prefix))
     ) {
-      lists.push(await filesIn(folder, prefix, `${name}/`));
+      lists.push(await listFiles(folder, prefix, `${name}/`));
     } else if (entry.isFile() && name.startsWith(prefix)) {
       lists.push([name]);
     }
@@ -179,28 +184,28 @@ async function filesIn(folder: string, prefix: string, directory = ''): Promise<
 
 const DENIED: Verdict = [
   'STORE_FORBIDDEN',
-  'the user of this process may not read and write the directory; change its owner, or securityContext in podTemplate',
+  'the user of this process has no read and write permission on the directory; change the owner of the directory, or securityContext in podTemplate',
 ];
 
-const VERDICTS: Readonly<Record<string, readonly [code: StoreErrorCode, remedy: string]>> = {
+const BY_ERROR_CODE: Readonly<Record<string, readonly [code: StoreErrorCode, remedy: string]>> = {
   ENOENT: ['STORE_OBJECT_MISSING', 'the file does not exist; correct the name, or restore another backup'],
   EEXIST: ['STORE_OBJECT_EXISTS', 'an object of this name already exists'],
   EACCES: DENIED,
   EPERM: DENIED,
-  EROFS: ['STORE_FORBIDDEN', 'the volume is read-only; name a writable one in local.claimName'],
-  ENOSPC: ['STORE_FULL', 'the volume is full; enlarge it, or keep fewer backups'],
-  EDQUOT: ['STORE_FULL', 'the quota of the volume is used up; enlarge it, or keep fewer backups'],
+  EROFS: ['STORE_FORBIDDEN', 'the volume is read-only; set local.claimName to a writable PVC'],
+  ENOSPC: ['STORE_FULL', 'the volume is full; expand it, or keep fewer backups'],
+  EDQUOT: ['STORE_FULL', 'the quota of the volume is exceeded; raise it, or keep fewer backups'],
   EIO: ['STORE_BUSY', 'the volume reports an I/O error'],
   ESTALE: ['STORE_BUSY', 'the file handle of the volume is stale'],
 };
 
-/** Errors of whoever gives the bytes stay what they are. */
+/** Translates a file system error into a StoreError. Errors from the data source are returned unchanged. */
 function storeErrorOf(error: unknown, name: string): unknown {
-  const isOfSystem = error instanceof Error && 'syscall' in error;
-  if (!isOfSystem) {
+  const isSystemError = error instanceof Error && 'syscall' in error;
+  if (!isSystemError) {
     return error;
   }
-  const [code, remedy] = VERDICTS[errorCode(error) ?? ''] ?? [
+  const [code, remedy] = BY_ERROR_CODE[errorCode(error) ?? ''] ?? [
     'STORE_REFUSED',
     'the volume rejects the operation',
   ];

@@ -2,8 +2,8 @@ import type { Verdict } from './remote-error.ts';
 import { LOCKED, noIdentity, remoteErrorOf } from './remote-error.ts';
 import type { GcsSettings } from './store-settings.ts';
 
-/** Google's library has no error names, so these are parts of its messages. */
-const BY_WORD: Readonly<Record<string, Verdict>> = {
+/** The Google Cloud Storage client has no error names, so these keys are substrings of its messages. */
+const BY_MESSAGE_PART: Readonly<Record<string, Verdict>> = {
   invalid_grant: [
     'STORE_FORBIDDEN',
     'Google rejects the service account key, or the clock of the node is wrong; correct the Secret of gcs.credentialsSecret',
@@ -24,12 +24,15 @@ const BY_WORD: Readonly<Record<string, Verdict>> = {
   'Retry limit exceeded': ['STORE_BUSY', 'the store failed repeatedly'],
 };
 
-/** Translates an error of Google's library. With `isOfBucket`, the call names no existing object, so a 404 means the bucket. */
+/**
+ * Translates an error from the Google Cloud Storage client into a StoreError. Set `isBucketCall` if the call does not
+ * refer to an existing object, so that a 404 means that the bucket is missing.
+ */
 export function gcsErrorOf(
   error: unknown,
   { bucket, endpoint }: GcsSettings,
   name: string,
-  isOfBucket = false,
+  isBucketCall = false,
 ): unknown {
   const {
     code,
@@ -37,10 +40,16 @@ export function gcsErrorOf(
     message = '',
   } = (error ?? {}) as { readonly code?: unknown; readonly status?: unknown; readonly message?: string };
   const httpStatus = Number.isInteger(Number(status)) ? Number(status) : undefined;
-  const word = Object.keys(BY_WORD).find((each) => message.includes(each));
+  const errorName = Object.keys(BY_MESSAGE_PART).find((each) => message.includes(each));
   // If an upload is rejected, the library throws the bare response.
   return remoteErrorOf(error instanceof Error ? error : new Error(message, { cause: error }), {
-    ...{ what: `gs://${bucket}/${name}`, field: 'gcs', endpoint, status: httpStatus, byWord: BY_WORD },
-    word: word ?? (isOfBucket && httpStatus === 404 ? 'bucket does not exist' : ''),
+    ...{
+      url: `gs://${bucket}/${name}`,
+      field: 'gcs',
+      endpoint,
+      status: httpStatus,
+      byErrorName: BY_MESSAGE_PART,
+    },
+    errorName: errorName ?? (isBucketCall && httpStatus === 404 ? 'bucket does not exist' : ''),
   });
 }

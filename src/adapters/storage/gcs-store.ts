@@ -11,13 +11,13 @@ import { stallGuardedStore } from './stall-guard.ts';
 import { StoreError } from './store-error.ts';
 import type { GcsSettings } from './store-settings.ts';
 
-/** Sent at once, and kept until it is confirmed; a multiple of 256 KiB, as GCS wants it. */
+/** The size of one upload request, which stays in memory until GCS confirms it. GCS requires a multiple of 256 KiB. */
 const CHUNK_BYTES = 8 * 1_024 * 1_024;
 const RETRY_SECONDS_MAX = 120;
 
-/** A bucket of Google Cloud Storage. */
+/** Creates a store that is backed by a Google Cloud Storage bucket. */
 export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): BackupStore {
-  const bucket = clientOf(settings).bucket(settings.bucket);
+  const bucket = createClient(settings).bucket(settings.bucket);
   const names = prefixedNames(settings.path);
   const mapped = mapErrors((error, name) => gcsErrorOf(error, settings, name));
   const mappedUpload = mapErrors((error, name) => gcsErrorOf(error, settings, name, true));
@@ -50,7 +50,7 @@ export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): Bac
         signal,
       );
     },
-    list: (prefix, signal) => listIn(bucket, settings, prefix, names, signal),
+    list: (prefix, signal) => listObjects(bucket, settings, prefix, names, signal),
     remove: async (name) => {
       await mapped(name, () => bucket.file(names.keyOf(name)).delete({ ignoreNotFound: true }));
     },
@@ -61,29 +61,29 @@ export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): Bac
   return stallGuardedStore(store, idleMs);
 }
 
-function clientOf({ endpoint, serviceAccount }: GcsSettings): Storage {
+function createClient({ endpoint, serviceAccount }: GcsSettings): Storage {
   return new Storage({
     // Uploads ignore this option, and are authenticated only at hosts below googleapis.com.
     ...(endpoint === undefined ? {} : { apiEndpoint: endpoint, useAuthWithCustomEndpoint: true }),
-    ...(serviceAccount === undefined ? {} : { credentials: credentialsIn(serviceAccount) }),
-    // Every call may be repeated, because objects never change and uploads have a precondition.
+    ...(serviceAccount === undefined ? {} : { credentials: parseCredentials(serviceAccount) }),
+    // Every call can be retried, because objects never change and uploads have a precondition.
     retryOptions: { idempotencyStrategy: IdempotencyStrategy.RetryAlways, totalTimeout: RETRY_SECONDS_MAX },
   });
 }
 
-/** The error of the JSON parser is not passed on, because it would quote the Secret. */
-function credentialsIn(text: string): object {
+/** Parses a service account key. The JSON parser's error is not passed on, because it would quote the Secret. */
+function parseCredentials(text: string): object {
   const credentials = parseJson(text);
   if (typeof credentials !== 'object' || credentials === null) {
     throw new StoreError(
       'STORE_FORBIDDEN',
-      'the service account key is not JSON; correct the Secret of gcs.credentialsSecret',
+      'the service account key is not valid JSON; correct the Secret of gcs.credentialsSecret',
     );
   }
   return credentials;
 }
 
-async function* listIn(
+async function* listObjects(
   bucket: Bucket,
   settings: GcsSettings,
   prefix: string,

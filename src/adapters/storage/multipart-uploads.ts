@@ -6,7 +6,10 @@ type MultipartUpload = {
   readonly startedAtMs: number;
 };
 
-/** Uploads that were begun and neither finished nor given up: they cost money, and no list of objects shows them. */
+/**
+ * Lists the multipart uploads that were neither completed nor aborted. They incur charges, but object listings omit
+ * them.
+ */
 export async function* multipartUploads(
   client: S3Client,
   Bucket: string,

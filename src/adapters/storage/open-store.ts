@@ -1,7 +1,10 @@
 import type { BackupStore } from './backup-store.ts';
 import type { StoreSettings } from './store-settings.ts';
 
-/** The store of these settings; its library is loaded now, since each costs 20 to 40 MB and most processes need none. */
+/**
+ * Opens the store that `settings` describes. Its client library is loaded on demand, because each library uses 20 to 40
+ * MB of memory and most processes need none.
+ */
 export async function openStore(settings: StoreSettings): Promise<BackupStore> {
   switch (settings.kind) {
     case 's3':

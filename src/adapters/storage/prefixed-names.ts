@@ -1,4 +1,4 @@
-/** Names in a bucket are below the path that its owner gives us. */
+/** Converts between object names and bucket keys. A key is the name prefixed with the configured path. */
 export type PrefixedNames = {
   readonly keyOf: (name: string) => string;
   readonly nameOf: (key: string) => string;

@@ -2,12 +2,12 @@ import { pause } from '../../runtime/abort.ts';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 import type { BackupStore } from './backup-store.ts';
 
-/** The same store, to which and from which no more than so many bytes a second go. Whoever sends them waits as well. */
+/** Wraps a store to limit uploads and downloads to `bytesPerSecond`. The limit also slows down the data source. */
 export function rateLimitedStore(store: BackupStore, bytesPerSecond: number): BackupStore {
   return {
     place: store.place,
-    write: (name, bytes, signal) => store.write(name, limited(bytes, bytesPerSecond, signal), signal),
-    read: async (name, signal) => limited(await store.read(name, signal), bytesPerSecond, signal),
+    write: (name, bytes, signal) => store.write(name, throttle(bytes, bytesPerSecond, signal), signal),
+    read: async (name, signal) => throttle(await store.read(name, signal), bytesPerSecond, signal),
     list: (prefix, signal) => store.list(prefix, signal),
     remove: (name, signal) => store.remove(name, signal),
     tidy: (scope, signal) => store.tidy(scope, signal),
@@ -15,8 +15,8 @@ export function rateLimitedStore(store: BackupStore, bytesPerSecond: number): Ba
   };
 }
 
-/** Each chunk pays for itself before the next one is asked for, so time that was lost is never made good by a burst. */
-async function* limited(
+/** Waits after each chunk before requesting the next chunk, so that a slow period is never followed by a burst. */
+async function* throttle(
   bytes: ByteStream,
   bytesPerSecond: number,
   signal: AbortSignal,
@@ -24,9 +24,9 @@ async function* limited(
   for await (const chunk of bytes) {
     const sentAtMs = performance.now();
     yield chunk;
-    const restMs = (chunk.length * 1_000) / bytesPerSecond - (performance.now() - sentAtMs);
-    if (restMs > 0) {
-      await pause(restMs, signal);
+    const delayMs = (chunk.length * 1_000) / bytesPerSecond - (performance.now() - sentAtMs);
+    if (delayMs > 0) {
+      await pause(delayMs, signal);
     }
   }
 }

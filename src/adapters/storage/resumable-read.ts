@@ -2,10 +2,10 @@ import type { Readable } from 'node:stream';
 import { errorCode } from '../../runtime/error-text.ts';
 import { StoreError } from './store-error.ts';
 
-/** A store that sends a little on each connection could otherwise keep a download going indefinitely. */
-const BREAKS_MAX = 8;
+/** Without this limit, a store that sends a few bytes on each connection could keep a download going indefinitely. */
+const CONNECTIONS_MAX = 8;
 
-/** A connection on which nothing moves for this long is dead. */
+/** A connection that transfers no data for this long is considered dead. */
 export const IDLE_MS_MAX = 60_000;
 
 type Download = {
@@ -19,17 +19,18 @@ type Download = {
 };
 
 /**
- * Yields a whole object, and resumes if the connection breaks, stalls or ends early. Some client libraries report none
- * of these. @throws StoreError
+ * Yields a complete object, and resumes the download if the connection breaks, stalls or ends early. Some client
+ * libraries report none of these failures.
+ * @throws StoreError
  */
 export async function* resumableRead(
   { body: first, bytes, reopen, errorOf, idleMs }: Download,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   let count = 0;
-  for (let [body, breaks] = [first, 1]; ; breaks++) {
+  for (let [body, connections] = [first, 1]; ; connections++) {
     try {
-      for await (const chunk of untilIdle(body, idleMs, signal)) {
+      for await (const chunk of readWithIdleTimeout(body, idleMs, signal)) {
         count += chunk.length;
         yield chunk;
       }
@@ -40,9 +41,9 @@ export async function* resumableRead(
     } catch (error) {
       signal.throwIfAborted();
       const mapped = errorOf(
-        isCut(error) ? connectionError('the connection was closed', 'ECONNRESET') : error,
+        isClosedEarly(error) ? connectionError('the connection was closed', 'ECONNRESET') : error,
       );
-      if (!(mapped instanceof StoreError && mapped.isPassing) || breaks === BREAKS_MAX) {
+      if (!(mapped instanceof StoreError && mapped.isPassing) || connections === CONNECTIONS_MAX) {
         throw mapped;
       }
     }
@@ -53,16 +54,22 @@ export async function* resumableRead(
   }
 }
 
-/** Azure's library reports a closed socket as if the caller had aborted. */
-function isCut(error: unknown): boolean {
+/**
+ * Returns whether the connection was closed early. The Azure SDK reports a closed socket as if the caller had aborted.
+ */
+function isClosedEarly(error: unknown): boolean {
   return (
     error instanceof Error &&
     (error.name === 'AbortError' || errorCode(error) === 'ERR_STREAM_PREMATURE_CLOSE')
   );
 }
 
-/** Time that the consumer takes does not count as idle. */
-async function* untilIdle(body: Readable, idleMs: number, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+/** Yields the body, and fails if no data arrives for `idleMs`. Time spent in the consumer does not count as idle. */
+async function* readWithIdleTimeout(
+  body: Readable,
+  idleMs: number,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
   let isWaiting = true;
   const timer = setTimeout(() => {
     if (isWaiting) {

@@ -13,8 +13,8 @@ const KMS: Verdict = [
   'the KMS key cannot be used; correct s3.kmsKeyID, or the policy of that key',
 ];
 
-/** By the error names of S3 and of compatible stores. */
-const BY_WORD: Readonly<Record<string, Verdict>> = {
+/** Keyed by the error names of S3 and S3-compatible stores. */
+const BY_ERROR_NAME: Readonly<Record<string, Verdict>> = {
   NoSuchBucket: ['STORE_PLACE_MISSING', 'the bucket does not exist; create it, or correct s3.bucket'],
   InvalidBucketName: [
     'STORE_PLACE_MISSING',
@@ -25,7 +25,7 @@ const BY_WORD: Readonly<Record<string, Verdict>> = {
   IllegalLocationConstraintException: WRONG_REGION,
   InvalidAccessKeyId: [
     'STORE_FORBIDDEN',
-    'the store does not know the access key; correct the Secret of s3.credentialsSecret',
+    'the store does not recognize the access key; correct the Secret of s3.credentialsSecret',
   ],
   SignatureDoesNotMatch: [
     'STORE_FORBIDDEN',
@@ -40,14 +40,14 @@ const BY_WORD: Readonly<Record<string, Verdict>> = {
   ObjectLocked: LOCKED,
   RequestTimeTooSkewed: [
     'STORE_CLOCK_SKEWED',
-    'the clock of the node differs from that of the store by more than S3 allows; synchronise the clock of the node',
+    "the node's clock differs from the store's clock by more than S3 allows; synchronize the node's clock",
   ],
-  XMinioStorageFull: ['STORE_FULL', 'the store is full; enlarge it, or keep fewer backups'],
+  XMinioStorageFull: ['STORE_FULL', 'the store is full; add capacity, or keep fewer backups'],
   XMinioAdminBucketQuotaExceeded: [
     'STORE_FULL',
-    'the quota of the bucket is used up; raise it, or keep fewer backups',
+    'the quota of the bucket is exceeded; raise it, or keep fewer backups',
   ],
-  QuotaExceeded: ['STORE_FULL', 'the quota of the bucket is used up; raise it, or keep fewer backups'],
+  QuotaExceeded: ['STORE_FULL', 'the quota of the bucket is exceeded; raise it, or keep fewer backups'],
   SlowDown: ['STORE_BUSY', 'the store limits the request rate'],
   RequestTimeout: ['STORE_BUSY', 'the store timed out'],
   TimeoutError: [
@@ -56,18 +56,18 @@ const BY_WORD: Readonly<Record<string, Verdict>> = {
   ],
 };
 
-/** Translates an error of the AWS SDK. */
+/** Translates an error from the AWS SDK into a StoreError. */
 export function s3ErrorOf(error: unknown, settings: S3Settings, name: string): unknown {
   const { bucket, endpoint } = settings;
-  const word = error instanceof Error && error.name !== 'Error' ? error.name : '';
-  const special = error instanceof Error ? verdictOfMessage(error, settings) : undefined;
+  const errorName = error instanceof Error && error.name !== 'Error' ? error.name : '';
+  const special = error instanceof Error ? mapErrorMessage(error, settings) : undefined;
   return remoteErrorOf(error, {
-    ...{ what: `s3://${bucket}/${name}`, field: 's3', endpoint, word, status: statusOf(error) },
-    byWord: special === undefined ? BY_WORD : { [word]: special },
+    ...{ url: `s3://${bucket}/${name}`, field: 's3', endpoint, errorName, status: statusOf(error) },
+    byErrorName: special === undefined ? BY_ERROR_NAME : { [errorName]: special },
   });
 }
 
-function verdictOfMessage(
+function mapErrorMessage(
   error: Error,
   { bucket, endpoint, forcePathStyle, encryption }: S3Settings,
 ): Verdict | undefined {
@@ -91,7 +91,7 @@ function verdictOfMessage(
   return isBucketHost && errorCode(error) === 'ENOTFOUND'
     ? [
         'STORE_UNREACHABLE',
-        'the bucket has no host name of its own; set s3.forcePathStyle to true, or correct s3.endpoint',
+        'the host name of the bucket does not resolve; set s3.forcePathStyle to true, or correct s3.endpoint',
       ]
     : undefined;
 }

@@ -24,9 +24,9 @@ import type { S3Settings } from './store-settings.ts';
 const CONNECT_MS_MAX = 5_000;
 const ATTEMPTS_MAX = 5;
 
-/** A bucket of S3, or of anything that speaks its protocol. */
+/** Creates a store that is backed by a bucket in S3 or in an S3-compatible service. */
 export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): BackupStore {
-  const client = clientOf(settings, idleMsMax);
+  const client = createClient(settings, idleMsMax);
   const { bucket: Bucket } = settings;
   const names = prefixedNames(settings.path);
   const mapped = mapErrors((error, name) => s3ErrorOf(error, settings, name));
@@ -52,7 +52,7 @@ export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): Ba
         signal,
       );
     },
-    list: (prefix, signal) => listIn(client, { ...settings, prefix }, names, signal),
+    list: (prefix, signal) => listObjects(client, { ...settings, prefix }, names, signal),
     remove: (name, signal) =>
       mapped(name, () => removeUnlessLocked(client, { Bucket, Key: names.keyOf(name) }, signal)),
     tidy: ({ prefix, isOwn, olderThanMs }, abortSignal) =>
@@ -72,7 +72,10 @@ export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): Ba
   };
 }
 
-/** S3 accepts the deletion of a locked object: it adds a delete marker, which would hide the backup from restores. */
+/**
+ * Deletes an object unless it is locked. S3 would accept the deletion of a locked object by adding a delete marker,
+ * which would hide the backup from restores.
+ */
 async function removeUnlessLocked(client: S3Client, place: S3Place, abortSignal: AbortSignal): Promise<void> {
   const head = await client.send(new HeadObjectCommand(place), { abortSignal }).catch((error: unknown) => {
     if (statusOf(error) !== 404) {
@@ -93,17 +96,17 @@ async function removeUnlessLocked(client: S3Client, place: S3Place, abortSignal:
   await client.send(new DeleteObjectCommand(place), { abortSignal });
 }
 
-function clientOf(
+function createClient(
   { region, endpoint, forcePathStyle, credentials, ca }: S3Settings,
   idleMsMax: number,
 ): S3Client {
-  // The usual variables name a proxy, and whom to reach without it.
+  // Honor the standard proxy variables, including the list of hosts to reach without a proxy.
   const agent = { keepAlive: true, proxyEnv: process.env };
   return new S3Client({
     region: region ?? process.env['AWS_REGION'] ?? 'us-east-1',
     forcePathStyle,
     maxAttempts: ATTEMPTS_MAX,
-    // What speaks S3 besides AWS often does not know the newer checksums; what was stored is read back anyway.
+    // S3-compatible services often lack the newer checksums. Every stored object is read back and verified anyway.
     ...(endpoint === undefined
       ? {}
       : {
@@ -124,7 +127,7 @@ function clientOf(
   });
 }
 
-async function* listIn(
+async function* listObjects(
   client: S3Client,
   settings: S3Settings & { readonly prefix: string },
   { keyOf, nameOf }: PrefixedNames,

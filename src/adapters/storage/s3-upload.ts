@@ -1,6 +1,6 @@
 /**
- * A stream as one object of S3, in parts. The library's own upload makes garbage of each part; here two buffers are filled
- * again and again.
+ * Uploads a stream as one S3 object, in parts. The SDK's own uploader allocates a buffer for each part, whereas this
+ * uploader reuses two buffers.
  */
 
 import { createHash } from 'node:crypto';
@@ -22,11 +22,14 @@ import type { S3Settings } from './store-settings.ts';
 
 export type S3Place = { readonly Bucket: string; readonly Key: string };
 
-/** The least that S3 takes, so that memory stays small; 10,000 of them are 48 GiB, six times etcd's largest quota. */
+/** The minimum part size in S3, to keep memory use low. 10,000 parts are 48 GiB, six times etcd's largest quota. */
 const PART_BYTES = 5 * 1_024 * 1_024;
-/** Sent while the next one is filled; another one gains nothing where the member is the slower end, and costs 5 MiB. */
-const PARTS_AT_ONCE = 1;
-/** For giving up what was begun; what stays is removed later by `tidy`. */
+/**
+ * One part is sent while the next part is filled. A second concurrent part would cost 5 MiB, and would gain nothing if
+ * the member is the bottleneck.
+ */
+const CONCURRENT_PARTS = 1;
+/** The timeout for aborting an upload. `removeIncompleteWrites` later deletes any parts that remain. */
 const ABORT_MS_MAX = 10_000;
 type Condition = { readonly IfNoneMatch?: '*' };
 
@@ -46,17 +49,17 @@ export class S3Uploader {
         : { ServerSideEncryption: encryption.algorithm, SSEKMSKeyId: encryption.kmsKeyId };
   }
 
-  /** Rejects with the first error. No part of the object is visible then. */
-  async upload(place: S3Place, bytes: ByteStream, abortSignal: AbortSignal): Promise<void> {
+  /** Uploads an object. Rejects with the first error, in which case no part of the object is visible. */
+  async upload(location: S3Place, bytes: ByteStream, abortSignal: AbortSignal): Promise<void> {
     const client = this.#client;
-    const object = { ...place, ...this.#encryption };
+    const object = { ...location, ...this.#encryption };
     let upload: MultipartUpload | undefined;
     try {
       for await (const { bytes: Body, index, isLast } of piecesOf(bytes, () => PART_BYTES)) {
         abortSignal.throwIfAborted();
         if (index === 0 && isLast) {
           const put = { ...object, Body, ...(await digestOf(client, Body)) };
-          await this.#create(place, abortSignal, (condition) =>
+          await this.#create(location, abortSignal, (condition) =>
             client.send(new PutObjectCommand({ ...put, ...condition }), { abortSignal }),
           );
           return;
@@ -64,16 +67,19 @@ export class S3Uploader {
         upload ??= await MultipartUpload.begin(client, object, abortSignal);
         await upload.add(Body, index + 1);
       }
-      await this.#create(place, abortSignal, async (condition) => upload?.complete(condition));
+      await this.#create(location, abortSignal, async (condition) => upload?.complete(condition));
     } catch (error) {
       await upload?.abort();
       throw error;
     }
   }
 
-  /** Never overwrites. If the store has no conditional writes, it checks first, which suffices because names are unique. */
+  /**
+   * Creates the object, and never overwrites an existing object. If the store has no conditional writes, checks the
+   * name first, which is sufficient because names are unique.
+   */
   async #create(
-    place: S3Place,
+    location: S3Place,
     abortSignal: AbortSignal,
     write: (condition: Condition) => Promise<unknown>,
   ): Promise<void> {
@@ -87,14 +93,14 @@ export class S3Uploader {
         }
       }
     }
-    const isTaken = await this.#client.send(new HeadObjectCommand(place), { abortSignal }).then(
+    const isTaken = await this.#client.send(new HeadObjectCommand(location), { abortSignal }).then(
       () => true,
       (error: unknown) => (statusOf(error) === 404 ? false : Promise.reject(error)),
     );
     if (isTaken) {
       throw new StoreError(
         'STORE_OBJECT_EXISTS',
-        `an object of this name already exists (s3://${place.Bucket}/${place.Key})`,
+        `an object of this name already exists (s3://${location.Bucket}/${location.Key})`,
       );
     }
     await write({});
@@ -106,7 +112,10 @@ async function hasChecksums(client: S3Client): Promise<boolean> {
   return (await client.config.requestChecksumCalculation()) === 'WHEN_SUPPORTED';
 }
 
-/** A bucket with a default retention period accepts only uploads that have a checksum. */
+/**
+ * Returns an MD5 digest unless the SDK adds a checksum. A bucket with a default retention period requires one of the
+ * two.
+ */
 async function digestOf(client: S3Client, body: Buffer): Promise<{ readonly ContentMD5?: string }> {
   return (await hasChecksums(client)) ? {} : { ContentMD5: createHash('md5').update(body).digest('base64') };
 }
@@ -115,8 +124,8 @@ class MultipartUpload {
   readonly #client: S3Client;
   readonly #upload: S3Place & { readonly UploadId: string | undefined };
   readonly #signal: AbortSignal;
-  /** Each has a part on its way, or is free. */
-  readonly #lanes = Array.from({ length: PARTS_AT_ONCE }, () => ({
+  /** Each lane is either sending a part or idle. */
+  readonly #lanes = Array.from({ length: CONCURRENT_PARTS }, () => ({
     buffer: Buffer.allocUnsafeSlow(PART_BYTES),
     sending: Promise.resolve(),
   }));
@@ -132,24 +141,28 @@ class MultipartUpload {
     this.#signal = signal;
   }
 
-  static async begin(client: S3Client, place: S3Place, abortSignal: AbortSignal): Promise<MultipartUpload> {
-    // Parts get a checksum by the same rule, and S3 wants to know of it before.
-    const wish = {
-      ...place,
+  static async begin(
+    client: S3Client,
+    location: S3Place,
+    abortSignal: AbortSignal,
+  ): Promise<MultipartUpload> {
+    // The SDK adds a checksum to each part under the same condition, and S3 requires the algorithm in advance.
+    const input = {
+      ...location,
       ...((await hasChecksums(client)) ? { ChecksumAlgorithm: 'CRC32' as const } : {}),
     };
-    const { UploadId } = await client.send(new CreateMultipartUploadCommand(wish), { abortSignal });
-    return new MultipartUpload(client, { Bucket: place.Bucket, Key: place.Key, UploadId }, abortSignal);
+    const { UploadId } = await client.send(new CreateMultipartUploadCommand(input), { abortSignal });
+    return new MultipartUpload(client, { Bucket: location.Bucket, Key: location.Key, UploadId }, abortSignal);
   }
 
-  /** Resolves once `piece` may change again. Rejects where an earlier one could not be sent. */
+  /** Starts sending a part, and resolves when the caller can reuse `piece`. Rejects if an earlier part failed. */
   async add(piece: Buffer, number: number): Promise<void> {
-    const lane = this.#lanes[number % PARTS_AT_ONCE];
+    const lane = this.#lanes[number % CONCURRENT_PARTS];
     if (lane !== undefined) {
       await lane.sending;
       piece.copy(lane.buffer);
       lane.sending = this.#send(lane.buffer.subarray(0, piece.length), number);
-      // Told by whoever awaits it next.
+      // The next `await` of this promise reports the error.
       lane.sending.catch(() => undefined);
     }
   }
@@ -157,12 +170,12 @@ class MultipartUpload {
   async complete(condition: Condition): Promise<void> {
     await Promise.all(this.#lanes.map(({ sending }) => sending));
     const Parts = this.#parts.toSorted((a, b) => (a.PartNumber ?? 0) - (b.PartNumber ?? 0));
-    const whole = { ...this.#upload, MultipartUpload: { Parts }, ...condition };
-    await this.#client.send(new CompleteMultipartUploadCommand(whole), { abortSignal: this.#signal });
+    const completion = { ...this.#upload, MultipartUpload: { Parts }, ...condition };
+    await this.#client.send(new CompleteMultipartUploadCommand(completion), { abortSignal: this.#signal });
   }
 
   async abort(): Promise<void> {
-    // A part that arrives later would stay.
+    // Wait for parts in flight, because a part that arrives after the abort would remain stored.
     await Promise.allSettled(this.#lanes.map(({ sending }) => sending));
     const abortSignal = AbortSignal.timeout(ABORT_MS_MAX);
     await this.#client

@@ -1,10 +1,10 @@
-/** Bounds the calls of a store whose client library has no idle timeout of its own. */
+/** Adds a timeout to the calls of a store whose client library has no idle timeout. */
 
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 import type { BackupStore } from './backup-store.ts';
 import { StoreError } from './store-error.ts';
 
-/** The library has time for several retries, and a block of 8 MiB has time on a link of 0.3 Mbit/s. */
+/** This allows for several retries in the library, and for a block of 8 MiB on a link of 0.3 Mbit/s. */
 const IDLE_PERIODS = 4;
 
 export function stallGuardedStore(store: BackupStore, idleMs: number): BackupStore {
@@ -15,7 +15,7 @@ export function stallGuardedStore(store: BackupStore, idleMs: number): BackupSto
     ...store,
     write: (name, bytes, signal) =>
       guarded(name, (guard) =>
-        store.write(name, reporting(bytes, guard), AbortSignal.any([signal, guard.signal])),
+        store.write(name, reportProgress(bytes, guard), AbortSignal.any([signal, guard.signal])),
       ),
     read: (name, signal) =>
       guarded(name, (guard) => store.read(name, AbortSignal.any([signal, guard.signal]))),
@@ -37,40 +37,43 @@ export function stallGuardedStore(store: BackupStore, idleMs: number): BackupSto
 type Guard = {
   /** Fires when the limit is reached. */
   readonly signal: AbortSignal;
-  /** Restarts the limit. While `isWaitingForSource` is true, the store is not to blame. */
+  /**
+   * Restarts the timer. While `isWaitingForSource` is true, the store is not causing the delay, so the call does not
+   * time out.
+   */
   readonly progress: (isWaitingForSource: boolean) => void;
 };
 
 /** Rejects after `limitMs` without progress, even if `work` ignores its signal. */
 export async function withGuard<T>(
   limitMs: number,
-  what: string,
+  url: string,
   work: (guard: Guard) => Promise<T>,
 ): Promise<T> {
   const stalled = Promise.withResolvers<never>();
   const scope = new AbortController();
-  let isExcused = false;
+  let isSuspended = false;
   const timer = setTimeout(() => {
-    if (!isExcused) {
+    if (!isSuspended) {
       stalled.reject(
-        new StoreError('STORE_UNREACHABLE', `the store did not respond for ${limitMs / 1_000} s (${what})`),
+        new StoreError('STORE_UNREACHABLE', `the store did not respond for ${limitMs / 1_000} s (${url})`),
       );
       scope.abort();
     }
   }, limitMs);
   const progress = (isWaitingForSource: boolean): void => {
-    isExcused = isWaitingForSource;
+    isSuspended = isWaitingForSource;
     timer.refresh();
   };
   try {
     return await Promise.race([stalled.promise, work({ signal: scope.signal, progress })]);
   } finally {
-    isExcused = true;
+    isSuspended = true;
     clearTimeout(timer);
   }
 }
 
-async function* reporting(
+async function* reportProgress(
   bytes: ByteStream,
   { progress }: Guard,
 ): AsyncGenerator<Uint8Array, void, undefined> {

@@ -1,4 +1,4 @@
-/** What can go wrong with a store, as far as somebody has to do something else about it. */
+/** The error codes of a store. Two failures have different codes only if they need different handling. */
 const STORE_ERRORS = {
   STORE_UNREACHABLE: { isPassing: true },
   STORE_BUSY: { isPassing: true },
@@ -15,7 +15,7 @@ const STORE_ERRORS = {
 
 export type StoreErrorCode = keyof typeof STORE_ERRORS;
 
-/** A store did not do what it was asked. The message says what was seen, and what to do. */
+/** A store operation failed. The message states the cause and what to do. */
 export class StoreError extends Error {
   readonly code: StoreErrorCode;
 
@@ -24,7 +24,7 @@ export class StoreError extends Error {
     this.code = code;
   }
 
-  /** Whether the same may succeed a little later. */
+  /** Returns whether a retry can succeed. */
   get isPassing(): boolean {
     return STORE_ERRORS[this.code].isPassing;
   }

@@ -4,7 +4,10 @@ import type { StoreSettings } from './store-settings.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Returns undefined if `text` is a URL with an unknown scheme. Credentials come from the providers' usual variables. */
+/**
+ * Returns undefined if `text` is a URL with an unknown scheme. Credentials come from the providers' standard
+ * environment variables.
+ */
 export function storeOfUrl(text: string, environment: Environment): StoreSettings | undefined {
   const [, scheme, host = '', path = ''] = /^(\w+):\/\/([^/]*)\/?(.*)$/.exec(text) ?? [];
   switch (scheme) {

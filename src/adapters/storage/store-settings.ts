@@ -1,19 +1,21 @@
-/** Where a store is, and who we are to it: all that an adapter has to know, whoever found it out. */
+/**
+ * The location and credentials of a store: everything that an adapter needs, regardless of where the values come from.
+ */
 
 export type S3Settings = {
   readonly kind: 's3';
   readonly bucket: string;
-  /** Prefix of all names, without slashes around it. */
+  /** The prefix of all object names, without leading or trailing slashes. */
   readonly path: string;
   readonly region: string | undefined;
-  /** Undefined: AWS itself. */
+  /** If undefined, the store is AWS S3. */
   readonly endpoint: string | undefined;
   readonly forcePathStyle: boolean;
-  /** Undefined: whoever the Pod is, by the usual chain of AWS. */
+  /** If undefined, the default AWS credential chain provides the Pod's identity. */
   readonly credentials:
     | { readonly accessKeyId: string; readonly secretAccessKey: string; readonly sessionToken?: string }
     | undefined;
-  /** In PEM, trusted beside those of the system. */
+  /** A CA certificate in PEM format, trusted in addition to the default root certificates. */
   readonly ca: string | undefined;
   /** Server-side encryption. Without it, the default of the bucket applies. */
   readonly encryption?:
@@ -26,7 +28,7 @@ export type GcsSettings = {
   readonly bucket: string;
   readonly path: string;
   readonly endpoint: string | undefined;
-  /** The JSON of a service account's key. Undefined: whoever the Pod is. */
+  /** A service account key in JSON format. If undefined, the Pod's identity is used. */
   readonly serviceAccount: string | undefined;
   readonly kmsKeyName?: string | undefined;
 };
@@ -36,7 +38,7 @@ export type AzureSettings = {
   readonly account: string;
   readonly container: string;
   readonly path: string;
-  /** Undefined: `https://ACCOUNT.blob.core.windows.net`. */
+  /** Defaults to `https://ACCOUNT.blob.core.windows.net`. */
   readonly endpoint: string | undefined;
   /** Without a key and a SAS, the identity of the Pod is used. */
   readonly accountKey: string | undefined;

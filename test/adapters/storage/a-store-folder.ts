@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** It goes with the process of its test file. */
+/** The parent directory is deleted when the test file's process exits. */
 const parent = mkdtempSync(join(tmpdir(), 'quorate-stores-'));
 process.once('exit', () => rmSync(parent, { recursive: true, force: true }));
 
-/** An empty folder for a store, or whatever a test keeps in one. */
+/** Creates an empty temporary directory for a store or for other test files. */
 export function aStoreFolder(): string {
   return mkdtempSync(join(parent, 'store-'));
 }

@@ -9,17 +9,17 @@ import { itIsAStore } from './store-contract.ts';
 
 const NEVER = new AbortController().signal;
 
-describe('a folder as a store', () => {
+describe('a directory store', () => {
   itIsAStore(async () => createFolderStore(aStoreFolder()));
 
-  it('tells where an object lies by its own place and the name of the object', async () => {
+  it("stores an object at the store's location plus the object name", async () => {
     const folder = aStoreFolder();
     const store = createFolderStore(folder);
     await store.write('a/b', inChunks(Buffer.from('c')), NEVER);
     assert.equal(readFileSync(`${store.place}a/b`, 'utf8'), 'c');
   });
 
-  it('removes only old unfinished files that have our names', async () => {
+  it('removes only old partial files that belong to quorate', async () => {
     const folder = aStoreFolder();
     const part = `.${crypto.randomUUID()}.part`;
     const files = [
@@ -43,14 +43,14 @@ describe('a folder as a store', () => {
     assert.deepEqual(await remainingAfter(-60_000), files.slice(0, 3));
   });
 
-  it('does not enter lost+found, which only root may read', async () => {
+  it('does not enter lost+found, which only root can read', async () => {
     const folder = aStoreFolder();
     mkdirSync(join(folder, 'lost+found'));
     writeFileSync(join(folder, 'lost+found', '#12'), '');
     assert.deepEqual(await Array.fromAsync(createFolderStore(folder).list('', NEVER)), []);
   });
 
-  it('is never left by a name', async () => {
+  it('rejects a name that could point outside the directory', async () => {
     const store = createFolderStore(aStoreFolder());
     for (const name of ['../x', 'a/../../x', '/x', 'a//b', '.']) {
       await assert.rejects(store.write(name, inChunks(Buffer.of(1)), NEVER), { code: 'STORE_REFUSED' });

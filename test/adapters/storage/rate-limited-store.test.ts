@@ -12,22 +12,22 @@ const aFolder = (): BackupStore => createFolderStore(aStoreFolder());
 describe('a store with a rate limit', () => {
   itIsAStore(async () => rateLimitedStore(aFolder(), 1e12));
 
-  for (const way of ['write', 'read'] as const) {
-    it(`takes at least the time that the limit gives each byte: ${way}`, async (t: TestContext) => {
+  for (const direction of ['write', 'read'] as const) {
+    it(`limits the transfer rate: ${direction}`, async (t: TestContext) => {
       const folder = aFolder();
       const bytes = Buffer.alloc(3_000);
-      if (way === 'read') {
+      if (direction === 'read') {
         await folder.write('a', inChunks(bytes), t.signal);
       }
       const store = rateLimitedStore(folder, 30_000);
       const beganAtMs = performance.now();
-      if (way === 'write') {
+      if (direction === 'write') {
         await store.write('a', inChunks(bytes), t.signal);
       } else {
         await Array.fromAsync(await store.read('a', t.signal));
       }
-      // Timers are whole milliseconds, and there may be one for each chunk.
-      assert.ok(performance.now() - beganAtMs > 50, 'they were let through at once');
+      // Timers have millisecond resolution, and each chunk can have its own timer.
+      assert.ok(performance.now() - beganAtMs > 50, 'the transfer was not throttled');
     });
   }
 });

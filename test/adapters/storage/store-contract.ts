@@ -6,12 +6,12 @@ import { seededBytes } from '../../support/test-seed.ts';
 
 const NEVER = new AbortController().signal;
 
-/** What every store does, whatever it is: `open` gives one that is empty, at a path of its own. */
+/** Registers the tests that every store must pass. `open` returns an empty store with its own path. */
 export function itIsAStore(open: (t: TestContext) => Promise<BackupStore>): void {
   const names = async (store: BackupStore, prefix = ''): Promise<readonly string[]> =>
     (await Array.fromAsync(store.list(prefix, NEVER))).map(({ name }) => name);
 
-  it('gives back what was stored, small and in many parts', async (t) => {
+  it('returns the stored data, for small and multipart objects', async (t) => {
     const store = await open(t);
     for (const length of [0, 10, 12_000_000]) {
       const bytes = seededBytes(length);
@@ -37,7 +37,7 @@ export function itIsAStore(open: (t: TestContext) => Promise<BackupStore>): void
     await store.close();
   });
 
-  it('never writes over what is there, be it small or large', async (t) => {
+  it('never overwrites an existing object, small or large', async (t) => {
     const store = await open(t);
     for (const length of [10, 12_000_000]) {
       const name = `${length}.db`;
@@ -50,7 +50,7 @@ export function itIsAStore(open: (t: TestContext) => Promise<BackupStore>): void
     await store.close();
   });
 
-  it('shows nothing of what was not written to its end', async (t) => {
+  it('does not expose a partially written object', async (t) => {
     const store = await open(t);
     async function* broken(): AsyncGenerator<Uint8Array, void, undefined> {
       yield* inChunks(seededBytes(12_000_000), 60_000);
@@ -62,7 +62,7 @@ export function itIsAStore(open: (t: TestContext) => Promise<BackupStore>): void
     await store.close();
   });
 
-  it('says that an object is missing before anybody reads', async (t) => {
+  it('reports a missing object before the stream is read', async (t) => {
     const store = await open(t);
     await assert.rejects(store.read('nothing.db', NEVER), { code: 'STORE_OBJECT_MISSING' });
     await store.close();
