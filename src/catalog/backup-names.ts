@@ -1,31 +1,34 @@
-/** How backups are called in a store, so that a person finds one, and a program all of a cluster or of a schedule. */
+/**
+ * Defines the names of backups in a store. The names let a user find a backup, and let a program list all backups of a
+ * cluster or a schedule.
+ */
 import type { BackupManifest } from './manifest.ts';
 
 export type NamedCluster = Pick<BackupManifest['cluster'], 'namespace' | 'name'>;
 
-/** What the name of a stored backup says of it. */
+/** The information that is encoded in the name of a stored backup. */
 export type NamedBackup = {
-  /** Without endings. */
+  /** The name without file extensions. */
   readonly stem: string;
   readonly revision: number;
   readonly takenAtMs: number;
-  /** Name of the EtcdBackup whose schedule it is of. */
+  /** The name of the scheduled EtcdBackup that took this backup. */
   readonly schedule: string | undefined;
 };
 
-/** Wide enough for every revision, so that names sort as revisions do. */
+/** Wide enough for every revision, so that names sort by revision. */
 const REVISION_DIGITS = 19;
 
 export const MANIFEST_ENDING = '.json';
 
-/** Of the manifest, and of the snapshot however it is packed. */
+/** Matches the name of a manifest or a snapshot, with any compression and encryption. */
 const NAME =
   /^(?<stem>.*\/[0-9a-f]{1,16}(?:\.[0-9]+)?\/snapshots\/(?<revision>[0-9]{19})-(?<time>[0-9]{8}T[0-9]{6}Z)(?:-(?<schedule>[a-z0-9.-]+?))?)(?:\.json|\.db(?:\.zst)?(?:\.enc)?)$/;
 
-/** What a snapshot and its manifest are called beyond their common name. */
+/** Matches the file extensions that a snapshot and its manifest add to their common stem. */
 export const ENDINGS = /(\.json|\.db(\.zst)?(\.enc)?)$/;
 
-/** The folder of all backups of the clusters that had this name: `NAMESPACE/NAME/`. */
+/** Returns `NAMESPACE/NAME/`, the directory for the backups of all clusters that have had this name. */
 export function folderOf({ namespace, name }: NamedCluster): string {
   return `${namespace ?? 'local'}/${name}/`;
 }
@@ -47,11 +50,11 @@ export function snapshotNameOf({
 }: Pick<BackupManifest, 'cluster' | 'takenAt' | 'etcd' | 'schedule'>): string {
   const revision = String(etcd.revision).padStart(REVISION_DIGITS, '0');
   const time = takenAt.replaceAll(/[-:]/g, '');
-  const own = schedule === null ? '' : `-${schedule}`;
-  return `${folderOf(cluster)}${historyIdOf(cluster)}/snapshots/${revision}-${time}${own}`;
+  const scheduleSuffix = schedule === null ? '' : `-${schedule}`;
+  return `${folderOf(cluster)}${historyIdOf(cluster)}/snapshots/${revision}-${time}${scheduleSuffix}`;
 }
 
-/** What `snapshotNameOf` has made into `name`; undefined for anything else. */
+/** Parses a name that `snapshotNameOf` produced. Returns undefined for any other name. */
 export function readSnapshotName(name: string): NamedBackup | undefined {
   const { stem, revision, time, schedule } = NAME.exec(name)?.groups ?? {};
   if (stem === undefined || revision === undefined || time === undefined) {

@@ -1,4 +1,4 @@
-/** The backup is of a newer etcd than the one that is to run on it, or of a newer release of this program. */
+/** The backup comes from a newer etcd version than the restore target runs, or from a newer release of quorate. */
 export class BackupTooNewError extends Error {
   readonly code = 'BACKUP_TOO_NEW';
 }

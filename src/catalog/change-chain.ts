@@ -1,15 +1,15 @@
-/** Which stored changes lead from one revision to a later one. Pure. */
+/** Finds the stored segments that lead from one revision to a later revision. Pure. */
 
 type Span = { readonly first: bigint; readonly last: bigint };
 
 type Chain<S extends Span> = {
-  /** In order; they may overlap, since a revision is the same whoever stored it. */
+  /** In revision order. Segments can overlap, because a revision has the same content in every segment. */
   readonly segments: readonly S[];
-  /** The last revision that they lead to without a gap. */
+  /** The last revision that the segments reach without a gap. */
   readonly reached: bigint;
 };
 
-/** As few of `segments` as lead from the state at `from` to `to`, or as far as they go. */
+/** Returns the fewest segments that lead from revision `from` to revision `to`, or as far as the segments reach. */
 export function chainOf<S extends Span>(segments: readonly S[], from: bigint, to?: bigint): Chain<S> {
   const chain: S[] = [];
   let reached = from;

@@ -8,9 +8,9 @@ import type { Segment } from './segment-names.ts';
 import { UNKNOWN_KEY } from './segment-names.ts';
 
 export type StoredSnapshot = NamedBackup & {
-  /** Its manifest and its data. */
+  /** The names of the manifest object and the data object. */
   readonly objects: readonly string[];
-  /** When its manifest was stored, by the clock of the store. */
+  /** When the manifest was stored, according to the store's clock. */
   readonly storedAtMs: number;
   /** The manifest, or the reason why this snapshot cannot be restored. */
   readonly manifest: BackupManifest | Error;
@@ -26,7 +26,10 @@ export type History = {
   readonly clusterId: EtcdId;
   /** 1, or the suffix of `id`. */
   readonly timeline: number;
-  /** The EtcdClusters that stored snapshots here, oldest first. There are several if one adopted the volumes of another. */
+  /**
+   * The UIDs of the EtcdClusters that stored snapshots here, oldest first. There are several if a cluster adopted the
+   * volumes of another cluster.
+   */
   readonly clusterUids: readonly (string | null)[];
   readonly generation: number;
   /** The ID of the history that this one was restored or rolled back from. */
@@ -47,7 +50,10 @@ export function keyIdOf({ manifest }: UsableSnapshot): string | null {
   return manifest.encryption?.keyId ?? null;
 }
 
-/** Returns whether one of `keyIds` may open an object. Only reading shows whether it opens a segment of layout 1. */
+/**
+ * Returns whether one of `keyIds` might decrypt an object. A segment of layout 1 has no key ID, so only reading it
+ * gives a definite answer.
+ */
 export function mayOpen(keyIds: readonly string[], keyId: string | null): boolean {
   return keyId === null || keyIds.includes(keyId) || (keyId === UNKNOWN_KEY && keyIds.length > 0);
 }
@@ -55,7 +61,7 @@ export function mayOpen(keyIds: readonly string[], keyId: string | null): boolea
 /** Returns the highest revision that these objects hold, or 0 if there are none. */
 export function newestRevisionOf({ snapshots, segments }: Pick<History, 'snapshots' | 'segments'>): bigint {
   return segments.reduce(
-    (most, { last }) => (last > most ? last : most),
+    (highest, { last }) => (last > highest ? last : highest),
     BigInt(snapshots.at(-1)?.revision ?? 0),
   );
 }
@@ -70,7 +76,7 @@ export function endMsOf({ snapshots, segments }: History): number {
   return Math.max(snapshots.at(-1)?.takenAtMs ?? 0, segments.at(-1)?.lastSeenAtMs ?? 0);
 }
 
-/** Returns one line that lets a user tell this history from others. */
+/** Returns a one-line description that distinguishes this history from others. */
 export function describeHistory(history: History): string {
   const { id, folder, snapshots, clusterUids } = history;
   const uid = clusterUids.at(-1) ?? undefined;

@@ -21,7 +21,10 @@ function isSameCluster(a: History, b: History): boolean {
   );
 }
 
-/** The clock decides only between equal generations, which local clusters and stores of layout 1 can have. */
+/**
+ * Sorts by generation. Time only breaks ties between equal generations, which occur in local clusters and in stores of
+ * layout 1.
+ */
 function oldestFirst(lineage: Lineage): Lineage {
   return [...Map.groupBy(lineage, ({ clusterId }) => clusterId).values()]
     .map((timelines) => ({
@@ -33,7 +36,7 @@ function oldestFirst(lineage: Lineage): Lineage {
     .flatMap(({ timelines }) => timelines);
 }
 
-/** Returns whether `later` has taken the place of `earlier`: by a restore in place, a rollback, or a disaster recovery. */
+/** Returns whether `later` has replaced `earlier` through a restore in place, a rollback or a disaster recovery. */
 export function supersedes(lineages: readonly Lineage[], later: History, earlier: History): boolean {
   const own = lineages.find((lineage) => lineage.includes(later)) ?? [];
   if (own.includes(earlier)) {

@@ -1,4 +1,7 @@
-/** Finds the revision that a continuous history had at a given time, or refuses if the store does not prove it. */
+/**
+ * Finds the revision that a continuous history had at a given time. Fails if the stored data does not determine that
+ * revision.
+ */
 import type { History } from './history.ts';
 import { mayOpen } from './history.ts';
 import type { Point } from './ranges.ts';
@@ -20,12 +23,12 @@ export function locateTime(history: History, timeMs: number, { keyIds, confirmed
   const snapshots = history.snapshots.map(pointOfSnapshot);
   const past = history.segments.filter(({ lastSeenAtMs }) => lastSeenAtMs <= timeMs).map(pointOfSegment);
   const floor = highestOf([...snapshots.filter((each) => each.timeMs <= timeMs), ...past]);
-  const refuse = (why: string): PointMissingError =>
+  const unknownStateError = (why: string): PointMissingError =>
     new PointMissingError(
       `the state of history ${history.id} at ${new Date(timeMs).toISOString()} is unknown: ${why}`,
     );
   if (floor === undefined) {
-    throw refuse('its oldest backup is newer');
+    throw unknownStateError('the oldest backup of the history is newer');
   }
   const later = history.segments.filter(({ lastSeenAtMs }) => lastSeenAtMs > timeMs);
   const contradiction = later.find(
@@ -33,8 +36,8 @@ export function locateTime(history: History, timeMs: number, { keyIds, confirmed
       last < floor.revision && !isLate && lastSeenAtMs > timeMs + SKEW_MS_MAX,
   );
   if (contradiction !== undefined) {
-    throw refuse(
-      `a clock was wrong, because ${describePoint(pointOfSegment(contradiction))} is dated after ${describePoint(floor)}; restore by revision`,
+    throw unknownStateError(
+      `a clock was wrong, because ${describePoint(pointOfSegment(contradiction))} is dated after ${describePoint(floor)}; restore by revision instead`,
     );
   }
   const confirmations = [...snapshots, ...(confirmed === undefined ? [] : [confirmed])];
@@ -45,12 +48,15 @@ export function locateTime(history: History, timeMs: number, { keyIds, confirmed
   const next = ahead.filter(({ first, isLate }) => first <= floor.revision + 1n && !isLate);
   const segment = next.find(({ keyId }) => mayOpen(keyIds, keyId)) ?? next[0];
   if (segment === undefined) {
-    throw refuse(outageText(history, floor, ahead[0]));
+    throw unknownStateError(outageText(history, floor, ahead[0]));
   }
   return { floor: floor.revision, segment };
 }
 
-/** Snapshots and changes are dated on different nodes, and the time of a snapshot is rounded down to a second. */
+/**
+ * The tolerated clock skew. Snapshots and changes are timestamped on different nodes, and snapshot times are rounded
+ * down to a second.
+ */
 const SKEW_MS_MAX = 5_000;
 
 function highestOf(points: readonly Point[]): Point | undefined {

@@ -1,7 +1,8 @@
 /**
- * The manifest: a small JSON beside each stored snapshot. It says all that a restore has to know, so that one needs no
- * object of Kubernetes; it is written last, so that a snapshot without one is no backup. Its last field, `sha256`, is that of
- * the JSON of all others, without blanks: nothing else would tell that the name of a cluster or a revision has changed.
+ * The manifest is a small JSON file that is stored next to each snapshot. It has everything that a restore needs, so a
+ * restore does not depend on any Kubernetes object. The manifest is written last, and a snapshot without a manifest is
+ * not a backup. The last field, `sha256`, is the hash of all other fields as compact JSON. No other check would detect
+ * a changed cluster name or revision.
  */
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
@@ -10,16 +11,16 @@ import { parseEtcdVersion } from '../model/etcd-version.ts';
 import type { EtcdId } from '../model/member.ts';
 import type { StreamFacts } from '../runtime/byte-stream.ts';
 
-/** What this release writes, and the newest that it reads. */
+/** The format that this release writes, and the newest format that it can read. */
 export const BACKUP_FORMAT = 1;
 
 export type BackupManifest = {
   readonly format: typeof BACKUP_FORMAT;
-  /** RFC 3339, by the clock of whoever took it. */
+  /** In RFC 3339 format, according to the clock of the process that took the backup. */
   readonly takenAt: string;
   readonly cluster: {
     readonly name: string;
-    /** Null on a laptop. */
+    /** Null for a local cluster. */
     readonly namespace: string | null;
     readonly uid: string | null;
     readonly id: EtcdId;
@@ -29,18 +30,18 @@ export type BackupManifest = {
     /** The history that the data of this cluster ID was restored from. */
     readonly parent?: string;
   };
-  /** Name of the EtcdBackup whose schedule it is of; null for one that was asked for. */
+  /** The name of the scheduled EtcdBackup that took this backup, or null for an on-demand backup. */
   readonly schedule: string | null;
   /** Set if the schedule also archives changes. */
   readonly continuous?: true;
   readonly etcd: {
     readonly version: string;
     readonly memberId: EtcdId;
-    /** The snapshot holds at least all changes up to it. */
+    /** The snapshot contains at least all changes up to this revision. */
     readonly revision: number;
     /**
-     * etcd's own hash of all keys at a revision that the snapshot holds, as long as it was compacted no further than
-     * this; null where nobody could say.
+     * etcd's hash of all keys at a revision that the snapshot contains. The hash is comparable only at the same
+     * `compactRevision`. Null if etcd did not return a hash.
      */
     readonly hash: {
       readonly value: number;
@@ -48,9 +49,9 @@ export type BackupManifest = {
       readonly compactRevision: number;
     } | null;
   };
-  /** As etcd gave it, its hash of 32 bytes at the end included. */
+  /** The snapshot as etcd sent it, including the trailing 32-byte hash. */
   readonly snapshot: StreamFacts;
-  /** As it is stored. */
+  /** The stored object, after compression and encryption. */
   readonly stored: StreamFacts & { readonly name: string };
   readonly compression: 'none' | 'zstd';
   readonly encryption: BackupCipher | null;
@@ -59,15 +60,15 @@ export type BackupManifest = {
 export type BackupCipher = {
   /** Tink's streaming encryption with segments of 64 KiB; see `encryption.ts`. */
   readonly algorithm: 'AES256-GCM-HKDF-64KB';
-  /** Tells keys apart, and nothing about them. */
+  /** Identifies the key without revealing it. */
   readonly keyId: string;
 };
 
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-/** etcd says -1 where nothing was compacted. */
+/** Allows negative values, because etcd reports -1 if nothing was compacted. */
 const integer = v.pipe(v.number(), v.safeInteger());
-const sha256 = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, 'not a SHA-256 in hexadecimal'));
-const facts = { bytes: count, sha256 };
+const sha256 = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, 'not a hexadecimal SHA-256 hash'));
+const sizeAndHash = { bytes: count, sha256 };
 
 const manifestSchema = v.object({
   format: v.literal(BACKUP_FORMAT),
@@ -86,14 +87,14 @@ const manifestSchema = v.object({
   etcd: v.object({
     version: v.pipe(
       v.string(),
-      v.check((text) => parseEtcdVersion(text) !== undefined, 'not a version of etcd'),
+      v.check((text) => parseEtcdVersion(text) !== undefined, 'not an etcd version'),
     ),
     memberId: etcdIdSchema,
     revision: v.pipe(count, v.minValue(1)),
     hash: v.nullable(v.object({ value: count, revision: count, compactRevision: integer })),
   }),
-  snapshot: v.object(facts),
-  stored: v.object({ ...facts, name: v.string() }),
+  snapshot: v.object(sizeAndHash),
+  stored: v.object({ ...sizeAndHash, name: v.string() }),
   compression: v.picklist(['none', 'zstd']),
   encryption: v.nullable(v.object({ algorithm: v.literal('AES256-GCM-HKDF-64KB'), keyId: v.string() })),
 });
@@ -101,29 +102,29 @@ const manifestSchema = v.object({
 const numberedSchema = v.object({ format: v.number() });
 const hashedSchema = v.looseObject({ sha256 });
 
-/** `invalid`: one clause that says why it cannot be used. */
+/** `invalid` is a clause that explains why the manifest cannot be used. */
 type UnusableManifest = {
   readonly invalid: string;
   readonly why: 'no-manifest' | 'damaged' | 'newer-format';
 };
 
-/** The manifest written in `text`, or why it cannot be used. */
+/** Parses a manifest, or returns the reason why it cannot be used. */
 export function parseManifest(text: string): BackupManifest | UnusableManifest {
   let json: unknown;
   try {
     json = JSON.parse(text);
   } catch {
-    return { why: 'no-manifest', invalid: 'it is not JSON' };
+    return { why: 'no-manifest', invalid: 'it is not valid JSON' };
   }
   const hashed = v.safeParse(hashedSchema, json);
   if (hashed.success && hashed.output.sha256 !== hashOf(hashed.output)) {
-    return { why: 'damaged', invalid: 'it does not have its own SHA-256 any more' };
+    return { why: 'damaged', invalid: 'its content does not match its SHA-256 checksum' };
   }
   const numbered = v.safeParse(numberedSchema, json);
   if (numbered.success && numbered.output.format > BACKUP_FORMAT) {
     return {
       why: 'newer-format',
-      invalid: `it has format ${numbered.output.format}, and this release reads up to ${BACKUP_FORMAT}: take a newer release of quorate`,
+      invalid: `it has format ${numbered.output.format}, but this release supports formats up to ${BACKUP_FORMAT}; use a newer release of quorate`,
     };
   }
   if (!hashed.success) {
@@ -133,7 +134,7 @@ export function parseManifest(text: string): BackupManifest | UnusableManifest {
   return parsed.success ? parsed.output : { why: 'no-manifest', invalid: issueText(parsed.issues[0]) };
 }
 
-/** The text that `parseManifest` reads. */
+/** Serializes a manifest, and adds the checksum that `parseManifest` verifies. */
 export function formatManifest(manifest: BackupManifest): string {
   return `${JSON.stringify({ ...manifest, sha256: hashOf(manifest) }, null, 2)}\n`;
 }

@@ -21,7 +21,7 @@ export type Catalog = {
   readonly lastWriteMs: number;
 };
 
-/** Manifests never change, so a process that reads the catalog repeatedly may keep them. */
+/** Manifests never change, so a process that reads the catalog repeatedly can cache them. */
 export type ManifestCache = Map<string, BackupManifest>;
 
 const PARALLEL_READS = 8;
@@ -59,8 +59,10 @@ export async function readCatalog(
   for (const listing of listings.values()) {
     const { clusterId } = listing;
     const snapshots = [...listing.snapshots.values()];
-    const open = snapshots.filter(({ objects }) => !objects.some(isManifest));
-    unfinished.push(...open.flatMap(({ objects }) => objects.map((object) => ({ ...object, clusterId }))));
+    const incomplete = snapshots.filter(({ objects }) => !objects.some(isManifest));
+    unfinished.push(
+      ...incomplete.flatMap(({ objects }) => objects.map((object) => ({ ...object, clusterId }))),
+    );
     const complete = snapshots.filter(({ objects }) => objects.some(isManifest));
     histories.push(historyOf(listing, await readSnapshots(store, complete, cache, signal)));
   }
@@ -99,9 +101,9 @@ async function readSnapshots(
   signal: AbortSignal,
 ): Promise<readonly StoredSnapshot[]> {
   const snapshots: StoredSnapshot[] = [];
-  const waiting = listed.values();
+  const pending = listed.values();
   const work = async (): Promise<void> => {
-    for (const { objects, ...named } of waiting) {
+    for (const { objects, ...named } of pending) {
       const names = objects.map(({ name }) => name);
       const manifest = await manifestOf(store, `${named.stem}${MANIFEST_ENDING}`, names, cache, signal);
       if (manifest !== undefined) {

@@ -10,7 +10,7 @@ export class NoBackupError extends Error {
   readonly code = 'BACKUP_MISSING';
 }
 
-/** The store returns other bytes than the manifest describes. */
+/** The data that the store returns does not match the manifest. */
 export class BackupDamagedError extends Error {
   readonly code = 'BACKUP_DAMAGED';
 }
@@ -22,29 +22,31 @@ export async function readManifest(
   signal: AbortSignal,
 ): Promise<BackupManifest> {
   const manifest = parseManifest(await textOf(await store.read(name, signal)));
-  const place = `${store.place}${name}`;
+  const location = `${store.place}${name}`;
   if ('invalid' in manifest) {
-    throw errorOf(place, manifest);
+    throw errorOf(location, manifest);
   }
   const { stored } = manifest;
   if (stored.name.replace(ENDINGS, MANIFEST_ENDING) !== name) {
-    throw new BackupDamagedError(`${place} is the manifest of another backup: restore ${stored.name}`);
+    throw new BackupDamagedError(
+      `${location} is the manifest of another backup; restore ${stored.name} instead`,
+    );
   }
   return manifest;
 }
 
 function errorOf(
-  place: string,
+  location: string,
   { why, invalid }: Extract<ReturnType<typeof parseManifest>, { invalid: string }>,
 ): Error {
   switch (why) {
     case 'newer-format':
-      return new BackupTooNewError(`${place} cannot be read: ${invalid}`);
+      return new BackupTooNewError(`${location} cannot be read: ${invalid}`);
     case 'damaged':
       return new BackupDamagedError(
-        `${place} was damaged after it was stored, since ${invalid}: restore another backup`,
+        `${location} was damaged after it was stored: ${invalid}; restore another backup`,
       );
     case 'no-manifest':
-      return new NoBackupError(`${place} is no backup's manifest, since ${invalid}: restore another backup`);
+      return new NoBackupError(`${location} is not a backup manifest: ${invalid}; restore another backup`);
   }
 }

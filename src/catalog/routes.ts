@@ -7,19 +7,20 @@ import { describePoint, rangesOf } from './ranges.ts';
 import type { Segment } from './segment-names.ts';
 import { PointMissingError } from './select-history.ts';
 
-/** The given keys cannot open a backup that is needed. */
+/** None of the provided keys can decrypt a required backup. */
 export class BackupKeyError extends Error {
   readonly code = 'BACKUP_KEY_WRONG';
 }
 
 export type Route = { readonly snapshot: UsableSnapshot; readonly segments: readonly Segment[] };
 
-/** Each route downloads a snapshot, so a restore gives up after this many. */
+/** Each route downloads a snapshot, so a restore tries at most this many routes. */
 const ROUTES_MAX = 5;
 
 /**
- * Returns the routes to `revision`, shortest first. The others are alternatives to a snapshot that is damaged, or that
- * holds more revisions than its name says. @throws BackupKeyError, PointMissingError, or the defect of a snapshot
+ * Returns the routes to `revision`, shortest first. The later routes are fallbacks for a snapshot that is damaged, or
+ * that contains more revisions than its name states.
+ * @throws BackupKeyError, PointMissingError, or the error that makes the nearest snapshot unusable
  */
 export function routesTo(history: History, revision: bigint, keyIds: readonly string[]): readonly Route[] {
   const earlier = history.snapshots.filter((each) => each.revision <= revision);
@@ -34,12 +35,12 @@ export function routesTo(history: History, revision: bigint, keyIds: readonly st
       return chain.reached === revision ? [{ snapshot, segments: chain.segments }] : [];
     });
   if (routes.length === 0) {
-    throw whyUnreachable(history, earlier.at(-1), revision, keyIds);
+    throw unreachableError(history, earlier.at(-1), revision, keyIds);
   }
   return routes;
 }
 
-function whyUnreachable(
+function unreachableError(
   history: History,
   nearest: StoredSnapshot | undefined,
   revision: bigint,
@@ -48,12 +49,12 @@ function whyUnreachable(
   const chain = nearest && chainOf(history.segments, BigInt(nearest.revision), revision);
   if (nearest === undefined || chain?.reached !== revision) {
     const ranges = rangesOf(history);
-    const neighbours = [
+    const neighbors = [
       ranges.findLast(({ last }) => last.revision < revision)?.last,
       ranges.find(({ first }) => first.revision > revision)?.first,
     ].flatMap((point) => (point === undefined ? [] : describePoint(point)));
     const remedy =
-      neighbours.length === 0 ? 'it has no usable snapshot' : `restore ${neighbours.join(' or ')}`;
+      neighbors.length === 0 ? 'the history has no usable snapshot' : `restore ${neighbors.join(' or ')}`;
     return new PointMissingError(`history ${history.id} does not lead to revision ${revision}; ${remedy}`);
   }
   if (!isUsable(nearest)) {
@@ -61,8 +62,8 @@ function whyUnreachable(
   }
   const needed = [...new Set([keyIdOf(nearest), ...chain.segments.map(({ keyId }) => keyId)])];
   const missing = needed.filter((keyId) => !mayOpen(keyIds, keyId));
-  const given = keyIds.length === 0 ? 'no key was given' : `the given key is ${keyIds.join(', ')}`;
+  const provided = keyIds.length === 0 ? 'no key was provided' : `the provided key is ${keyIds.join(', ')}`;
   return new BackupKeyError(
-    `revision ${revision} of history ${history.id} is encrypted with key ${missing.join(' and ')}, and ${given}: name the Secret that has that key`,
+    `revision ${revision} of history ${history.id} is encrypted with key ${missing.join(' and ')}, but ${provided}; specify the Secret that contains the required key`,
   );
 }

@@ -5,7 +5,7 @@ export type Segment = {
   readonly name: string;
   readonly first: bigint;
   readonly last: bigint;
-  /** When the archive received the last change, in milliseconds since 1970. */
+  /** When the archive received the last change, in milliseconds since the Unix epoch. */
   readonly lastSeenAtMs: number;
   /** Whether the archive received these changes after an outage. If so, the time of each change is unknown. */
   readonly isLate: boolean;
@@ -13,7 +13,7 @@ export type Segment = {
   readonly keyId: string | null;
 };
 
-/** The key of an encrypted segment of layout 1, whose names have no key ID. */
+/** The placeholder key ID for an encrypted segment of layout 1, whose name has no key ID. */
 export const UNKNOWN_KEY = 'unknown';
 
 /** Wide enough for every revision, so that names sort by revision. */
@@ -27,8 +27,8 @@ export function segmentNameOf(directory: string, segment: Omit<Segment, 'name'>)
   const { first, last, lastSeenAtMs, isLate, keyId } = segment;
   const [from, to] = [first, last].map((revision) => revision.toString().padStart(REVISION_DIGITS, '0'));
   const time = new Date(lastSeenAtMs).toISOString().replaceAll(/[-:]/g, '');
-  const ending = keyId === null ? '.changes.zst' : `-key${keyId}.changes.zst.enc`;
-  return `${directory}changes/${from}-${to}-${time}${isLate ? '-late' : ''}${ending}`;
+  const extension = keyId === null ? '.changes.zst' : `-key${keyId}.changes.zst.enc`;
+  return `${directory}changes/${from}-${to}-${time}${isLate ? '-late' : ''}${extension}`;
 }
 
 /** Returns undefined if `name` is not the name of a segment. */

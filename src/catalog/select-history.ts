@@ -1,15 +1,15 @@
-/** Selects the history that a restore means, and refuses to guess. */
+/** Selects the history to restore from. Fails instead of guessing if the request is ambiguous. */
 import type { History } from './history.ts';
 import { describeHistory, endMsOf, newestRevisionOf } from './history.ts';
 import { lineagesOf, ownLineageOf, supersedes } from './lineage.ts';
 import { NoBackupError } from './read-manifest.ts';
 
-/** Several histories fit the request. The message lists them. */
+/** Several histories match the request. The message lists them. */
 class HistoryAmbiguousError extends Error {
   readonly code = 'HISTORY_AMBIGUOUS';
 }
 
-/** The state at that point was not stored. The message says what was stored. */
+/** The requested state was not stored. The message describes what is stored. */
 export class PointMissingError extends Error {
   readonly code = 'POINT_MISSING';
 }
@@ -35,7 +35,7 @@ const LISTED_MAX = 8;
 /** @throws NoBackupError, PointMissingError, HistoryAmbiguousError */
 export function selectHistory(all: readonly History[], selection: Selection): History {
   const { place, target } = selection;
-  const histories = considered(all, selection);
+  const histories = candidateHistories(all, selection);
   if (histories.length === 0) {
     throw new NoBackupError(`${place} holds no complete backup`);
   }
@@ -46,21 +46,24 @@ export function selectHistory(all: readonly History[], selection: Selection): Hi
     );
   }
   const lineages = lineagesOf(all);
-  const fitting = started.filter(
+  const matching = started.filter(
     (history) =>
       (target.kind === 'revision' && target.revision <= newestRevisionOf(history)) ||
       !started.some((other) => supersedes(lineages, other, history)),
   );
-  const [only, second] = fitting;
+  const [only, second] = matching;
   if (only === undefined || second !== undefined) {
     throw new HistoryAmbiguousError(
-      `several histories in ${place} fit ${describeTarget(target)}, and you must select one: ${listOf(only === undefined ? started : fitting)}`,
+      `several histories in ${place} match ${describeTarget(target)}; select one of these: ${listOf(only === undefined ? started : matching)}`,
     );
   }
   return only;
 }
 
-function considered(all: readonly History[], { place, history, clusterUid }: Selection): readonly History[] {
+function candidateHistories(
+  all: readonly History[],
+  { place, history, clusterUid }: Selection,
+): readonly History[] {
   const stored = all.filter(({ snapshots }) => snapshots.length > 0);
   if (history === undefined) {
     return clusterUid === undefined ? stored : ownLineageOf(stored, { uid: clusterUid });

@@ -1,4 +1,4 @@
-/** Summarises a catalog for the status of an EtcdBackup and for `kubectl etcd backups`. */
+/** Summarizes a catalog for the status of an EtcdBackup and for `kubectl etcd backups`. */
 
 import type { StoredHistory, StoredPoint } from '../api/types/backup-catalog.ts';
 import { timestampOf } from '../runtime/timestamp.ts';
@@ -13,10 +13,10 @@ export function summaryOf(histories: readonly History[], entriesMax = Infinity):
   return lineagesOf(histories)
     .toSorted((a, b) => Math.max(...b.map(endMsOf)) - Math.max(...a.map(endMsOf)))
     .flatMap((lineage) => lineage.toReversed())
-    .map((history) => summarise(history, entriesMax));
+    .map((history) => summarize(history, entriesMax));
 }
 
-function summarise(history: History, entriesMax: number): StoredHistory {
+function summarize(history: History, entriesMax: number): StoredHistory {
   const { id, folder, clusterId, clusterUids, parent, snapshots } = history;
   const ranges = rangesOf(history);
   const gaps = gapsOf(history, ranges);

@@ -17,7 +17,7 @@ const spans = fc.array(
 const revision = fc.integer({ min: 0, max: REVISION_MAX }).map(BigInt);
 
 describe('the chain of stored changes', () => {
-  it('leads as far as every revision is in some segment, and never over one that is missing', () => {
+  it('reaches the last consecutive revision, and never skips a missing revision', () => {
     fc.assert(
       fc.property(spans, revision, revision, (segments, from, more) => {
         const to = from + more;
@@ -34,7 +34,7 @@ describe('the chain of stored changes', () => {
     );
   });
 
-  it('joins each segment to what those before have reached, and holds none that adds nothing', () => {
+  it('connects each segment to the previous segments, and has no redundant segment', () => {
     fc.assert(
       fc.property(spans, revision, (segments, from) => {
         const chain = chainOf(segments, from);
@@ -48,7 +48,7 @@ describe('the chain of stored changes', () => {
     );
   });
 
-  it('is as short as can be: the segment that leads furthest is taken', () => {
+  it('is as short as possible, because it prefers the segment that reaches furthest', () => {
     const [short, long, next] = [
       { first: 2n, last: 4n },
       { first: 3n, last: 9n },

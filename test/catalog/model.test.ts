@@ -1,4 +1,7 @@
-/** Random operations on a cluster and its store. Every point that the catalog offers must restore to a state of the model. */
+/**
+ * Applies random operations to a cluster and its store. Every restore point in the catalog must restore to a state of
+ * the model.
+ */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -50,8 +53,8 @@ class Model {
   readonly world = new BackupWorld();
   /** The data that was live when an object was written to each history. */
   readonly writers = new Map<string, Set<ModelEtcd>>();
-  /** What the cluster held at a time between two operations. */
-  readonly moments: { readonly timeMs: number; readonly etcd: ModelEtcd; readonly keys: Keys }[] = [];
+  /** The keys of the cluster at points in time between two operations. */
+  readonly samples: { readonly timeMs: number; readonly etcd: ModelEtcd; readonly keys: Keys }[] = [];
   hasClockJumped = false;
   #counter = 0;
 
@@ -102,7 +105,7 @@ class Model {
       await this.#assertLatest();
     }
     await world.pass(1);
-    this.moments.push({ timeMs: world.nowMs, etcd: world.etcd, keys: world.etcd.keys });
+    this.samples.push({ timeMs: world.nowMs, etcd: world.etcd, keys: world.etcd.keys });
     await world.pass(1);
   }
 
@@ -204,11 +207,14 @@ test('every point that the catalog offers restores to the state that the cluster
   assert.ok(points > RUNS && times > 0, `${points} revisions and ${times} times were restored`);
 });
 
-/** A time in a continuous history is answered with the exact state, or is refused. Returns how many were answered. */
-async function assertTimes({ world, moments, writers }: Model): Promise<number> {
-  let answered = 0;
+/**
+ * Asserts that a restore by time in a continuous history gives the exact state or is rejected. Returns the number of
+ * successful restores.
+ */
+async function assertTimes({ world, samples, writers }: Model): Promise<number> {
+  let restoredCount = 0;
   const continuous = (await world.histories()).filter(({ isContinuous }) => isContinuous);
-  for (const { timeMs, etcd, keys } of moments) {
+  for (const { timeMs, etcd, keys } of samples) {
     for (const { id } of continuous.filter(
       (each) => writers.get(each.id)?.size === 1 && writers.get(each.id)?.has(etcd),
     )) {
@@ -219,9 +225,9 @@ async function assertTimes({ world, moments, writers }: Model): Promise<number> 
         });
       if (restored !== undefined) {
         assert.deepEqual(restored, keys, `history ${id} at ${new Date(timeMs).toISOString()}`);
-        answered += 1;
+        restoredCount += 1;
       }
     }
   }
-  return answered;
+  return restoredCount;
 }

@@ -1,4 +1,4 @@
-/** Which history, revision and snapshot a restore gets, and when it is refused. */
+/** Tests which history, revision and snapshot a restore selects, and when the restore is rejected. */
 
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
@@ -14,8 +14,8 @@ function aWorld(t: TestContext): BackupWorld {
   return world;
 }
 
-/** The cluster is lost, and Git creates an empty one with the same name and schedule. */
-async function reCreated(world: BackupWorld): Promise<void> {
+/** Simulates a lost cluster that GitOps re-creates, empty, with the same name and schedule. */
+async function recreateCluster(world: BackupWorld): Promise<void> {
   await world.put('precious');
   await world.backUp();
   [world.etcd, world.cluster] = [new ModelEtcd('b2'), { uid: 'uid-2', generation: 1 }];
@@ -24,7 +24,7 @@ async function reCreated(world: BackupWorld): Promise<void> {
 }
 
 describe('the latest state', () => {
-  it('includes the archived changes although a single backup is newer than the schedule', async (t) => {
+  it('includes the archived changes even if an on-demand backup is newer than the scheduled backups', async (t) => {
     const world = aWorld(t);
     await world.startArchive();
     await world.put('day');
@@ -42,7 +42,7 @@ describe('the latest state', () => {
     assert.equal(await world.names(), 'good mistake');
   });
 
-  it('is the highest revision, whatever the clocks said', async (t) => {
+  it('is the highest revision, regardless of the timestamps', async (t) => {
     const world = aWorld(t);
     world.skewMs = 86_400_000;
     await world.backUp();
@@ -66,7 +66,7 @@ describe('the latest state', () => {
     }
   });
 
-  it('is refused if changes exist beyond a missing segment, or if the newest snapshot is unusable', async (t) => {
+  it('is rejected if changes exist beyond a missing segment, or if the newest snapshot is unusable', async (t) => {
     const world = aWorld(t);
     await world.startArchive();
     await world.put('a');
@@ -91,7 +91,7 @@ describe('the latest state', () => {
     await assert.rejects(world.plan({}, aKey('colleague')), { code: 'BACKUP_KEY_WRONG' });
   });
 
-  it('after a restore in place is that of the new history', async (t) => {
+  it('comes from the new history after a restore in place', async (t) => {
     const world = aWorld(t);
     await world.put('old');
     await world.backUp();
@@ -106,10 +106,10 @@ describe('the latest state', () => {
   });
 });
 
-describe('a store with the backups of two clusters of one name', () => {
-  it('refuses to guess, lists both, and restores the selected one', async (t) => {
+describe('a store with the backups of two clusters with the same name', () => {
+  it('rejects an ambiguous restore, lists both histories, and restores the selected history', async (t) => {
     const world = aWorld(t);
-    await reCreated(world);
+    await recreateCluster(world);
     for (const pick of [
       {},
       { schedule: 'nightly' },
@@ -130,9 +130,9 @@ describe('a store with the backups of two clusters of one name', () => {
     });
   });
 
-  it('names the predecessor until the cluster is restored from it', async (t) => {
+  it('reports the predecessor until the cluster is restored from it', async (t) => {
     const world = aWorld(t);
-    await reCreated(world);
+    await recreateCluster(world);
     assert.equal(predecessorOf(await world.histories(), world.cluster)?.id, 'a1');
     [world.etcd, world.cluster] = [
       new ModelEtcd('c3', 1_000n, { precious: 'x' }),
@@ -163,7 +163,7 @@ describe('a point in time', () => {
     assert.equal(await world.names({ untilRevision: 3 }), 'a b');
   });
 
-  it('inside an outage is refused with the revisions on both sides, which can be restored', async (t) => {
+  it('inside an outage is rejected with the revisions on both sides, which can be restored', async (t) => {
     const world = aWorld(t);
     await world.startArchive();
     await world.put('early');
@@ -182,7 +182,7 @@ describe('a point in time', () => {
     ]);
   });
 
-  it('inside a gap is refused with the revisions on both sides', async (t) => {
+  it('inside a gap is rejected with the revisions on both sides', async (t) => {
     const world = aWorld(t);
     await world.startArchive();
     await world.put('a');
@@ -212,7 +212,7 @@ describe('a point in time', () => {
     assert.equal(await world.names({ untilMs, archived }), 'a');
   });
 
-  it('is not answered with the base snapshot of an archive that never stored a change', async (t) => {
+  it('does not resolve to the base snapshot of an archive that never stored a change', async (t) => {
     const world = aWorld(t);
     await world.startArchive();
     await world.stopArchive();
@@ -220,7 +220,7 @@ describe('a point in time', () => {
     await assert.rejects(world.plan({ untilMs: world.nowMs }), { code: 'POINT_MISSING' });
   });
 
-  it('has older snapshots as alternatives, because a snapshot may hold more than its name says', async (t) => {
+  it('has older snapshots as fallbacks, because a snapshot can contain more revisions than its name states', async (t) => {
     const world = aWorld(t);
     await world.startArchive();
     await world.put('a');
