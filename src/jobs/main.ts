@@ -1,4 +1,7 @@
-/** The program of all Job Pods. It is separate from the agent, so that no agent loads the libraries of the stores. */
+/**
+ * The entry point of all Job Pods. It is separate from the agent, so that agents do not load the storage client
+ * libraries.
+ */
 
 import { writeFileSync } from 'node:fs';
 import { PERMANENT_EXIT_CODE } from '../resources/backup/job-pod.ts';
@@ -55,7 +58,7 @@ run(process.env, logger, stop.signal).then(
   },
 );
 
-/** A stalled connection of a library must not keep the Pod running. */
+/** Exits within a second, so that a stalled connection in a library does not keep the Pod running. */
 function exit(code: number): void {
   process.exitCode = code;
   setTimeout(() => process.exit(code), 1_000).unref();

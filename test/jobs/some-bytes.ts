@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { ByteStream } from '../../src/runtime/byte-stream.ts';
 import { seededBytes } from '../support/test-seed.ts';
 
-/** `bytes` in chunks of a size that divides nothing. */
+/** Yields `bytes` in chunks. The default chunk size does not align with any block size. */
 export async function* inChunks(
   bytes: Uint8Array,
   chunkBytes = 7_001,
@@ -20,14 +20,14 @@ export async function allOf(stream: ByteStream): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** Half of it compresses, as keys and values do; with the hash behind it that etcd sends. */
+/** Returns a fake snapshot with etcd's trailing hash. Half of the data is compressible, like keys and values. */
 export function aSnapshot(databaseBytes = 300_000): Buffer {
   const half = Math.floor(databaseBytes / 2);
   const database = Buffer.concat([seededBytes(half), Buffer.alloc(databaseBytes - half, 'key and value ')]);
   return Buffer.concat([database, createHash('sha256').update(database).digest()]);
 }
 
-/** `bytes` with one bit of the byte at `at` turned round. */
+/** Returns a copy of `bytes` with one bit flipped in the byte at offset `at`. */
 export function flipped(bytes: Buffer, at: number): Buffer {
   const other = Buffer.from(bytes);
   other.writeUInt8(other.readUInt8(at) ^ 1, at);

@@ -10,11 +10,11 @@ export type ArchiveState = {
   readonly segments: number;
   /** Every change up to this time is stored. */
   readonly confirmedAtMs: number | undefined;
-  /** The last revisions that were lost since this process started. */
+  /** The most recent range of revisions that was lost since this process started. */
   readonly gap: { readonly after: bigint; readonly before: bigint } | undefined;
-  /** Why nothing is stored now. */
+  /** Why the archive is currently not storing changes. */
   readonly problem: string | undefined;
-  /** Whether the archive is taking the snapshot that its next changes need. */
+  /** Whether the archive is taking a base snapshot for the next changes. */
   readonly isSnapshotting: boolean;
 };
 
@@ -29,10 +29,10 @@ export const NO_ARCHIVE: ArchiveState = {
   isSnapshotting: false,
 };
 
-export function afterNews(state: ArchiveState, news: ArchiveNews): ArchiveState {
-  switch (news.kind) {
+export function afterNews(state: ArchiveState, notification: ArchiveNews): ArchiveState {
+  switch (notification.kind) {
     case 'follows': {
-      const { history, from } = news;
+      const { history, from } = notification;
       const newestAtMs =
         history.segments.findLast(({ last }) => last === from)?.lastSeenAtMs ??
         history.snapshots.findLast(({ revision }) => BigInt(revision) === from)?.takenAtMs;
@@ -45,25 +45,27 @@ export function afterNews(state: ArchiveState, news: ArchiveNews): ArchiveState 
       };
     }
     case 'confirmed':
-      return { ...state, confirmedAtMs: news.wallMs };
+      return { ...state, confirmedAtMs: notification.wallMs };
     case 'stored':
       return {
         ...state,
         segments: state.segments + 1,
-        newestRevision: news.segment.last,
-        newestAtMs: news.segment.lastSeenAtMs,
+        newestRevision: notification.segment.last,
+        newestAtMs: notification.segment.lastSeenAtMs,
         problem: undefined,
       };
     case 'gap':
-      return { ...state, gap: { after: news.after, before: news.before } };
+      return { ...state, gap: { after: notification.after, before: notification.before } };
     case 'needs-snapshot':
       return { ...state, isSnapshotting: true };
     case 'interrupted':
-      return { ...state, problem: news.why, isSnapshotting: false };
+      return { ...state, problem: notification.why, isSnapshotting: false };
   }
 }
 
-/** Returns how much of the recent past a restore would lack now, or undefined if nothing is stored yet. */
+/**
+ * Returns the length of the most recent period that a restore could not recover, or undefined if nothing is stored yet.
+ */
 export function lagMsOf({ confirmedAtMs, newestAtMs }: ArchiveState, nowMs: number): number | undefined {
   const sinceMs = confirmedAtMs ?? newestAtMs;
   return sinceMs === undefined ? undefined : Math.max(0, nowMs - sinceMs);

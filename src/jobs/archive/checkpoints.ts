@@ -1,11 +1,14 @@
 /**
- * etcd does not record when a change was made, so the archive dates a change when it arrives. Checkpoints show when that
- * time can be trusted: each one is a revision that a quorum confirmed at a known time.
+ * etcd does not record when a change was made, so the archive timestamps each change on arrival. Checkpoints show
+ * whether that timestamp can be trusted. A checkpoint is a revision that a quorum confirmed at a known time.
  */
 
 type Checkpoint = {
   readonly revision: bigint;
-  /** When the archive asked, on the monotonic clock and on the wall clock. Later revisions were made after that. */
+  /**
+   * When the archive sent the request, on the monotonic clock and on the wall clock. All later revisions were created
+   * after this time.
+   */
   readonly atMs: number;
   readonly wallMs: number;
 };
@@ -32,12 +35,12 @@ export class Checkpoints {
     return before === undefined || nowMs - before.atMs > DATING_ERROR_MS_MAX;
   }
 
-  /** Returns whether the cluster had `revision` at `atMs` already. */
+  /** Returns whether the cluster had already reached `revision` at `atMs`. */
   hadReached(revision: bigint, atMs: number): boolean {
     return this.#list.some((each) => each.revision >= revision && each.atMs <= atMs);
   }
 
-  /** Returns the last time at which the cluster had nothing newer than `stored`, and forgets older checkpoints. */
+  /** Returns the last time at which the cluster had nothing newer than `stored`, and discards older checkpoints. */
   confirm(stored: bigint): number | undefined {
     const index = this.#list.findLastIndex(({ revision }) => revision <= stored);
     const confirmed = this.#list[index];

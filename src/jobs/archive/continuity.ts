@@ -1,6 +1,6 @@
 /**
- * Checks whether a cluster still continues a stored history. It does not if its volumes were rolled back to a disk
- * snapshot: the cluster ID stays, but revisions are used a second time.
+ * Checks whether a cluster still continues a stored history. A cluster diverges from its history if its volumes are
+ * rolled back to a disk snapshot: the cluster ID stays the same, but revision numbers are reused.
  */
 
 import type { ChangesApi, WatchedChange } from '../../adapters/etcd/changes-api.ts';
@@ -33,19 +33,22 @@ type Continuity = {
   readonly history: History | undefined;
   /** The timeline that new objects belong to. */
   readonly timeline: number;
-  /** The revision after which the archive may continue. Undefined means that it needs a new snapshot. */
+  /** The revision after which the archive can resume, or undefined if the archive needs a new snapshot. */
   readonly resumeAfter: bigint | undefined;
 };
 
-/** `unknown` means that etcd has compacted the evidence, or that a stored object cannot be read. */
+/** `unknown` means that etcd has compacted the revisions to compare, or that a stored object cannot be read. */
 type Comparison = 'same' | 'different' | 'unknown';
 
-/** Each hash reads the whole database. */
+/** Each hash reads the entire database. */
 const HASHES_MAX = 3;
 const COMPARED_SEGMENTS_MAX = 8;
 const COMPARISON_MS_MAX = 120_000;
 
-/** `histories` must have been read before this call, so that none of their objects is newer than the cluster's answer. */
+/**
+ * Compares the cluster with its stored history. Read `histories` before this call, so that no stored object is newer
+ * than the cluster's response.
+ */
 export async function continuityOf(
   deps: ContinuityDeps,
   histories: readonly History[],
@@ -80,7 +83,10 @@ export async function continuityOf(
   return { history, timeline: history.timeline, resumeAfter };
 }
 
-/** New changes may join only objects that were verified, and need a snapshot with the same key as their base. */
+/**
+ * Returns the revision to resume after. New changes can only extend verified objects, and need a base snapshot with the
+ * same key.
+ */
 function resumePointOf(
   history: History,
   keyId: string | null,
@@ -89,15 +95,15 @@ function resumePointOf(
 ): bigint | undefined {
   const ranges = rangesOf(history).filter((range) => range.keyId === keyId);
   const isRestorable = (revision: bigint): boolean => ranges.some(({ last }) => last.revision === revision);
-  const canPass = (revision: bigint): boolean =>
+  const canResumeAfter = (revision: bigint): boolean =>
     history.segments.every(({ last }) => last <= revision) &&
     history.snapshots.every((each) => each.revision <= revision || hashes.get(each) === 'same');
   // Continuing at the end of the changes also fills the interval up to a snapshot that was taken in the meantime.
-  if (verifiedEnd !== undefined && isRestorable(verifiedEnd) && canPass(verifiedEnd)) {
+  if (verifiedEnd !== undefined && isRestorable(verifiedEnd) && canResumeAfter(verifiedEnd)) {
     return verifiedEnd;
   }
   const base = ranges.at(-1)?.base;
-  return base !== undefined && hashes.get(base) === 'same' && canPass(BigInt(base.revision))
+  return base !== undefined && hashes.get(base) === 'same' && canResumeAfter(BigInt(base.revision))
     ? BigInt(base.revision)
     : undefined;
 }
@@ -186,7 +192,7 @@ async function compareStreams(
   for await (const change of stored) {
     const { value, done } = await watch.next();
     if (done === true) {
-      throw new Error('etcd ended the watch');
+      throw new Error('etcd closed the watch');
     }
     if (value.revision !== change.revision) {
       return 'unknown';

@@ -1,4 +1,4 @@
-/** Watches one member, and cuts its changes into segments. */
+/** Watches one member, and groups its changes into segments. */
 
 import type { ChangesApi, WatchedChange } from '../../adapters/etcd/changes-api.ts';
 import { stoppable } from '../../runtime/abort.ts';
@@ -13,7 +13,7 @@ export type FollowDeps = {
   /** The wall clock. */
   readonly wallMs: () => number;
   readonly maxLagMs: number;
-  /** Stores a segment. The watch is not read in the meantime, and etcd keeps new changes. */
+  /** Stores a segment. The watch is not read in the meantime, and etcd retains new changes. */
   readonly store: (segment: OpenSegment) => Promise<void>;
   /** Called with a time up to which every change is stored. */
   readonly onConfirmed: (wallMs: number) => void;
@@ -28,7 +28,7 @@ export class RevisionMissingError extends Error {
   }
 }
 
-/** A watch that withholds existing revisions for this long is opened again. */
+/** A watch that does not deliver existing revisions for this long is reopened. */
 const STALLED_MS = 60_000;
 
 /** Stores every revision from `first` on until `signal` fires. Received changes are stored before it returns or throws. */
@@ -42,7 +42,7 @@ export function followChanges(
     const follower = new Follower(deps, clientUrl, first);
     try {
       await follower.checkpoint(scope);
-      follower.keepCheckpointing(scope).catch(stop);
+      follower.checkpointPeriodically(scope).catch(stop);
       await follower.follow(scope);
     } catch (error) {
       if (!signal.aborted) {
@@ -70,19 +70,21 @@ class Follower {
     this.#stored = first - 1n;
   }
 
-  /** Also fails if the member is cut off from its cluster, in which case its watch would stay silent. */
+  /**
+   * Records a checkpoint. Fails if the member is partitioned from its cluster, which the watch alone would not detect.
+   */
   async checkpoint(signal: AbortSignal): Promise<void> {
     const { changes, clock, wallMs } = this.#deps;
-    const [received, askedAt] = [this.#received, { atMs: clock.nowMs(), wallMs: wallMs() }];
+    const [received, requestedAt] = [this.#received, { atMs: clock.nowMs(), wallMs: wallMs() }];
     const revision = await changes.revisionOf(this.#clientUrl, signal);
     if (revision < received) {
       throw new Error(`the cluster went back from revision ${received} to ${revision}`);
     }
-    this.#checkpoints.add({ revision, ...askedAt });
+    this.#checkpoints.add({ revision, ...requestedAt });
     this.#confirm();
   }
 
-  async keepCheckpointing(signal: AbortSignal): Promise<never> {
+  async checkpointPeriodically(signal: AbortSignal): Promise<never> {
     for (;;) {
       await this.#deps.clock.pause(CHECKPOINT_EVERY_MS, signal);
       signal.throwIfAborted();
@@ -94,11 +96,11 @@ class Follower {
     const { changes, clock } = this.#deps;
     const stream = changes.changes(this.#clientUrl, this.#received + 1n, signal)[Symbol.asyncIterator]();
     // One timer serves many changes, because a timer for each would cost more than the rest of this loop.
-    const timer = (): Promise<undefined> => clock.pause(this.#restMs(), signal).then(() => undefined);
+    const timer = (): Promise<undefined> => clock.pause(this.#remainingMs(), signal).then(() => undefined);
     let due = timer();
-    let coming = stream.next();
+    let nextChange = stream.next();
     for (;;) {
-      const next = await Promise.race([due, coming]);
+      const next = await Promise.race([due, nextChange]);
       signal.throwIfAborted();
       if (next === undefined) {
         await this.#onTimer();
@@ -106,13 +108,13 @@ class Follower {
         continue;
       }
       if (next.done === true) {
-        throw new Error(`${this.#clientUrl} ended the watch`);
+        throw new Error(`${this.#clientUrl} closed the watch`);
       }
-      coming = stream.next();
+      nextChange = stream.next();
       // The rejection is handled when the promise is awaited, which may be after another failure.
-      coming.catch(() => undefined);
+      nextChange.catch(() => undefined);
       const isFirst = await this.#receive(next.value, signal);
-      if (isFirst || this.#restMs() === 0) {
+      if (isFirst || this.#remainingMs() === 0) {
         due = timer();
       }
     }
@@ -128,8 +130,8 @@ class Follower {
     }
   }
 
-  #restMs(): number {
-    return this.#segment?.restMs(this.#deps.maxLagMs, this.#deps.clock.nowMs()) ?? STALLED_MS;
+  #remainingMs(): number {
+    return this.#segment?.remainingMs(this.#deps.maxLagMs, this.#deps.clock.nowMs()) ?? STALLED_MS;
   }
 
   async #onTimer(): Promise<void> {

@@ -1,12 +1,14 @@
 import type { Change } from '../format/change.ts';
 import { encodeChange } from '../format/change-codec.ts';
 
-/** What waits is held in memory, and watched again if the Pod is lost; a single revision may be larger. */
+/**
+ * Pending changes are held in memory, and are watched again if the Pod is lost. A single revision can exceed this size.
+ */
 const SEGMENT_BYTES_MAX = 8 * 1_024 ** 2;
-/** Of the lag that is allowed; the rest is for the way to the store. */
+/** The fraction of the maximum lag that is spent collecting changes. The rest is reserved for the upload. */
 const WAITING_SHARE = 0.5;
 
-/** Whole revisions that were seen and are not stored yet. */
+/** Complete revisions that were received but are not stored yet. */
 export class OpenSegment {
   readonly first: bigint;
   readonly openedAtMs: number;
@@ -19,7 +21,7 @@ export class OpenSegment {
   #lastSeenAtMs: number;
   #bytes = 0;
 
-  /** `nowMs` is of a clock that never jumps, as it is for `restMs`. */
+  /** `nowMs` comes from the monotonic clock, as in `remainingMs`. */
   constructor(change: Change, isLate: boolean, nowMs: number) {
     this.isLate = isLate;
     this.first = change.revision;
@@ -48,8 +50,8 @@ export class OpenSegment {
     this.#lastSeenAtMs = change.seenAtMs;
   }
 
-  /** How long it may still wait for more; 0: it has to be stored now. */
-  restMs(maxLagMs: number, nowMs: number): number {
+  /** Returns how long the segment can wait for more changes, or 0 if it must be stored now. */
+  remainingMs(maxLagMs: number, nowMs: number): number {
     return this.#bytes >= SEGMENT_BYTES_MAX
       ? 0
       : Math.max(0, this.openedAtMs + maxLagMs * WAITING_SHARE - nowMs);

@@ -31,7 +31,7 @@ export async function* readChanges(
   for (const segment of segments) {
     for await (const change of readSegment(deps, clusterId, segment, signal)) {
       if (change.revision > reached + 1n) {
-        throw unusable(segment, `it lacks revision ${reached + 1n}`);
+        throw unusableError(segment, `it is missing revision ${reached + 1n}`);
       }
       if (change.revision > reached) {
         reached = change.revision;
@@ -41,7 +41,7 @@ export async function* readChanges(
       }
     }
     if (reached < segment.last) {
-      throw unusable(segment, `it does not lead to revision ${segment.last}`);
+      throw unusableError(segment, `it ends before revision ${segment.last}`);
     }
   }
 }
@@ -56,7 +56,7 @@ async function* readSegment(
   const keys = keyId === null ? [undefined] : keysOf(key).filter(({ id }) => mayOpen([id], keyId));
   if (keys.length === 0) {
     throw new BackupKeyError(
-      `${name} is encrypted with a key that was not given: name the Secret that has its key`,
+      `${name} is encrypted with a key that was not provided; specify the Secret that contains the required key`,
     );
   }
   for (const each of keys) {
@@ -70,27 +70,27 @@ async function* readSegment(
     } catch (error) {
       // The name of a segment of layout 1 has no key ID, so each key is tried.
       if (!(error instanceof DecryptionError) || each === keys.at(-1)) {
-        throw explained(error, segment);
+        throw explainError(error, segment);
       }
     }
   }
 }
 
-function explained(error: unknown, segment: Segment): unknown {
+function explainError(error: unknown, segment: Segment): unknown {
   if (error instanceof DecryptionError) {
     return new DecryptionError(
-      `${segment.name} cannot be used, since ${error.message}: name the Secret that has its key, or ${remedyFor(segment)}`,
+      `${segment.name} cannot be used because ${error.message}; specify the Secret that contains its key, or ${remedyFor(segment)}`,
     );
   }
   return error instanceof ChangesUnreadableError || isDecompressionError(error)
-    ? unusable(segment, errorText(error))
+    ? unusableError(segment, errorText(error))
     : error;
 }
 
-function unusable(segment: Segment, why: string): ChangesUnreadableError {
-  return new ChangesUnreadableError(`${segment.name} cannot be used, since ${why}: ${remedyFor(segment)}`);
+function unusableError(segment: Segment, why: string): ChangesUnreadableError {
+  return new ChangesUnreadableError(`${segment.name} cannot be used because ${why}; ${remedyFor(segment)}`);
 }
 
 function remedyFor({ first }: Segment): string {
-  return `restore to revision ${first - 1n} or before`;
+  return `restore to revision ${first - 1n} or earlier`;
 }

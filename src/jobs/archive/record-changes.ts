@@ -1,6 +1,6 @@
 /**
- * Archives all changes of a cluster. Two archives that run at once store the same content, because a revision has one
- * content within a history. They need neither a lock nor a leader.
+ * Archives all changes of a cluster. Two archives that run concurrently store the same content, because a revision has
+ * exactly one content within a history. They therefore need neither a lock nor leader election.
  */
 
 import { CompactedError } from '../../adapters/etcd/changes-api.ts';
@@ -67,7 +67,7 @@ const RETRY: BackOffRule = { baseMs: 500, capMs: 15_000 };
 /** Kubernetes gives a Pod 30 seconds to stop. Changes that were already received are stored within that time. */
 const LAST_WRITE_MS = 20_000;
 
-/** Works until `signal` fires. @throws StoreError that a retry cannot cure */
+/** Archives changes until `signal` fires. @throws StoreError if the error is permanent */
 export async function recordChanges(
   deps: RecordDeps,
   cluster: NamedCluster,
@@ -95,7 +95,7 @@ export async function recordChanges(
       }
       isCompacted ||= error instanceof CompactedError || error instanceof RevisionMissingError;
       onNews({ kind: 'interrupted', why: errorText(error) });
-      if (isFinal(error)) {
+      if (isPermanentStoreError(error)) {
         throw error;
       }
       failures += 1;
@@ -121,7 +121,7 @@ async function findStart(
   if (continued !== undefined && resumeAfter !== undefined && !isCompacted) {
     return { kind: 'follows', member, history: continued, histories: before.histories, from: resumeAfter };
   }
-  onNews({ kind: 'needs-snapshot', why: whySnapshot(continued, timeline) });
+  onNews({ kind: 'needs-snapshot', why: snapshotReasonOf(continued, timeline) });
   const manifest = await deps.takeSnapshot(member, timeline, signal);
   const { histories } = await readCatalog(store, folderOf(cluster), signal, cache);
   const history = histories.find(({ id }) => id === historyIdOf(manifest.cluster));
@@ -138,7 +138,7 @@ async function findStart(
   return { kind: 'follows', member, history, histories, from };
 }
 
-function whySnapshot(continued: History | undefined, timeline: number): string {
+function snapshotReasonOf(continued: History | undefined, timeline: number): string {
   if (continued !== undefined) {
     return 'the encryption key has changed, or etcd has compacted the last stored revision';
   }
@@ -147,14 +147,17 @@ function whySnapshot(continued: History | undefined, timeline: number): string {
     : 'this history has no snapshot yet';
 }
 
-/** Other Pods also add and remove objects, so these errors can pass. */
-const RACES: readonly string[] = ['STORE_OBJECT_EXISTS', 'STORE_OBJECT_MISSING'];
+/** Other Pods also add and remove objects, so these errors can be transient. */
+const RACE_CODES: readonly string[] = ['STORE_OBJECT_EXISTS', 'STORE_OBJECT_MISSING'];
 
-function isFinal(error: unknown): boolean {
-  return error instanceof StoreError && !error.isPassing && !RACES.includes(error.code);
+function isPermanentStoreError(error: unknown): boolean {
+  return error instanceof StoreError && !error.isPassing && !RACE_CODES.includes(error.code);
 }
 
-/** Continues for a while after `signal` has fired, because a restore needs the last changes most. */
+/**
+ * Stores a segment. Keeps trying for a grace period after `signal` fires, because the latest changes matter most to a
+ * restore.
+ */
 async function storeSegment(
   deps: RecordDeps,
   { folder, id, clusterId }: History,
@@ -172,10 +175,10 @@ async function storeSegment(
       onNews({ kind: 'stored', segment });
       return;
     } catch (error) {
-      if (signal.aborted || isFinal(error)) {
+      if (signal.aborted || isPermanentStoreError(error)) {
         throw error;
       }
-      // Nothing is lost while etcd keeps its history. After a compaction, a snapshot starts a new chain.
+      // Nothing is lost as long as etcd retains the revisions. After a compaction, a new snapshot starts a new chain.
       onNews({ kind: 'interrupted', why: errorText(error) });
       await clock.pause(backOffDelayMs(RETRY, failures, random), signal);
     }

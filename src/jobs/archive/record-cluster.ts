@@ -16,12 +16,12 @@ type RecordClusterDeps = Pick<
 > & {
   readonly changes: ChangesApi;
   readonly maxLagMs: number;
-  /** Returns the URLs at which members may be found now. */
+  /** Returns the client URLs at which members might currently be reachable. */
   readonly clientUrls: (signal: AbortSignal) => Promise<readonly string[]>;
   readonly onNews: (news: ArchiveNews) => void;
 };
 
-/** Works until `signal` fires. @throws StoreError that a retry cannot cure */
+/** Archives the cluster until `signal` fires. @throws StoreError if the error is permanent */
 export function recordCluster(
   deps: RecordClusterDeps,
   cluster: Omit<BackedUpCluster, 'clientUrls'>,
@@ -33,7 +33,7 @@ export function recordCluster(
   },
 ): Promise<void> {
   const { clientUrls } = deps;
-  const silent = { onMember: () => {}, onProgress: () => {} };
+  const noCallbacks = { onMember: () => {}, onProgress: () => {} };
   return recordChanges(
     {
       ...deps,
@@ -42,7 +42,7 @@ export function recordCluster(
       takeSnapshot: async ({ clusterId }, timeline, scope) => {
         const timelineOf = async (source: Source): Promise<number> =>
           source.clusterId === clusterId ? timeline : 1;
-        const options = { ...deps, ...silent, timelineOf, nameOf: snapshotNameOf, nowMs: time.wallMs };
+        const options = { ...deps, ...noCallbacks, timelineOf, nameOf: snapshotNameOf, nowMs: time.wallMs };
         return takeBackup(
           options,
           { ...cluster, isContinuous: true, clientUrls: await clientUrls(scope) },

@@ -1,4 +1,4 @@
-/** Where an archive stands: in the status of its schedule, and as metrics. Pure. */
+/** Reports the progress of an archive in the status of its EtcdBackup and as metrics. Pure. */
 
 import { transitionTime } from '../../api/transition-time.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
@@ -6,7 +6,7 @@ import type { Condition } from '../../api/types/kubernetes.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { type ArchiveState, lagMsOf } from './archive-state.ts';
 
-/** `before` is the condition that was written last. */
+/** Returns the status fields of the archive. `before` is the most recently written condition. */
 export function archiveStatusOf(
   state: ArchiveState,
   before: Condition | undefined,
@@ -15,8 +15,8 @@ export function archiveStatusOf(
 ): EtcdBackupStatus & { readonly conditions: readonly [Condition] } {
   const { history, newestRevision, newestAtMs, confirmedAtMs, segments } = state;
   const lagMs = lagMsOf(state, nowMs);
-  const said = verdictOf(state);
-  const archiving = { type: 'Archiving', ...said };
+  const condition = archivingConditionOf(state);
+  const archiving = { type: 'Archiving', ...condition };
   const lastTransitionTime = transitionTime(before && [before], archiving, timestampOf(nowMs));
   return {
     archive: {
@@ -32,7 +32,7 @@ export function archiveStatusOf(
   };
 }
 
-function verdictOf({
+function archivingConditionOf({
   history,
   isSnapshotting,
   problem,
@@ -42,36 +42,36 @@ function verdictOf({
     return {
       status: 'Unknown',
       reason: 'Snapshotting',
-      message: 'Taking the snapshot that new changes are added to.',
+      message: 'Taking a base snapshot for the continuous backup.',
     };
   }
   if (problem !== undefined) {
-    return { status: 'False', reason: 'Interrupted', message: `No changes are stored now: ${problem}.` };
+    return { status: 'False', reason: 'Interrupted', message: `Changes are not being stored: ${problem}.` };
   }
   if (history === undefined) {
     return {
       status: 'Unknown',
       reason: 'Starting',
-      message: 'It waits for a member and the store to answer.',
+      message: 'Waiting for a member and the store to respond.',
     };
   }
   return gap === undefined
-    ? { status: 'True', reason: 'Following', message: 'Every change is stored as it comes.' }
+    ? { status: 'True', reason: 'Following', message: 'Changes are being stored continuously.' }
     : {
         status: 'True',
         reason: 'GapClosed',
-        message: `Changes are stored again. What happened after revision ${gap.after} and before ${gap.before} was not archived, and cannot be restored.`,
+        message: `Changes are being stored again. The changes after revision ${gap.after} and before revision ${gap.before} were not archived and cannot be restored.`,
       };
 }
 
-/** In the text format of Prometheus. */
+/** Returns the metrics of the archive in the Prometheus text format. */
 export function archiveMetricsOf(state: ArchiveState, nowMs: number): string {
   const lagMs = lagMsOf(state, nowMs);
   const gauges: readonly (readonly [name: string, help: string, value: number | undefined])[] = [
-    ['newest_revision', 'Newest revision that a restore can go to.', numberOf(state.newestRevision)],
-    ['newest_timestamp_seconds', 'When the last stored change was made.', secondsOf(state.newestAtMs)],
-    ['segments', 'Objects in the store that hold changes.', state.segments],
-    ['lag_seconds', 'How much of the latest past is not stored yet.', secondsOf(lagMs)],
+    ['newest_revision', 'Newest revision that can be restored.', numberOf(state.newestRevision)],
+    ['newest_timestamp_seconds', 'Time of the most recently stored change.', secondsOf(state.newestAtMs)],
+    ['segments', 'Number of change segments in the store.', state.segments],
+    ['lag_seconds', 'Length of the most recent period whose changes are not stored yet.', secondsOf(lagMs)],
   ];
   return gauges
     .filter(([, , value]) => value !== undefined)

@@ -1,4 +1,7 @@
-/** The Pod that stores every change between the snapshots of a schedule, and reports how far it has come. */
+/**
+ * The entry point of the archive Pod, which stores every change between the snapshots of a schedule and reports its
+ * progress.
+ */
 
 import type { RequestListener } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
@@ -34,19 +37,19 @@ import { archiveMetricsOf, archiveStatusOf } from './report-archive.ts';
 /** The first report comes early, because the operator waits for it. */
 const FIRST_REPORT_MS = 3_000;
 
-/** The kubelet and Prometheus connect. */
+/** Only the kubelet and Prometheus connect. */
 const SERVER_LIMITS = { connections: 16 };
 
-/** A permanent error needs a change by the user, so there is no hurry. */
+/** A permanent error requires a change by the user, so retries can be infrequent. */
 const RETRY_MS = 30_000;
 
-/** Works until `signal` fires. It retries every error, so that its status and metrics keep naming the cause. */
+/** Runs until `signal` fires. Retries after every error, so that the status and metrics keep reporting the cause. */
 export async function runArchive(
   environment: Environment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  const order = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
+  const config = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
   await using status = openJobStatus(environment, logger);
   let state = NO_ARCHIVE;
   const server = createBoundedServer(
@@ -54,21 +57,25 @@ export async function runArchive(
     endpointsOf(() => state),
   ).listen(ARCHIVE_PORT);
   const stopped = new AbortController();
-  const reporting = keepReporting(status.api, order, () => state, logger, stopped.signal);
-  const onNews = (news: ArchiveNews, location: string): void => {
-    state = afterNews(state, news);
-    logNews(logger, news);
-    if (news.kind === 'follows') {
-      const catalog = catalogStatusOf(order, { location, histories: news.histories, atMs: Date.now() });
+  const reporting = reportPeriodically(status.api, config, () => state, logger, stopped.signal);
+  const onNews = (notification: ArchiveNews, location: string): void => {
+    state = afterNews(state, notification);
+    logNotification(logger, notification);
+    if (notification.kind === 'follows') {
+      const catalog = catalogStatusOf(config, {
+        location,
+        histories: notification.histories,
+        atMs: Date.now(),
+      });
       status
-        .writerOf(order.backup, STATUS_OWNERS.catalog)
+        .writerOf(config.backup, STATUS_OWNERS.catalog)
         .settle({ catalog }, signal)
         .catch(() => undefined);
     }
   };
   while (!signal.aborted) {
     try {
-      await archiveUntilSecretsChange(order, onNews, signal);
+      await archiveUntilSecretsChange(config, onNews, signal);
     } catch (error) {
       onNews({ kind: 'interrupted', why: errorText(error) }, '');
       await systemClock.pause(RETRY_MS, signal);
@@ -79,33 +86,36 @@ export async function runArchive(
   server.close();
 }
 
-/** The kubelet updates mounted Secrets. New credentials or a new key take effect by starting over. */
+/**
+ * Runs the archive until the kubelet updates a mounted Secret. The caller then restarts it with the new credentials or
+ * key.
+ */
 async function archiveUntilSecretsChange(
-  order: BackupOrder,
-  onNews: (news: ArchiveNews, location: string) => void,
+  config: BackupOrder,
+  onNews: (notification: ArchiveNews, location: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const secrets = readSecrets(order.secrets);
-  await using opened = await openOrderedStore(order, secrets);
-  const cluster = await openCluster(order);
+  const secrets = readSecrets(config.secrets);
+  await using opened = await openOrderedStore(config, secrets);
+  const cluster = await openCluster(config);
   const changed = new AbortController();
   using _watch = setInterval(() => {
-    if (haveChanged(order, secrets)) {
+    if (haveSecretsChanged(config, secrets)) {
       changed.abort();
     }
   }, ARCHIVE_REPORT_MS);
   try {
     await recordCluster(
       {
-        ...{ ...cluster, store: opened.store, key: opened.key, maxLagMs: order.schedule?.maxLagMs ?? 0 },
-        compression: order.compression ? 'zstd' : 'none',
+        ...{ ...cluster, store: opened.store, key: opened.key, maxLagMs: config.schedule?.maxLagMs ?? 0 },
+        compression: config.compression ? 'zstd' : 'none',
         clientUrls: async () => {
           await cluster.renew();
           return cluster.clientUrls;
         },
-        onNews: (news) => onNews(news, opened.store.place),
+        onNews: (notification) => onNews(notification, opened.store.place),
       },
-      { ...order.cluster, namespace: order.backup.namespace, schedule: order.backup.name },
+      { ...config.cluster, namespace: config.backup.namespace, schedule: config.backup.name },
       AbortSignal.any([signal, changed.signal]),
     );
   } finally {
@@ -113,43 +123,53 @@ async function archiveUntilSecretsChange(
   }
 }
 
-function haveChanged(order: BackupOrder, secrets: Secrets): boolean {
+function haveSecretsChanged(config: BackupOrder, secrets: Secrets): boolean {
   try {
-    return !isDeepStrictEqual(readSecrets(order.secrets), secrets);
+    return !isDeepStrictEqual(readSecrets(config.secrets), secrets);
   } catch {
     return true;
   }
 }
 
-function logNews(logger: Logger, news: ArchiveNews): void {
-  if (news.kind === 'follows') {
+function logNotification(logger: Logger, notification: ArchiveNews): void {
+  if (notification.kind === 'follows') {
     logger.info(
-      { member: news.member.clientUrl, history: news.history.id, after: String(news.from) },
-      'archive: follows',
+      {
+        member: notification.member.clientUrl,
+        history: notification.history.id,
+        after: String(notification.from),
+      },
+      'archive: watching for changes',
     );
-  } else if (news.kind === 'gap') {
-    logger.warn({ after: String(news.after), before: String(news.before) }, 'archive: gap');
-  } else if (news.kind === 'needs-snapshot' || news.kind === 'interrupted') {
-    logger[news.kind === 'interrupted' ? 'warn' : 'info']({ why: news.why }, `archive: ${news.kind}`);
+  } else if (notification.kind === 'gap') {
+    logger.warn(
+      { after: String(notification.after), before: String(notification.before) },
+      'archive: revisions are missing',
+    );
+  } else if (notification.kind === 'needs-snapshot' || notification.kind === 'interrupted') {
+    logger[notification.kind === 'interrupted' ? 'warn' : 'info'](
+      { why: notification.why },
+      `archive: ${notification.kind}`,
+    );
   }
 }
 
-function endpointsOf(stateNow: () => ArchiveState): RequestListener {
+function endpointsOf(getState: () => ArchiveState): RequestListener {
   return ({ url }, response) => {
     if (url === '/metrics') {
       response.setHeader('content-type', 'text/plain; version=0.0.4');
-      response.end(archiveMetricsOf(stateNow(), Date.now()));
+      response.end(archiveMetricsOf(getState(), Date.now()));
     } else {
       response.writeHead(url === '/livez' ? 200 : 404).end();
     }
   };
 }
 
-/** Reports until `signal` fires, and once more after that. */
-async function keepReporting(
+/** Reports the status periodically until `signal` fires, and then one last time. */
+async function reportPeriodically(
   api: Pick<ObjectWriter, 'applyStatus'>,
   { backup: { generation, ...metadata } }: BackupOrder,
-  stateNow: () => ArchiveState,
+  getState: () => ArchiveState,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
@@ -157,7 +177,7 @@ async function keepReporting(
   for (let isLast = false; !isLast; ) {
     await systemClock.pause(condition === undefined ? FIRST_REPORT_MS : ARCHIVE_REPORT_MS, signal);
     isLast = signal.aborted;
-    const status = archiveStatusOf(stateNow(), condition, generation, Date.now());
+    const status = archiveStatusOf(getState(), condition, generation, Date.now());
     const outcome = await api.applyStatus(
       ETCD_BACKUP,
       { metadata, status },
@@ -167,7 +187,7 @@ async function keepReporting(
     if (outcome.kind === 'done') {
       [condition] = status.conditions;
     } else {
-      logger.warn({ why: failureText(outcome) }, 'status not written');
+      logger.warn({ why: failureText(outcome) }, 'failed to write the status');
     }
   }
 }

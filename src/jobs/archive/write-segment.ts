@@ -9,7 +9,9 @@ import { encrypted } from '../format/encryption.ts';
 import type { BackupKey } from '../format/key.ts';
 import { readChanges } from './read-changes.ts';
 
-/** Stores encoded changes, and reads them back. Segments are always compressed, which adds a checksum. */
+/**
+ * Stores encoded changes, and reads them back to verify them. Segments are always compressed, which adds a checksum.
+ */
 export async function writeSegment(
   deps: { readonly store: BackupStore; readonly key: BackupKey | undefined },
   segment: Segment,
@@ -25,7 +27,7 @@ export async function writeSegment(
     if (errorCode(error) !== 'STORE_OBJECT_EXISTS') {
       throw error;
     }
-    // An earlier attempt stored these changes with another salt. They count only if they can be read.
+    // An earlier attempt stored these changes with a different salt. Accept that object only if it is readable.
     for await (const _ of readChanges(deps, clusterId, [segment], segment.first - 1n, signal)) {
       signal.throwIfAborted();
     }

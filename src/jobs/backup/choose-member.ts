@@ -1,25 +1,28 @@
 import type { EtcdStatus } from '../../model/local-etcd.ts';
 import type { Member } from '../../model/member.ts';
 
-/** A voter, and what its etcd says of itself; undefined where it does not answer. */
+/** A voter and its etcd status. The status is undefined if the voter does not respond. */
 export type Candidate = { readonly member: Member; readonly status: EtcdStatus | undefined };
 
 export type Chosen = { readonly member: Member; readonly status: EtcdStatus };
 
-/** Entries that a voter may be behind; a healthy one is a few, and what it lacks the backup lacks. */
+/**
+ * How many raft entries a voter can lag behind. A healthy voter lags by a few, and the backup lacks what the voter
+ * lacks.
+ */
 const LAG_ENTRIES_MAX = 1_000n;
 
-/** etcd's alarm for data that differs from that of the other voters (3.5–3.7). */
+/** etcd's alarm for data that differs from the other voters' data (3.5–3.7). */
 const CORRUPT = 'CORRUPT';
 
 /**
- * The voter that a snapshot is taken from: one that follows, since a snapshot costs the leader's clients half of their
- * speed (measured), and of these the one that is furthest; the leader where nobody else will do. Or why none will.
+ * Chooses the voter to take a snapshot from, or explains why no voter is suitable. Prefers the most up-to-date
+ * follower, because a snapshot halves the throughput of the leader's clients (measured). Falls back to the leader.
  */
 export function chooseMember(candidates: readonly Candidate[]): Chosen | { readonly problem: string } {
-  const answering = candidates.filter((candidate): candidate is Chosen => candidate.status !== undefined);
-  const newest = answering.reduce((most, { status }) => max(most, status.raftIndex), 0n);
-  const reasons = answering.map((candidate) => [candidate, whyUnfit(candidate, newest)] as const);
+  const responding = candidates.filter((candidate): candidate is Chosen => candidate.status !== undefined);
+  const newest = responding.reduce((most, { status }) => max(most, status.raftIndex), 0n);
+  const reasons = responding.map((candidate) => [candidate, whyUnsuitable(candidate, newest)] as const);
   const [best] = reasons
     .flatMap(([candidate, why]) => (why === undefined ? [candidate] : []))
     .toSorted(
@@ -28,21 +31,22 @@ export function chooseMember(candidates: readonly Candidate[]): Chosen | { reado
   if (best !== undefined) {
     return best;
   }
-  const silent = candidates.length - answering.length;
+  const unresponsive = candidates.length - responding.length;
   const why = reasons.map(([{ member }, reason]) => `${member.name} ${reason}`);
   return {
-    problem: [...why, ...(silent === 0 ? [] : [`${silent} of ${candidates.length} do not answer`])].join(
-      '; ',
-    ),
+    problem: [
+      ...why,
+      ...(unresponsive === 0 ? [] : [`${unresponsive} of ${candidates.length} voters did not respond`]),
+    ].join('; '),
   };
 }
 
-function whyUnfit({ status }: Chosen, newest: bigint): string | undefined {
+function whyUnsuitable({ status }: Chosen, newest: bigint): string | undefined {
   if (status.errors.some((error) => error.includes(CORRUPT))) {
-    return 'reports damaged data';
+    return 'reports corrupted data';
   }
   if (status.leaderId === null) {
-    return 'knows no leader';
+    return 'has no leader';
   }
   const lag = newest - status.raftAppliedIndex;
   return lag > LAG_ENTRIES_MAX ? `is ${lag} entries behind` : undefined;

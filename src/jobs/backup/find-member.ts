@@ -12,10 +12,10 @@ export class NoMemberError extends Error {
   readonly code = 'BACKUP_NO_MEMBER';
 }
 
-/** Where a snapshot is to be taken. */
+/** The member to take a snapshot from. */
 export type Source = Chosen & { readonly clusterId: EtcdId; readonly clientUrl: string };
 
-/** The member to back up, found through whichever of `clientUrls` answers first. @throws NoMemberError */
+/** Finds the member to back up, using the first of `clientUrls` that responds. @throws NoMemberError */
 export async function findMember(
   { members, maintenance }: FindMemberDeps,
   clientUrls: readonly string[],
@@ -31,19 +31,19 @@ export async function findMember(
   );
   const chosen = chooseMember(candidates);
   if ('problem' in chosen) {
-    throw new NoMemberError(`no member can be backed up now: ${chosen.problem}`);
+    throw new NoMemberError(`no member is available for a backup: ${chosen.problem}`);
   }
   return { ...chosen, clusterId, clientUrl: urlOf(chosen.member) };
 }
 
-/** A list that a quorum confirms: a member that was cut off would give the past for the present. */
+/** Returns a member list that a quorum has confirmed. A partitioned member could otherwise return an outdated list. */
 export async function confirmedList(
   members: FindMemberDeps['members'],
   clientUrls: readonly string[],
   signal: AbortSignal,
 ): Promise<MemberList> {
   const reasons: string[] = [];
-  const asked = clientUrls.map(async (url, ordinal) => {
+  const requests = clientUrls.map(async (url, ordinal) => {
     const answer = await members.listMembers(url, true, signal);
     if (answer.kind === 'answered') {
       return answer.value;
@@ -52,10 +52,10 @@ export async function confirmedList(
     throw new Error(answer.why);
   });
   try {
-    return await Promise.any(asked);
+    return await Promise.any(requests);
   } catch {
     throw new NoMemberError(
-      `no member confirms who is in the cluster, as a quorum would; the cluster is down, or cannot be reached from here (${reasons[0] ?? 'nobody to ask'})`,
+      `failed to get a member list confirmed by a quorum; the cluster is down or unreachable (${reasons[0] ?? 'no client URLs'})`,
     );
   }
 }

@@ -1,4 +1,4 @@
-/** How a backup goes, in the status of its EtcdBackup. */
+/** Builds the status that reports the progress and result of a backup in its EtcdBackup. */
 
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
@@ -6,39 +6,42 @@ import type { BackupManifest } from '../../catalog/manifest.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { isPermanent, problemOf } from '../job/job-errors.ts';
 
-type Begun = { readonly startTime: string; readonly observedGeneration: number };
+type RunStart = { readonly startTime: string; readonly observedGeneration: number };
 
-export function runningStatus(begun: Begun, memberID: string, progressBytes: number): EtcdBackupStatus {
-  const message = `A snapshot of member ${memberID} is on its way to the store.`;
+export function runningStatus(start: RunStart, memberID: string, progressBytes: number): EtcdBackupStatus {
+  const message = `Uploading a snapshot of member ${memberID} to the store.`;
   return {
-    ...begun,
+    ...start,
     phase: 'Running',
     memberID,
     progressBytes,
-    conditions: [ready('False', 'Running', message, begun)],
+    conditions: [readyCondition('False', 'Running', message, start)],
   };
 }
 
-/** Kubernetes retries an error that is not permanent, and the operator reports when the retries are used up. */
-export function failedStatus(begun: Begun, error: unknown): EtcdBackupStatus {
+/**
+ * Returns the status after an error. Kubernetes retries the Job unless the error is permanent, and the operator reports
+ * when the retries are exhausted.
+ */
+export function failedStatus(start: RunStart, error: unknown): EtcdBackupStatus {
   const { reason, message } = problemOf(error);
   return {
-    ...begun,
+    ...start,
     phase: isPermanent(error) ? 'Failed' : 'Running',
-    conditions: [ready('False', reason, message, begun)],
+    conditions: [readyCondition('False', reason, message, start)],
   };
 }
 
 export function completedStatus(
-  begun: Begun,
+  start: RunStart,
   { etcd, snapshot, stored }: BackupManifest,
-  place: string,
+  location: string,
   nowMs: number,
 ): EtcdBackupStatus {
-  const storagePath = `${place}${stored.name}`;
-  const message = `The backup was stored as ${storagePath}, and came back from there as it was sent.`;
+  const storagePath = `${location}${stored.name}`;
+  const message = `The backup was stored as ${storagePath} and verified by reading it back.`;
   return {
-    ...begun,
+    ...start,
     phase: 'Completed',
     memberID: etcd.memberId,
     etcdVersion: etcd.version,
@@ -49,16 +52,16 @@ export function completedStatus(
     sha256: stored.sha256,
     storagePath,
     completionTime: timestampOf(nowMs),
-    conditions: [ready('True', 'Completed', message, begun, timestampOf(nowMs))],
+    conditions: [readyCondition('True', 'Completed', message, start, timestampOf(nowMs))],
   };
 }
 
-/** Until it is complete, it is not ready since it has begun. */
-function ready(
+/** Returns the Ready condition. Until the backup completes, the transition time is the start time. */
+function readyCondition(
   status: 'True' | 'False',
   reason: string,
   message: string,
-  { observedGeneration, startTime }: Begun,
+  { observedGeneration, startTime }: RunStart,
   lastTransitionTime = startTime,
 ): Condition {
   return {

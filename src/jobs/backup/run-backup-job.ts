@@ -1,4 +1,4 @@
-/** The Job of one backup: takes it, reports its progress, and applies the retention policy. */
+/** The entry point of a backup Job, which takes one backup, reports its progress, and applies the retention policy. */
 
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import type { BackupManifest } from '../../catalog/manifest.ts';
@@ -26,44 +26,44 @@ import { pruneBackups } from '../retention/prune-backups.ts';
 import { completedStatus, failedStatus, runningStatus } from './report-backup.ts';
 import { takeCatalogedBackup } from './take-cataloged-backup.ts';
 
-/** Rejects with the error after the status reports it. */
+/** Runs the Job. On failure, reports the error in the status and then rejects. */
 export async function runBackupJob(
   environment: Environment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  const order = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
+  const config = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
   await using status = openJobStatus(environment, logger);
-  const run = await beginRun(status.api, order, environment[JOB_VARIABLE] ?? '', signal);
+  const run = await beginRun(status.api, config, environment[JOB_VARIABLE] ?? '', signal);
   const writer = status.writerOf(run, STATUS_OWNERS.backup);
-  const begun = { startTime: timestampOf(Date.now()), observedGeneration: run.generation };
+  const start = { startTime: timestampOf(Date.now()), observedGeneration: run.generation };
   const cache: ManifestCache = new Map();
   await using cleanUps = new AsyncDisposableStack();
   let store: BackupStore;
   try {
-    const opened = cleanUps.use(await openOrderedStore(order));
+    const opened = cleanUps.use(await openOrderedStore(config));
     store = opened.store;
     const onProgress = (member: string, bytes: number): void =>
-      writer.soon(() => runningStatus(begun, member, bytes), signal);
-    const manifest = await backUp(order, { ...opened, onProgress, cache }, signal);
+      writer.soon(() => runningStatus(start, member, bytes), signal);
+    const manifest = await backUp(config, { ...opened, onProgress, cache }, signal);
     logger.info({ stored: manifest.stored.name, revision: manifest.etcd.revision }, 'backup stored');
-    await writer.settle(completedStatus(begun, manifest, store.place, Date.now()), signal);
+    await writer.settle(completedStatus(start, manifest, store.place, Date.now()), signal);
   } catch (error) {
-    await writer.settle(failedStatus(begun, error), signal).catch(() => undefined);
+    await writer.settle(failedStatus(start, error), signal).catch(() => undefined);
     throw error;
   }
-  if (order.schedule !== null) {
+  if (config.schedule !== null) {
     const success = { lastSuccessfulTime: timestampOf(Date.now()) };
-    await status.writerOf(order.backup, STATUS_OWNERS.backup).settle(success, signal);
+    await status.writerOf(config.backup, STATUS_OWNERS.backup).settle(success, signal);
   }
   // The backup is stored, so a failure from here on must not make Kubernetes take another one.
   try {
-    const retentionError = await cleanUp(store, order, cache, logger, signal);
-    const catalog = catalogStatusOf(order, {
-      ...(await listStore(store, order, signal, cache)),
+    const retentionError = await cleanUp(store, config, cache, logger, signal);
+    const catalog = catalogStatusOf(config, {
+      ...(await listStore(store, config, signal, cache)),
       retentionError,
     });
-    await status.writerOf(order.backup, STATUS_OWNERS.catalog).settle({ catalog }, signal);
+    await status.writerOf(config.backup, STATUS_OWNERS.catalog).settle({ catalog }, signal);
   } catch (error) {
     logger.warn({ why: errorText(error) }, 'failed to report the catalog');
   }
@@ -74,23 +74,23 @@ type BackUpDeps = Pick<OpenedStore, 'store' | 'key'> & {
   readonly cache: ManifestCache;
 };
 
-async function backUp(order: BackupOrder, deps: BackUpDeps, signal: AbortSignal): Promise<BackupManifest> {
+async function backUp(config: BackupOrder, deps: BackUpDeps, signal: AbortSignal): Promise<BackupManifest> {
   const { store, key, onProgress, cache } = deps;
-  const { backup, schedule } = order;
-  const cluster = await openCluster(order);
+  const { backup, schedule } = config;
+  const cluster = await openCluster(config);
   let member = '';
   try {
     return await takeCatalogedBackup(
       {
         ...{ ...cluster, store, key, nowMs: Date.now },
-        compression: order.compression ? 'zstd' : 'none',
+        compression: config.compression ? 'zstd' : 'none',
         onMember: ({ status }) => {
           member = status.memberId;
         },
         onProgress: (bytes) => onProgress(member, bytes),
       },
       {
-        ...{ ...order.cluster, namespace: backup.namespace, clientUrls: cluster.clientUrls },
+        ...{ ...config.cluster, namespace: backup.namespace, clientUrls: cluster.clientUrls },
         schedule: schedule === null ? null : backup.name,
         isContinuous: schedule?.maxLagMs !== undefined,
       },
@@ -102,17 +102,17 @@ async function backUp(order: BackupOrder, deps: BackUpDeps, signal: AbortSignal)
   }
 }
 
-/** Returns why expired backups remain, if any do. */
+/** Applies the retention policy and deletes interrupted uploads. Returns why expired backups remain, if any do. */
 async function cleanUp(
   store: BackupStore,
-  order: BackupOrder,
+  config: BackupOrder,
   cache: ManifestCache,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const folder = folderOfOrder(order);
-  const { maxBackups, maxAgeMs, keep } = order.schedule?.retention ?? {};
-  const owner = { ...ownerOf(order), schedule: order.schedule === null ? null : order.backup.name };
+  const folder = folderOfOrder(config);
+  const { maxBackups, maxAgeMs, keep } = config.schedule?.retention ?? {};
+  const owner = { ...ownerOf(config), schedule: config.schedule === null ? null : config.backup.name };
   const { removed, refused } = await pruneBackups(
     store,
     folder,

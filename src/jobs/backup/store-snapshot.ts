@@ -1,4 +1,7 @@
-/** One snapshot into a store: checked on its way, read back, and only then called a backup by its manifest. */
+/**
+ * Stores one snapshot. The snapshot is verified during the upload and read back. Only then is the manifest written,
+ * which makes it a backup.
+ */
 
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import { BACKUP_FORMAT, type BackupManifest, formatManifest } from '../../catalog/manifest.ts';
@@ -10,19 +13,19 @@ import { measured } from '../format/measured.ts';
 import { wholeSnapshot } from '../format/whole-snapshot.ts';
 import { storeWhole } from './store-whole.ts';
 
-/** What is known of a snapshot before its first byte has come. */
+/** The manifest fields that are known before the first byte of the snapshot arrives. */
 export type SnapshotOrigin = Pick<BackupManifest, 'takenAt' | 'cluster' | 'schedule' | 'continuous' | 'etcd'>;
 
 export type StoreSnapshotDeps = {
   readonly store: BackupStore;
-  /** Undefined: it is stored as it can be read by anybody. */
+  /** If undefined, the snapshot is stored unencrypted. */
   readonly key: BackupKey | undefined;
   readonly compression: BackupManifest['compression'];
-  /** Hears how many bytes of the snapshot have gone by. */
+  /** Called with the number of snapshot bytes that have been read so far. */
   readonly onProgress: (bytes: number) => void;
 };
 
-/** Stores `snapshot` as `name` with an ending that says how it is packed, and its manifest beside it. */
+/** Stores `snapshot` as `name` plus extensions for its compression and encryption, and then stores its manifest. */
 export async function storeSnapshot(
   deps: StoreSnapshotDeps,
   name: string,
@@ -33,7 +36,7 @@ export async function storeSnapshot(
   const { store, key, compression, onProgress } = deps;
   const file = `${name}.db${compression === 'zstd' ? '.zst' : ''}${key === undefined ? '' : '.enc'}`;
   const plain = Promise.withResolvers<StreamFacts>();
-  const checked = measured(wholeSnapshot(counted(snapshot, onProgress)), plain.resolve);
+  const checked = measured(wholeSnapshot(reportProgress(snapshot, onProgress)), plain.resolve);
   const packed = compression === 'zstd' ? compressed(checked) : checked;
   const sealed = key === undefined ? packed : encrypted(packed, key.bytes);
   const stored = await storeWhole(store, file, sealed, signal);
@@ -49,7 +52,7 @@ export async function storeSnapshot(
   return manifest;
 }
 
-async function* counted(
+async function* reportProgress(
   bytes: ByteStream,
   onProgress: (bytes: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {

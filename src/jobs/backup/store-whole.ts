@@ -3,18 +3,18 @@ import { StoreError, type StoreErrorCode } from '../../adapters/storage/store-er
 import type { ByteStream, StreamFacts } from '../../runtime/byte-stream.ts';
 import { measured } from '../format/measured.ts';
 
-/** What came back from the store is not what went there. */
+/** The data that was read back from the store differs from the data that was written. */
 class StoredDifferentlyError extends Error {
   readonly code = 'BACKUP_STORED_DIFFERENTLY';
 }
 
 /**
- * What a store says to a request that is repeated because the answer to the first one was lost: the object is there, or
- * its upload is none any more.
+ * The errors that a store returns when a request is retried after its first response was lost: the object already
+ * exists, or the multipart upload no longer exists.
  */
-const AFTER_A_LOST_ANSWER: readonly StoreErrorCode[] = ['STORE_OBJECT_EXISTS', 'STORE_OBJECT_MISSING'];
+const LOST_RESPONSE_CODES: readonly StoreErrorCode[] = ['STORE_OBJECT_EXISTS', 'STORE_OBJECT_MISSING'];
 
-/** Stores `bytes` as `name`, and reads them back. @throws StoredDifferentlyError, StoreError */
+/** Stores `bytes` as `name`, and reads the object back to verify it. @throws StoredDifferentlyError, StoreError */
 export async function storeWhole(
   store: BackupStore,
   name: string,
@@ -28,31 +28,33 @@ export async function storeWhole(
   try {
     await store.write(name, sending, signal);
   } catch (error) {
-    const mayBeThere = error instanceof StoreError && AFTER_A_LOST_ANSWER.includes(error.code);
-    if (sent === undefined || !mayBeThere || !(await isThere(store, name, sent, signal))) {
+    const mayBeStored = error instanceof StoreError && LOST_RESPONSE_CODES.includes(error.code);
+    if (sent === undefined || !mayBeStored || !(await isStored(store, name, sent, signal))) {
       throw error;
     }
     return sent;
   }
-  const came = await factsOf(store, name, signal);
-  if (sent === undefined || !areSame(came, sent)) {
+  const readBack = await measureObject(store, name, signal);
+  if (sent === undefined || !areSame(readBack, sent)) {
     await store.remove(name, signal);
     throw new StoredDifferentlyError(
-      `${store.place}${name} came back with ${came.bytes} bytes and SHA-256 ${came.sha256}, and ${sent?.bytes} bytes with ${sent?.sha256} were sent; it was removed`,
+      `${store.place}${name} failed verification and was deleted: ${sent?.bytes} bytes with SHA-256 ${sent?.sha256} were written, but ${readBack.bytes} bytes with SHA-256 ${readBack.sha256} were read back`,
     );
   }
   return sent;
 }
 
-/** What somebody else has stored under that name stays as it is. */
-async function isThere(
+/**
+ * Returns whether the object exists with the content that was sent. An object from another writer is left unchanged.
+ */
+async function isStored(
   store: BackupStore,
   name: string,
   sent: StreamFacts,
   signal: AbortSignal,
 ): Promise<boolean> {
   try {
-    return areSame(await factsOf(store, name, signal), sent);
+    return areSame(await measureObject(store, name, signal), sent);
   } catch (error) {
     if (error instanceof StoreError && error.code === 'STORE_OBJECT_MISSING') {
       return false;
@@ -61,13 +63,15 @@ async function isThere(
   }
 }
 
-/** A store that says it has all of it may be mistaken, and nobody would know before the day it is needed. */
-async function factsOf(store: BackupStore, name: string, signal: AbortSignal): Promise<StreamFacts> {
-  const came = Promise.withResolvers<StreamFacts>();
-  for await (const _ of measured(await store.read(name, signal), came.resolve)) {
+/**
+ * Reads an object back, and returns its size and hash. Otherwise, a faulty upload would go unnoticed until a restore.
+ */
+async function measureObject(store: BackupStore, name: string, signal: AbortSignal): Promise<StreamFacts> {
+  const readBack = Promise.withResolvers<StreamFacts>();
+  for await (const _ of measured(await store.read(name, signal), readBack.resolve)) {
     signal.throwIfAborted();
   }
-  return came.promise;
+  return readBack.promise;
 }
 
 function areSame(one: StreamFacts, other: StreamFacts): boolean {

@@ -1,4 +1,4 @@
-/** One backup: the member to take it from, its snapshot, and the store it goes to. */
+/** Takes one backup: chooses a member, requests its snapshot, and stores the snapshot. */
 
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { SnapshotApi } from '../../adapters/etcd/snapshot-api.ts';
@@ -12,17 +12,17 @@ export type TakeBackupDeps = FindMemberDeps &
   StoreSnapshotDeps & {
     readonly maintenance: Pick<MaintenanceApi, 'status' | 'hashKv'>;
     readonly snapshots: SnapshotApi;
-    /** How the backup is to be called; see `snapshotNameOf`. */
+    /** Returns the name of the backup; see `snapshotNameOf`. */
     readonly nameOf: (origin: SnapshotOrigin) => string;
     /** Returns the timeline that the backup belongs to. Without it, the timeline is 1. */
     readonly timelineOf?: (source: Source) => Promise<number>;
     /** The wall clock. */
     readonly nowMs: () => number;
-    /** Hears which member it is, before the first byte. */
+    /** Called with the chosen member before the snapshot starts. */
     readonly onMember: (source: Source) => void;
   };
 
-/** What is known of the cluster before anybody was asked. */
+/** What is known about the cluster before any member is contacted. */
 export type BackedUpCluster = Omit<BackupManifest['cluster'], 'id' | 'timeline'> & {
   /** The cluster ID that `generation` and `parent` belong to. */
   readonly id?: string;
@@ -31,7 +31,7 @@ export type BackedUpCluster = Omit<BackupManifest['cluster'], 'id' | 'timeline'>
   readonly schedule: string | null;
 };
 
-/** Takes and stores a backup of `cluster`. What it returns was read back from the store. */
+/** Takes and stores a backup of `cluster`. Returns the manifest after the backup was read back from the store. */
 export async function takeBackup(
   deps: TakeBackupDeps,
   { clientUrls, schedule, isContinuous, ...cluster }: BackedUpCluster,
@@ -44,7 +44,7 @@ export async function takeBackup(
   const hash = await deps.maintenance.hashKv(clientUrl, 0n, signal);
   const snapshot = await deps.snapshots.snapshot(clientUrl, signal);
   if (snapshot.kind === 'unknown') {
-    throw new NoMemberError(`${source.member.name} gives no snapshot: ${snapshot.why}`);
+    throw new NoMemberError(`failed to get a snapshot from ${source.member.name}: ${snapshot.why}`);
   }
   const { bytes, revision } = snapshot.value;
   const origin: SnapshotOrigin = {
@@ -69,7 +69,10 @@ export async function takeBackup(
   return storeSnapshot(deps, deps.nameOf(origin), bytes, origin, signal);
 }
 
-/** A Pod that was started before a restore completed meets the next generation, and does not know its parent. */
+/**
+ * Returns the cluster identity for the manifest. A Pod that started before a restore completed finds a new cluster ID.
+ * That ID belongs to the next generation, whose parent the Pod does not know.
+ */
 function identityOf(
   { name, namespace, uid, generation, parent, id: known }: Omit<BackedUpCluster, 'clientUrls' | 'schedule'>,
   id: EtcdId,

@@ -1,4 +1,7 @@
-/** Has Kubernetes replace the Pod of a member: it hands over and goes as for a drain, and its clients are served elsewhere. */
+/**
+ * Evicts the Pod of a member so that Kubernetes replaces it. As in a node drain, the member transfers leadership before
+ * it stops, and other members serve its clients.
+ */
 import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { ObjectName, PodEvictor, RecordKeeper } from '../../adapters/kube/object-api.ts';
@@ -8,11 +11,11 @@ import { pause } from '../../runtime/abort.ts';
 
 type PodReplacement =
   | { readonly kind: 'replaced' }
-  /** `why`: a clause. */
-  | { readonly kind: 'refused-for-now' | 'refused' | 'still-away'; readonly why: string };
+  /** `why` is a clause. */
+  | { readonly kind: 'refused-for-now' | 'refused' | 'not-ready'; readonly why: string };
 
-const LOOK_AGAIN_MS = 1_000;
-/** What a PodDisruptionBudget answers while another member is away. */
+const POLL_MS = 1_000;
+/** The response to an eviction that a PodDisruptionBudget blocks because another member is unavailable. */
 const TOO_MANY_REQUESTS = 429;
 
 const readySchema = v.object({
@@ -21,7 +24,7 @@ const readySchema = v.object({
   }),
 });
 
-/** Ends once the next Pod of that name is ready, or `waitMsMax` after this one was asked to go. */
+/** Evicts a Pod, and resolves when its replacement is ready or `waitMsMax` after the eviction. */
 export async function replacePod(
   api: PodEvictor & Pick<RecordKeeper, 'read'>,
   pod: ObjectName,
@@ -33,21 +36,21 @@ export async function replacePod(
     return { kind: 'refused-for-now', why: failureText(before) };
   }
   const { uid } = before.value.metadata;
-  const asked = await api.evict(pod, uid, signal);
-  if (asked.kind !== 'done') {
-    const isLasting = asked.kind === 'refused' && asked.status !== TOO_MANY_REQUESTS;
-    return { kind: isLasting ? 'refused' : 'refused-for-now', why: failureText(asked) };
+  const eviction = await api.evict(pod, uid, signal);
+  if (eviction.kind !== 'done') {
+    const isPermanent = eviction.kind === 'refused' && eviction.status !== TOO_MANY_REQUESTS;
+    return { kind: isPermanent ? 'refused' : 'refused-for-now', why: failureText(eviction) };
   }
   const sinceMs = performance.now();
   while (performance.now() - sinceMs < waitMsMax) {
-    await pause(LOOK_AGAIN_MS, signal);
+    await pause(POLL_MS, signal);
     signal.throwIfAborted();
-    const now = await api.read(POD, pod, signal);
-    if (now.kind === 'done' && now.value.metadata.uid !== uid && isReady(now.value)) {
+    const current = await api.read(POD, pod, signal);
+    if (current.kind === 'done' && current.value.metadata.uid !== uid && isReady(current.value)) {
       return { kind: 'replaced' };
     }
   }
-  return { kind: 'still-away', why: `the new Pod ${pod.name} is not ready` };
+  return { kind: 'not-ready', why: `the new Pod ${pod.name} is not ready` };
 }
 
 function isReady(pod: LiveObject): boolean {

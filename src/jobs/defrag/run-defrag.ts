@@ -1,4 +1,7 @@
-/** The Job that defragments a cluster: one voter after another, and only those that are worth it. */
+/**
+ * The entry point of the defragmentation Job, which defragments one voter at a time and skips voters that would gain
+ * little.
+ */
 import { isSendingSnapshot } from '../../adapters/etcd/snapshot-streams.ts';
 import { createHttpObjectApi } from '../../adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
@@ -20,29 +23,29 @@ import { confirmedList } from '../backup/find-member.ts';
 import { type ClusterAccess, openCluster } from '../job/open-cluster.ts';
 import { replacePod } from './replace-pod.ts';
 
-/** A member that was handed the leadership, or was defragmented, is back within this. */
-const LOOK_AGAIN_MS = 1_000;
-/** A backup of the largest database takes less, and so does writing it anew. Kubernetes tries the Job again later. */
+/** A member recovers within this time from a leadership transfer or a defragmentation. */
+const POLL_MS = 1_000;
+/** Backing up or rewriting the largest database takes less time. After this timeout, Kubernetes retries the Job. */
 const WAIT_MS_MAX = 30 * 60_000;
 
 class DefragDelayedError extends Error {
   readonly code = 'DEFRAG_DELAYED';
 }
 
-/** @throws DefragDelayedError where not all members serve for half an hour */
+/** Runs the Job. @throws DefragDelayedError if some member is unavailable for 30 minutes */
 export async function runDefrag(
   environment: Readonly<Record<string, string | undefined>>,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  const order = parseDefragOrder(environment[DEFRAG_ORDER_VARIABLE] ?? '');
-  const { cluster, namespace, members } = order;
+  const config = parseDefragOrder(environment[DEFRAG_ORDER_VARIABLE] ?? '');
+  const { cluster, namespace, members } = config;
   const access = await openCluster({ cluster: { name: cluster }, backup: { namespace }, members });
   const http = createHttpClient();
   const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
   const api = createHttpObjectApi({ transport, fieldManager: 'quorate-defrag' });
   try {
-    await new DefragRun({ order, access, http, api, logger }).run(signal);
+    await new DefragRun({ config, access, http, api, logger }).run(signal);
   } finally {
     access.close();
     await Promise.all([http.close(), transport.close()]);
@@ -50,7 +53,7 @@ export async function runDefrag(
 }
 
 type DefragRunDeps = {
-  readonly order: DefragOrder;
+  readonly config: DefragOrder;
   readonly access: ClusterAccess;
   readonly http: HttpClient;
   readonly api: PodEvictor & Pick<RecordKeeper, 'read'>;
@@ -69,22 +72,22 @@ class DefragRun {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { order, access, http, logger } = this.#deps;
+    const { config, access, http, logger } = this.#deps;
     const progress = { defragmented: this.#defragmented, restarted: this.#restarted, led: this.#led };
     while (!signal.aborted) {
-      const step = planDefrag(await askVoters(access, http, signal), progress, order);
+      const step = planDefrag(await queryVoters(access, http, signal), progress, config);
       if (step.kind === 'done') {
         const members = new Set([...this.#defragmented, ...this.#restarted]).size;
         logger.info({ members }, 'nothing more to defragment');
         return;
       }
-      await this.#take(step, signal);
-      await pause(LOOK_AGAIN_MS, signal);
+      await this.#execute(step, signal);
+      await pause(POLL_MS, signal);
     }
     throw new Error('the Job was stopped before it had defragmented all members');
   }
 
-  async #take(step: Exclude<DefragStep, { kind: 'done' }>, signal: AbortSignal): Promise<void> {
+  async #execute(step: Exclude<DefragStep, { kind: 'done' }>, signal: AbortSignal): Promise<void> {
     const { access, logger } = this.#deps;
     switch (step.kind) {
       case 'wait':
@@ -93,7 +96,7 @@ class DefragRun {
       case 'hand-over':
         logger.info(
           { leader: step.leader.name },
-          'handing over the leadership, to defragment the leader last',
+          'transferring leadership, so that the leader is defragmented last',
         );
         await access.members.moveLeader(urlOf(step.leader), step.target, signal);
         this.#led.add(step.leader.id);
@@ -105,7 +108,7 @@ class DefragRun {
         if (this.#restarted.has(step.member.id)) {
           logger.warn(
             { member: step.member.name },
-            'no restart has defragmented it: its clients have to wait',
+            'the restart did not defragment the member; defragmenting it online, which blocks its clients',
           );
         }
         const answer = await access.maintenance.defragment(urlOf(step.member), signal);
@@ -117,38 +120,38 @@ class DefragRun {
   }
 
   async #restart({ name, id }: Member, signal: AbortSignal): Promise<void> {
-    const { api, order, logger } = this.#deps;
-    const pod = { namespace: order.namespace, name };
+    const { api, config, logger } = this.#deps;
+    const pod = { namespace: config.namespace, name };
     const outcome = await replacePod(api, pod, WAIT_MS_MAX, signal);
     switch (outcome.kind) {
       case 'replaced':
-        logger.info({ member: name }, 'restarted, which defragments it');
+        logger.info({ member: name }, 'defragmented by a restart');
         this.#restarted.add(id);
         this.#waitingSinceMs = performance.now();
         return;
       case 'refused':
         logger.warn(
           { member: name, why: outcome.why },
-          'its Pod may not be replaced: its clients have to wait',
+          'the Pod eviction was denied; defragmenting the member online, which blocks its clients',
         );
         this.#restarted.add(id);
         return;
       case 'refused-for-now':
         this.#wait(outcome.why);
         return;
-      case 'still-away':
-        throw new DefragDelayedError(`${name} was restarted to be defragmented, and ${outcome.why}`);
+      case 'not-ready':
+        throw new DefragDelayedError(`${name} was restarted for defragmentation, but ${outcome.why}`);
     }
   }
 
   #wait(why: string): void {
     if (performance.now() - this.#waitingSinceMs > WAIT_MS_MAX) {
-      throw new DefragDelayedError(`nothing was defragmented for half an hour: ${why}`);
+      throw new DefragDelayedError(`defragmentation made no progress for 30 minutes: ${why}`);
     }
   }
 }
 
-async function askVoters(
+async function queryVoters(
   { members, maintenance, clientUrls }: ClusterAccess,
   http: HttpClient,
   signal: AbortSignal,
@@ -172,7 +175,7 @@ function urlOf({ clientUrls }: Member): string {
   return clientUrls[0] ?? '';
 }
 
-/** Always plain HTTP. */
+/** Returns the metrics URL, which always uses plain HTTP. */
 function metricsUrlOf(member: Member): string {
   const url = new URL(urlOf(member));
   return `http://${url.hostname}:${PORTS.metrics}`;

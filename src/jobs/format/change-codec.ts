@@ -1,6 +1,6 @@
 /**
- * How changes are stored: a header, then a message for each revision, each with its length before it, all of them in
- * protobuf (see docs/backup-format.md). A segment holds whole revisions without a gap.
+ * Encodes and decodes a segment of changes: a header followed by one message for each revision, all as length-prefixed
+ * protobuf (see docs/backup-format.md). A segment contains complete, consecutive revisions.
  */
 import type { WatchedEvent } from '../../adapters/etcd/changes-api.ts';
 import { listProtobufFields, readVarint } from '../../adapters/etcd/protobuf-fields.ts';
@@ -9,13 +9,13 @@ import { type EtcdId, etcdIdOfHex } from '../../model/member.ts';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 import type { Change, Lease } from './change.ts';
 
-/** What this release writes, and the newest that it reads. */
+/** The format that this release writes, and the newest format that it can read. */
 const CHANGES_FORMAT = 1n;
 
-/** etcd takes requests of 1.5 MB unless told otherwise; a transaction or a range delete makes more of them. */
+/** etcd limits requests to 1.5 MB by default, but a transaction or a range delete can produce a much larger change. */
 const MESSAGE_BYTES_MAX = 1_024 ** 3;
 
-/** A segment of changes is not what it should be. */
+/** A segment of changes is damaged or invalid. */
 export class ChangesUnreadableError extends Error {
   readonly code = 'CHANGES_UNREADABLE';
 }
@@ -48,21 +48,21 @@ export function encodeChange({ revision, seenAtMs, events, leases }: Change): Bu
   );
 }
 
-/** The changes of cluster `clusterId` in a segment. @throws ChangesUnreadableError */
+/** Decodes the changes in a segment, which must belong to the cluster `clusterId`. @throws ChangesUnreadableError */
 export async function* decodeChanges(
   bytes: ByteStream,
   clusterId: EtcdId,
 ): AsyncGenerator<Change, void, undefined> {
-  let isBegun = false;
-  for await (const message of messagesIn(bytes)) {
-    if (isBegun) {
+  let hasHeader = false;
+  for await (const message of splitMessages(bytes)) {
+    if (hasHeader) {
       yield decodeChange(message);
     } else {
       checkHeader(message, clusterId);
-      isBegun = true;
+      hasHeader = true;
     }
   }
-  if (!isBegun) {
+  if (!hasHeader) {
     throw new ChangesUnreadableError('it is empty');
   }
 }
@@ -71,18 +71,18 @@ function delimited(message: Uint8Array): Buffer {
   return Buffer.concat([encodeVarint(BigInt(message.length)), message]);
 }
 
-async function* messagesIn(bytes: ByteStream): AsyncGenerator<Uint8Array, void, undefined> {
-  let waiting: Uint8Array[] = [];
-  let waitingBytes = 0;
-  // Joined only once a whole message is there: a large one comes in thousands of chunks.
+async function* splitMessages(bytes: ByteStream): AsyncGenerator<Uint8Array, void, undefined> {
+  let buffered: Uint8Array[] = [];
+  let bufferedBytes = 0;
+  // Concatenate chunks only when a complete message has arrived, because a large message spans thousands of chunks.
   let neededBytes = 1;
   for await (const chunk of bytes) {
-    waiting.push(chunk);
-    waitingBytes += chunk.length;
-    if (waitingBytes < neededBytes) {
+    buffered.push(chunk);
+    bufferedBytes += chunk.length;
+    if (bufferedBytes < neededBytes) {
       continue;
     }
-    let rest: Uint8Array = waiting.length === 1 ? chunk : Buffer.concat(waiting);
+    let rest: Uint8Array = buffered.length === 1 ? chunk : Buffer.concat(buffered);
     let end = endOfMessage(rest);
     while (end !== undefined && end.at <= rest.length) {
       yield rest.subarray(end.from, end.at);
@@ -90,22 +90,22 @@ async function* messagesIn(bytes: ByteStream): AsyncGenerator<Uint8Array, void, 
       end = endOfMessage(rest);
     }
     neededBytes = end?.at ?? rest.length + 1;
-    waiting = [rest];
-    waitingBytes = rest.length;
+    buffered = [rest];
+    bufferedBytes = rest.length;
   }
-  if (waitingBytes > 0) {
+  if (bufferedBytes > 0) {
     throw new ChangesUnreadableError('it ends in the middle of a revision');
   }
 }
 
-/** Where the first message begins and ends; undefined while not even its length is there. */
+/** Returns where the first message starts and ends, or undefined if its length prefix is incomplete. */
 function endOfMessage(bytes: Uint8Array): { readonly from: number; readonly at: number } | undefined {
   const length = readVarint(bytes, 0);
   if (length === undefined) {
     return undefined;
   }
   if (length.value > MESSAGE_BYTES_MAX) {
-    throw new ChangesUnreadableError('a length in it makes no sense');
+    throw new ChangesUnreadableError('it contains an invalid message length');
   }
   return { from: length.end, at: length.end + Number(length.value) };
 }
@@ -115,16 +115,18 @@ function checkHeader(message: Uint8Array, clusterId: EtcdId): void {
   const format = fields.get(1);
   const written = fields.get(2);
   if (typeof format !== 'bigint' || typeof written !== 'object') {
-    throw new ChangesUnreadableError('it does not begin like changes of etcd');
+    throw new ChangesUnreadableError('it does not start with a valid segment header');
   }
   if (format > CHANGES_FORMAT) {
     throw new ChangesUnreadableError(
-      `it has format ${format}, and this release reads up to ${CHANGES_FORMAT}: take a newer release of quorate`,
+      `it has format ${format}, but this release supports formats up to ${CHANGES_FORMAT}; use a newer release of quorate`,
     );
   }
   const found = etcdIdOfHex(Buffer.from(written).toString());
   if (found !== clusterId) {
-    throw new ChangesUnreadableError(`it is of cluster ${found ?? 'unknown'}, and not of ${clusterId}`);
+    throw new ChangesUnreadableError(
+      `it belongs to cluster ${found ?? 'unknown'}, not to cluster ${clusterId}`,
+    );
   }
 }
 
@@ -158,13 +160,13 @@ function encodeEvent(event: WatchedEvent): Buffer {
       ]);
 }
 
-/** Only a put has a value, be it an empty one. */
+/** Decodes an event. Only a put has a value, which can be empty. */
 function decodeEvent(message: Uint8Array): WatchedEvent {
   const fields = new Map(fieldsOf(message));
   const key = fields.get(1);
   const value = fields.get(2);
   if (typeof key !== 'object' || typeof value === 'bigint') {
-    throw new ChangesUnreadableError('an event in it has no key');
+    throw new ChangesUnreadableError('it contains an event without a key');
   }
   return value === undefined
     ? { kind: 'delete', key }
@@ -179,7 +181,7 @@ function numberIn(fields: ReadonlyMap<number, bigint | Uint8Array>, number: numb
 function fieldsOf(message: Uint8Array) {
   const fields = listProtobufFields(message);
   if (fields === undefined) {
-    throw new ChangesUnreadableError('a message in it is garbled');
+    throw new ChangesUnreadableError('it contains a malformed message');
   }
   return fields;
 }

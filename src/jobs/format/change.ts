@@ -1,13 +1,15 @@
 import type { WatchedEvent } from '../../adapters/etcd/changes-api.ts';
 
-/** All that one revision of etcd has changed. Revisions have no gaps: who misses one has a broken history. */
+/**
+ * Everything that changed in one etcd revision. Revisions are consecutive, so a missing revision breaks the history.
+ */
 export type Change = {
   readonly revision: bigint;
-  /** When it was seen, in milliseconds since 1970, by the clock of whoever saw it. */
+  /** When the archive received the change, in milliseconds since the Unix epoch on the archive's clock. */
   readonly seenAtMs: number;
-  /** In the order in which etcd made them, which its hash depends on. */
+  /** In the order in which etcd applied them, because etcd's hash depends on that order. */
   readonly events: readonly WatchedEvent[];
-  /** Leases that are named here for the first time. */
+  /** The leases that this change mentions for the first time. */
   readonly leases: readonly Lease[];
 };
 

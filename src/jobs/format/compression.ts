@@ -4,14 +4,17 @@ import type { ByteStream } from '../../runtime/byte-stream.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 
 /**
- * Level 1: level 3 takes half as much processor time again and saves nothing on etcd's databases (measured). Workers
- * of zstd are left alone, since with them the streams of Node 24 fail at random.
+ * Level 3 uses 50% more CPU time than level 1, and saves no space on etcd databases (measured). zstd worker threads are
+ * not used, because they make streams fail at random in Node 24.
  */
 const LEVEL = 1;
-/** Each is a trip to the thread pool: Node's 16 KiB cost processor time, and 256 KiB memory (measured). */
+/**
+ * Each chunk is one round trip to the thread pool. Node's default of 16 KiB costs CPU time, and 256 KiB costs memory
+ * (measured).
+ */
 const CHUNK_BYTES = 65_536;
 
-/** The same bytes, compressed with zstd; any tool that knows it opens them. */
+/** Compresses a stream with zstd. Any zstd tool can decompress the result. */
 export function compressed(bytes: ByteStream): ByteStream {
   const params = {
     [constants.ZSTD_c_compressionLevel]: LEVEL,
@@ -19,50 +22,54 @@ export function compressed(bytes: ByteStream): ByteStream {
   };
   const zstd = createZstdCompress({ params, chunkSize: CHUNK_BYTES });
   const source = Readable.from(bytes, { objectMode: false });
-  // An error on either side ends both.
+  // An error in either stream destroys both streams.
   source.on('error', (error) => zstd.destroy(error));
   zstd.on('close', () => source.destroy());
   return source.pipe(zstd);
 }
 
 /**
- * What `compressed` was given. It ends only once `bytes` have, so that whatever checks those has had its say: Node 24 often
- * writes an empty frame behind the data, and stops reading before that.
+ * Decompresses a zstd stream. The output ends only after `bytes` has ended, so that any check at the end of `bytes` can
+ * still fail the stream. This matters because Node 24 often writes an empty frame after the data, and stops reading
+ * before that frame.
  */
 export async function* decompressed(bytes: ByteStream): AsyncGenerator<Uint8Array, void, undefined> {
   const zstd = createZstdDecompress({ chunkSize: CHUNK_BYTES });
-  const over = new AbortController();
-  const fed = feed(zstd, bytes, over.signal);
+  const done = new AbortController();
+  const fed = feed(zstd, bytes, done.signal);
   fed.catch((error: Error) => zstd.destroy(error));
-  // An error that comes behind the frame has no reader any more, and is told by `fed`.
+  // An error after the end of the frame has no reader, so `fed` reports it.
   zstd.on('error', () => {});
   try {
     yield* zstd;
     await fed;
   } finally {
-    over.abort();
+    done.abort();
     zstd.destroy();
   }
 }
 
-/** Whether `decompressed` has thrown `error` because its bytes are not what `compressed` has made. */
+/** Returns whether `decompressStream` threw `error` because its input is not valid zstd data. */
 export function isDecompressionError(error: unknown): boolean {
   return /^Z(STD)?_/.test(errorCode(error) ?? '');
 }
 
-/** Gives zstd one chunk after another until it leaves a part of one: its frame has ended then, and the rest is only read. */
+/**
+ * Writes chunks to zstd until it leaves part of a chunk unconsumed, which means that the frame has ended. The remaining
+ * input is read and discarded.
+ */
 async function feed(zstd: ZstdDecompress, bytes: ByteStream, signal: AbortSignal): Promise<void> {
-  let given = 0;
-  let taken = Promise.withResolvers<unknown>();
-  // A stream that is destroyed may never answer its last write.
-  zstd.once('close', () => taken.resolve(undefined));
+  let writtenBytes = 0;
+  let consumed = Promise.withResolvers<unknown>();
+  // A destroyed stream might never call the callback of its last write.
+  zstd.once('close', () => consumed.resolve(undefined));
   for await (const chunk of bytes) {
     signal.throwIfAborted();
-    if (zstd.bytesWritten === given) {
-      given += chunk.length;
-      taken = Promise.withResolvers();
-      zstd.write(chunk, taken.resolve);
-      await taken.promise;
+    if (zstd.bytesWritten === writtenBytes) {
+      writtenBytes += chunk.length;
+      consumed = Promise.withResolvers();
+      zstd.write(chunk, consumed.resolve);
+      await consumed.promise;
     }
   }
   zstd.end();

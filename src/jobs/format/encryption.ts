@@ -1,41 +1,41 @@
 /**
- * Encryption of a stream in segments, each sealed by itself: a backup of any size is read with little memory, and no
- * byte of it can be changed, moved or cut off unseen. The format is the streaming encryption AES256-GCM-HKDF of Tink
- * with segments of 64 KiB, so that a backup can be opened without this program:
+ * Encrypts a stream in independently authenticated segments. A backup of any size can be read with little memory, and
+ * any modification, reordering or truncation is detected. The format is Tink's AES256-GCM-HKDF streaming encryption
+ * with 64 KiB segments, so a backup can be decrypted without quorate:
  *
- *     40 bytes ahead:  their number, 32 bytes of salt, 7 bytes that every nonce begins with
- *     each segment:    AES-256-GCM under HKDF-SHA256(key, salt); the nonce goes on with the segment's number
- *                      in 4 bytes, big endian, and 1 for the last one, 0 for all others
+ *     header (40 bytes):  header length (1 byte), salt (32 bytes), nonce prefix (7 bytes)
+ *     each segment:       AES-256-GCM under HKDF-SHA256(key, salt); the nonce is the prefix, the segment number
+ *                         (4 bytes, big endian), and one byte that is 1 for the last segment and 0 otherwise
  *
- * The bytes ahead count as part of the first segment.
+ * The header counts toward the size of the first segment.
  */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 import { piecesOf } from '../../runtime/pieces.ts';
 
-/** 1 MiB would cost 37 MB of memory more, and no less processor time (measured with Node 24). */
+/** 1 MiB segments would use 37 MB more memory, and no less CPU time (measured with Node 24). */
 const SEGMENT_BYTES = 65_536;
 const SALT_BYTES = 32;
 const PREFIX_BYTES = 7;
-const AHEAD_BYTES = 1 + SALT_BYTES + PREFIX_BYTES;
+const HEADER_BYTES = 1 + SALT_BYTES + PREFIX_BYTES;
 const TAG_BYTES = 16;
 const CIPHER = 'aes-256-gcm';
 
 export const KEY_BYTES = 32;
 
-/** What was read is not what was encrypted with this key: another key, or other bytes. */
+/** Decryption failed, because the key is wrong or the data was modified. */
 export class DecryptionError extends Error {
   readonly code = 'BACKUP_UNDECIPHERABLE';
 }
 
-/** The same bytes, encrypted. `key` has 32 random bytes. */
+/** Encrypts a stream. `key` consists of 32 random bytes. */
 export async function* encrypted(
   plain: ByteStream,
   key: Uint8Array,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const salt = randomBytes(SALT_BYTES);
   const prefix = randomBytes(PREFIX_BYTES);
-  yield Buffer.concat([Buffer.of(AHEAD_BYTES), salt, prefix]);
+  yield Buffer.concat([Buffer.of(HEADER_BYTES), salt, prefix]);
   const segmentKey = segmentKeyOf(key, salt);
   for await (const { bytes, index, isLast } of piecesOf(plain, (at) => sealedBytesOf(at) - TAG_BYTES)) {
     const cipher = createCipheriv(CIPHER, segmentKey, nonceOf(prefix, index, isLast));
@@ -45,29 +45,29 @@ export async function* encrypted(
   }
 }
 
-/** What `encrypted` was given. @throws DecryptionError as soon as a segment is not what it was */
+/** Decrypts a stream from `encryptStream`. @throws DecryptionError as soon as a segment fails authentication */
 export async function* decrypted(
   sealed: ByteStream,
   key: Uint8Array,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  let opened: { readonly prefix: Buffer; readonly segmentKey: Buffer } | undefined;
-  const sizeOf = (at: number): number => (at === 0 ? AHEAD_BYTES : sealedBytesOf(at - 1));
+  let header: { readonly prefix: Buffer; readonly segmentKey: Buffer } | undefined;
+  const sizeOf = (at: number): number => (at === 0 ? HEADER_BYTES : sealedBytesOf(at - 1));
   for await (const { bytes, index, isLast } of piecesOf(sealed, sizeOf)) {
-    if (opened === undefined) {
-      if (bytes.length < AHEAD_BYTES || isLast || bytes[0] !== AHEAD_BYTES) {
-        throw new DecryptionError('it does not begin like an encrypted backup');
+    if (header === undefined) {
+      if (bytes.length < HEADER_BYTES || isLast || bytes[0] !== HEADER_BYTES) {
+        throw new DecryptionError('it does not start with a valid encryption header');
       }
       const salt = bytes.subarray(1, 1 + SALT_BYTES);
-      opened = { prefix: Buffer.from(bytes.subarray(1 + SALT_BYTES)), segmentKey: segmentKeyOf(key, salt) };
+      header = { prefix: Buffer.from(bytes.subarray(1 + SALT_BYTES)), segmentKey: segmentKeyOf(key, salt) };
     } else {
-      yield openSegment(bytes, opened.segmentKey, nonceOf(opened.prefix, index - 1, isLast), index - 1);
+      yield decryptSegment(bytes, header.segmentKey, nonceOf(header.prefix, index - 1, isLast), index - 1);
     }
   }
 }
 
-function openSegment(bytes: Buffer, key: Buffer, nonce: Buffer, index: number): Buffer {
+function decryptSegment(bytes: Buffer, key: Buffer, nonce: Buffer, index: number): Buffer {
   if (bytes.length < TAG_BYTES) {
-    throw new DecryptionError('it ends too soon');
+    throw new DecryptionError('it is truncated');
   }
   const decipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES });
   decipher.setAuthTag(bytes.subarray(bytes.length - TAG_BYTES));
@@ -77,16 +77,16 @@ function openSegment(bytes: Buffer, key: Buffer, nonce: Buffer, index: number): 
   } catch {
     throw new DecryptionError(
       index === 0
-        ? 'this is not the key that it was encrypted with, or its first bytes have changed'
-        : `it has changed or was cut off behind byte ${index * SEGMENT_BYTES}`,
+        ? 'the encryption key is wrong, or the first bytes of the data were modified'
+        : `it was modified or truncated after byte ${index * SEGMENT_BYTES}`,
     );
   }
   return plain;
 }
 
-/** With the tag; the bytes ahead fill the first segment up. */
+/** Returns the size of an encrypted segment, including its tag. The header takes up part of the first segment. */
 function sealedBytesOf(index: number): number {
-  return index === 0 ? SEGMENT_BYTES - AHEAD_BYTES : SEGMENT_BYTES;
+  return index === 0 ? SEGMENT_BYTES - HEADER_BYTES : SEGMENT_BYTES;
 }
 
 function segmentKeyOf(key: Uint8Array, salt: Uint8Array): Buffer {

@@ -13,12 +13,14 @@ export type BackupKey = SingleKey & { readonly earlier: readonly SingleKey[] };
 
 const ID_CHARS = 16;
 
-/** Parses one key on each line, the current one first. A key is 32 bytes in base64. */
+/** Parses one key per line, with the current key first. A key is 32 bytes in base64. */
 export function parseBackupKey(text: string): BackupKey | { readonly invalid: string } {
   const lines = text.trim().split(/\s+/);
   const [current, ...earlier] = lines.flatMap((line) => parseLine(line) ?? []);
   return current === undefined || earlier.length + 1 < lines.length
-    ? { invalid: `it is not ${KEY_BYTES} bytes in base64; make one with: openssl rand -base64 ${KEY_BYTES}` }
+    ? {
+        invalid: `it is not ${KEY_BYTES} bytes in base64; generate a key with: openssl rand -base64 ${KEY_BYTES}`,
+      }
     : { ...current, earlier };
 }
 

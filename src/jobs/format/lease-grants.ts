@@ -1,6 +1,8 @@
 import type { Change } from './change.ts';
 
-/** The TTL of a lease whose real TTL is unknown. Stored changes delete its keys if it has expired. */
+/**
+ * The TTL to use if the real TTL of a lease is unknown. If the lease has expired, the stored changes delete its keys.
+ */
 export const FALLBACK_TTL_SECONDS = 60n;
 
 /** Granting a lease twice is harmless, so the set of granted leases may be cleared. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { ByteStream, StreamFacts } from '../../runtime/byte-stream.ts';
 
-/** The same bytes; once the last has gone by, `onEnd` hears how many there were and their hash. */
+/** Passes a stream through unchanged, and calls `onEnd` with its size and SHA-256 hash after the last byte. */
 export async function* measured(
   bytes: ByteStream,
   onEnd: (facts: StreamFacts) => void,

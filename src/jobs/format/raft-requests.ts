@@ -7,19 +7,22 @@ const TXN = 6;
 const LEASE_GRANT = 8;
 const HEADER = 100;
 
-/** Who asks, where users are on: `root` may do all, and must not know less of the users than the store does. */
-const ASKED_BY_ROOT: readonly WrittenField[] = [
+/**
+ * The request identity, which matters if authentication is enabled. `root` has all permissions, and the auth revision
+ * must not be older than the store's.
+ */
+const ROOT_IDENTITY: readonly WrittenField[] = [
   [2, Buffer.from('root')],
   [3, 2n ** 63n - 1n],
 ];
 
 /**
- * What the log of etcd holds so that a store which has all changes before `change` has it, too: the same revision,
- * versions, leases and hash. `id` is of the request, and another one for each call.
+ * Returns the raft log entries that apply `change` to a store that has all earlier changes. The result has the same
+ * revision, key versions, leases and hash as the original. `id` is the request ID, and must differ for each call.
  */
 export function raftRequestsOf({ leases, events }: Change, id: bigint): readonly Uint8Array[] {
-  const header: WrittenField = [HEADER, encodeMessage([[1, id], ...ASKED_BY_ROOT])];
-  // A lease that exists already is refused when it is applied, which changes nothing.
+  const header: WrittenField = [HEADER, encodeMessage([[1, id], ...ROOT_IDENTITY])];
+  // etcd rejects the grant of an existing lease when it applies the entry, which is harmless.
   const grants = leases.map((lease) =>
     encodeMessage([
       header,
@@ -36,7 +39,7 @@ export function raftRequestsOf({ leases, events }: Change, id: bigint): readonly
   return [...grants, encodeMessage([header, [TXN, encodeMessage(operations)]])];
 }
 
-/** A `RequestOp` of a transaction's success branch. */
+/** Encodes an event as a `RequestOp` for the success branch of a transaction. */
 function operationOf(event: WatchedEvent): Uint8Array {
   if (event.kind === 'delete') {
     return encodeMessage([[3, encodeMessage([[1, event.key]])]]);

@@ -1,31 +1,34 @@
 import { createHash } from 'node:crypto';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 
-/** etcd sends the SHA-256 of the database behind it; `etcdutl snapshot restore` wants it there, too. */
+/** etcd appends the SHA-256 of the database to a snapshot, and `etcdutl snapshot restore` expects the hash there. */
 const HASH_BYTES = 32;
 
-/** The snapshot is not what its member sent: it was cut off, or changed on its way. */
+/** The snapshot differs from what the member sent: it was truncated or modified in transit. */
 class SnapshotDamagedError extends Error {
   readonly code = 'SNAPSHOT_DAMAGED';
 }
 
-/** The same bytes, as long as they are a whole snapshot of etcd. @throws SnapshotDamagedError at the end, if not */
+/**
+ * Passes a stream through unchanged, and verifies that it is a complete etcd snapshot.
+ * @throws SnapshotDamagedError at the end of the stream
+ */
 export async function* wholeSnapshot(bytes: ByteStream): AsyncGenerator<Uint8Array, void, undefined> {
   const hash = createHash('sha256');
-  // The last bytes that went by, which are hashed once it is known that they are not the hash itself.
-  let held = Buffer.alloc(0);
+  // The most recent bytes are held back from the hash, because they might be the trailing hash itself.
+  let tail = Buffer.alloc(0);
   let count = 0;
   for await (const chunk of bytes) {
-    const known = Math.max(0, held.length + chunk.length - HASH_BYTES);
-    hash.update(held.subarray(0, known));
-    hash.update(chunk.subarray(0, Math.max(0, known - held.length)));
-    held = Buffer.concat([held.subarray(known), chunk.subarray(Math.max(0, known - held.length))]);
+    const hashable = Math.max(0, tail.length + chunk.length - HASH_BYTES);
+    hash.update(tail.subarray(0, hashable));
+    hash.update(chunk.subarray(0, Math.max(0, hashable - tail.length)));
+    tail = Buffer.concat([tail.subarray(hashable), chunk.subarray(Math.max(0, hashable - tail.length))]);
     count += chunk.length;
     yield chunk;
   }
-  if (count <= HASH_BYTES || !hash.digest().equals(held)) {
+  if (count <= HASH_BYTES || !hash.digest().equals(tail)) {
     throw new SnapshotDamagedError(
-      `the ${count} bytes that came do not end with their own SHA-256: the snapshot was cut off, or changed on its way`,
+      `the snapshot was truncated or modified in transit: the ${count} bytes received do not end with their SHA-256 checksum`,
     );
   }
 }

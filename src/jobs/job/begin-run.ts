@@ -5,12 +5,12 @@ import { ETCD_BACKUP } from '../../api/own-kinds.ts';
 import { type BackupOrder, JOB_ANNOTATION, SCHEDULE_LABEL } from '../../resources/backup/backup-order.ts';
 import { runNameOf } from '../../resources/backup/run-name.ts';
 
-/** The EtcdBackup whose status tells how it goes. */
+/** The EtcdBackup whose status reports the progress of this run. */
 export type Reported = BackupOrder['backup'];
 
 /**
- * The EtcdBackup of this run: the one that was applied, or for a schedule one of its own, named after the Job, so that a
- * Pod that comes after a killed one goes on with the same.
+ * Returns the EtcdBackup for this run. An on-demand backup uses the object that the user created. A schedule gets a new
+ * EtcdBackup that is named after the Job, so that the replacement of a killed Pod continues with the same object.
  */
 export async function beginRun(
   api: Pick<RecordKeeper, 'create' | 'read'>,
@@ -39,15 +39,15 @@ export async function beginRun(
   };
   const created = await api.create(ETCD_BACKUP, object, signal);
   if (created.kind === 'done') {
-    return reportedOf(created.value, namespace);
+    return referenceOf(created.value, namespace);
   }
   const found = await api.read(ETCD_BACKUP, { namespace, name }, signal);
   if (found.kind === 'done') {
-    return reportedOf(found.value, namespace);
+    return referenceOf(found.value, namespace);
   }
-  throw new Error(`no EtcdBackup can be made for this run: ${failureText(created)}`);
+  throw new Error(`failed to create the EtcdBackup for this run: ${failureText(created)}`);
 }
 
-function reportedOf({ metadata }: LiveObject, namespace: string): Reported {
+function referenceOf({ metadata }: LiveObject, namespace: string): Reported {
   return { name: metadata.name, namespace, uid: metadata.uid, generation: metadata.generation ?? 1 };
 }

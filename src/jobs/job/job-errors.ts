@@ -1,4 +1,4 @@
-/** Separates the errors that a retry may cure from those that need a change by the user. */
+/** Distinguishes errors that a retry can fix from errors that require a change by the user. */
 import type { Problem } from '../../model/problem.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 
@@ -13,7 +13,7 @@ export function isPermanent(error: unknown): boolean {
   return PERMANENT_CODES.includes(errorCode(error) ?? '');
 }
 
-/** Returns the code of an error in CamelCase, as reasons of conditions are written. */
+/** Converts an error code to a condition reason in CamelCase. */
 export function reasonOf(code: string | undefined): string {
   return code === undefined
     ? 'BackupFailed'

@@ -1,4 +1,4 @@
-/** The connection of a Job to the API server, for the status of its EtcdBackup. */
+/** Connects a Job to the API server, so that the Job can write the status of its EtcdBackup. */
 
 import { createHttpObjectApi } from '../../adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
@@ -14,7 +14,7 @@ import { StatusWriter } from './status-writer.ts';
 
 type JobStatus = AsyncDisposable & {
   readonly api: ObjectWriter & RecordKeeper;
-  /** Returns a writer for the fields that the field manager `owner` has in the status of `backup`. */
+  /** Returns a writer for the status fields of `backup` that the field manager `owner` owns. */
   readonly writerOf: (backup: BackupOrder['backup'], owner: string) => StatusWriter<EtcdBackupStatus>;
 };
 

@@ -1,4 +1,4 @@
-/** The way from a Job to the members of its cluster. */
+/** Connects a Job to the members of its cluster. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -19,26 +19,26 @@ import type { TakeBackupDeps } from '../backup/take-backup.ts';
 export type ClusterAccess = Pick<TakeBackupDeps, 'snapshots'> & {
   readonly members: MemberApi;
   readonly maintenance: MaintenanceApi;
-  /** Where members may be found, whichever there are. */
+  /** The client URLs of all possible members, whether or not they exist. */
   readonly clientUrls: readonly string[];
   readonly changes: ChangesApi;
-  /** Takes up certificates that were replaced since; new connections show them. */
+  /** Reloads the certificates if they were replaced. New connections use the new certificates. */
   readonly renew: () => Promise<void>;
   readonly close: () => void;
 };
 
-/** Which cluster, and how its members are reached. */
+/** Identifies a cluster, and describes how to reach its members. */
 export type ClusterPlace = {
   readonly cluster: { readonly name: string };
   readonly backup: { readonly namespace: string };
   readonly members: BackupOrder['members'];
 };
 
-export async function openCluster(order: ClusterPlace): Promise<ClusterAccess> {
-  const names = namesOf(order);
+export async function openCluster(config: ClusterPlace): Promise<ClusterAccess> {
+  const names = namesOf(config);
   const servers = parseResolvConf(await readFile('/etc/resolv.conf', 'utf8'));
   const resolver = dnsPacketResolver({ servers, nowMs: () => performance.now() });
-  let material = names.clientScheme === 'https' ? await readMaterial() : undefined;
+  let material = names.clientScheme === 'https' ? await readTlsMaterial() : undefined;
   const apis = openBackupApis(
     (url, signal) => dialledUrlOf(resolver, url, signal),
     () => material,
@@ -47,8 +47,8 @@ export async function openCluster(order: ClusterPlace): Promise<ClusterAccess> {
     ...apis,
     clientUrls: Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => clientUrlOf(names, ordinal)),
     renew: async () => {
-      const now = material === undefined ? undefined : await readMaterial();
-      material = isDeepStrictEqual(now, material) ? material : now;
+      const current = material === undefined ? undefined : await readTlsMaterial();
+      material = isDeepStrictEqual(current, material) ? material : current;
     },
   };
 }
@@ -59,14 +59,17 @@ function namesOf({ cluster, backup, members }: ClusterPlace): ClusterNames {
     cluster: cluster.name,
     namespace: backup.namespace,
     hostTemplate: '{fqdn}',
-    // Nobody here asks a peer port.
+    // Jobs never connect to the peer port.
     peerScheme: members.clientScheme,
     peerPort: PORTS.peer,
   };
 }
 
-/** What agents show to etcd, which may do everything there, and whom etcd's own certificates are of. */
-async function readMaterial(): Promise<TlsMaterial> {
+/**
+ * Loads the agents' client certificate, which has full access to etcd, and the CA that signed etcd's server
+ * certificates.
+ */
+async function readTlsMaterial(): Promise<TlsMaterial> {
   const [certificate = '', key = '', ca = ''] = await Promise.all(
     [
       join(TLS_PATH, 'agent', TLS_FILES.certificate),

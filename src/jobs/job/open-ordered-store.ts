@@ -6,22 +6,22 @@ import type { BackupKey } from '../format/key.ts';
 import { keyIn, readSecrets } from './read-secrets.ts';
 import { storeSettingsOf } from './store-settings-of.ts';
 
-type StoreOrder = Pick<BackupOrder, 'store' | 'secrets' | 'isEncrypted' | 'bytesPerSecond'>;
+type JobStoreConfig = Pick<BackupOrder, 'store' | 'secrets' | 'isEncrypted' | 'bytesPerSecond'>;
 
 export type OpenedStore = AsyncDisposable & {
   readonly store: BackupStore;
   readonly key: BackupKey | undefined;
 };
 
-/** Opens the store of a Job with its mounted Secrets. */
+/** Opens the store of a Job, using the Secrets that are mounted in its Pod. */
 export async function openOrderedStore(
-  order: StoreOrder,
-  secrets = readSecrets(order.secrets),
+  config: JobStoreConfig,
+  secrets = readSecrets(config.secrets),
 ): Promise<OpenedStore> {
-  const key = order.isEncrypted ? keyIn(secrets) : undefined;
-  const store = await openStore(storeSettingsOf(order.store, secrets));
+  const key = config.isEncrypted ? keyIn(secrets) : undefined;
+  const store = await openStore(storeSettingsOf(config.store, secrets));
   return {
-    store: order.bytesPerSecond === undefined ? store : rateLimitedStore(store, order.bytesPerSecond),
+    store: config.bytesPerSecond === undefined ? store : rateLimitedStore(store, config.bytesPerSecond),
     key,
     [Symbol.asyncDispose]: () => store.close(),
   };

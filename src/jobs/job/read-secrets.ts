@@ -19,7 +19,7 @@ export type Secrets = { readonly [file in SecretFile]?: string };
 
 /** @throws SecretMissingError */
 export function readSecrets(sources: readonly SecretSource[] | undefined, directory = SECRETS_PATH): Secrets {
-  // An operator of an earlier release names no sources, and mounts one key for each file.
+  // An operator of an earlier release lists no sources, and mounts one key for each file.
   const candidates = sources ?? SECRET_FILES.map((file) => ({ file, keys: [file] }));
   const secrets: Secrets = Object.fromEntries(
     candidates.flatMap(({ file, keys }) => {
@@ -60,9 +60,7 @@ function readValue(path: string): string | undefined {
 export function keyIn(secrets: Secrets): BackupKey {
   const key = parseBackupKey(secrets.key ?? '');
   if ('invalid' in key) {
-    throw new BackupKeyUnusableError(
-      `the Secret that encryption.keySecret names has no usable key: ${key.invalid}`,
-    );
+    throw new BackupKeyUnusableError(`the Secret in encryption.keySecret has no usable key: ${key.invalid}`);
   }
   return key;
 }

@@ -52,14 +52,14 @@ export function folderOfOrder({ backup, cluster }: BackupOrder): string {
   return folderOf({ namespace: backup.namespace, name: cluster.name });
 }
 
-/** Lists the folder of the Job's cluster. */
+/** Lists the histories in the store's directory for the Job's cluster. */
 export async function listStore(
   store: BackupStore,
-  order: BackupOrder,
+  config: BackupOrder,
   signal: AbortSignal,
   cache?: ManifestCache,
 ): Promise<Listing> {
   const atMs = Date.now();
-  const { histories } = await readCatalog(store, folderOfOrder(order), signal, cache);
+  const { histories } = await readCatalog(store, folderOfOrder(config), signal, cache);
   return { location: store.place, histories, atMs };
 }

@@ -4,9 +4,9 @@ import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { pause } from '../../runtime/abort.ts';
 import type { Logger } from '../../runtime/logger.ts';
 
-/** So that people see it move, and the API server hardly notices. */
+/** Frequent enough for users to see progress, and rare enough not to load the API server. */
 const PROGRESS_EVERY_MS = 5_000;
-/** An API server that is restarted is back within a minute. */
+/** The retries outlast an API server restart, which takes less than a minute. */
 const ATTEMPTS_MAX = 20;
 const RETRY_MS = 5_000;
 
@@ -18,42 +18,45 @@ type StatusWriterDeps = {
   readonly nowMs: () => number;
 };
 
-/** Writes the status of the object that a Job is of. */
+/** Writes the status of the object that a Job belongs to. */
 export class StatusWriter<Status> {
   readonly #deps: StatusWriterDeps;
   #lastMs = Number.NEGATIVE_INFINITY;
-  #underWay: Promise<unknown> = Promise.resolve();
+  #inFlight: Promise<unknown> = Promise.resolve();
 
   constructor(deps: StatusWriterDeps) {
     this.#deps = deps;
   }
 
-  /** For news that the next ones replace: written now and then, and only once. */
+  /** Writes a progress update that a later update replaces. The write is rate-limited and is not retried. */
   soon(status: () => Status, signal: AbortSignal): void {
     const nowMs = this.#deps.nowMs();
     if (nowMs - this.#lastMs >= PROGRESS_EVERY_MS) {
       this.#lastMs = nowMs;
-      this.#underWay = this.#write(status(), signal);
+      this.#inFlight = this.#write(status(), signal);
     }
   }
 
-  /** For how it ended. Rejects if the API server does not take it. */
+  /** Writes a result, with retries. Rejects if the API server does not accept the status. */
   async settle(status: Status, signal: AbortSignal): Promise<void> {
     this.#lastMs = Number.POSITIVE_INFINITY;
-    await this.#underWay;
+    await this.#inFlight;
     let why = '';
     for (let attempt = 1; attempt <= ATTEMPTS_MAX && !signal.aborted; attempt++) {
-      const refusal = await this.#write(status, signal);
-      if (refusal === undefined) {
+      const failure = await this.#write(status, signal);
+      if (failure === undefined) {
         return;
       }
-      why = refusal;
+      why = failure;
       await pause(RETRY_MS, signal);
     }
-    throw new Error(`the status of the ${this.#deps.type.kind} cannot be written: ${why}`);
+    throw new Error(`failed to write the status of the ${this.#deps.type.kind}: ${why}`);
   }
 
-  /** Why it was not written, if it was not. An object that is gone has nobody who reads its status. */
+  /**
+   * Returns why the write failed, or undefined on success. A deleted object counts as success, because it needs no
+   * status.
+   */
   async #write(status: Status, signal: AbortSignal): Promise<string | undefined> {
     const { api, type, object: metadata, logger } = this.#deps;
     const outcome = await api.applyStatus(type, { metadata, status }, signal);
@@ -61,7 +64,7 @@ export class StatusWriter<Status> {
       return undefined;
     }
     const why = failureText(outcome);
-    logger.warn({ why }, 'status not written');
+    logger.warn({ why }, 'failed to write the status');
     return why;
   }
 }

@@ -1,4 +1,4 @@
-/** Makes the data directory of a cluster's only member out of a stored backup. */
+/** Builds the data directory of a single-member cluster from a stored backup. */
 
 import { createWriteStream } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
@@ -17,9 +17,12 @@ import { type Replay, replayChanges } from './replay-changes.ts';
 export type BuildDataDeps = {
   readonly store: BackupStore;
   readonly key: BackupKey | undefined;
-  /** etcdutl of the version that is to run on the data. */
+  /** The path of etcdutl, in the etcd version that will run on the data. */
   readonly etcdutl: string;
-  /** One of 3.6 or newer, which hashes the files of all; undefined: nobody compares hashes. */
+  /**
+   * The path of an etcdutl 3.6 or newer, which can hash databases of any version. If undefined, hashes are not
+   * compared.
+   */
   readonly hasher: string | undefined;
 };
 
@@ -28,26 +31,30 @@ export type DataWish = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' | 'revisi
 };
 
 /**
- * Uses `workFolder`, which nobody else may, on the file system of the data: it holds the whole snapshot and the data
- * meanwhile, and with a `replay` twice as much again. Nothing of the data is at its place unless all of it is right, even if
- * this process is killed. @throws BackupUnfitError where nothing can be added to the snapshot
+ * Builds the data directory. The directory appears only when it is complete and verified, even if this process is
+ * killed.
+ *
+ * The caller must reserve `workFolder` for this call, on the same file system as the data. It temporarily holds the
+ * entire snapshot and the data, and with `replay` an additional twice that amount.
+ * @throws BackupUnfitError if changes cannot be replayed on the snapshot
  */
 export async function buildData(
   deps: BuildDataDeps,
   manifest: BackupManifest,
-  wish: DataWish,
+  options: DataWish,
   workFolder: string,
   signal: AbortSignal,
   replay?: Replay,
 ): Promise<void> {
-  const { version, ...data } = wish;
-  refuseNewer(manifest, version);
-  // Of a process that was killed. What that had started may still write there, so this one has a folder of its own.
+  const { version, ...data } = options;
+  rejectNewerVersion(manifest, version);
+  // Remove the files of a killed process. Its child processes might still write there, so this run uses a new
+  // subdirectory.
   await rm(workFolder, { recursive: true, force: true });
   await mkdir(workFolder, { recursive: true });
   const folder = await mkdtemp(join(workFolder, 'run-'));
   const file = join(folder, 'snapshot.db');
-  const made = join(folder, 'data');
+  const restored = join(folder, 'data');
   try {
     const snapshot = await readSnapshot(deps.store, manifest, deps.key, signal);
     await pipeline(snapshot, createWriteStream(file), { signal });
@@ -56,26 +63,27 @@ export async function buildData(
         ? { file, skipsHashCheck: false }
         : await replayChanges(deps.etcdutl, file, replay, join(folder, 'replay'), signal);
     const revision = replay?.revision ?? BigInt(manifest.etcd.revision);
-    await restoreSnapshot(deps.etcdutl, { ...data, ...source, revision, dataDirectory: made }, signal);
+    await restoreSnapshot(deps.etcdutl, { ...data, ...source, revision, dataDirectory: restored }, signal);
     await compareHash(deps, manifest, file, signal);
-    await rename(made, wish.dataDirectory);
+    await rename(restored, options.dataDirectory);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 }
 
-function refuseNewer({ etcd, stored }: BackupManifest, version: EtcdVersion): void {
+function rejectNewerVersion({ etcd, stored }: BackupManifest, version: EtcdVersion): void {
   const { minor = 0 } = parseEtcdVersion(etcd.version) ?? {};
   if (minor > version.minor) {
     throw new BackupTooNewError(
-      `${stored.name} is of etcd ${etcd.version}, whose data etcd 3.${version.minor} cannot use: restore it into a cluster of 3.${minor} or newer`,
+      `${stored.name} comes from etcd ${etcd.version}, whose data etcd 3.${version.minor} cannot use; restore it into a cluster that runs 3.${minor} or newer`,
     );
   }
 }
 
 /**
- * Only this finds what was damaged before the member sent it. It is done last, since it changes the file. Another
- * compaction than at the time of the hash makes another one of the same data, and proves nothing.
+ * Compares the key hash with the manifest, which is the only check that detects damage from before the member sent the
+ * snapshot. Runs last, because it modifies the file. A different compaction revision gives a different hash for the
+ * same data, so a mismatch then proves nothing.
  */
 async function compareHash(
   { hasher }: BuildDataDeps,
@@ -89,7 +97,7 @@ async function compareHash(
   const found = await hashDatabase(hasher, file, BigInt(hash.revision), signal);
   if (found.compactRevision === BigInt(hash.compactRevision) && found.hash !== hash.value) {
     throw new BackupDamagedError(
-      `${stored.name} holds other keys at revision ${hash.revision} than the cluster had (hash ${found.hash} in place of ${hash.value}): restore another backup`,
+      `the keys in ${stored.name} at revision ${hash.revision} differ from the keys that the cluster had (hash ${found.hash}, expected ${hash.value}); restore another backup`,
     );
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Makes the data of a new cluster of what one member of a lost one has on its disk. An entry whose commit nobody lived to
- * note was acknowledged all the same, perhaps, so the whole log counts. Nothing that this member had is lost.
+ * Builds the data of a new cluster from the disk of a surviving member of a lost cluster. An entry might have been
+ * acknowledged even though no surviving member recorded its commit, so the entire WAL is applied. No data of the
+ * surviving member is lost.
  */
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,9 +13,9 @@ import type { HttpClient } from '../../runtime/http-client.ts';
 import { type PrivateEtcd, withPrivateEtcd } from './private-etcd.ts';
 
 type BuildFromSurvivorDeps = {
-  /** Both of the version that the member ran. */
+  /** Both programs have the version that the member ran. */
   readonly etcdutl: string;
-  /** Leaves out the other members of its data. */
+  /** Removes the other members from the membership in the data. */
   readonly etcd: PrivateEtcd;
 };
 
@@ -22,49 +23,51 @@ class SurvivorUnusableError extends Error {
   readonly code = 'DATA_UNUSABLE';
 }
 
-type SurvivorWish = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' | 'absentVoterUrl'>;
+type SurvivorOptions = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' | 'absentVoterUrl'>;
 
 /**
- * `bring` makes a copy of the data directory of that member, which does not run. Uses `workFolder`, which nobody else may, on
- * the file system of the data; it holds the data twice meanwhile. Gives the revision that the member had.
+ * Builds the data directory, and returns the revision that the member had. `copyData` copies the data directory of the
+ * stopped member. The caller must reserve `workFolder` for this call, on the same file system as the data. It
+ * temporarily holds two copies of the data.
  */
 export async function buildFromSurvivor(
   { etcdutl, etcd }: BuildFromSurvivorDeps,
-  bring: (folder: string) => Promise<void>,
-  wish: SurvivorWish,
+  copyData: (folder: string) => Promise<void>,
+  options: SurvivorOptions,
   workFolder: string,
   signal: AbortSignal,
 ): Promise<bigint> {
-  // Of a process that was killed. What that had started may still write there, so this one has a folder of its own.
+  // Remove the files of a killed process. Its child processes might still write there, so this run uses a new
+  // subdirectory.
   await rm(workFolder, { recursive: true, force: true });
   await mkdir(workFolder, { recursive: true });
   const folder = await mkdtemp(join(workFolder, 'run-'));
   try {
     const copy = join(folder, 'survivor');
-    await bring(copy);
+    await copyData(copy);
     await (await openWalAppender(copy)).finish();
-    await serveOnce(etcd, copy, signal);
+    await applyWal(etcd, copy, signal);
     const file = join(copy, 'member', 'snap', 'db');
-    const made = join(folder, 'data');
+    const restored = join(folder, 'data');
     const revision = await revisionIn(etcdutl, file, signal);
     await restoreSnapshot(
       etcdutl,
-      { ...wish, file, revision, dataDirectory: made, skipsHashCheck: true },
+      { ...options, file, revision, dataDirectory: restored, skipsHashCheck: true },
       signal,
     );
-    await rename(made, wish.dataDirectory);
+    await rename(restored, options.dataDirectory);
     return revision;
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 }
 
-/** Until it has applied its whole log, and has it in its database. */
-async function serveOnce(etcd: PrivateEtcd, dataDirectory: string, signal: AbortSignal): Promise<void> {
+/** Runs etcd until it has applied its entire WAL to its database. */
+async function applyWal(etcd: PrivateEtcd, dataDirectory: string, signal: AbortSignal): Promise<void> {
   const use = (http: HttpClient, metricsUrl: string, scope: AbortSignal): Promise<string | undefined> =>
     untilServing(http, systemClock, metricsUrl, scope);
   const why = await withPrivateEtcd(etcd, dataDirectory, use, signal);
   if (why !== undefined) {
-    throw new SurvivorUnusableError(`an etcd is started on the data of the member that is left: ${why}`);
+    throw new SurvivorUnusableError(`failed to start etcd on the data of the surviving member: ${why}`);
   }
 }

@@ -1,4 +1,4 @@
-/** Builds the data directory that a restore asks for. */
+/** Builds the data directory for the backup or point in time that a restore selects. */
 
 import { ENDINGS, historyIdOf, MANIFEST_ENDING } from '../../catalog/backup-names.ts';
 import type { BackupManifest } from '../../catalog/manifest.ts';
@@ -12,23 +12,23 @@ import { planSource } from './plan-source.ts';
 import type { Replay } from './replay-changes.ts';
 import { resolvePick } from './resolve-pick.ts';
 
-type BuildPickedDeps = BuildDataDeps & Pick<Replay, 'etcd' | 'pieceBytes'>;
+type BuildSelectedDeps = BuildDataDeps & Pick<Replay, 'etcd' | 'pieceBytes'>;
 
 export type BuiltData = {
   /** The manifest of the snapshot that was used. */
   readonly manifest: BackupManifest;
-  /** The revision of the data before it was raised. */
+  /** The revision of the data before the revision bump. */
   readonly revision: bigint;
 };
 
-/** Errors that concern one snapshot, so that an older snapshot with more changes may still work. */
+/** Errors that affect only one snapshot. An older snapshot with more replayed changes might still work. */
 const SNAPSHOT_ERRORS = ['BACKUP_UNFIT', 'BACKUP_DAMAGED', 'SNAPSHOT_UNUSABLE', 'STORE_OBJECT_MISSING'];
 
-/** Builds the data of one named backup, or of a point that the catalog leads to. */
+/** Builds the data from a named backup, or from a restore point that the catalog resolves. */
 export async function buildPicked(
-  deps: BuildPickedDeps,
+  deps: BuildSelectedDeps,
   requested: BackupPick,
-  wish: DataWish,
+  options: DataWish,
   workFolder: string,
   signal: AbortSignal,
 ): Promise<BuiltData> {
@@ -42,7 +42,7 @@ export async function buildPicked(
         `${manifest.stored.name} belongs to history ${history}, not to ${pick.history}`,
       );
     }
-    await buildData(deps, manifest, wish, workFolder, signal);
+    await buildData(deps, manifest, options, workFolder, signal);
     return { manifest, revision: BigInt(manifest.etcd.revision) };
   }
   const { history, revision, isExact, routes } = await planSource(deps, pick, Date.now(), signal);
@@ -51,7 +51,7 @@ export async function buildPicked(
     const changesAfter = (from: bigint) => readChanges(deps, history.clusterId, segments, from, signal);
     const replay = isExact || segments.length > 0 ? { etcd, revision, changesAfter, pieceBytes } : undefined;
     try {
-      await buildData(deps, snapshot.manifest, wish, workFolder, signal, replay);
+      await buildData(deps, snapshot.manifest, options, workFolder, signal, replay);
       return { manifest: snapshot.manifest, revision };
     } catch (error) {
       if (!SNAPSHOT_ERRORS.includes(errorCode(error) ?? '')) {

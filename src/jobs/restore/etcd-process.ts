@@ -1,22 +1,22 @@
-/** An etcd of our own, as a child process on this machine, for data that can be made again. */
+/** Runs a temporary etcd as a child process. It does not fsync, so use it only on data that can be rebuilt. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
 export const HOST = '127.0.0.1';
 
-class EtcdEndedError extends Error {
+class EtcdExitedError extends Error {
   readonly code = 'DATA_UNUSABLE';
 }
 
 type EtcdProcess = {
-  /** Rejects should the process end before it is stopped; never resolves. */
+  /** Rejects if the process exits before `stop` is called. Never resolves. */
   readonly failed: Promise<never>;
-  /** Resolves once the process is gone. */
+  /** Stops the process, and resolves when it has exited. */
   stop(): Promise<void>;
 };
 
-/** Starts `program` on a finished data directory; it ends with `signal`, and with us. */
+/** Starts `program` on a complete data directory. The child is killed when `signal` fires or this process exits. */
 export function startEtcd(
   program: string,
   dataDirectory: string,
@@ -24,7 +24,7 @@ export function startEtcd(
   signal: AbortSignal,
   environment: Readonly<Record<string, string>> = {},
 ): EtcdProcess {
-  const all = {
+  const allFlags = {
     name: 'm0',
     'data-dir': dataDirectory,
     'unsafe-no-fsync': true,
@@ -33,8 +33,8 @@ export function startEtcd(
   };
   const child = spawn(
     program,
-    Object.entries(all).map(([name, value]) => `--${name}=${value}`),
-    // etcd reads ETCD_* variables as flags.
+    Object.entries(allFlags).map(([name, value]) => `--${name}=${value}`),
+    // Do not pass on the environment, because etcd reads ETCD_* variables as flags.
     {
       cwd: dataDirectory,
       env: { PATH: process.env['PATH'], ...environment },
@@ -48,7 +48,7 @@ export function startEtcd(
     process.off('exit', kill);
     signal.removeEventListener('abort', kill);
   });
-  // Told by whoever stops it.
+  // `stop` reports this error.
   closed.catch(() => undefined);
   let isStopped = false;
   const { promise: failed, reject } = Promise.withResolvers<never>();
@@ -56,8 +56,8 @@ export function startEtcd(
   child.once('close', (code, killedBy) => {
     if (!isStopped) {
       reject(
-        new EtcdEndedError(
-          `etcd has ended on this data (${killedBy ?? `exit code ${code}`}): its log says why`,
+        new EtcdExitedError(
+          `etcd exited unexpectedly on this data (${killedBy ?? `exit code ${code}`}); check its log for the cause`,
         ),
       );
     }
@@ -72,7 +72,9 @@ export function startEtcd(
   };
 }
 
-/** One that is free now: etcd takes no port 0 whose number anybody could learn. */
+/**
+ * Returns a port that is currently free. etcd cannot be given port 0, because it does not reveal the port that it gets.
+ */
 export async function freePort(): Promise<number> {
   const server = createServer().listen(0, HOST);
   await once(server, 'listening');

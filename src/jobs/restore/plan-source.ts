@@ -18,7 +18,7 @@ import { keyIdsOf } from '../format/key.ts';
 export type RestoreSourcePlan = {
   readonly history: History;
   readonly revision: bigint;
-  /** If false, a snapshot that holds a few revisions more than its name says is acceptable. */
+  /** If false, a snapshot that contains a few more revisions than its name states is acceptable. */
   readonly isExact: boolean;
   readonly routes: readonly Route[];
 };
@@ -44,7 +44,7 @@ export async function planSource(
     ? await archivedRevision(deps, history, pick, target, signal)
     : snapshotRevision(history, pick, target, place);
   const { archived } = pick;
-  // A status that the store contradicts means that objects were lost, or that the path is wrong.
+  // If the store contradicts the archive's status, objects were lost or the path is wrong.
   const isContradicted =
     archived !== undefined &&
     (archived.history === history.id
@@ -52,14 +52,14 @@ export async function planSource(
       : pick.history === undefined && !histories.some(({ id }) => id === archived.history));
   if (target.kind === 'latest' && isContradicted) {
     throw new PointMissingError(
-      `the archive reported revision ${archived.revision} of history ${archived.history}, but ${place} leads only to revision ${revision} of history ${history.id}; to accept that, restore revision ${revision}`,
+      `the archive reported revision ${archived.revision} of history ${archived.history}, but ${place} only reaches revision ${revision} of history ${history.id}; to accept the loss, restore revision ${revision}`,
     );
   }
   const isExact = history.isContinuous && target.kind !== 'latest';
   return { history, revision, isExact, routes: routesTo(history, revision, keyIds) };
 }
 
-/** A time in the future asks for the latest state. */
+/** Returns the restore target. A time in the future selects the latest state. */
 function targetOf({ untilMs, untilRevision }: FolderPick, nowMs: number): RestoreTarget {
   if (untilRevision !== undefined) {
     return { kind: 'revision', revision: BigInt(untilRevision) };
@@ -67,7 +67,7 @@ function targetOf({ untilMs, untilRevision }: FolderPick, nowMs: number): Restor
   return untilMs === undefined || untilMs > nowMs ? { kind: 'latest' } : { kind: 'time', timeMs: untilMs };
 }
 
-/** Without changes, the result is the newest snapshot that is not past the target. */
+/** Returns the revision of the newest snapshot at or before the target, for a history without archived changes. */
 function snapshotRevision(
   history: History,
   { schedule }: FolderPick,
@@ -113,7 +113,10 @@ async function archivedRevision(
   return reached;
 }
 
-/** What another EtcdBackup has stored with another key does not block the restore of a schedule. */
+/**
+ * Returns the newest revision to restore. Objects that another EtcdBackup encrypted with a different key do not block
+ * the restore of a schedule.
+ */
 function latestRevision(history: History, schedule: string | undefined, keyIds: readonly string[]): bigint {
   if (schedule === undefined) {
     return newestRevisionOf(history);

@@ -1,4 +1,4 @@
-/** Builds the data directory that the Job of a restore serves, from a backup or from a surviving member. */
+/** Builds the data directory that the restore Job serves, from a backup or from a surviving member. */
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -30,12 +30,12 @@ export type PreparedCopy = {
 };
 
 export async function prepareCopy(
-  order: RestoreOrder,
+  config: RestoreOrder,
   token: string,
   identity: TlsMaterial | undefined,
   signal: AbortSignal,
 ): Promise<PreparedCopy> {
-  const { version: text, ...target } = order.target;
+  const { version: text, ...target } = config.target;
   const version = parseEtcdVersion(text);
   if (version === undefined) {
     throw new Error(`"${text}" is not an etcd version`);
@@ -43,46 +43,49 @@ export async function prepareCopy(
   const dataDirectory = join(WORK_PATH, 'data');
   // A restarted container may have left files.
   await rm(dataDirectory, { recursive: true, force: true });
-  const programs = await findEtcdPrograms(signal);
+  const binaries = await findEtcdPrograms(signal);
   const data = { ...target, token, version, dataDirectory };
   const built =
-    order.pick.kind === 'survivor'
-      ? { manifest: undefined, revision: await makeOfSurvivor(programs, order.pick, data, identity, signal) }
-      : await makeOfBackup(programs, { ...order, pick: order.pick }, data, signal);
+    config.pick.kind === 'survivor'
+      ? {
+          manifest: undefined,
+          revision: await prepareFromSurvivor(binaries, config.pick, data, identity, signal),
+        }
+      : await prepareFromBackup(binaries, { ...config, pick: config.pick }, data, signal);
   const revision = Number(built.revision);
   const startRevision = target.bumpsRevision ? startRevisionOf(revision, target.revisionFloor) : revision;
-  const clusterId = await inspectData(dataDirectory, order.isSecure, signal);
+  const clusterId = await inspectData(dataDirectory, config.isSecure, signal);
   return { manifest: built.manifest, revision, startRevision, clusterId, dataDirectory };
 }
 
-type Programs = Awaited<ReturnType<typeof findEtcdPrograms>>;
+type Binaries = Awaited<ReturnType<typeof findEtcdPrograms>>;
 type SurvivorPick = Exclude<RestoreOrder['pick'], BackupPick>;
 
-async function makeOfBackup(
-  { etcd, etcdutl }: Programs,
-  order: RestoreOrder & { readonly pick: BackupPick },
+async function prepareFromBackup(
+  { etcd, etcdutl }: Binaries,
+  config: RestoreOrder & { readonly pick: BackupPick },
   data: DataWish,
   signal: AbortSignal,
 ): Promise<BuiltData> {
-  if (order.store === null) {
-    throw new Error('the operator did not say where the backup is stored');
+  if (config.store === null) {
+    throw new Error('the job config from the operator does not specify a backup store');
   }
-  await using opened = await openOrderedStore({ ...order, store: order.store });
+  await using opened = await openOrderedStore({ ...config, store: config.store });
   const deps = { ...opened, etcdutl, hasher: hasherOf(etcdutl, data.version), etcd: spawnedEtcd(etcd) };
-  return await buildPicked(deps, order.pick, data, join(WORK_PATH, 'fetched'), signal);
+  return await buildPicked(deps, config.pick, data, join(WORK_PATH, 'fetched'), signal);
 }
 
-function makeOfSurvivor(
-  { etcd, etcdutl }: Programs,
+function prepareFromSurvivor(
+  { etcd, etcdutl }: Binaries,
   { url, maxLearners }: SurvivorPick,
   { version, ...data }: DataWish,
   identity: TlsMaterial | undefined,
   signal: AbortSignal,
 ): Promise<bigint> {
-  const bring = async (folder: string): Promise<void> => {
-    // The volume is as large as those of members; should it not do, writing says so.
+  const copyData = async (folder: string): Promise<void> => {
+    // Skip the free space check: the volume is as large as a member's volume, and a write fails if it is too small.
     await fetchData({ url }, folder, { identity, whyNoRoom: async () => undefined }, signal);
   };
   const deps = { etcdutl, etcd: loneEtcd(etcd, { ...version, maxLearners }) };
-  return buildFromSurvivor(deps, bring, data, join(WORK_PATH, 'fetched'), signal);
+  return buildFromSurvivor(deps, copyData, data, join(WORK_PATH, 'fetched'), signal);
 }

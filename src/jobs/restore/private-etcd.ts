@@ -1,24 +1,25 @@
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
 
 /**
- * An etcd of the version that the data is for, which nobody but us talks to. Its data is of two voters, one of which does
- * not exist: it applies what its log holds and can do nothing else, such as to let a lease expire.
+ * An isolated etcd in the target version of the data, which only this process connects to. Its data lists two voters,
+ * one of which does not exist. Without a quorum, etcd applies the entries in its WAL and cannot do anything else, such
+ * as expire a lease.
  */
 export type PrivateEtcd = {
-  /** Starts it on `dataDirectory`. It needs no client port: only its metrics are read. */
+  /** Starts etcd on `dataDirectory`. No client port is needed, because only the metrics are read. */
   run(dataDirectory: string, signal: AbortSignal): Promise<RunningPrivateEtcd>;
 };
 
 type RunningPrivateEtcd = {
-  /** Rejects should the process end before it is stopped; never resolves. */
+  /** Rejects if the process exits before `stop` is called. Never resolves. */
   readonly failed: Promise<never>;
-  /** Base URL of `--listen-metrics-urls`, which has to be plain HTTP. */
+  /** The base URL of `--listen-metrics-urls`, which must use plain HTTP. */
   readonly metricsUrl: string;
-  /** Resolves once the process is gone. */
+  /** Stops the process, and resolves when it has exited. */
   stop(): Promise<void>;
 };
 
-/** Runs `use` while it runs; rejects as soon as the process ends of itself. */
+/** Starts etcd, runs `use`, and stops etcd. Rejects as soon as etcd exits unexpectedly. */
 export async function withPrivateEtcd<T>(
   etcd: PrivateEtcd,
   dataDirectory: string,
@@ -29,8 +30,8 @@ export async function withPrivateEtcd<T>(
   const http = createHttpClient();
   const scope = new AbortController();
   try {
-    const given = AbortSignal.any([signal, scope.signal]);
-    return await Promise.race([use(http, running.metricsUrl, given), running.failed]);
+    const combined = AbortSignal.any([signal, scope.signal]);
+    return await Promise.race([use(http, running.metricsUrl, combined), running.failed]);
   } finally {
     scope.abort();
     await running.stop();

@@ -1,4 +1,4 @@
-/** A stored snapshot, unpacked, and held against its manifest to the last byte. */
+/** Downloads, decrypts and decompresses a stored snapshot, and verifies every byte against the manifest. */
 
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import type { BackupManifest } from '../../catalog/manifest.ts';
@@ -13,8 +13,9 @@ import { keysOf } from '../format/key.ts';
 import { measured } from '../format/measured.ts';
 
 /**
- * The snapshot as etcd gave it. Whoever reads it must not use any of it before the end was reached: that is where a
- * difference is told. @throws BackupKeyError, BackupDamagedError, StoreError
+ * Returns the snapshot as etcd sent it. Do not use any of the data before the stream has ended, because a mismatch is
+ * reported only at the end.
+ * @throws BackupKeyError, BackupDamagedError, StoreError
  */
 export async function readSnapshot(
   store: BackupStore,
@@ -25,44 +26,51 @@ export async function readSnapshot(
   const { stored, snapshot, compression, encryption } = manifest;
   const key = keysOf(keyring).find(({ id }) => id === encryption?.keyId);
   if (encryption !== null && key === undefined) {
-    const given = keyring === undefined ? 'no key was given' : `the key that was given is ${keyring.id}`;
+    const provided = keyring === undefined ? 'no key was provided' : `the provided key is ${keyring.id}`;
     throw new BackupKeyError(
-      `${stored.name} is encrypted with key ${encryption.keyId}, and ${given}: name the Secret that has that key`,
+      `${stored.name} is encrypted with key ${encryption.keyId}, but ${provided}; specify the Secret that contains the required key`,
     );
   }
-  const sealed = held(await store.read(stored.name, signal), stored, stored.name);
+  const sealed = verifyStream(await store.read(stored.name, signal), stored, stored.name);
   const packed = encryption === null || key === undefined ? sealed : decrypted(sealed, key.bytes);
   const plain = compression === 'zstd' ? decompressed(packed) : packed;
-  const whole = held(plain, snapshot, `the snapshot in ${stored.name}`);
-  return told(whole, stored.name);
+  const verified = verifyStream(plain, snapshot, `the snapshot in ${stored.name}`);
+  return mapDamageErrors(verified, stored.name);
 }
 
-/** The key is the right one by now, so that bytes which cannot be unpacked have changed. */
-async function* told(bytes: ByteStream, name: string): AsyncGenerator<Uint8Array, void, undefined> {
+/** Reports decryption and decompression errors as damage. The key ID already matched, so the data must have changed. */
+async function* mapDamageErrors(
+  bytes: ByteStream,
+  name: string,
+): AsyncGenerator<Uint8Array, void, undefined> {
   try {
     yield* bytes;
   } catch (error) {
     throw error instanceof DecryptionError || isDecompressionError(error)
-      ? damagedError(`${name} cannot be unpacked (${errorText(error)})`)
+      ? damagedError(`${name} cannot be decrypted or decompressed (${errorText(error)})`)
       : error;
   }
 }
 
-async function* held(
+async function* verifyStream(
   bytes: ByteStream,
-  wanted: StreamFacts,
+  expected: StreamFacts,
   what: string,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const came = Promise.withResolvers<StreamFacts>();
-  yield* measured(bytes, came.resolve);
-  const { bytes: count, sha256 } = await came.promise;
-  if (count !== wanted.bytes || sha256 !== wanted.sha256) {
-    const seen =
-      count === wanted.bytes ? 'with other content' : `with ${count} bytes in place of ${wanted.bytes}`;
-    throw damagedError(`${what} came ${seen}`);
+  const actual = Promise.withResolvers<StreamFacts>();
+  yield* measured(bytes, actual.resolve);
+  const { bytes: count, sha256 } = await actual.promise;
+  if (count !== expected.bytes || sha256 !== expected.sha256) {
+    const problem =
+      count === expected.bytes
+        ? 'does not match its SHA-256 checksum'
+        : `has ${count} bytes instead of ${expected.bytes}`;
+    throw damagedError(`${what} ${problem}`);
   }
 }
 
-function damagedError(seen: string): BackupDamagedError {
-  return new BackupDamagedError(`${seen}: it was damaged after it was stored; restore another backup`);
+function damagedError(problem: string): BackupDamagedError {
+  return new BackupDamagedError(
+    `${problem}: the backup was damaged after it was stored; restore another backup`,
+  );
 }

@@ -1,4 +1,7 @@
-/** Adds changes to a snapshot: they go into the log of an etcd, which applies them at its start, far faster than calls. */
+/**
+ * Replays changes on a snapshot by appending them to the WAL of an etcd, which applies them at startup. This is much
+ * faster than sending client requests.
+ */
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { restoreSnapshot, revisionIn } from '../../adapters/etcd/etcdutl.ts';
@@ -12,69 +15,70 @@ import { type PrivateEtcd, withPrivateEtcd } from './private-etcd.ts';
 
 export type Replay = {
   readonly etcd: PrivateEtcd;
-  /** The last one that the data is to have. */
+  /** The last revision to replay. */
   readonly revision: bigint;
-  /** Every revision behind `from`, at least up to `revision`. */
+  /** Yields every revision after `from`, at least up to `revision`. */
   readonly changesAfter: (from: bigint) => AsyncIterable<Change>;
-  /** How much goes into the log at once. */
+  /** How many bytes of changes are appended to the WAL in one batch. */
   readonly pieceBytes?: number | undefined;
 };
 
-/** The changes cannot be added to this snapshot: an older one may do. */
+/** The changes cannot be replayed on this snapshot. An older snapshot might work. */
 export class BackupUnfitError extends Error {
   readonly code = 'BACKUP_UNFIT';
 }
 
-/** The changes do not make of the snapshot what they made of the original. */
+/** The replay did not reproduce the state of the original cluster. */
 class ReplayFailedError extends Error {
   readonly code = 'REPLAY_FAILED';
 }
 
-/** etcd holds the whole log in memory when it starts: some four times as much. */
-const PIECE_BYTES = 64 * 1_024 ** 2;
-/** Names without an address, so that nothing is dialled. */
+/** etcd loads the entire WAL at startup, which takes about four times its size in memory. */
+const BATCH_BYTES = 64 * 1_024 ** 2;
+/** These URLs have no network address, so etcd does not dial any host. */
 const OWN_URL = 'unix://m0:1';
 const ABSENT_URL = 'unix://absent:1';
-/** A process that is killed may not have written its last 100 ms; started again it goes on from there. */
+/** A killed etcd might not have written its last 100 ms of work. After a restart, etcd continues from that point. */
 const RUNS_MAX = 5;
 
-/** The database that has all changes up to `revision`; the caller removes `folder`. */
+/** Returns a database that contains all changes up to `revision`. The caller removes `folder`. */
 export async function replayChanges(
   etcdutl: string,
   snapshot: string,
-  { etcd, revision, changesAfter, pieceBytes = PIECE_BYTES }: Replay,
+  { etcd, revision, changesAfter, pieceBytes = BATCH_BYTES }: Replay,
   folder: string,
   signal: AbortSignal,
 ): Promise<{ readonly file: string; readonly skipsHashCheck: boolean }> {
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
-  const dataOf = async (file: string, skipsHashCheck: boolean, from: string): Promise<string> => {
+  const restoreData = async (file: string, skipsHashCheck: boolean, from: string): Promise<string> => {
     const dataDirectory = join(folder, from);
     const member = { memberName: 'm0', peerUrl: OWN_URL, absentVoterUrl: ABSENT_URL, token: 'replay' };
-    const wish = { file, skipsHashCheck, dataDirectory, ...member, bumpsRevision: false };
-    await restoreSnapshot(etcdutl, wish, signal);
+    const options = { file, skipsHashCheck, dataDirectory, ...member, bumpsRevision: false };
+    await restoreSnapshot(etcdutl, options, signal);
     return dataDirectory;
   };
-  let data = await dataOf(snapshot, false, 'snapshot');
-  // Only etcd knows: after a compaction the last revision need not be in the file.
-  let reached = await run(etcd, data, 1n, signal, async (http, metricsUrl, held) => {
-    if (held < revision) {
-      await refuseAlarmed(http, metricsUrl, signal);
+  let data = await restoreData(snapshot, false, 'snapshot');
+  // Only etcd can report the snapshot's revision, because after a compaction the file might not contain the last
+  // revision.
+  let reached = await runUntilRevision(etcd, data, 1n, signal, async (http, metricsUrl, current) => {
+    if (current < revision) {
+      await rejectIfAlarmed(http, metricsUrl, signal);
     }
   });
   if (reached > revision) {
     throw new BackupUnfitError(
-      `the backup holds revision ${reached} already, and ${revision} was asked for: ask for ${reached} or a later one`,
+      `the backup already contains revision ${reached}, which is after the requested revision ${revision}; request revision ${reached} or later`,
     );
   }
   const changes = changesAfter(reached)[Symbol.asyncIterator]();
   try {
     while (reached < revision) {
-      reached = await appendPiece(data, changes, revision, pieceBytes);
-      await apply(etcdutl, etcd, data, reached, signal);
+      reached = await appendBatch(data, changes, revision, pieceBytes);
+      await applyWal(etcdutl, etcd, data, reached, signal);
       if (reached < revision) {
-        // With an empty log, so that etcd does not load again what it has applied.
-        const next = await dataOf(databaseIn(data), true, `from-${reached}`);
+        // Continue with an empty WAL, so that etcd does not reload the entries that it has applied.
+        const next = await restoreData(databaseIn(data), true, `from-${reached}`);
         await rm(data, { recursive: true });
         data = next;
       }
@@ -85,10 +89,10 @@ export async function replayChanges(
   return { file: databaseIn(data), skipsHashCheck: true };
 }
 
-async function refuseAlarmed(http: HttpClient, metricsUrl: string, signal: AbortSignal): Promise<void> {
+async function rejectIfAlarmed(http: HttpClient, metricsUrl: string, signal: AbortSignal): Promise<void> {
   if (await isAlarmed(http, metricsUrl, signal)) {
     throw new BackupUnfitError(
-      'the backup was taken while etcd refused writes because of an alarm, such as that its space was used up, and so it would refuse the changes since: ask for a moment before that backup, or after the next one',
+      'the backup was taken while an alarm, such as NOSPACE, made etcd reject writes, so etcd would also reject the replayed changes; choose a point in time before that backup or after the next backup',
     );
   }
 }
@@ -97,14 +101,14 @@ function databaseIn(dataDirectory: string): string {
   return join(dataDirectory, 'member', 'snap', 'db');
 }
 
-/** Gives the last revision that went into the log. */
-async function appendPiece(
+/** Appends one batch of changes to the WAL, and returns the last revision in the batch. */
+async function appendBatch(
   dataDirectory: string,
   changes: AsyncIterator<Change>,
   revision: bigint,
   pieceBytes: number,
 ): Promise<bigint> {
-  const log = await openWalAppender(dataDirectory);
+  const wal = await openWalAppender(dataDirectory);
   let reached = 0n;
   try {
     for (let bytes = 0; bytes < pieceBytes && reached < revision; ) {
@@ -113,18 +117,18 @@ async function appendPiece(
         throw new ReplayFailedError(`the changes end before revision ${revision}`);
       }
       for (const request of raftRequestsOf(change, change.revision)) {
-        await log.append(request);
+        await wal.append(request);
         bytes += request.length;
       }
       reached = change.revision;
     }
   } finally {
-    await log.finish();
+    await wal.finish();
   }
   return reached;
 }
 
-async function apply(
+async function applyWal(
   etcdutl: string,
   etcd: PrivateEtcd,
   dataDirectory: string,
@@ -133,19 +137,19 @@ async function apply(
 ): Promise<void> {
   let found = 0n;
   for (let attempt = 1; attempt <= RUNS_MAX; attempt++) {
-    await run(etcd, dataDirectory, revision, signal);
+    await runUntilRevision(etcd, dataDirectory, revision, signal);
     found = await revisionIn(etcdutl, databaseIn(dataDirectory), signal);
     if (found === revision) {
       return;
     }
   }
   throw new ReplayFailedError(
-    `after the changes up to revision ${revision} the data is at revision ${found}`,
+    `the data is at revision ${found} after replaying the changes up to revision ${revision}`,
   );
 }
 
-/** Until the store is at `revision` at least. Gives where it was then. */
-function run(
+/** Runs etcd until it has reached at least `revision`, and returns the revision that it reached. */
+function runUntilRevision(
   etcd: PrivateEtcd,
   dataDirectory: string,
   revision: bigint,

@@ -1,11 +1,14 @@
-/** Accepts a backup's path in every form that a user may copy: as the status shows it, relative, or as a folder. */
+/**
+ * Accepts the path of a backup in every form that a user might copy: as shown in the status, relative, or as a
+ * directory.
+ */
 
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import { ENDINGS, readSnapshotName } from '../../catalog/backup-names.ts';
 import { NoBackupError } from '../../catalog/read-manifest.ts';
 import type { BackupPick } from '../../resources/restore/restore-order.ts';
 
-/** Returns `pick` with a path relative to the store. A folder selects its newest backup. */
+/** Returns `pick` with a path relative to the store. A directory selects the newest backup in that directory. */
 export async function resolvePick(
   store: BackupStore,
   pick: BackupPick,

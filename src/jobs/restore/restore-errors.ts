@@ -1,4 +1,4 @@
-/** Reports the error of a restore, with the field to change if no retry can cure it. */
+/** Builds the report for a failed restore. If a retry cannot fix the error, the report names the field to change. */
 import type { RestoreJobReport } from '../../api/types/etcd-restore.ts';
 import type { RestoreOrder } from '../../resources/restore/restore-order.ts';
 import { errorCode } from '../../runtime/error-text.ts';
@@ -7,7 +7,10 @@ import { isPermanent, problemOf } from '../job/job-errors.ts';
 const BACKUP = 'spec.backupName or spec.source.path';
 const KEY = 'encryption.keySecret of spec.source, or of the EtcdBackup';
 
-/** A field of the cluster's spec starts with a dot. The errors of stores and Secrets name their field themselves. */
+/**
+ * The field to change for each error code. A leading dot marks a field of the cluster spec. Store and Secret errors
+ * already name their field.
+ */
 const FIELDS: Readonly<Record<string, string>> = {
   BACKUP_MISSING: BACKUP,
   STORE_OBJECT_MISSING: BACKUP,
@@ -35,7 +38,7 @@ export function errorReportOf(
       ? { ...report, message: `${report.message} Then restore again under a new name.`, isPermanent: true }
       : report;
   }
-  const ofCluster = replaces === null ? `spec.clusterTemplate${field}` : `spec${field} of the EtcdCluster`;
-  const remedy = `Change ${field.startsWith('.') ? ofCluster : field}, and restore again under a new name.`;
+  const clusterField = replaces === null ? `spec.clusterTemplate${field}` : `spec${field} of the EtcdCluster`;
+  const remedy = `Change ${field.startsWith('.') ? clusterField : field}, and restore again under a new name.`;
   return { ...report, message: `${report.message} ${remedy}`, isPermanent: true };
 }

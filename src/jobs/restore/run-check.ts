@@ -5,12 +5,12 @@ import { openJobStatus } from '../job/job-status.ts';
 import { openOrderedStore } from '../job/open-ordered-store.ts';
 import { catalogStatusOf, listStore } from '../job/report-catalog.ts';
 
-/** Reads the Secrets and lists the store of a schedule that is new or has changed. It writes nothing to the store. */
+/** Checks a new or changed schedule by reading its Secrets and listing its store. Writes nothing to the store. */
 export async function runCheck(environment: Environment, logger: Logger, signal: AbortSignal): Promise<void> {
-  const order = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
+  const config = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
   await using status = openJobStatus(environment, logger);
-  await using opened = await openOrderedStore(order);
-  const catalog = catalogStatusOf(order, await listStore(opened.store, order, signal));
-  await status.writerOf(order.backup, STATUS_OWNERS.catalog).settle({ catalog }, signal);
+  await using opened = await openOrderedStore(config);
+  const catalog = catalogStatusOf(config, await listStore(opened.store, config, signal));
+  await status.writerOf(config.backup, STATUS_OWNERS.catalog).settle({ catalog }, signal);
   logger.info({ histories: catalog.histories.length }, 'store checked');
 }

@@ -1,4 +1,7 @@
-/** The Job of an EtcdRestore: prepares the data for the cluster's first member, and serves it until it is removed. */
+/**
+ * The entry point of the restore Job, which prepares the data for the cluster's first member and serves it until the
+ * Job is deleted.
+ */
 
 import { once } from 'node:events';
 import { createHttpObjectApi } from '../../adapters/kube/http-object-api.ts';
@@ -26,14 +29,17 @@ import { type PreparedCopy, prepareCopy } from './prepare-copy.ts';
 import { errorReportOf } from './restore-errors.ts';
 import { whatIsLost } from './what-is-lost.ts';
 
-/** Never resolves: the operator deletes the Job when it is done. A Pod that is evicted must fail, to be replaced. */
+/**
+ * Runs the Job, and never resolves: the operator deletes the Job when the data is no longer needed. An evicted Pod must
+ * fail, so that Kubernetes replaces it.
+ */
 export async function runRestoreJob(
   environment: Environment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  const order = parseRestoreOrder(environment[RESTORE_ORDER_VARIABLE] ?? '');
-  const { generation: _unused, ...object } = order.restore;
+  const config = parseRestoreOrder(environment[RESTORE_ORDER_VARIABLE] ?? '');
+  const { generation: _unused, ...object } = config.restore;
   const podUID = environment[POD_UID_VARIABLE] ?? '';
   const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
   const api = createHttpObjectApi({ transport, fieldManager: 'quorate-restore' });
@@ -45,20 +51,20 @@ export async function runRestoreJob(
   };
   try {
     await status.settle({ job: downloading }, signal);
-    const identity = order.isSecure ? await readIdentity(`${TLS_PATH}/agent`) : undefined;
-    // Each Pod produces its own cluster ID, so the ID identifies the data that the seed took.
-    const copy = await prepareCopy(order, `${order.target.token}-${podUID}`, identity, signal);
+    const identity = config.isSecure ? await readIdentity(`${TLS_PATH}/agent`) : undefined;
+    // Each Pod produces a different cluster ID, so the ID shows which Pod's data the seed downloaded.
+    const copy = await prepareCopy(config, `${config.target.token}-${podUID}`, identity, signal);
     const served = await serveData(copy.dataDirectory, { host: '0.0.0.0', port: RESTORE_PORT, identity });
     using _server = { [Symbol.dispose]: () => void served.server.close() };
-    const url = `${order.isSecure ? 'https' : 'http'}://${urlHostOf(environment[POD_ADDRESS_VARIABLE] ?? '')}:${RESTORE_PORT}`;
+    const url = `${config.isSecure ? 'https' : 'http'}://${urlHostOf(environment[POD_ADDRESS_VARIABLE] ?? '')}:${RESTORE_PORT}`;
     const { listSha256, bytes } = served;
     const { clusterId: clusterID, revision, startRevision } = copy;
-    const member = order.pick.kind === 'survivor' ? { member: order.pick.member } : {};
+    const member = config.pick.kind === 'survivor' ? { member: config.pick.member } : {};
     const history = copy.manifest === undefined ? {} : { history: historyIdOf(copy.manifest.cluster) };
     logger.info({ backup: copy.manifest?.stored.name, url, bytes }, 'data ready');
     await status.settle(
       {
-        job: { reason: 'DataReady', message: await summaryOf(order, copy, signal) },
+        job: { reason: 'DataReady', message: await summaryOf(config, copy, signal) },
         data: { url, listSha256, bytes, podUID, clusterID, revision, startRevision, ...member, ...history },
       },
       signal,
@@ -67,13 +73,13 @@ export async function runRestoreJob(
     await once(signal, 'abort');
   } catch (error) {
     if (!signal.aborted) {
-      await status.settle({ job: errorReportOf(error, order) }, signal);
+      await status.settle({ job: errorReportOf(error, config) }, signal);
       throw error;
     }
   } finally {
     await transport.close();
   }
-  throw new Error('the restore Job was told to stop, and no longer serves its data');
+  throw new Error('the restore Job received a termination signal and stopped serving its data');
 }
 
 async function summaryOf(
@@ -89,10 +95,10 @@ async function summaryOf(
   if (replaces === null || manifest === undefined) {
     return ready;
   }
-  const place = {
+  const address = {
     cluster: { name: replaces.cluster },
     backup: { namespace: restore.namespace },
     members: replaces.members,
   };
-  return `${ready} ${await whatIsLost(place, manifest, BigInt(revision), signal)}`;
+  return `${ready} ${await whatIsLost(address, manifest, BigInt(revision), signal)}`;
 }

@@ -1,38 +1,39 @@
 import { freePort, HOST, startEtcd } from './etcd-process.ts';
 import type { PrivateEtcd } from './private-etcd.ts';
 
-const NOBODY = `http://${HOST}:1`;
+const UNREACHABLE_PROXY = `http://${HOST}:1`;
 
-/** A private etcd as a child process on this machine; `program` is its binary. */
+/** Returns a private etcd that runs the binary `program` as a child process. */
 export function spawnedEtcd(program: string): PrivateEtcd {
-  return spawned(program, {}, {});
+  return createChildEtcd(program, {}, {});
 }
 
 /**
- * The same for the data of a member whose cluster is lost: it leaves the other members out. Until it has done so it dials
- * them, and one that came back would take it for the member that it is made of; so it is told to dial by way of `proxy`,
- * where nobody listens. (Loopback addresses it dials all the same: there whoever starts it has stopped the others.)
+ * Returns a private etcd for the data of a surviving member, which removes the other members from the membership. Until
+ * then, etcd dials those members, and a member that has come back would mistake this etcd for the survivor. To prevent
+ * that, etcd dials through `proxy`, an address on which nothing listens. Loopback addresses bypass the proxy, so for a
+ * local cluster the caller must first stop the other members.
  */
 export function loneEtcd(
   program: string,
   { minor, maxLearners }: { readonly minor: number; readonly maxLearners: number },
-  proxy: string = NOBODY,
+  proxy: string = UNREACHABLE_PROXY,
 ): PrivateEtcd {
   const flags = {
-    // It judges again whatever changed the membership: under another limit it takes what was refused, or ends.
+    // etcd validates all membership changes again. With a different limit, it would accept a rejected change or exit.
     ...(minor >= 6 ? { 'max-learners': maxLearners } : {}),
     'force-new-cluster': true,
-    // Whatever the member held fits in here, too.
+    // Disable the quota, so that all data of the member fits.
     'quota-backend-bytes': -1,
-    // It tells of each of its closed ports as of an error when it is stopped.
+    // At shutdown, etcd logs an error for each listener that it closes.
     'log-level': 'panic',
   };
-  return spawned(program, flags, { HTTP_PROXY: proxy, HTTPS_PROXY: proxy });
+  return createChildEtcd(program, flags, { HTTP_PROXY: proxy, HTTPS_PROXY: proxy });
 }
 
-function spawned(
+function createChildEtcd(
   program: string,
-  more: Readonly<Record<string, boolean | number | string>>,
+  extraFlags: Readonly<Record<string, boolean | number | string>>,
   environment: Readonly<Record<string, string>>,
 ): PrivateEtcd {
   return {
@@ -41,13 +42,13 @@ function spawned(
       const metricsUrl = `http://${HOST}:${await freePort()}`;
       const flags = {
         'listen-metrics-urls': metricsUrl,
-        // Sockets in its own folder: nobody else has to find them.
+        // Use Unix sockets in the data directory, because no other process needs to connect.
         'listen-client-urls': 'unix://client:1',
         'advertise-client-urls': 'unix://client:1',
         'listen-peer-urls': 'unix://m0:1',
-        // Its log is applied once, and never sent to anybody.
+        // The WAL is applied once and is never replicated, so raft snapshots are unnecessary.
         'snapshot-count': 1_000_000_000,
-        ...more,
+        ...extraFlags,
       };
       return { metricsUrl, ...startEtcd(program, dataDirectory, flags, signal, environment) };
     },

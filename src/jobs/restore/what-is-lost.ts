@@ -3,28 +3,28 @@ import { findMember } from '../backup/find-member.ts';
 import { type ClusterPlace, openCluster } from '../job/open-cluster.ts';
 
 /**
- * What a cluster has that it loses by going back to `revision`, as a sentence. One that nobody can ask, perhaps the reason for
- * the restore, is no reason to stop.
+ * Returns a sentence that describes the data that the cluster loses if it is restored to `revision`. An unreachable
+ * cluster is not an error, because the outage might be the reason for the restore.
  */
 export async function whatIsLost(
-  place: ClusterPlace,
+  address: ClusterPlace,
   manifest: BackupManifest,
   revision: bigint,
   signal: AbortSignal,
 ): Promise<string> {
-  const cluster = await openCluster(place);
+  const cluster = await openCluster(address);
   try {
     const { clientUrl, clusterId } = await findMember(cluster, cluster.clientUrls, signal);
-    const now = await cluster.maintenance.revision(clientUrl, signal);
-    if (now.kind === 'unknown' || clusterId !== manifest.cluster.id) {
-      // After another restore revisions have begun anew, and cannot be compared.
-      return 'All that was written since is given up.';
+    const current = await cluster.maintenance.revision(clientUrl, signal);
+    if (current.kind === 'unknown' || clusterId !== manifest.cluster.id) {
+      // Another restore has started a new revision sequence, so the revisions are not comparable.
+      return 'The restore discards all later writes.';
     }
-    const count = now.value - revision;
-    return `The cluster is at revision ${now.value}: ${count} ${count === 1n ? 'revision' : 'revisions'} since then would be given up.`;
+    const count = current.value - revision;
+    return `The cluster is at revision ${current.value}, so the restore would discard ${count} ${count === 1n ? 'revision' : 'revisions'}.`;
   } catch (error) {
     signal.throwIfAborted();
-    return `What would be given up cannot be told: ${error instanceof Error ? error.message : error}.`;
+    return `Could not determine how many revisions the restore would discard: ${error instanceof Error ? error.message : error}.`;
   } finally {
     cluster.close();
   }

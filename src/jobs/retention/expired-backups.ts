@@ -1,20 +1,22 @@
-/** Which backups of a schedule have had their time. Pure. */
+/** Decides which backups of a schedule have expired. Pure. */
 
-/** As in the spec, in milliseconds; what is undefined removes nothing. */
+/** The retention settings of the spec, with durations in milliseconds. An undefined setting deletes nothing. */
 export type RetentionPolicy = {
   readonly maxBackups: number | undefined;
   readonly maxAgeMs: number | undefined;
-  /** How many of the newest hours, days, … have their last backup kept; all others go. */
-  readonly keep: KeptPeriods | undefined;
+  /**
+   * For how many of the most recent hours, days, weeks and months the last backup is kept. All other backups expire.
+   */
+  readonly keep: PeriodCounts | undefined;
 };
 
-type KeptPeriods = { readonly [period in Period]?: number | undefined };
+type PeriodCounts = { readonly [period in Period]?: number | undefined };
 
 type Period = 'hourly' | 'daily' | 'weekly' | 'monthly';
 
 type Dated = { readonly takenAtMs: number };
 
-/** Returns the backups that may be deleted. `backups` are ordered newest first, and the first one is always kept. */
+/** Returns the backups that can be deleted. `backups` is sorted newest first, and the newest backup is always kept. */
 export function expiredBackups<B extends Dated>(
   backups: readonly B[],
   { maxBackups, maxAgeMs, keep }: RetentionPolicy,
@@ -24,18 +26,18 @@ export function expiredBackups<B extends Dated>(
   if (newest === undefined) {
     return [];
   }
-  const thinned = keep === undefined ? undefined : new Set(lastOfPeriods([newest, ...older], keep));
+  const retained = keep === undefined ? undefined : new Set(lastOfPeriods([newest, ...older], keep));
   return older.filter(
     (backup, index) =>
-      // The newest one counts, too.
+      // The newest backup also counts toward the limit.
       (maxBackups !== undefined && index + 1 >= maxBackups) ||
       (maxAgeMs !== undefined && nowMs - backup.takenAtMs > maxAgeMs) ||
-      (thinned !== undefined && !thinned.has(backup)),
+      (retained !== undefined && !retained.has(backup)),
   );
 }
 
-/** `backups` are sorted, the newest first, so that the first one of each period is its last. */
-function lastOfPeriods<B extends Dated>(backups: readonly B[], keep: KeptPeriods): readonly B[] {
+/** Returns the last backup of each retained period. `backups` is sorted newest first, so that is the first match. */
+function lastOfPeriods<B extends Dated>(backups: readonly B[], keep: PeriodCounts): readonly B[] {
   return Object.entries(keep).flatMap(([period, count = 0]) => {
     const seen = new Map<string, B>();
     for (const backup of backups) {
@@ -50,7 +52,7 @@ function lastOfPeriods<B extends Dated>(backups: readonly B[], keep: KeptPeriods
 
 const DAY_MS = 86_400_000;
 
-/** What names the period that a time is in, in UTC. */
+/** Functions that return a key for the UTC period that contains a time. */
 const PERIOD_OF: Readonly<Record<Period, (date: Date) => string>> = {
   hourly: (date) => date.toISOString().slice(0, 'YYYY-MM-DDTHH'.length),
   daily: (date) => date.toISOString().slice(0, 'YYYY-MM-DD'.length),

@@ -1,4 +1,7 @@
-/** Decides what a schedule may delete. It never deletes another cluster's objects, or the last point of a history. */
+/**
+ * Decides what a schedule can delete. A schedule never deletes another cluster's objects, or the last restore point of
+ * a history.
+ */
 import type { History, StoredSnapshot, UsableSnapshot } from '../../catalog/history.ts';
 import { isUsable } from '../../catalog/history.ts';
 import type { ClusterIdentity } from '../../catalog/lineage.ts';
@@ -9,7 +12,7 @@ import type { Segment } from '../../catalog/segment-names.ts';
 import type { RetentionPolicy } from './expired-backups.ts';
 import { expiredBackups } from './expired-backups.ts';
 
-/** The schedule that prunes, or a single backup, which only removes leftovers. */
+/** The schedule that applies retention, or an on-demand backup, which only removes leftovers. */
 export type RetentionOwner = ClusterIdentity & { readonly schedule: string | null };
 
 /** An upload takes six hours at most. */
@@ -30,7 +33,7 @@ export function expiredSnapshots(
   const needed = new Set(
     lineage.flatMap((history) => [ownOf(history).at(-1), rangesOf(history).at(-1)?.base]),
   );
-  // A date in the future must not take the place of a real day or week.
+  // A backup with a future timestamp must not displace the backup of a real day or week.
   const newestFirst = lineage
     .flatMap(ownOf)
     .toReversed()
@@ -63,7 +66,10 @@ export function leftoversOf(catalog: Catalog, owner: RetentionOwner, nowMs: numb
     .map(({ name }) => name);
 }
 
-/** Retention runs right after a write, so the store's clock is known. An object expires only if both clocks agree. */
+/**
+ * Returns the earlier of the local time and the store's time, so that an object expires only if both clocks agree. The
+ * store's time is known because retention runs right after a write.
+ */
 function agreedNowMs({ lastWriteMs }: Catalog, nowMs: number): number {
   return Math.min(nowMs, lastWriteMs);
 }

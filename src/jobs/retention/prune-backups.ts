@@ -1,4 +1,7 @@
-/** Deletes what retention has expired. A failure here never fails the backup that was just stored. */
+/**
+ * Deletes the objects that have expired under the retention policy. A failure here never fails the backup that was just
+ * stored.
+ */
 
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import { MANIFEST_ENDING } from '../../catalog/backup-names.ts';
@@ -20,7 +23,7 @@ export type Pruned = {
 /** A day of changes can be 17,000 segments. */
 const PARALLEL_DELETES = 8;
 
-/** `folder` is the cluster's folder; see `folderOf`. */
+/** Applies the retention policy. `folder` is the cluster's directory in the store; see `folderOf`. */
 export async function pruneBackups(
   store: BackupStore,
   folder: string,
@@ -32,7 +35,7 @@ export async function pruneBackups(
 ): Promise<Pruned> {
   const removed: string[] = [];
   let refused: string | undefined;
-  // A locked object does not keep the others from being deleted.
+  // A locked object does not prevent the deletion of other objects.
   const remove = async (label: string, names: readonly string[]): Promise<boolean> => {
     try {
       for (const name of names) {
@@ -50,16 +53,16 @@ export async function pruneBackups(
   };
   try {
     const catalog = await readCatalog(store, folder, signal, cache);
-    const gone = new Set<StoredSnapshot>();
+    const deleted = new Set<StoredSnapshot>();
     for (const snapshot of expiredSnapshots(catalog, owner, policy, nowMs)) {
-      // Without its manifest, the data is a leftover that a later run removes.
+      // Delete the manifest first. If the data remains, a later run removes it as a leftover.
       if (
         await remove(snapshot.stem, [`${snapshot.stem}${MANIFEST_ENDING}`, snapshot.manifest.stored.name])
       ) {
-        gone.add(snapshot);
+        deleted.add(snapshot);
       }
     }
-    const segments = owner.schedule === null ? [] : obsoleteSegments(catalog, owner, gone);
+    const segments = owner.schedule === null ? [] : obsoleteSegments(catalog, owner, deleted);
     const names = [...segments.map((segment) => segment.name), ...leftoversOf(catalog, owner, nowMs)];
     for (let at = 0; at < names.length; at += PARALLEL_DELETES) {
       await Promise.all(names.slice(at, at + PARALLEL_DELETES).map((name) => remove(name, [name])));

@@ -1,4 +1,4 @@
-/** Restores a backup into an etcd that nobody uses, and looks whether it serves what the cluster had. */
+/** Restores a backup into a temporary etcd, and checks that this etcd serves the data that the cluster had. */
 
 import { join } from 'node:path';
 import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
@@ -19,21 +19,24 @@ import { buildPicked } from '../restore/build-picked.ts';
 import { freePort, HOST, startEtcd } from '../restore/etcd-process.ts';
 import { spawnedEtcd } from '../restore/spawn-private-etcd.ts';
 
-/** The restored etcd does not serve, or serves other keys than the cluster had. */
-class DrillFailedError extends Error {
+/** The restored etcd does not serve requests, or its keys differ from the keys that the cluster had. */
+class RestoreTestFailedError extends Error {
   readonly code = 'DRILL_FAILED';
 }
 
-type ProveBackupDeps = {
+type VerifyBackupDeps = {
   readonly store: BackupStore;
   readonly key: BackupKey | undefined;
   readonly programs: { readonly etcd: string; readonly etcdutl: string };
   readonly clock: Pick<Clock, 'nowMs' | 'pause'>;
 };
 
-/** Builds the data as a restore does, for the cluster's etcd version. @throws DrillFailedError, and the errors of a restore */
+/**
+ * Builds the data as a restore does, for the cluster's etcd version, and verifies the result.
+ * @throws RestoreTestFailedError, and the errors of a restore
+ */
 export async function proveBackup(
-  { store, key, programs, clock }: ProveBackupDeps,
+  { store, key, programs, clock }: VerifyBackupDeps,
   pick: BackupPick,
   etcdVersion: string,
   workFolder: string,
@@ -41,15 +44,15 @@ export async function proveBackup(
 ): Promise<BuiltData> {
   const version = parseEtcdVersion(etcdVersion);
   if (version === undefined) {
-    throw new DrillFailedError(`"${etcdVersion}" is not an etcd version`);
+    throw new RestoreTestFailedError(`"${etcdVersion}" is not an etcd version`);
   }
   const [client, peer] = [await freePort(), await freePort()];
   const [clientUrl, peerUrl] = [`http://${HOST}:${client}`, `http://${HOST}:${peer}`];
   const dataDirectory = join(workFolder, 'data');
-  const wish = { version, dataDirectory, memberName: 'm0', peerUrl, token: 'drill', bumpsRevision: false };
+  const options = { version, dataDirectory, memberName: 'm0', peerUrl, token: 'drill', bumpsRevision: false };
   const hasher = hasherOf(programs.etcdutl, version);
   const deps = { store, key, etcdutl: programs.etcdutl, hasher, etcd: spawnedEtcd(programs.etcd) };
-  const built = await buildPicked(deps, pick, wish, join(workFolder, 'fetched'), signal);
+  const built = await buildPicked(deps, pick, options, join(workFolder, 'fetched'), signal);
   const flags = {
     'listen-client-urls': clientUrl,
     'advertise-client-urls': clientUrl,
@@ -61,9 +64,9 @@ export async function proveBackup(
   try {
     const why = await Promise.race([untilServing(http, clock, clientUrl, signal), etcd.failed]);
     if (why !== undefined) {
-      throw new DrillFailedError(`the data is restored, and an etcd is started on it: ${why}`);
+      throw new RestoreTestFailedError(`failed to start etcd on the restored data: ${why}`);
     }
-    await compare(createEtcd3MaintenanceApi(clients), clientUrl, built.manifest, signal);
+    await compareHash(createEtcd3MaintenanceApi(clients), clientUrl, built.manifest, signal);
     // The metrics are served even if the data requires authentication.
     await untilApplied(http, clock, clientUrl, built.revision, signal);
     return built;
@@ -75,10 +78,11 @@ export async function proveBackup(
 }
 
 /**
- * Asks for the hash as well, which etcdutl of 3.5 cannot make. Where the data has users nobody is told; and another
- * compaction than at the time of the hash makes another one of the same data.
+ * Compares the key hash through the running etcd, because etcdutl 3.5 cannot compute it. Skips the comparison if the
+ * data requires authentication, because etcd then returns no hash. Also skips it if the compaction revision differs,
+ * which gives a different hash for the same data.
  */
-async function compare(
+async function compareHash(
   maintenance: MaintenanceApi,
   clientUrl: string,
   { etcd: { hash }, stored }: BackupManifest,
@@ -91,8 +95,8 @@ async function compare(
   }
   const found = answer.value;
   if (found.compactRevision === BigInt(hash.compactRevision) && found.hash !== hash.value) {
-    throw new DrillFailedError(
-      `${stored.name} serves other keys at revision ${hash.revision} than the cluster had (hash ${found.hash} in place of ${hash.value}): do not count on it, and make another one`,
+    throw new RestoreTestFailedError(
+      `the keys restored from ${stored.name} at revision ${hash.revision} differ from the keys that the cluster had (hash ${found.hash}, expected ${hash.value}); do not rely on this backup, and take a new backup`,
     );
   }
 }

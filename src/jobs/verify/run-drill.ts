@@ -1,4 +1,7 @@
-/** The Job of a restore test: restores the latest state of a schedule, and reports the result in its status. */
+/**
+ * The entry point of a restore test Job, which restores the latest state of a schedule and reports the result in the
+ * EtcdBackup status.
+ */
 
 import { transitionTime } from '../../api/transition-time.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
@@ -20,27 +23,27 @@ import { folderOfOrder } from '../job/report-catalog.ts';
 import { findEtcdPrograms } from '../restore/etcd-programs.ts';
 import { proveBackup } from './prove-backup.ts';
 
-/** Rejects with the error after the status reports it. */
+/** Runs the Job. On failure, reports the error in the status and then rejects. */
 export async function runDrill(environment: Environment, logger: Logger, signal: AbortSignal): Promise<void> {
-  const order = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
+  const config = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
   await using status = openJobStatus(environment, logger);
-  const before = await readBackupStatus(status.api, order.backup, signal);
+  const before = await readBackupStatus(status.api, config.backup, signal);
   const report = (
-    verdict: Condition['status'],
+    conditionStatus: Condition['status'],
     problem: Problem,
     lastVerifiedTime: string | undefined,
   ): Promise<void> => {
-    const verified = { type: 'Verified', status: verdict };
+    const verified = { type: 'Verified', status: conditionStatus };
     const lastTransitionTime = transitionTime(before.conditions, verified, timestampOf(Date.now()));
     const conditions = [
-      { ...verified, ...problem, observedGeneration: order.backup.generation, lastTransitionTime },
+      { ...verified, ...problem, observedGeneration: config.backup.generation, lastTransitionTime },
     ];
-    // Server-side apply removes a field that its owner leaves out, so a failure repeats the last success.
+    // Server-side apply removes a field that its owner omits, so a failure report repeats the time of the last success.
     const fields = { conditions, ...(lastVerifiedTime === undefined ? {} : { lastVerifiedTime }) };
-    return status.writerOf(order.backup, STATUS_OWNERS.drill).settle(fields, signal);
+    return status.writerOf(config.backup, STATUS_OWNERS.drill).settle(fields, signal);
   };
   try {
-    const message = await drill(order, before, signal);
+    const message = await testRestore(config, before, signal);
     logger.info(message);
     await report('True', { reason: 'Restored', message }, timestampOf(Date.now()));
   } catch (error) {
@@ -57,15 +60,19 @@ export async function runDrill(environment: Environment, logger: Logger, signal:
   }
 }
 
-async function drill(order: BackupOrder, status: EtcdBackupStatus, signal: AbortSignal): Promise<string> {
-  await using opened = await openOrderedStore(order);
+async function testRestore(
+  config: BackupOrder,
+  status: EtcdBackupStatus,
+  signal: AbortSignal,
+): Promise<string> {
+  await using opened = await openOrderedStore(config);
   const programs = await findEtcdPrograms(signal);
   const pick = {
-    ...schedulePickOf(folderOfOrder(order), order.backup.name, status),
-    clusterUid: order.cluster.uid,
+    ...schedulePickOf(folderOfOrder(config), config.backup.name, status),
+    clusterUid: config.cluster.uid,
   };
   const deps = { ...opened, programs, clock: systemClock };
-  const { manifest, revision } = await proveBackup(deps, pick, order.cluster.version, WORK_PATH, signal);
+  const { manifest, revision } = await proveBackup(deps, pick, config.cluster.version, WORK_PATH, signal);
   const replayed = revision - BigInt(manifest.etcd.revision);
   const changes = replayed === 0n ? '' : `, and ${replayed} later revisions were replayed`;
   return `The backup of ${manifest.takenAt} was restored into a separate etcd${changes}. That etcd served revision ${revision}.`;

@@ -13,7 +13,7 @@ import { aKey, BackupWorld } from '../support/backup-world.ts';
 
 const NEVER = new AbortController().signal;
 
-async function aRecording(
+async function aRunningArchive(
   t: TestContext,
   prepare: (world: BackupWorld) => unknown = () => {},
 ): Promise<BackupWorld> {
@@ -35,7 +35,7 @@ async function stored(world: BackupWorld): Promise<readonly (string | number)[]>
   ];
 }
 
-/** Lets the backoff of the archive pass, and waits until it has reconnected. */
+/** Advances the clock past the archive's backoff, and waits until the archive has reconnected. */
 async function reconnected(world: BackupWorld, from: number): Promise<void> {
   await world.heard('interrupted', from);
   await world.pass(1);
@@ -45,14 +45,14 @@ async function reconnected(world: BackupWorld, from: number): Promise<void> {
 
 describe('the archive', () => {
   it('starts with a snapshot, and stores every later revision', async (t) => {
-    const world = await aRecording(t);
+    const world = await aRunningArchive(t);
     await world.put('a');
     await world.put('b');
     assert.deepEqual(await stored(world), ['a1: 1-3', 1]);
   });
 
-  it('continues where it ended after a connection broke', async (t) => {
-    const world = await aRecording(t);
+  it('resumes at the last stored revision after a connection breaks', async (t) => {
+    const world = await aRunningArchive(t);
     await world.put('a');
     const from = world.news.length;
     world.etcd.breakConnections();
@@ -62,7 +62,7 @@ describe('the archive', () => {
   });
 
   it('takes a snapshot if etcd has compacted changes that were not stored, and reports the gap', async (t) => {
-    const world = await aRecording(t, async (before) => {
+    const world = await aRunningArchive(t, async (before) => {
       await before.backUp();
       await before.put('a');
       await before.put('b');
@@ -74,7 +74,7 @@ describe('the archive', () => {
   });
 
   it('fills the interval up to a snapshot that was taken while it was stopped', async (t) => {
-    const world = await aRecording(t);
+    const world = await aRunningArchive(t);
     await world.put('a');
     await world.stopArchive();
     await world.put('b');
@@ -90,7 +90,7 @@ describe('the archive', () => {
     ['is ahead', 4],
   ] as const) {
     it(`starts a new history after a rollback, if the cluster ${name}`, async (t) => {
-      const world = await aRecording(t);
+      const world = await aRunningArchive(t);
       await world.put('base');
       await world.put('undone');
       await world.put('heartbeat');
@@ -110,7 +110,7 @@ describe('the archive', () => {
   }
 
   it('starts a new chain with a snapshot when the key changes', async (t) => {
-    const world = await aRecording(t, (before) => Object.assign(before, { key: aKey('one') }));
+    const world = await aRunningArchive(t, (before) => Object.assign(before, { key: aKey('one') }));
     await world.put('before');
     await world.stopArchive();
     world.key = aKey('two');
@@ -124,8 +124,8 @@ describe('the archive', () => {
     assert.equal(await world.names({ untilRevision: 1 }, aKey('two', 'one')), '');
   });
 
-  it('marks changes as late that it reads after its process stood still', async (t) => {
-    const world = await aRecording(t);
+  it('marks changes as late if it reads them after its process was paused', async (t) => {
+    const world = await aRunningArchive(t);
     await world.put('live');
     world.etcd.put('late', 'x');
     world.jump(10_000);
@@ -138,10 +138,10 @@ describe('the archive', () => {
     );
   });
 
-  it('takes no harm from a second archive that runs at the same time', async (t) => {
-    const world = await aRecording(t, (first) => Object.assign(first, { key: aKey('one') }));
+  it('is not affected by a second archive that runs concurrently', async (t) => {
+    const world = await aRunningArchive(t, (first) => Object.assign(first, { key: aKey('one') }));
     const { etcd, store, key, nowMs } = world;
-    const other = await aRecording(t, (second) => Object.assign(second, { etcd, store, key, nowMs }));
+    const other = await aRunningArchive(t, (second) => Object.assign(second, { etcd, store, key, nowMs }));
     world.jump(other.nowMs - world.nowMs);
     for (const name of ['a', 'b', 'c']) {
       await Promise.all([world.put(name), other.synced()]);
@@ -150,7 +150,7 @@ describe('the archive', () => {
   });
 
   it('stores what it has received when it is stopped', async (t) => {
-    const world = await aRecording(t, (before) => Object.assign(before, { maxLagMs: 3_600_000 }));
+    const world = await aRunningArchive(t, (before) => Object.assign(before, { maxLagMs: 3_600_000 }));
     await world.put('a');
     assert.equal(world.state.newestRevision, 1n);
     assert.equal(lagMsOf(world.state, world.nowMs), 1_000);
@@ -158,16 +158,16 @@ describe('the archive', () => {
     assert.equal(await world.names(), 'a');
   });
 
-  it('leaves a member that has lost its quorum', async (t) => {
-    const world = await aRecording(t);
+  it('stops watching a member that has lost its quorum', async (t) => {
+    const world = await aRunningArchive(t);
     t.mock.method(world.apis.changes, 'revisionOf', () => Promise.reject(new Error('no quorum')));
     await world.pass(1);
     await world.heard('interrupted');
     assert.equal(world.state.problem, 'no quorum');
   });
 
-  it('names the TTL of a lease in each segment, and a replay grants it before its first use', async (t) => {
-    const world = await aRecording(t);
+  it('stores the TTL of a lease in each segment, and a replay grants the lease before its first use', async (t) => {
+    const world = await aRunningArchive(t);
     world.etcd.put('lock', 'x', 42n);
     world.etcd.put('lock', undefined);
     world.etcd.put('lock', 'x', 42n);
@@ -181,9 +181,9 @@ describe('the archive', () => {
   });
 
   for (const code of ['STORE_BUSY', 'STORE_OBJECT_EXISTS'] as const) {
-    it(`counts nothing as stored after ${code}, retries, and ends on a permanent error`, async (t) => {
+    it(`counts nothing as stored after ${code}, retries, and stops on a permanent error`, async (t) => {
       const codes: StoreErrorCode[] = [code, 'STORE_FORBIDDEN'];
-      const world = await aRecording(t, (before) => {
+      const world = await aRunningArchive(t, (before) => {
         const write: BackupStore['write'] = async (name, bytes, signal) => {
           if (!name.includes('/changes/')) {
             return before.memory.write(name, bytes, signal);

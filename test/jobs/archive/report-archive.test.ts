@@ -17,10 +17,11 @@ const STORED: ArchiveNews = {
   segment: { name: 'x', first: 8n, last: 12n, lastSeenAtMs: START_MS + 1_500, isLate: false, keyId: null },
 };
 
-const stateAfter = (...news: readonly ArchiveNews[]): ArchiveState => news.reduce(afterNews, FOLLOWING);
+const stateAfter = (...notifications: readonly ArchiveNews[]): ArchiveState =>
+  notifications.reduce(afterNews, FOLLOWING);
 
 describe('the status of an archive', () => {
-  it('says how far a restore can go, and when that was last confirmed', () => {
+  it('reports the newest restorable revision, and when it was last confirmed', () => {
     const state = stateAfter(STORED, { kind: 'confirmed', wallMs: START_MS + 59_500 });
     const { archive, conditions } = archiveStatusOf(state, undefined, 1, START_MS + 60_000);
     assert.deepEqual(archive, {
@@ -51,18 +52,18 @@ describe('the status of an archive', () => {
     assert.equal(lagOf(FOLLOWING), 70);
   });
 
-  it('names a gap, and keeps the transition time while the condition stays', () => {
+  it('reports a gap, and keeps the transition time while the condition status is unchanged', () => {
     const state = stateAfter({ kind: 'gap', after: 7n, before: 20n }, { kind: 'interrupted', why: 'no' });
     const [first] = archiveStatusOf(state, undefined, 1, START_MS).conditions;
     assert.equal(first.status, 'False');
     const [second] = archiveStatusOf(afterNews(state, STORED), first, 1, START_MS + 5_000).conditions;
-    assert.match(second.message, /after revision 7 and before 20 was not archived/);
+    assert.match(second.message, /after revision 7 and before revision 20\b/);
     const [third] = archiveStatusOf(state, first, 1, START_MS + 9_000).conditions;
     assert.equal(third.lastTransitionTime, first.lastTransitionTime);
     assert.notEqual(second.lastTransitionTime, first.lastTransitionTime);
   });
 
-  it('is in the metrics too, without unknown values', () => {
+  it('is also exposed as metrics, which omit unknown values', () => {
     assert.match(archiveMetricsOf(stateAfter(STORED), START_MS), /^quorate_archive_newest_revision 12$/m);
     assert.equal(archiveMetricsOf(NO_ARCHIVE, START_MS).match(/^quorate/gm)?.length, 1);
   });

@@ -27,37 +27,36 @@ function candidate(id: string, status?: Partial<EtcdStatus>): Candidate {
 describe('the member that is backed up', () => {
   const cases: Readonly<Record<string, readonly [candidates: readonly Candidate[], chosen: string]>> = {
     'is a follower': [[candidate('a1', {}), candidate('b2', {})], 'b2'],
-    'is the follower that is furthest': [
+    'is the most up-to-date follower': [
       [candidate('a1', {}), candidate('b2', { raftAppliedIndex: 4_900n }), candidate('c3', {})],
       'c3',
     ],
-    'is the leader where it is alone': [[candidate('a1', {})], 'a1'],
-    'is the leader where all others lag': [
+    'is the leader if it is the only member': [[candidate('a1', {})], 'a1'],
+    'is the leader if all other members lag': [
       [candidate('a1', {}), candidate('b2', { raftAppliedIndex: 3_000n })],
       'a1',
     ],
-    'is the leader where the others are silent': [[candidate('a1', {}), candidate('b2')], 'a1'],
-    'is none whose data is damaged': [
+    'is the leader if the other members do not respond': [[candidate('a1', {}), candidate('b2')], 'a1'],
+    'is not a member with corrupted data': [
       [candidate('a1', {}), candidate('b2', { errors: ['alarm:CORRUPT'] })],
       'a1',
     ],
   };
-  for (const [what, [candidates, wanted]] of Object.entries(cases)) {
-    it(what, () => {
+  for (const [title, [candidates, expected]] of Object.entries(cases)) {
+    it(title, () => {
       const chosen = chooseMember(candidates);
       assert.ok('member' in chosen);
-      assert.equal(chosen.member.name, wanted);
+      assert.equal(chosen.member.name, expected);
     });
   }
 
-  it('is nobody where nobody will do, and each is named with its reason', () => {
+  it('is not chosen if no member is suitable, and the problem gives the reason for each member', () => {
     const chosen = chooseMember([
       candidate('a1'),
       candidate('b2', { leaderId: null }),
       candidate('c3', { errors: ['alarm:CORRUPT'] }),
     ]);
-    assert.deepEqual(chosen, {
-      problem: 'b2 knows no leader; c3 reports damaged data; 1 of 3 do not answer',
-    });
+    assert.ok('problem' in chosen);
+    assert.match(chosen.problem, /^b2 [^;]*no leader; c3 [^;]*corrupt[^;]*; 1 of 3 /);
   });
 });

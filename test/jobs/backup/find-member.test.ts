@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { confirmedList } from '../../../src/jobs/backup/find-member.ts';
 
-it('where nobody confirms the members, the first one that is asked says why, not one that never existed', async (t) => {
+it('reports the error of the first URL, not of a member that never existed, if no member confirms the list', async (t) => {
   const lateAnswer = Promise.withResolvers<void>();
   const listMembers = async (url: string) => {
     if (url === 'http://demo-0:2379') {

@@ -31,31 +31,31 @@ const aKey = (): BackupKey => {
   return key;
 };
 
-/** A snapshot that was stored, and the folder it lies in. */
+/** Stores a snapshot, and returns it with its store and directory. */
 async function stored(key: BackupKey | undefined, compression: 'none' | 'zstd' = 'zstd') {
   const folder = aStoreFolder();
   const store = createFolderStore(folder);
   const snapshot = aSnapshot();
-  const seen: number[] = [];
-  const deps = { store, key, compression, onProgress: (bytes: number) => void seen.push(bytes) };
+  const progress: number[] = [];
+  const deps = { store, key, compression, onProgress: (bytes: number) => void progress.push(bytes) };
   const manifest = await storeSnapshot(deps, 'demo/1', inChunks(snapshot), ORIGIN, NEVER);
-  return { folder, store, snapshot, manifest, seen };
+  return { folder, store, snapshot, manifest, progress };
 }
 
 describe('a stored snapshot', () => {
-  it('comes back as it was, from its manifest alone, packed in whatever way', async () => {
+  it('is read back unchanged using only its manifest, with any compression and encryption', async () => {
     for (const key of [undefined, aKey()]) {
       for (const compression of ['none', 'zstd'] as const) {
-        const { folder, store, snapshot, seen } = await stored(key, compression);
+        const { folder, store, snapshot, progress } = await stored(key, compression);
         const manifest = parseManifest(readFileSync(join(folder, 'demo/1.json'), 'utf8'));
         assert.ok('format' in manifest);
         assert.deepEqual(await allOf(await readSnapshot(store, manifest, key, NEVER)), snapshot);
-        assert.equal(seen.at(-1), snapshot.length);
+        assert.equal(progress.at(-1), snapshot.length);
       }
     }
   });
 
-  it('is no backup where its member sent a part of it', async () => {
+  it('is not kept if the member sent only part of it', async () => {
     const folder = aStoreFolder();
     const store = createFolderStore(folder);
     const deps = { store, key: undefined, compression: 'zstd' as const, onProgress: () => {} };
@@ -64,7 +64,7 @@ describe('a stored snapshot', () => {
     assert.deepEqual(await Array.fromAsync(store.list('', NEVER)), []);
   });
 
-  it('never takes the place of another one, which stays as it is', async () => {
+  it('never overwrites an existing snapshot', async () => {
     const { store, snapshot, manifest } = await stored(undefined);
     const deps = { store, key: undefined, compression: 'zstd' as const, onProgress: () => {} };
     const second = storeSnapshot(deps, 'demo/1', inChunks(aSnapshot()), ORIGIN, NEVER);
@@ -72,26 +72,26 @@ describe('a stored snapshot', () => {
     assert.deepEqual(await allOf(await readSnapshot(store, manifest, undefined, NEVER)), snapshot);
   });
 
-  it('is no backup where the store gives back something else', async () => {
+  it('is not kept if the store returns different data', async () => {
     const store = createFolderStore(aStoreFolder());
-    const lying = { ...store, read: async () => inChunks(Buffer.from('other bytes')) };
-    const deps = { store: lying, key: undefined, compression: 'none' as const, onProgress: () => {} };
+    const faultyStore = { ...store, read: async () => inChunks(Buffer.from('other bytes')) };
+    const deps = { store: faultyStore, key: undefined, compression: 'none' as const, onProgress: () => {} };
     const storing = storeSnapshot(deps, 'demo/1', inChunks(aSnapshot()), ORIGIN, NEVER);
     await assert.rejects(storing, { code: 'BACKUP_STORED_DIFFERENTLY' });
     assert.deepEqual(await Array.fromAsync(store.list('', NEVER)), []);
   });
 
-  it('is refused once it is damaged, wherever that is', async () => {
+  it('is rejected if it is damaged at any position', async () => {
     for (const key of [undefined, aKey()]) {
       const { folder, store, manifest } = await stored(key);
       const path = join(folder, manifest.stored.name);
-      const whole = readFileSync(path);
-      const longer = Buffer.concat([whole, whole]);
+      const intact = readFileSync(path);
+      const longer = Buffer.concat([intact, intact]);
       for (const damaged of [
         longer,
-        flipped(whole, 0),
-        flipped(whole, whole.length - 1),
-        whole.subarray(0, -1),
+        flipped(intact, 0),
+        flipped(intact, intact.length - 1),
+        intact.subarray(0, -1),
       ]) {
         writeFileSync(path, damaged);
         await assert.rejects(async () => allOf(await readSnapshot(store, manifest, key, NEVER)));
@@ -99,7 +99,7 @@ describe('a stored snapshot', () => {
     }
   });
 
-  it('says which key it wants', async () => {
+  it('reports the ID of the required key if the key is wrong or missing', async () => {
     const key = aKey();
     const { store, manifest } = await stored(key);
     for (const other of [undefined, aKey()]) {
@@ -110,14 +110,14 @@ describe('a stored snapshot', () => {
 });
 
 describe('a manifest', () => {
-  it('of a newer format is refused in words that help', async () => {
+  it('in a newer format is rejected with the format number and a remedy', async () => {
     const { manifest } = await stored(undefined);
     const newer = parseManifest(JSON.stringify({ ...manifest, format: 2 }));
     assert.ok('invalid' in newer);
     assert.match(newer.invalid, /format 2.*newer release/);
   });
 
-  it('tells when any of its values was changed', async () => {
+  it('is reported as damaged if any of its values was changed', async () => {
     const { manifest } = await stored(undefined);
     const text = formatManifest(manifest);
     assert.deepEqual(parseManifest(text), manifest);
@@ -126,7 +126,7 @@ describe('a manifest', () => {
     assert.equal(changed.why, 'damaged');
   });
 
-  it('is nothing less than whole', async () => {
+  it('is rejected if it is incomplete', async () => {
     const { manifest } = await stored(undefined);
     for (const text of ['', '{}', '[]', JSON.stringify({ ...manifest, stored: null })]) {
       assert.ok('invalid' in parseManifest(text));

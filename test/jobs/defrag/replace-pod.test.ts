@@ -12,13 +12,13 @@ function aPod(uid: string, isReady: boolean): Outcome<LiveObject> {
   return { kind: 'done', value: { metadata, status: { conditions } } };
 }
 
-/** What is read of the Pod one time after another, and what an eviction is answered. */
+/** Returns a fake API that answers successive Pod reads with `reads`, and an eviction with `answer`. */
 function anApi(reads: readonly Outcome<LiveObject>[], answer: Outcome<'accepted'>) {
   const left = [...reads];
   const evicted: string[] = [];
   return {
     evicted,
-    read: async () => left.shift() ?? assert.fail('it reads on'),
+    read: async () => left.shift() ?? assert.fail('the Pod was read too often'),
     evict: async (_pod: unknown, uid: string) => {
       evicted.push(uid);
       return answer;
@@ -29,14 +29,14 @@ function anApi(reads: readonly Outcome<LiveObject>[], answer: Outcome<'accepted'
 const ACCEPTED: Outcome<'accepted'> = { kind: 'done', value: 'accepted' };
 
 describe('replacing the Pod of a member', () => {
-  it('waits until another Pod of its name is ready', async (t) => {
+  it('waits until a new Pod with the same name is ready', async (t) => {
     const gone: Outcome<LiveObject> = { kind: 'not-found', message: 'no such Pod' };
     const api = anApi([aPod('a', true), aPod('a', true), gone, aPod('b', false), aPod('b', true)], ACCEPTED);
     assert.deepEqual(await replacePod(api, POD, 60_000, t.signal), { kind: 'replaced' });
     assert.deepEqual(api.evicted, ['a']);
   });
 
-  it('tells a refusal that passes from one that lasts', async (t) => {
+  it('distinguishes a temporary denial from a permanent denial', async (t) => {
     for (const [status, kind] of [
       [429, 'refused-for-now'],
       [403, 'refused'],
@@ -46,9 +46,9 @@ describe('replacing the Pod of a member', () => {
     }
   });
 
-  it('says so where the new Pod does not come', async (t) => {
+  it('reports that the new Pod is not ready after the timeout', async (t) => {
     const api = anApi([aPod('a', true)], ACCEPTED);
     const why = 'the new Pod demo-1 is not ready';
-    assert.deepEqual(await replacePod(api, POD, 0, t.signal), { kind: 'still-away', why });
+    assert.deepEqual(await replacePod(api, POD, 0, t.signal), { kind: 'not-ready', why });
   });
 });

@@ -12,7 +12,7 @@ import fc from '../../support/fast-check.ts';
 import { inChunks } from '../some-bytes.ts';
 
 const ID = 'cdf818194e3a8c32' as EtcdId;
-/** As objects are written in code. */
+/** Generates objects with a prototype, like object literals. */
 const plain = { noNullPrototype: true } as const;
 const bytes = fc.uint8Array({ maxLength: 300 }).map((array) => Buffer.from(array));
 const lease = fc.bigInt({ min: 0n, max: 2n ** 63n - 1n });
@@ -37,7 +37,7 @@ function encoded(changes: readonly Change[]): Buffer {
 }
 
 describe('stored changes', () => {
-  it('are read as they were written, however they come', async () => {
+  it('are decoded unchanged, for any chunk size', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(change, { maxLength: 5 }),
@@ -50,14 +50,14 @@ describe('stored changes', () => {
     );
   });
 
-  it('are refused where they are cut off, empty, or of another cluster', async () => {
+  it('are rejected if they are truncated, empty, or from another cluster', async () => {
     const event = { kind: 'delete', key: Buffer.from('key') } as const;
-    const whole = encoded([{ revision: 2n, seenAtMs: 0, events: [event], leases: [] }]);
-    const refused = (part: Buffer, id = ID): Promise<void> =>
+    const complete = encoded([{ revision: 2n, seenAtMs: 0, events: [event], leases: [] }]);
+    const assertRejected = (part: Buffer, id = ID): Promise<void> =>
       assert.rejects(Array.fromAsync(decodeChanges(inChunks(part), id)), ChangesUnreadableError);
-    await refused(whole.subarray(0, -1));
-    await refused(Buffer.alloc(0));
-    await refused(whole, 'a1' as EtcdId);
-    await refused(Buffer.from('no changes at all'));
+    await assertRejected(complete.subarray(0, -1));
+    await assertRejected(Buffer.alloc(0));
+    await assertRejected(complete, 'a1' as EtcdId);
+    await assertRejected(Buffer.from('no changes at all'));
   });
 });

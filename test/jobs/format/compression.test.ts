@@ -6,18 +6,18 @@ import { decompressed, isDecompressionError } from '../../../src/jobs/format/com
 import { allOf } from '../some-bytes.ts';
 
 const PLAIN = Buffer.alloc(200_000, 'etcd');
-/** As Node writes it where the last bytes and the end come together. */
+/** Node writes this empty frame if the last bytes and the end of the stream arrive together. */
 const WITH_EMPTY_FRAME = Buffer.concat([zstdCompressSync(PLAIN), zstdCompressSync(Buffer.alloc(0))]);
 
-/** A store that is slower to say that it has no more than zstd is to unpack. */
+/** Simulates a store that signals the end of the stream after zstd has finished decompressing. */
 async function* endingLate(chunks: readonly Buffer[], onEnd: () => void): AsyncGenerator<Buffer> {
   yield* chunks;
   await delay(10);
   onEnd();
 }
 
-describe('what is decompressed', () => {
-  it('is read to its end, behind an empty frame too, wherever its chunks are cut', async (t) => {
+describe('decompression', () => {
+  it('reads its source to the end, even after an empty frame, for any chunk boundary', async (t) => {
     for (let cut = 0; cut <= WITH_EMPTY_FRAME.length; cut++) {
       const onEnd = t.mock.fn();
       const chunks = [WITH_EMPTY_FRAME.subarray(0, cut), WITH_EMPTY_FRAME.subarray(cut)];
@@ -26,25 +26,25 @@ describe('what is decompressed', () => {
     }
   });
 
-  it('fails with what its source finds at its very end', async () => {
+  it('fails with an error that its source throws at the very end', async () => {
     const source = endingLate([WITH_EMPTY_FRAME], () => assert.fail('another hash'));
     await assert.rejects(allOf(decompressed(source)), /another hash/);
   });
 
-  it('fails where it is no zstd', async () => {
+  it('fails if the input is not zstd data', async () => {
     await assert.rejects(allOf(decompressed(endingLate([PLAIN, PLAIN], () => {}))), isDecompressionError);
   });
 
-  it('lets go of its source when the reader stops', async () => {
+  it('releases its source when the reader stops', async () => {
     const released = Promise.withResolvers<number>();
     async function* source(): AsyncGenerator<Buffer> {
-      let given = 0;
+      let count = 0;
       try {
-        for (; given < 100; given++) {
+        for (; count < 100; count++) {
           yield zstdCompressSync(Buffer.alloc(10_000_000));
         }
       } finally {
-        released.resolve(given);
+        released.resolve(count);
       }
     }
     for await (const _ of decompressed(source())) {

@@ -6,7 +6,7 @@ import { allOf, flipped, inChunks } from '../some-bytes.ts';
 
 const KEY = seededBytes(32);
 const SEGMENT_BYTES = 65_536;
-/** Plain bytes of the first segment, which also holds what stands ahead, and of each that follows. */
+/** The plaintext size of the first segment, which also holds the header, and of each later segment. */
 const FIRST_BYTES = SEGMENT_BYTES - 40 - 16;
 const NEXT_BYTES = SEGMENT_BYTES - 16;
 
@@ -23,31 +23,31 @@ const open = (sealed: Uint8Array, key: Uint8Array = KEY): Promise<Buffer> =>
   allOf(decrypted(inChunks(sealed), key));
 
 describe('encryption', () => {
-  it('gives back what it was given, whatever its length', async () => {
+  it('round-trips data of any length', async () => {
     for (const length of [0, 1, FIRST_BYTES, FIRST_BYTES + 1, FIRST_BYTES + NEXT_BYTES, 3 * SEGMENT_BYTES]) {
       const plain = seededBytes(length);
       assert.deepEqual(await open(await seal(plain)), plain, `${length} bytes`);
     }
   });
 
-  it('opens what Tink has sealed', async () => {
+  it('decrypts data that Tink encrypted', async () => {
     const { key, sealed, plain } = MADE_BY_TINK;
     assert.equal((await open(Buffer.from(sealed, 'base64'), key)).toString(), plain);
   });
 
-  it('never seals one thing twice alike', async () => {
+  it('never produces the same ciphertext twice', async () => {
     const plain = seededBytes(100);
     assert.notDeepEqual(await seal(plain), await seal(plain));
   });
 
-  it('refuses every change, wherever it is', async () => {
+  it('rejects a modification at any position', async () => {
     const sealed = await seal(seededBytes(2 * SEGMENT_BYTES));
     for (const at of [0, 1, 33, 39, 40, 500, SEGMENT_BYTES - 1, SEGMENT_BYTES, sealed.length - 1]) {
       await assert.rejects(open(flipped(sealed, at)), { code: 'BACKUP_UNDECIPHERABLE' }, `byte ${at}`);
     }
   });
 
-  it('refuses what was cut off, also between two segments, and segments in another order', async () => {
+  it('rejects truncation, even at a segment boundary, and reordered segments', async () => {
     const sealed = await seal(seededBytes(3 * SEGMENT_BYTES));
     const second = sealed.subarray(SEGMENT_BYTES, 2 * SEGMENT_BYTES);
     const third = sealed.subarray(2 * SEGMENT_BYTES, 3 * SEGMENT_BYTES);
@@ -63,7 +63,7 @@ describe('encryption', () => {
     }
   });
 
-  it('says so when the key is another one', async () => {
-    await assert.rejects(open(await seal(seededBytes(100)), seededBytes(32)), /not the key/);
+  it('reports a wrong key', async () => {
+    await assert.rejects(open(await seal(seededBytes(100)), seededBytes(32)), /key is wrong/);
   });
 });

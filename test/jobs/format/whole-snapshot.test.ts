@@ -3,15 +3,15 @@ import { describe, it } from 'node:test';
 import { wholeSnapshot } from '../../../src/jobs/format/whole-snapshot.ts';
 import { allOf, aSnapshot, flipped, inChunks } from '../some-bytes.ts';
 
-describe('a whole snapshot', () => {
-  it('passes unchanged, in chunks of any size', async () => {
+describe('snapshot verification', () => {
+  it('passes a complete snapshot unchanged, in chunks of any size', async () => {
     const snapshot = aSnapshot(5_000);
     for (const chunkBytes of [1, 31, 32, 33, 4_999, 9_999]) {
       assert.deepEqual(await allOf(wholeSnapshot(inChunks(snapshot, chunkBytes))), snapshot);
     }
   });
 
-  it('is told from one that was cut off, or changed on its way', async () => {
+  it('rejects a snapshot that was truncated or modified in transit', async () => {
     const snapshot = aSnapshot(5_000);
     const damaged = [
       Buffer.alloc(0),

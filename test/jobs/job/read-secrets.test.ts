@@ -29,16 +29,16 @@ function settingsOf(store: ApiStore, data: Readonly<Record<string, string>>): St
 }
 
 describe('the Secret of a store', () => {
-  it('may have our key names, those of AWS, or stated ones, with line ends', () => {
+  it('accepts the default, AWS or configured key names, and trims line endings', () => {
     const credentials = { accessKeyId: 'id', secretAccessKey: 'secret' };
-    const stated = {
+    const configured = {
       ...S3,
       credentialsSecret: { name: 'aws', keys: { accessKey: 'user', secretKey: 'password' } },
     };
     for (const [s3, data] of [
       [S3, { accessKey: 'id\n', secretKey: 'secret\r\n' }],
       [S3, { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret' }],
-      [stated, { user: 'id', password: 'secret', accessKey: 'other' }],
+      [configured, { user: 'id', password: 'secret', accessKey: 'other' }],
     ] as const) {
       assert.partialDeepStrictEqual(settingsOf({ storageType: 'S3', s3 }, data), { credentials });
     }
@@ -49,7 +49,7 @@ describe('the Secret of a store', () => {
     assert.partialDeepStrictEqual(temporary, { credentials: { sessionToken: 'token' } });
   });
 
-  it('is an error if it is named and lacks a key, and never means the identity of the Pod', () => {
+  it('causes an error if a required key is missing, and never falls back to the identity of the Pod', () => {
     const azure = { account: 'a', container: 'c', credentialsSecret: { name: 'blob' } };
     const keys = { accessKey: 'id', secretKey: 'secret' };
     const cases: readonly (readonly [ApiStore, Record<string, string>, RegExp])[] = [

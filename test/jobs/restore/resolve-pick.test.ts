@@ -8,7 +8,7 @@ import { resolvePick } from '../../../src/jobs/restore/resolve-pick.ts';
 
 const STEM = 'shop/demo/c1/snapshots/0000000000000000007-20260301T120000Z';
 
-test('a backup is found by the path that its status shows, by a relative path, or by its folder', async (t) => {
+test('a backup is found by the path that its status shows, by a relative path, or by its directory', async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'quorate-pick-'));
   t.after(() => rmSync(root, { recursive: true }));
   mkdirSync(dirname(join(root, STEM)), { recursive: true });

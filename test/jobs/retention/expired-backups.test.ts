@@ -7,7 +7,7 @@ const NOW_MS = Date.parse('2026-03-31T12:30:00Z');
 const HOUR_MS = 3_600_000;
 const NONE: RetentionPolicy = { maxBackups: undefined, maxAgeMs: undefined, keep: undefined };
 
-/** One each hour for `days`, up to now. */
+/** Returns one backup for each hour of the last `days` days. */
 function hourly(days: number): readonly { readonly takenAtMs: number }[] {
   return Array.from({ length: days * 24 }, (_, index) => ({ takenAtMs: NOW_MS - index * HOUR_MS }));
 }
@@ -21,17 +21,17 @@ function keptOf(days: number, policy: Partial<RetentionPolicy>): readonly string
 }
 
 describe('retention', () => {
-  it('removes nothing unless it is told to', () => {
+  it('removes nothing without a policy', () => {
     assert.equal(keptOf(3, {}).length, 72);
   });
 
-  it('keeps so many, and none that is too old', () => {
+  it('enforces the maximum count and the maximum age', () => {
     assert.equal(keptOf(3, { maxBackups: 5 }).length, 5);
     assert.equal(keptOf(3, { maxAgeMs: 10 * HOUR_MS }).length, 11);
     assert.equal(keptOf(3, { maxAgeMs: 10 * HOUR_MS, maxBackups: 3 }).length, 3);
   });
 
-  it('thins out: the last one of each hour, day, week and month', () => {
+  it('keeps the last backup of each hour, day, week and month', () => {
     assert.deepEqual(keptOf(40, { keep: { hourly: 2, daily: 3, weekly: 2, monthly: 2 } }), [
       '2026-03-31T12',
       '2026-03-31T11',
@@ -41,7 +41,7 @@ describe('retention', () => {
     ]);
   });
 
-  it('never removes the newest, and nothing it would not remove alone', () => {
+  it('never removes the newest backup, for any policy', () => {
     const policy = fc.record({
       maxBackups: fc.option(fc.integer({ min: 1, max: 9 }), { nil: undefined }),
       maxAgeMs: fc.option(fc.integer({ min: 1, max: 100 * HOUR_MS }), { nil: undefined }),

@@ -44,7 +44,7 @@ describe('retention', () => {
     assert.deepEqual(await kept(world), ['a1@2', 'a1@3', 'b2@3']);
   });
 
-  it('keeps the last point of each history of its own cluster', async () => {
+  it('keeps the last restore point of each history of its own cluster', async () => {
     const world = new BackupWorld();
     await writeAndBackUp(world, 'nightly', 'nightly', 'nightly');
     world.etcd = world.etcd.rolledBackTo(1n);
@@ -101,16 +101,16 @@ describe('retention', () => {
   it('continues past a locked backup, and reports any failure instead of throwing', async () => {
     const world = new BackupWorld();
     await writeAndBackUp(world, 'nightly', 'nightly', 'nightly');
-    const refuse = (code: StoreErrorCode): void => {
+    const failWith = (code: StoreErrorCode): void => {
       const remove: BackupStore['remove'] = (name, signal) =>
         name.includes('3-2026')
           ? Promise.reject(new StoreError(code, 'no'))
           : world.memory.remove(name, signal);
       world.store = { ...world.memory, remove };
     };
-    refuse('STORE_BUSY');
+    failWith('STORE_BUSY');
     assert.deepEqual(await world.prune({ maxBackups: 1 }), { removed: [], refused: 'no (STORE_BUSY)' });
-    refuse('STORE_OBJECT_LOCKED');
+    failWith('STORE_OBJECT_LOCKED');
     assert.equal((await world.prune({ maxBackups: 1 })).refused, 'no (STORE_OBJECT_LOCKED)');
     assert.deepEqual(await kept(world), ['a1@3', 'a1@4']);
   });

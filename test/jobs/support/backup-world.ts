@@ -1,4 +1,7 @@
-/** The shipped backup, archive, retention and catalog code around a model of etcd, a store in memory and a virtual clock. */
+/**
+ * Runs the real backup, archive, retention and catalog code against a model of etcd, an in-memory store and a virtual
+ * clock.
+ */
 
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -118,7 +121,7 @@ export class BackupWorld {
 
   async startArchive(): Promise<void> {
     await this.pass(1);
-    const [stop, seen] = [new AbortController(), this.news.length];
+    const [stop, notificationCount] = [new AbortController(), this.news.length];
     const onNews = (news: ArchiveNews): void => {
       this.news.push(news);
       this.state = afterNews(this.state, news);
@@ -143,7 +146,7 @@ export class BackupWorld {
     });
     over.catch(() => undefined);
     this.#archive = { stop, over };
-    await this.heard('follows', seen);
+    await this.heard('follows', notificationCount);
     await this.synced();
     await this.pass(1);
   }
@@ -155,7 +158,7 @@ export class BackupWorld {
     await archive?.over;
   }
 
-  /** Waits for a notification of this kind, from the index `from` on. Rejects if the archive ends first. */
+  /** Waits for a notification of this kind at index `from` or later. Rejects if the archive stops first. */
   heard(kind: ArchiveNews['kind'], from = 0): Promise<void> {
     return this.#until(() => this.news.slice(from).some((each) => each.kind === kind));
   }
@@ -180,7 +183,7 @@ export class BackupWorld {
     );
   }
 
-  /** Returns the keys that a restore would give. */
+  /** Returns the keys that a restore would produce. */
   async restore(pick: FolderPick = {}, key = this.key): Promise<Keys> {
     const {
       history,
@@ -202,7 +205,7 @@ export class BackupWorld {
     return keys;
   }
 
-  /** The same, as the sorted names of the keys. */
+  /** Returns the sorted names of the keys that a restore would produce. */
   async names(pick: FolderPick = {}, key = this.key): Promise<string> {
     return Object.keys(await this.restore(pick, key))
       .toSorted()
@@ -213,8 +216,8 @@ export class BackupWorld {
     return { namespace: 'team', name: 'demo', ...this.cluster };
   }
 
-  async #until(isSo: () => boolean): Promise<void> {
-    while (!isSo()) {
+  async #until(condition: () => boolean): Promise<void> {
+    while (!condition()) {
       await Promise.race([this.#changed.promise, this.#archive?.over]);
     }
   }

@@ -6,7 +6,7 @@ export type MemoryStore = BackupStore & {
   readonly objects: Map<string, { bytes: Buffer; modifiedAtMs: number }>;
 };
 
-/** A store in memory whose modification times come from `nowMs`. */
+/** Creates an in-memory store whose modification times come from `nowMs`. */
 export function aMemoryStore(nowMs: () => number = Date.now): MemoryStore {
   const objects: MemoryStore['objects'] = new Map();
   return {

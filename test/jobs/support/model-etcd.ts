@@ -85,10 +85,10 @@ export class ModelEtcd {
     }
   }
 
-  hash(asked: bigint): Answer<HashKv> {
-    const revision = asked === 0n ? this.revision : asked;
+  hash(requested: bigint): Answer<HashKv> {
+    const revision = requested === 0n ? this.revision : requested;
     const { compactRevision } = this;
-    if (revision > this.revision || (asked !== 0n && asked < compactRevision)) {
+    if (revision > this.revision || (requested !== 0n && requested < compactRevision)) {
       return { kind: 'unknown', why: 'the revision is compacted, or in the future' };
     }
     const kept = [...this.states].filter(([at]) => at >= compactRevision && at <= revision);
