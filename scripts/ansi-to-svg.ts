@@ -1,10 +1,10 @@
 /**
- * Turns lines of terminal text into a picture. It knows the colours and attributes that quorate and tmux
- * use (ECMA-48 SGR: bold, dim, the eight basic colours) and drops every other sequence.
+ * Renders lines of terminal output as an SVG image. Supports the colors and attributes that quorate and tmux use
+ * (ECMA-48 SGR: bold, dim and the eight basic colors), and drops all other escape sequences.
  */
-type Look = { readonly bold: boolean; readonly dim: boolean; readonly colour: string };
+type TextStyle = { readonly bold: boolean; readonly dim: boolean; readonly color: string };
 
-type Run = { readonly text: string; readonly column: number; readonly look: Look };
+type Run = { readonly text: string; readonly column: number; readonly style: TextStyle };
 
 const THEME = {
   background: '#0d1117',
@@ -12,22 +12,22 @@ const THEME = {
   text: '#c9d1d9',
   dim: '#7d8590',
   // Black, red, green, yellow, blue, magenta, cyan, white.
-  colours: ['#484f58', '#ff7b72', '#56d364', '#e3b341', '#79c0ff', '#d2a8ff', '#39c5cf', '#f0f6fc'],
+  colors: ['#484f58', '#ff7b72', '#56d364', '#e3b341', '#79c0ff', '#d2a8ff', '#39c5cf', '#f0f6fc'],
 } as const;
 
-/** Widths are forced, so every machine's own monospaced font gives the same layout. */
+/** Text widths are fixed, so the layout is the same with any monospaced font. */
 const CELL = { width: 8, height: 18, fontSize: 13 } as const;
 const PADDING = 16;
 
-/** An SVG document that shows `lines`, which may hold SGR sequences, on `columns` columns. */
+/** Returns an SVG document that shows `lines` in a terminal `columns` wide. The lines can contain SGR sequences. */
 export function ansiToSvg(lines: readonly string[], columns: number): string {
   const width = columns * CELL.width + 2 * PADDING;
   const height = lines.length * CELL.height + 2 * PADDING;
-  let look = plain();
+  let style = defaultStyle();
   const texts: string[] = [];
   for (const [row, line] of lines.entries()) {
-    const parsed = runsOf(line, look);
-    look = parsed.look;
+    const parsed = runsOf(line, style);
+    style = parsed.style;
     texts.push(...parsed.runs.map((run) => textOf(run, row)));
   }
   return [
@@ -41,64 +41,67 @@ export function ansiToSvg(lines: readonly string[], columns: number): string {
   ].join('\n');
 }
 
-function plain(): Look {
-  return { bold: false, dim: false, colour: THEME.text };
+function defaultStyle(): TextStyle {
+  return { bold: false, dim: false, color: THEME.text };
 }
 
 const SEQUENCE = /\u001b(?:\[([0-9;?]*)([A-Za-z])|[()][A-Z0-9])/g;
 
-function runsOf(line: string, start: Look): { readonly runs: readonly Run[]; readonly look: Look } {
+function runsOf(
+  line: string,
+  start: TextStyle,
+): { readonly runs: readonly Run[]; readonly style: TextStyle } {
   const runs: Run[] = [];
-  let look = start;
+  let style = start;
   let column = 0;
   let from = 0;
   const add = (text: string): void => {
-    // Blanks are left out, not drawn: viewers differ in what they make of several in a row.
+    // Position each run instead of drawing spaces, because viewers render consecutive spaces differently.
     for (const word of text.matchAll(/\S+(?: \S+)*/g)) {
-      runs.push({ text: word[0], column: column + word.index, look });
+      runs.push({ text: word[0], column: column + word.index, style });
     }
     column += text.length;
   };
   for (const match of line.matchAll(SEQUENCE)) {
     add(line.slice(from, match.index));
     from = match.index + match[0].length;
-    look = match[2] === 'm' ? lookAfter(look, match[1] ?? '') : look;
+    style = match[2] === 'm' ? applyCodes(style, match[1] ?? '') : style;
   }
   add(line.slice(from));
-  return { runs, look };
+  return { runs, style };
 }
 
-function lookAfter(before: Look, codes: string): Look {
-  return codes.split(';').map(Number).reduce<Look>(lookAfterCode, before);
+function applyCodes(before: TextStyle, codes: string): TextStyle {
+  return codes.split(';').map(Number).reduce<TextStyle>(applyCode, before);
 }
 
-function lookAfterCode(look: Look, code: number): Look {
+function applyCode(style: TextStyle, code: number): TextStyle {
   switch (code) {
     case 0:
-      return plain();
+      return defaultStyle();
     case 1:
-      return { ...look, bold: true };
+      return { ...style, bold: true };
     case 2:
-      return { ...look, dim: true };
+      return { ...style, dim: true };
     case 22:
-      return { ...look, bold: false, dim: false };
+      return { ...style, bold: false, dim: false };
     case 39:
-      return { ...look, colour: THEME.text };
+      return { ...style, color: THEME.text };
     default:
-      return { ...look, colour: THEME.colours[code - 30] ?? look.colour };
+      return { ...style, color: THEME.colors[code - 30] ?? style.color };
   }
 }
 
-function textOf({ text, column, look }: Run, row: number): string {
+function textOf({ text, column, style }: Run, row: number): string {
   const x = PADDING + column * CELL.width;
   const y = PADDING + row * CELL.height + CELL.fontSize;
-  const colour = look.dim && look.colour === THEME.text ? THEME.dim : look.colour;
-  const weight = look.bold ? ' font-weight="bold"' : '';
+  const color = style.dim && style.color === THEME.text ? THEME.dim : style.color;
+  const weight = style.bold ? ' font-weight="bold"' : '';
   const forced = `textLength="${text.length * CELL.width}" lengthAdjust="spacingAndGlyphs"`;
-  return `<text x="${x}" y="${y}" fill="${colour}"${weight} ${forced}>${escaped(text)}</text>`;
+  return `<text x="${x}" y="${y}" fill="${color}"${weight} ${forced}>${escaped(text)}</text>`;
 }
 
-/** Text as SVG takes it. */
+/** Escapes text for use in SVG. */
 export function escaped(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

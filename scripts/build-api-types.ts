@@ -1,7 +1,8 @@
 /**
- * Builds the types of our kinds for users' own TypeScript, as `import type { EtcdCluster } from 'quorate/api'`:
+ * Builds the type declarations of the custom resources, which users import with `import type { EtcdCluster } from
+ * 'quorate/api'`:
  *
- *     node scripts/build-api-types.ts [FOLDER]
+ *     node scripts/build-api-types.ts [DIRECTORY]
  */
 import { execFileSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';

@@ -1,9 +1,9 @@
 /**
- * Builds the image with the first builder of this machine that works:
+ * Builds the image with the first working image builder on this machine:
  *
  *     node scripts/build-image.ts NAME:TAG
  *
- * The time of its files is $SOURCE_DATE_EPOCH, or that of the last commit.
+ * File timestamps are set to $SOURCE_DATE_EPOCH, or by default to the time of the last commit.
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { chooseBuilder } from './image/builders.ts';
 const root = join(import.meta.dirname, '..');
 const [name] = process.argv.slice(2);
 if (name === undefined) {
-  process.stderr.write('node scripts/build-image.ts NAME:TAG\n');
+  process.stderr.write('Usage: node scripts/build-image.ts NAME:TAG\n');
   process.exit(2);
 }
 const choice = chooseBuilder((program, args) => outputOf(program, args) !== undefined);
@@ -30,7 +30,7 @@ const { status } = spawnSync(program, build(name, epoch), {
 });
 process.exit(status ?? 1);
 
-/** What it writes, trimmed; undefined when it is missing or fails. */
+/** Returns the trimmed output of a program, or undefined if the program is missing or fails. */
 function outputOf(program: string, args: readonly string[]): string | undefined {
   const { status: code, stdout } = spawnSync(program, args, { cwd: root, encoding: 'utf8' });
   return code === 0 ? stdout.trim() : undefined;

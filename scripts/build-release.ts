@@ -1,10 +1,10 @@
 /**
- * Writes all that a release has into one folder, the same bytes from the same commit, whoever runs it:
+ * Writes all release artifacts into one directory. The build is reproducible: the same commit gives the same bytes.
  *
- *     node scripts/build-release.ts --version=1.2.3 [--folder=FOLDER] [--url=ADDRESS] [--repository=NAME]
+ *     node scripts/build-release.ts --version=1.2.3 [--folder=DIRECTORY] [--url=ADDRESS] [--repository=NAME]
  *
- * `--url`: where that folder will be served. `--repository`: the image repository that the chart and
- * install.yaml refer to. `make release` runs this script.
+ * `--url` is the address at which the directory will be served. `--repository` is the image repository that the chart
+ * and install.yaml refer to. `make release` runs this script.
  */
 import { rmSync } from 'node:fs';
 import { mkdir, mkdtemp, rename } from 'node:fs/promises';
@@ -37,26 +37,26 @@ const { values } = parseArgs({
 const { version, repository } = values;
 const folder = resolve(values.folder || join(root, 'dist', 'release', version));
 
-const refusal = await releaseRefusal({ version, repository, folder, root });
-if (refusal !== undefined) {
-  process.stderr.write(`${refusal}\n`);
+const problem = await releaseRefusal({ version, repository, folder, root });
+if (problem !== undefined) {
+  process.stderr.write(`${problem}\n`);
   process.exit(2);
 }
 try {
-  settleEnvironment();
+  normalizeEnvironment();
   await build();
   process.stdout.write(`${folder}\n`);
 } catch (error) {
-  process.stderr.write(`No release: ${error instanceof Error ? error.message : error}\n`);
+  process.stderr.write(`The release build failed: ${error instanceof Error ? error.message : error}\n`);
   process.exitCode = 1;
 }
 
-/** Whatever is run from here on does as it does everywhere, on the Node of the lock file. */
-function settleEnvironment(): void {
+/** Makes child processes behave the same on every machine, and run on the Node version from the lock file. */
+function normalizeEnvironment(): void {
   process.umask(0o022);
   const path = `${dirname(process.execPath)}:${process.env['PATH']}`;
   Object.assign(process.env, { LC_ALL: 'C', TZ: 'UTC', PATH: path });
-  // Of the make that runs this, and what people give to each tar and each Node.
+  // Remove variables from the calling make, and user settings that affect tar and Node.
   for (const name of ['MAKEFLAGS', 'MAKELEVEL', 'VERSION', 'TAR_OPTIONS', 'NODE_OPTIONS']) {
     delete process.env[name];
   }
@@ -64,32 +64,33 @@ function settleEnvironment(): void {
 
 async function build(): Promise<void> {
   const helm = await ensureGoTool(HELM);
-  const facts = await runTool('git', ['log', '-1', '--no-show-signature', '--format=%H %ct'], root);
-  const [commit = '', time = ''] = facts.split(' ');
+  const lastCommit = await runTool('git', ['log', '-1', '--no-show-signature', '--format=%H %ct'], root);
+  const [commit = '', time = ''] = lastCommit.split(' ');
   const epochSeconds = Number(time);
   await mkdir(join(root, 'dist'), { recursive: true });
   await mkdir(dirname(folder), { recursive: true });
-  // On the disk of node_modules, which is linked, and on that of the release, which is there at once or not at all.
-  const workshop = await mkdtemp(join(root, 'dist', '.release-'));
-  const parts = await mkdtemp(join(dirname(folder), '.release-'));
-  removeAtEnd([workshop, parts]);
-  await buildParts({
+  // The workspace must be on the same file system as node_modules, which is hard-linked. The artifacts must be on the
+  // same file system as the release, which appears in one atomic rename.
+  const workspace = await mkdtemp(join(root, 'dist', '.release-'));
+  const artifacts = await mkdtemp(join(dirname(folder), '.release-'));
+  removeOnExit([workspace, artifacts]);
+  await buildArtifacts({
     version,
-    root: join(workshop, 'sources'),
-    folder: parts,
-    scratch: join(workshop, 'scratch'),
+    root: join(workspace, 'sources'),
+    folder: artifacts,
+    scratch: join(workspace, 'scratch'),
     commit,
     epochSeconds,
     created: new Date(epochSeconds * 1_000).toISOString().replace('.000', ''),
     helm,
     url: values.url || undefined,
   });
-  await settleAttributes(parts, epochSeconds);
-  await rename(parts, folder);
+  await settleAttributes(artifacts, epochSeconds);
+  await rename(artifacts, folder);
 }
 
-/** However this process ends, unless it is killed. */
-function removeAtEnd(folders: readonly string[]): void {
+/** Removes the directories when this process exits for any reason other than SIGKILL. */
+function removeOnExit(folders: readonly string[]): void {
   process.once('exit', () => {
     for (const each of folders) {
       rmSync(each, { recursive: true, force: true });
@@ -100,25 +101,25 @@ function removeAtEnd(folders: readonly string[]): void {
   }
 }
 
-async function buildParts(release: Release): Promise<void> {
-  const { scratch, folder: parts } = release;
+async function buildArtifacts(release: Release): Promise<void> {
+  const { scratch, folder: artifacts } = release;
   await mkdir(scratch);
-  tell('the sources');
+  printStep('the sources');
   await stageSources(root, release.root, version);
   if (repository !== '') {
     await setImageRepository(release.root, repository);
   }
-  tell('the image');
+  printStep('the image');
   await writeImage(release);
-  tell('package, chart, manifests and plugin');
+  printStep('the npm package, chart, manifests and plugin');
   await writePackage(release);
   await writeChart(release);
   await writeManifests(release);
   await writePlugin(release);
   await writeBill(release);
-  await writeChecksums(parts);
+  await writeChecksums(artifacts);
 }
 
-function tell(what: string): void {
+function printStep(what: string): void {
   process.stderr.write(`Building ${what} …\n`);
 }

@@ -1,8 +1,8 @@
 /**
- * Writes what is shipped of others: `sbom.cdx.json` (CycloneDX) and `licences.txt` (name, version, licence), from the
- * lock file and without a network:
+ * Lists the third-party packages that quorate ships, in `sbom.cdx.json` (CycloneDX) and `licences.txt` (name, version
+ * and license). Reads only the lock file, and needs no network:
  *
- *     node scripts/build-sbom.ts [FOLDER]
+ *     node scripts/build-sbom.ts [DIRECTORY]
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -13,13 +13,13 @@ import { billOfMaterials } from './supply/sbom.ts';
 const root = join(import.meta.dirname, '..');
 const folder = resolve(process.argv[2] ?? join(root, 'dist'));
 const { name } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-const bill = billOfMaterials(root, name);
-const told = new Set(bill.components.map((component) => component['bom-ref']));
-// The lock file also keeps what a library would take up if we shipped it, such as TypeScript.
-const shipped = readLockFile(root).filter((each) => told.has(`${each.name}@${each.version}`));
+const sbom = billOfMaterials(root, name);
+const inSbom = new Set(sbom.components.map((component) => component['bom-ref']));
+// The lock file also lists optional dependencies of libraries that are not shipped, such as TypeScript.
+const shipped = readLockFile(root).filter((each) => inSbom.has(`${each.name}@${each.version}`));
 
 mkdirSync(folder, { recursive: true });
-writeFileSync(join(folder, 'sbom.cdx.json'), `${JSON.stringify(bill, undefined, 2)}\n`);
+writeFileSync(join(folder, 'sbom.cdx.json'), `${JSON.stringify(sbom, undefined, 2)}\n`);
 writeFileSync(join(folder, 'licences.txt'), licenceList(shipped));
 
 const findings = licenceFindings(shipped);

@@ -1,7 +1,7 @@
 /**
- * Bundles the programs into `dist/bin`: one file starts faster and takes less memory than hundreds. `quorate.cjs`
- * and `backup.cjs` are the product and go into the image; `playground.cjs` is what people run on their machine, and
- * `kubectl-etcd.cjs` a part of that for kubectl. Beside `dist/bin` is for each what the licences of the packages in it want to be passed on.
+ * Bundles the programs into `dist/bin`, because one file starts faster and uses less memory than hundreds of files.
+ * `quorate.cjs` and `backup.cjs` go into the image. `playground.cjs` runs on the user's machine, and `kubectl-etcd.cjs`
+ * is the kubectl plugin. For each bundle, a file in `dist` holds the license texts of its third-party packages.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,8 +12,8 @@ import { readLockFile } from './supply/lock-file.ts';
 import { noticesOf } from './supply/notices.ts';
 
 /**
- * Of client-node the operator uses what reads kubeconfigs. Its other imports (API models, OIDC, proxies) cost
- * 20 MB and 80 ms; what needs them fails by name.
+ * The operator uses only the kubeconfig loader of client-node. The other imports (API models, OIDC, proxies) cost 20 MB
+ * and 80 ms, so they are replaced by a stub that throws a descriptive error.
  */
 const CLIENT_NODE_UNUSED =
   /^(undici|socks|socks-proxy-agent|hpagent|openid-client|jsonpath-plus|rfc4648)$|gen\/index|middleware/;
@@ -21,10 +21,10 @@ const CLIENT_NODE_UNUSED =
 const root = join(import.meta.dirname, '..');
 
 await Promise.all([
-  bundle('src/main.ts', 'quorate.cjs', 'LICENSES-OF-OTHERS'),
-  bundle('src/jobs/main.ts', 'backup.cjs', 'LICENSES-OF-OTHERS-BACKUP'),
-  bundle('src/playground/main.ts', 'playground.cjs', 'LICENSES-OF-OTHERS-PLAYGROUND'),
-  bundle('src/plugin/main.ts', 'kubectl-etcd.cjs', 'LICENSES-OF-OTHERS-KUBECTL-ETCD'),
+  bundle('src/main.ts', 'quorate.cjs', 'THIRD_PARTY_LICENSES'),
+  bundle('src/jobs/main.ts', 'backup.cjs', 'THIRD_PARTY_LICENSES-BACKUP'),
+  bundle('src/playground/main.ts', 'playground.cjs', 'THIRD_PARTY_LICENSES-PLAYGROUND'),
+  bundle('src/plugin/main.ts', 'kubectl-etcd.cjs', 'THIRD_PARTY_LICENSES-KUBECTL-ETCD'),
 ]);
 
 async function bundle(entry: string, program: string, notices: string): Promise<void> {
@@ -39,7 +39,7 @@ async function bundle(entry: string, program: string, notices: string): Promise<
     format: 'cjs',
     minify: true,
     sourcemap: 'linked',
-    // Whole licences go beside it.
+    // The full license texts are written to a separate file.
     legalComments: 'none',
     charset: 'ascii',
     logLevel: 'error',
@@ -49,9 +49,9 @@ async function bundle(entry: string, program: string, notices: string): Promise<
       '@grpc/proto-loader': join(root, 'scripts', 'slim', 'proto-loader.cjs'),
     },
     define: { 'import.meta.dirname': '__dirname', 'import.meta.url': 'ownUrl' },
-    // Azure's library makes a `require` of its own.
+    // The Azure SDK creates its own `require` from `import.meta.url`.
     banner: { js: "const ownUrl = require('node:url').pathToFileURL(__filename).href;" },
-    plugins: [parsedProtos, ownVersion(root), leavingOut(CLIENT_NODE_UNUSED)],
+    plugins: [parsedProtos, ownVersion(root), stubImports(CLIENT_NODE_UNUSED)],
   });
   const inputs = Object.values(metafile.outputs).flatMap((output) =>
     Object.entries(output.inputs).flatMap(([path, { bytesInOutput }]) => (bytesInOutput > 0 ? [path] : [])),
@@ -59,7 +59,7 @@ async function bundle(entry: string, program: string, notices: string): Promise<
   writeFileSync(join(root, 'dist', notices), noticesOf(root, inputs, readLockFile(root)));
 }
 
-function leavingOut(unused: RegExp): Plugin {
+function stubImports(unused: RegExp): Plugin {
   const stub = join(root, 'scripts', 'slim', 'left-out.cjs');
   return {
     name: 'leaving-out',

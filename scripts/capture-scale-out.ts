@@ -1,6 +1,6 @@
 /**
- * Takes the picture of docs/benchmarks.md: grows a cluster that runs on the Kubernetes of KUBECONFIG from three to
- * five members, and draws what its people see into `docs/scale-out.svg`.
+ * Captures the screenshot for docs/benchmarks.md. Scales an etcd cluster in the Kubernetes cluster of KUBECONFIG from
+ * three to five members, and renders the kubectl output into `docs/scale-out.svg`.
  *
  *     KUBECTL=… node scripts/capture-scale-out.ts NAMESPACE CLUSTER
  */
@@ -14,13 +14,13 @@ const root = join(import.meta.dirname, '..');
 const COLUMNS = 132;
 const LIMIT_MS = 120_000;
 const SIZE = 5;
-/** The newest; older ones are of other changes. */
+/** How many of the newest Events to show. Older Events belong to other changes. */
 const EVENTS = 12;
 
 const KUBECTL = process.env['KUBECTL'] ?? 'kubectl';
 const [namespace, cluster] = process.argv.slice(2);
 if (namespace === undefined || cluster === undefined) {
-  process.stderr.write('capture-scale-out: give a namespace and the name of a cluster of three members\n');
+  process.stderr.write('capture-scale-out: specify a namespace and the name of a three-member cluster\n');
   process.exit(2);
 }
 
@@ -30,13 +30,13 @@ const lines = [
   ...run('events', `--for=etcd/${cluster}`, '--no-headers').slice(0, 1),
   ...run('events', `--for=etcd/${cluster}`, '--no-headers').slice(-EVENTS),
 ];
-writeFileSync(join(root, 'docs', 'scale-out.svg'), ansiToSvg(lines.map(fitted), COLUMNS));
+writeFileSync(join(root, 'docs', 'scale-out.svg'), ansiToSvg(lines.map(truncate), COLUMNS));
 
 function prompt(args: readonly string[]): string {
   return `\u001b[1;32m$\u001b[0m \u001b[1mkubectl ${args.join(' ')}\u001b[0m`;
 }
 
-/** The command and what it says. @throws Error when it fails */
+/** Runs kubectl, and returns the command line and its output. @throws Error if the command fails */
 function run(...args: readonly string[]): readonly string[] {
   const { status, stdout, stderr } = spawnSync(KUBECTL, ['--namespace', String(namespace), ...args], {
     encoding: 'utf8',
@@ -48,7 +48,7 @@ function run(...args: readonly string[]): readonly string[] {
   return [prompt(args), ...stdout.trimEnd().split('\n')];
 }
 
-/** The command and what it says until all members serve. */
+/** Runs kubectl until all members are ready, and returns the command line and its output. */
 async function watch(...args: readonly string[]): Promise<readonly string[]> {
   const seen = [prompt(args)];
   const signal = AbortSignal.timeout(LIMIT_MS);
@@ -69,7 +69,7 @@ async function watch(...args: readonly string[]): Promise<readonly string[]> {
   return seen;
 }
 
-function fitted(line: string): string {
-  const room = COLUMNS + (line.length - line.replaceAll(/\u001b\[[0-9;]*m/g, '').length);
-  return line.length > room ? `${line.slice(0, room - 1)}…` : line;
+function truncate(line: string): string {
+  const width = COLUMNS + (line.length - line.replaceAll(/\u001b\[[0-9;]*m/g, '').length);
+  return line.length > width ? `${line.slice(0, width - 1)}…` : line;
 }

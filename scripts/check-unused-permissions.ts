@@ -1,6 +1,6 @@
 /**
  * Fails if the operator, the agents or a Job have an RBAC permission that no e2e test used. No single test group uses
- * all permissions, so this script reads the audit logs that the last run of each e2e group left.
+ * all permissions, so this script reads the audit logs from the last run of each e2e group.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

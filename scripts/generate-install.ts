@@ -1,4 +1,6 @@
-/** Writes manifests/install.yaml and admission.yaml from the Helm chart; builds Helm from its Go module if need be. */
+/**
+ * Generates manifests/install.yaml and admission.yaml from the Helm chart. Builds Helm from its Go module if necessary.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { renderInstall } from './chart/render-install.ts';

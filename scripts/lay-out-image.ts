@@ -1,10 +1,10 @@
 /**
- * Lays out the files of the image in a folder that is empty or absent:
+ * Writes the files of the image to a directory that is empty or does not exist:
  *
- *     node scripts/lay-out-image.ts FOLDER [--with-base]
+ *     node scripts/lay-out-image.ts DIRECTORY [--with-base]
  *
- * The Dockerfile copies such a folder onto its base image. `--with-base` adds Node and what it needs, for
- * machines that have no docker-compatible builder. Files get the time of $SOURCE_DATE_EPOCH, or 1970.
+ * The Dockerfile copies this directory onto its base image. `--with-base` adds Node and its dependencies, for machines
+ * without a Docker-compatible builder. File timestamps are set to $SOURCE_DATE_EPOCH, or by default to 1970.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -18,7 +18,7 @@ const { values, positionals } = parseArgs({
 const [folder] = positionals;
 if (folder === undefined || (existsSync(folder) && readdirSync(folder).length > 0)) {
   process.stderr.write(
-    'node scripts/lay-out-image.ts FOLDER [--with-base]: FOLDER must be empty or absent\n',
+    'Usage: node scripts/lay-out-image.ts DIRECTORY [--with-base]. DIRECTORY must be empty or not exist.\n',
   );
   process.exit(2);
 }

@@ -1,7 +1,6 @@
 /**
- * Checks every manifest: kubeconform against the schemas of Kubernetes and of our kinds, kube-score against what
- * is allowed and yet unwise. Exits with 1 when something is found that no exception excuses, or when an exception
- * excuses nothing.
+ * Lints every manifest: kubeconform validates it against the Kubernetes and CRD schemas, and kube-score checks best
+ * practices. Exits with 1 if a finding has no exception, or if an exception is unused.
  */
 
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -22,43 +21,43 @@ const root = join(import.meta.dirname, '..');
 const schemas = await mkdtemp(join(tmpdir(), 'kube-schemas-'));
 try {
   const sources = await readSources(root, await ensureGoTool(HELM));
-  const found = [...(await conformance(sources)), ...(await scores(sources))];
+  const found = [...(await runKubeconform(sources)), ...(await runKubeScore(sources))];
   process.stderr.write(found.map((line) => `${line}\n`).join(''));
   const objects = sources.reduce((sum, source) => sum + source.objects.length, 0);
   process.stdout.write(
-    `${objects} objects from ${sources.length} sources against Kubernetes ${KUBERNETES_VERSION}: ${found.length} findings\n`,
+    `Checked ${objects} objects from ${sources.length} sources against Kubernetes ${KUBERNETES_VERSION}: ${found.length} findings\n`,
   );
   process.exitCode = found.length === 0 ? 0 : 1;
 } finally {
   await rm(schemas, { recursive: true, force: true });
 }
 
-async function conformance(sources: readonly ManifestSource[]): Promise<readonly string[]> {
+async function runKubeconform(sources: readonly ManifestSource[]): Promise<readonly string[]> {
   const all = sources.flatMap(({ objects }) => objects);
   await writeSchemas(root, schemas, new Set(all.map(({ apiVersion }) => apiVersion)));
   const program = await ensureGoTool(KUBECONFORM);
-  const excused = new Set(Object.keys(KUBECONFORM_EXCEPTIONS));
-  const idle = [...excused].filter((type) => !all.some((object) => typeOf(object) === type));
-  const lines = idle.map((type) => `kubeconform: the exception for ${type} excuses nothing`);
+  const skippedTypes = new Set(Object.keys(KUBECONFORM_EXCEPTIONS));
+  const unused = [...skippedTypes].filter((type) => !all.some((object) => typeOf(object) === type));
+  const lines = unused.map((type) => `kubeconform: the exception for ${type} is unused`);
   for (const source of sources) {
-    const wrong = await kubeconform(program, source, schemas, excused);
-    lines.push(...wrong.map((text) => `${source.name}: ${text} (kubeconform)`));
+    const violations = await kubeconform(program, source, schemas, skippedTypes);
+    lines.push(...violations.map((text) => `${source.name}: ${text} (kubeconform)`));
   }
   return lines;
 }
 
-async function scores(sources: readonly ManifestSource[]): Promise<readonly string[]> {
+async function runKubeScore(sources: readonly ManifestSource[]): Promise<readonly string[]> {
   const program = await ensureGoTool(KUBE_SCORE);
   const used = new Set<KubeScoreException>();
   const lines: string[] = [];
   for (const source of sources) {
     const findings = await kubeScore(program, source, KUBERNETES_VERSION);
-    const left = unexcused(findings, KUBE_SCORE_EXCEPTIONS, used);
-    lines.push(...left.map(({ check, text }) => `${source.name}: ${text} (kube-score ${check})`));
+    const remaining = unexcused(findings, KUBE_SCORE_EXCEPTIONS, used);
+    lines.push(...remaining.map(({ check, text }) => `${source.name}: ${text} (kube-score ${check})`));
   }
-  const idle = KUBE_SCORE_EXCEPTIONS.filter((exception) => !used.has(exception));
+  const unused = KUBE_SCORE_EXCEPTIONS.filter((exception) => !used.has(exception));
   return [
     ...lines,
-    ...idle.map(({ check, finding }) => `kube-score: the exception for ${check} ${finding} excuses nothing`),
+    ...unused.map(({ check, finding }) => `kube-score: the exception for ${check} ${finding} is unused`),
   ];
 }

@@ -1,10 +1,9 @@
 /**
- * Runs the operator on this machine, for the cluster that KUBECONFIG names, which it has to reach as far as the
- * Pods' addresses:
+ * Runs the operator on this machine against the cluster in KUBECONFIG. This machine needs a route to the Pod addresses.
  *
  *     node scripts/run-operator.ts AGENT_IMAGE [OPTION OF quorate operator]…
  *
- * Brings the cluster our definitions first. An operator that is at work there already must be stopped.
+ * Applies the CRDs first. Stop any operator that is already running in the cluster.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,7 +19,7 @@ const others = operatorsAtWork(mustRun([program, 'get', 'leases', '-A', '-o', 'j
 if (others.length > 0) {
   const stop = 'kubectl -n quorate-system scale deployment/quorate-operator --replicas=0';
   process.stderr.write(
-    `Other operators are at work: ${others.join(', ')}. Stop them, for instance: ${stop}\n`,
+    `Other operators are running: ${others.join(', ')}. Stop them first, for example with: ${stop}\n`,
   );
   process.exit(1);
 }

@@ -12,13 +12,13 @@ import { filesOfSuite, SUITES } from './test-suites.ts';
 import { prepareTools } from './tools/test-tools.ts';
 
 const root = join(import.meta.dirname, '..');
-/** For two cores. Contract tests mostly wait for etcd; scenarios start many processes. */
+/** Tuned for two cores. Contract tests mostly wait for etcd, whereas scenario tests start many processes. */
 const FILES_AT_ONCE: Readonly<Record<string, number>> = { contract: 3 };
 const FILES_AT_ONCE_DEFAULT = 2;
-/** No test may take longer; the slowest build a cluster on a loaded machine. */
+/** The timeout for every test. The slowest tests form a cluster on a loaded machine. */
 const TEST_TIMEOUT_MS = 300_000;
 
-/** Lines and functions only: branches of stripped TypeScript are counted wrongly. */
+/** Checks only lines and functions, because branch coverage is miscounted for type-stripped TypeScript. */
 const COVERAGE = [
   '--experimental-test-coverage',
   '--test-coverage-include=src/**',

@@ -1,10 +1,13 @@
-/** How a test ended, for every reporter. */
+/** Interprets test results for all reporters. */
 import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
 
 export type TestOutcome = Extract<TestEvent, { type: 'test:pass' | 'test:fail' }>;
 
-/** A file stands for itself where it registers nothing; if it fails by that, it is a failure. */
+/**
+ * Returns whether the event is the passing result of a file that registers no tests. A failure of such a file still
+ * counts.
+ */
 export function isFileWithoutTests({ type, data }: TestOutcome): boolean {
   return type === 'test:pass' && data.name.endsWith('.test.ts');
 }
@@ -16,17 +19,26 @@ export function verdictOf({ type, data }: TestOutcome): 'passed' | 'failed' | 's
   return type === 'test:pass' ? 'passed' : 'failed';
 }
 
-/** Of a file that fails outside its tests node:test says only "test failed"; `asides` are that file's last lines. */
-export function failureText(error: Error, asides: readonly string[] = []): string {
+/**
+ * Describes a failure. If a file fails outside its tests, node:test only reports "test failed", so `lastLines` adds the
+ * file's last output.
+ */
+export function failureText(error: Error, lastLines: readonly string[] = []): string {
   if ('exitCode' in error && 'signal' in error) {
-    return [`its process ended with ${error.signal ?? `exit code ${error.exitCode}`}`, ...asides].join('\n');
+    return [
+      `the test process exited with ${error.signal ?? `exit code ${error.exitCode}`}`,
+      ...lastLines,
+    ].join('\n');
   }
   return inspect(error.cause ?? error, { depth: 6 });
 }
 
 export type TestCount = { passed: number; failed: number; skipped: number };
 
-/** Nothing where no test ran: a run that was left out is no run of zero tests. */
+/**
+ * Returns the totals line, or an empty string if no test ran, so that a skipped run does not look like a run of zero
+ * tests.
+ */
 export function totalLine({ passed, failed, skipped }: TestCount): string {
   return passed + failed + skipped === 0 ? '' : `${passed} passed, ${failed} failed, ${skipped} skipped\n`;
 }

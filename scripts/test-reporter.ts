@@ -1,7 +1,7 @@
 /**
- * A calm reporter for node:test: one line a file, failures in full where they happen and once more at the end,
- * one closing line that counts. The spec reporter prints every cell of every table. Of a long log often only the
- * end is kept, and a failure that nobody can read is a failure that nobody mends.
+ * A compact reporter for node:test. Prints one line for each file, each failure in full when it occurs and again at the
+ * end, and a final line with the totals. The built-in spec reporter would print every case of every table-driven test.
+ * Failures are repeated because often only the end of a long log is kept.
  */
 import { relative, resolve } from 'node:path';
 import type { TestEvent } from 'node:test/reporters';
@@ -19,26 +19,32 @@ type Tally = {
   readonly total: TestCount;
   readonly files: Map<string, TestCount>;
   readonly failures: string[];
-  /** The last lines of each file's stderr and diagnostics: all that explains a file that fails outside its tests. */
-  readonly asides: Map<string, readonly string[]>;
+  /**
+   * The last lines of each file's stderr and diagnostics, which are the only explanation if a file fails outside its
+   * tests.
+   */
+  readonly lastLines: Map<string, readonly string[]>;
 };
 
-/** How many failures are told once more: with more than these the first ones say enough. */
-const RETOLD_MAX = 20;
-/** Lines of each of them: its place, its message and the values that differ; the rest stands above. */
-const RETOLD_LINES_MAX = 12;
-/** Room for an uncaught error with its stack. */
-const ASIDE_LINES_MAX = 30;
+/** How many failures are repeated at the end. If there are more, the first ones are sufficient. */
+const REPEATED_FAILURES_MAX = 20;
+/**
+ * How many lines of each failure are repeated: its location, its message and the differing values. The full text is
+ * printed earlier.
+ */
+const REPEATED_LINES_MAX = 12;
+/** Enough for an uncaught error with its stack trace. */
+const LAST_LINES_MAX = 30;
 
 export default async function* report(source: AsyncIterable<TestEvent>): AsyncGenerator<string> {
-  const tally: Tally = { total: emptyCount(), files: new Map(), failures: [], asides: new Map() };
+  const tally: Tally = { total: emptyCount(), files: new Map(), failures: [], lastLines: new Map() };
   for await (const event of source) {
     const line = lineFor(event, tally);
     if (line !== '') {
       yield line;
     }
   }
-  yield retold(tally.failures);
+  yield summarizeFailures(tally.failures);
   yield totalLine(tally.total);
 }
 
@@ -51,7 +57,7 @@ function lineFor(event: TestEvent, tally: Tally): string {
       return event.data.message;
     case 'test:stderr':
     case 'test:diagnostic':
-      keepAside(tally, resolve(event.data.file ?? ''), event.data.message);
+      recordLastLines(tally, resolve(event.data.file ?? ''), event.data.message);
       return '';
     case 'test:summary':
       return event.data.file === undefined
@@ -64,7 +70,7 @@ function lineFor(event: TestEvent, tally: Tally): string {
   }
 }
 
-/** Suites only group tests, so they are not counted; one that fails of itself is shown all the same. */
+/** Counts a test result, and returns the text to print. Suites are not counted, but their own failures are shown. */
 function countOutcome(event: TestOutcome, tally: Tally): string {
   const { data } = event;
   if (isFileWithoutTests(event)) {
@@ -80,27 +86,27 @@ function countOutcome(event: TestOutcome, tally: Tally): string {
     return '';
   }
   const { error } = event.data.details;
-  const text = failureText(error, tally.asides.get(data.file ?? ''));
-  const failure = `✗ ${place(data.file, data.line)} ${data.name}\n${indent(text)}\n`;
-  // A suite that fails by its tests has nothing to add to what they say.
+  const text = failureText(error, tally.lastLines.get(data.file ?? ''));
+  const failure = `✗ ${locationOf(data.file, data.line)} ${data.name}\n${indent(text)}\n`;
+  // Do not repeat a suite that failed only because its tests failed.
   if (!('failureType' in error && error.failureType === 'subtestsFailed')) {
     tally.failures.push(failure);
   }
   return failure;
 }
 
-function keepAside({ asides }: Tally, file: string, message: string): void {
-  asides.set(file, [...(asides.get(file) ?? []), message.trimEnd()].slice(-ASIDE_LINES_MAX));
+function recordLastLines({ lastLines }: Tally, file: string, message: string): void {
+  lastLines.set(file, [...(lastLines.get(file) ?? []), message.trimEnd()].slice(-LAST_LINES_MAX));
 }
 
-function retold(failures: readonly string[]): string {
-  const shown = failures.slice(0, RETOLD_MAX).map((failure) => {
+function summarizeFailures(failures: readonly string[]): string {
+  const shown = failures.slice(0, REPEATED_FAILURES_MAX).map((failure) => {
     const lines = failure.trimEnd().split('\n');
-    return lines.length <= RETOLD_LINES_MAX
+    return lines.length <= REPEATED_LINES_MAX
       ? failure
-      : `${lines.slice(0, RETOLD_LINES_MAX).join('\n')}\n    …\n`;
+      : `${lines.slice(0, REPEATED_LINES_MAX).join('\n')}\n    …\n`;
   });
-  return shown.length === 0 ? '' : `\nWhat failed, once more:\n${shown.join('')}`;
+  return shown.length === 0 ? '' : `\nSummary of failures:\n${shown.join('')}`;
 }
 
 function countOf(tally: Tally, file: string): TestCount {
@@ -120,16 +126,16 @@ function fileLine(
 ): string {
   const mark = summary.success ? '✓' : '✗';
   const skipped = count.skipped > 0 ? `, ${count.skipped} skipped` : '';
-  // Tests made by an imported table are counted where the table stands, which has no line of its own.
+  // Tests from an imported table are counted under the file of the table, which has no line of its own.
   const counted = count.passed > 0 ? `: ${count.passed} passed${skipped}` : '';
-  return `${mark} ${place(file)}${counted} (${(summary.duration_ms / 1000).toFixed(1)} s)\n`;
+  return `${mark} ${locationOf(file)}${counted} (${(summary.duration_ms / 1000).toFixed(1)} s)\n`;
 }
 
 function coverageLine(totals: { coveredLinePercent: number; coveredFunctionPercent: number }): string {
   return `coverage of src: ${totals.coveredLinePercent.toFixed(1)} % of lines, ${totals.coveredFunctionPercent.toFixed(1)} % of functions\n`;
 }
 
-function place(file: string | undefined, line?: number): string {
+function locationOf(file: string | undefined, line?: number): string {
   const path = file === undefined ? '' : relative(process.cwd(), file);
   return line === undefined ? path : `${path}:${line}`;
 }

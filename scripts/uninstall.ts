@@ -1,9 +1,9 @@
-/** Takes operator and definitions out of the cluster that KUBECONFIG names; `FORCE=1` takes etcd clusters along. */
+/** Removes the operator and the CRDs from the cluster in KUBECONFIG. `FORCE=1` also deletes all etcd clusters. */
 import { join } from 'node:path';
 import { uninstall } from './cluster/uninstall.ts';
 import { runCommand } from './e2e/run-command.ts';
 
-/** kubectl keeps its own time. */
+/** A backstop, because kubectl enforces its own timeouts. */
 const KUBECTL_TIMEOUT_MS = 15 * 60_000;
 
 const program = process.env['KUBECTL'] ?? 'kubectl';
@@ -12,12 +12,12 @@ const manifests = { operator: join(folder, 'install.yaml'), admission: join(fold
 const result = uninstall(
   (args) => {
     const { code, stdout, stderr } = runCommand([program, ...args], { timeoutMs: KUBECTL_TIMEOUT_MS });
-    return code === 0 ? { ok: true, output: stdout } : { ok: false, complaint: stderr.trim() };
+    return code === 0 ? { ok: true, output: stdout } : { ok: false, stderr: stderr.trim() };
   },
   manifests,
   process.env['FORCE'] === '1',
 );
 if (result.kind === 'refused') {
-  process.stderr.write(`Nothing was uninstalled: ${result.why}\n`);
+  process.stderr.write(`The operator was not uninstalled: ${result.why}\n`);
   process.exitCode = 1;
 }

@@ -1,9 +1,12 @@
-/** Whether a Kubernetes knows the kinds in `manifests/admission.yaml`: ValidatingAdmissionPolicy v1, since 1.30. */
+/**
+ * Detects whether a Kubernetes cluster supports ValidatingAdmissionPolicy v1 (since 1.30), which
+ * `manifests/admission.yaml` uses.
+ */
 
-/** What kubectl is to be asked. */
+/** The kubectl arguments that list the admission resources. */
 export const LIST_POLICIES = ['api-resources', '--api-group=admissionregistration.k8s.io', '--output=name'];
 
-/** What it says. */
+/** Returns whether the output of that kubectl command lists ValidatingAdmissionPolicy. */
 export function knowsPolicies(output: string): boolean {
   return /^validatingadmissionpolicies\./m.test(output);
 }

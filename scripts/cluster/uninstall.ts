@@ -1,40 +1,40 @@
-/** What `make uninstall` does: takes operator and definitions out of the cluster, unless etcd clusters would go with them. */
+/** Implements `make uninstall`: removes the operator and the CRDs, unless that would also delete etcd clusters. */
 import { knowsPolicies, LIST_POLICIES } from './admission-policies.ts';
 
-/** Runs kubectl; its output, or what it complained of. */
+/** Runs kubectl, and returns its output or its error message. */
 export type Kubectl = (
   args: readonly string[],
-) => { readonly ok: true; readonly output: string } | { readonly ok: false; readonly complaint: string };
+) => { readonly ok: true; readonly output: string } | { readonly ok: false; readonly stderr: string };
 
 export type Uninstalled = { readonly kind: 'done' } | { readonly kind: 'refused'; readonly why: string };
 
-const DEFINITION = 'customresourcedefinition/etcdclusters.etcd.etcd.io';
-/** Pods end within their grace period, a minute by default; some come after others. */
+const CLUSTER_CRD = 'customresourcedefinition/etcdclusters.etcd.etcd.io';
+/** Pods terminate within their grace period, one minute by default, and some Pods terminate one after another. */
 const REMOVAL_TIMEOUT = '--timeout=300s';
 
-/** The files that were applied. */
+/** The paths of the manifests that were applied. */
 export type Manifests = {
   readonly operator: string;
-  /** Known to Kubernetes 1.30 and newer. */
+  /** Requires Kubernetes 1.30 or newer. */
   readonly admission: string;
 };
 
 /**
- * Deletes what `manifests` name. Definitions take their objects along, and an EtcdCluster waits for an operator to
- * let it go: so clusters are deleted first, and only with `force`. That they cannot be listed does not mean that
- * there are none.
+ * Deletes the objects in `manifests`. Deleting a CRD deletes its objects, and the finalizer of an EtcdCluster needs a
+ * running operator. Clusters are therefore deleted first, and only with `force`. A failure to list the clusters does
+ * not mean that there are none.
  */
 export function uninstall(kubectl: Kubectl, manifests: Manifests, force: boolean): Uninstalled {
-  const defined = kubectl(['get', DEFINITION, '--ignore-not-found', '--output=name']);
+  const defined = kubectl(['get', CLUSTER_CRD, '--ignore-not-found', '--output=name']);
   if (!defined.ok) {
-    return refused(`whether there are etcd clusters is unknown: ${defined.complaint}`);
+    return refused(`failed to check for etcd clusters: ${defined.stderr}`);
   }
   const isDefined = defined.output.trim() !== '';
   if (isDefined) {
     const format = '--output=jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}{"\\n"}{end}';
     const listed = kubectl(['get', 'etcdclusters', '--all-namespaces', format]);
     if (!listed.ok) {
-      return refused(`whether there are etcd clusters is unknown: ${listed.complaint}`);
+      return refused(`failed to check for etcd clusters: ${listed.stderr}`);
     }
     const clusters = listed.output
       .trim()
@@ -42,32 +42,36 @@ export function uninstall(kubectl: Kubectl, manifests: Manifests, force: boolean
       .filter((line) => line !== '');
     if (clusters.length > 0 && !force) {
       return refused(
-        `these etcd clusters would be deleted, too: ${clusters.join(', ')}. Delete them yourself, or say FORCE=1`,
+        `these etcd clusters would also be deleted: ${clusters.join(', ')}. Delete them first, or set FORCE=1`,
       );
     }
     if (clusters.length > 0) {
       const deleted = kubectl(['delete', 'etcdclusters', '--all', '--all-namespaces', REMOVAL_TIMEOUT]);
       if (!deleted.ok) {
-        return refused(`the etcd clusters are not gone, so the operator stays: ${deleted.complaint}`);
+        return refused(
+          `failed to delete the etcd clusters, so the operator stays installed: ${deleted.stderr}`,
+        );
       }
     }
   }
   const kinds = kubectl(LIST_POLICIES);
   if (!kinds.ok) {
-    return refused(`whether there are admission policies is unknown: ${kinds.complaint}`);
+    return refused(`failed to check for admission policy support: ${kinds.stderr}`);
   }
   if (isDefined) {
-    // One that was under way waits for the operator to let it go, too.
+    // The finalizer of a restore in progress also needs the operator.
     const restores = kubectl(['delete', 'etcdrestores', '--all', '--all-namespaces', REMOVAL_TIMEOUT]);
     if (!restores.ok) {
-      return refused(`the restores are not gone, so the operator stays: ${restores.complaint}`);
+      return refused(
+        `failed to delete the EtcdRestores, so the operator stays installed: ${restores.stderr}`,
+      );
     }
   }
-  // First: they would judge what they no longer know the kinds of.
+  // Delete the admission policies first, because they refer to the kinds that the CRDs define.
   const files = [...(knowsPolicies(kinds.output) ? [manifests.admission] : []), manifests.operator];
   const names = files.map((file) => `--filename=${file}`);
   const removed = kubectl(['delete', '--ignore-not-found', REMOVAL_TIMEOUT, ...names]);
-  return removed.ok ? { kind: 'done' } : refused(removed.complaint);
+  return removed.ok ? { kind: 'done' } : refused(removed.stderr);
 }
 
 function refused(why: string): Uninstalled {

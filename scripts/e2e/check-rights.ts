@@ -1,4 +1,7 @@
-/** Least privilege, proved by a run: what operator and agents were granted is what they used. */
+/**
+ * Verifies least privilege in a test run: the permissions of the operator and the agents must match the calls that they
+ * made.
+ */
 import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { parseAllDocuments } from 'yaml';
 import { callsInAuditLog } from '../rights/audit-log.ts';
@@ -8,7 +11,7 @@ import { TEST_PREFIX } from './clear-namespaces.ts';
 import { MANIFEST } from './install-operator.ts';
 import type { DeploymentPlace } from './operator-manifest.ts';
 
-/** Where the audit log was when the run began; what others did before is none of its business. */
+/** The audit log and its size at the start of the run. Earlier entries are ignored. */
 export type RightsCheck = { readonly auditLog: string; readonly fromByte: number };
 
 export function beginRightsCheck(auditLog: string): RightsCheck {
@@ -16,8 +19,9 @@ export function beginRightsCheck(auditLog: string): RightsCheck {
 }
 
 /**
- * What the calls since then say. Of an operator that is no `deployment` nothing is said: it calls as whoever runs it.
- * @throws Error where there is no audit log, or something that is none
+ * Checks the calls since the start of the run. The operator is skipped if `deployment` is undefined, because it then
+ * uses the credentials of the user who runs it.
+ * @throws Error if the audit log is missing or invalid
  */
 export function endRightsCheck(
   { auditLog, fromByte }: RightsCheck,
@@ -25,7 +29,9 @@ export function endRightsCheck(
   isWhole: boolean,
 ): RightsVerdict {
   if (!existsSync(auditLog)) {
-    throw new Error(`QUORATE_E2E_AUDIT_LOG names no file: ${auditLog}; is the API server told to write one?`);
+    throw new Error(
+      `The audit log in QUORATE_E2E_AUDIT_LOG does not exist: ${auditLog}. Configure the API server to write it.`,
+    );
   }
   const log = readFileSync(auditLog).subarray(fromByte).toString('utf8');
   // A test group keeps this part of the log for `scripts/check-unused-permissions.ts`.
@@ -36,7 +42,10 @@ export function endRightsCheck(
   return judgeAuditLog([log], deployment, isWhole);
 }
 
-/** Compares the calls in `logs` with the granted permissions. Unused ones count only if `isWhole`. */
+/**
+ * Compares the calls in `logs` with the granted permissions. Unused permissions are reported only if `isFullRun` is
+ * true.
+ */
 export function judgeAuditLog(
   logs: readonly string[],
   deployment: DeploymentPlace | undefined,
@@ -45,13 +54,13 @@ export function judgeAuditLog(
   return judgeRun({
     calls: logs.flatMap((log) => callsInAuditLog(log)),
     isTests: (namespace) => namespace.startsWith(TEST_PREFIX),
-    operator: deployment === undefined ? undefined : operatorRights(deployment),
+    operator: deployment === undefined ? undefined : operatorPermissionsOf(deployment),
     isWhole,
   });
 }
 
-/** Its ServiceAccount has the Deployment's name. */
-function operatorRights(deployment: DeploymentPlace): OperatorRights {
+/** Returns the operator's permissions. Its ServiceAccount has the same name as the Deployment. */
+function operatorPermissionsOf(deployment: DeploymentPlace): OperatorRights {
   const { namespace, name } = deployment;
   const objects = parseAllDocuments(readFileSync(MANIFEST, 'utf8')).map((each): unknown => each.toJS());
   return {

@@ -1,4 +1,7 @@
-/** A reporter for tests of minutes: a line for each, with its time and what it measured; failures in full. */
+/**
+ * A reporter for tests that take minutes. Prints one line for each test with its duration and measurements, and
+ * failures in full.
+ */
 import { appendFileSync } from 'node:fs';
 import type { TestEvent } from 'node:test/reporters';
 import { failureText, isFileWithoutTests, type TestOutcome, totalLine, verdictOf } from '../test-outcome.ts';
@@ -10,7 +13,7 @@ export default async function* report(source: AsyncIterable<TestEvent>): AsyncGe
     if ((event.type === 'test:pass' || event.type === 'test:fail') && !isFileWithoutTests(event)) {
       count[verdictOf(event)] += 1;
       const line = lineOf(event);
-      keepFailure(event, line);
+      saveFailure(event, line);
       recordTest(event);
       yield line;
     } else if (event.type === 'test:diagnostic' && event.data.file !== undefined) {
@@ -22,8 +25,8 @@ export default async function* report(source: AsyncIterable<TestEvent>): AsyncGe
   yield totalLine(count);
 }
 
-/** Told once more when all is over: what is read of a long run is its end. */
-function keepFailure({ type }: TestOutcome, line: string): void {
+/** Saves a failure, which is printed again at the end of the run because users mostly read the end of a long log. */
+function saveFailure({ type }: TestOutcome, line: string): void {
   const file = process.env['QUORATE_E2E_FAILURES'];
   if (type === 'test:fail' && file !== undefined) {
     appendFileSync(file, line);

@@ -1,49 +1,61 @@
-/** How an end-to-end run is set: by KUBECONFIG, a command that loads images, and a few wishes, all in the environment. */
+/**
+ * Reads the settings of an end-to-end run from the environment: KUBECONFIG, a command that loads images, and a few
+ * options.
+ */
 import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 
-/** `auth` is TLS with etcd's own authentication. */
+/** `auth` is TLS plus etcd authentication. */
 export const SECURITY_MODES = ['plain', 'tls', 'auth'] as const;
 
 export type SecurityMode = (typeof SECURITY_MODES)[number];
 
 export type E2eSettings = {
-  /** `kubectl` of the cluster's version. */
+  /** A `kubectl` that matches the cluster's version. */
   readonly kubectl: string;
-  /** Called as `… NAME:TAG FOLDER --entrypoint JSON --user UID`; undefined: the nodes pull all images. */
+  /** Called as `… NAME:TAG DIRECTORY --entrypoint JSON --user UID`. If undefined, the nodes pull all images. */
   readonly loadImage: readonly string[] | undefined;
-  /** An image that the nodes have or pull; undefined: it is laid out here and loaded. */
+  /** An image that the nodes have or can pull. If undefined, the image is built here and loaded into the nodes. */
   readonly image: string | undefined;
-  /** Where the image that is laid out here belongs, without a tag. */
+  /** The repository for an image that is built here, without a tag. */
   readonly repository: string;
-  /** Whether nodes get etcd's images from their registry, although there is a command to load them. */
+  /** Whether the nodes pull the etcd images from their registry, even though `loadImage` is set. */
   readonly nodesPullEtcd: boolean;
-  /** In the cluster, from its manifest; or a process of this machine for each test, which has to reach Pods. */
+  /**
+   * `in-cluster` installs the operator from its manifest. `host` runs a local process for each test, which needs a
+   * route to the Pods.
+   */
   readonly operator: 'in-cluster' | 'host';
-  /** Called as `… NODE stop|start|cut|heal`; undefined: no test pulls a node's plug. */
+  /** Called as `… NODE stop|start|cut|heal`. If undefined, no test stops or partitions a node. */
   readonly nodectl: readonly string[] | undefined;
-  /** Restarts the API server and returns; undefined: no test does. */
+  /** A command that restarts the API server and then exits. If undefined, no test restarts the API server. */
   readonly restartApi: readonly string[] | undefined;
-  /** The API server's audit log, by `scripts/rights/audit-policy.yaml`; undefined: nobody compares rights with calls. */
+  /**
+   * The API server's audit log, written with `scripts/rights/audit-policy.yaml`. If undefined, RBAC permissions are not
+   * checked.
+   */
   readonly auditLog: string | undefined;
-  /** Leave the CustomResourceDefinitions as they are: others use the cluster, with another version of them. */
+  /** Leaves the CustomResourceDefinitions unchanged, for a shared cluster that uses another version of them. */
   readonly keepDefinitions: boolean;
-  /** How many test files run side by side, and as many of those that mostly wait, each with one cluster at a time. */
+  /**
+   * How many test files run in parallel, each with one cluster at a time. The same number of mostly idle files run in
+   * addition.
+   */
   readonly filesAtOnce: number;
-  /** How clusters are secured where a test does not say it itself. */
+  /** The security mode of clusters, unless a test sets its own. */
   readonly security: SecurityMode;
-  /** Leave everything in the cluster as it is at the end. */
+  /** Skips the cleanup of the cluster at the end of the run. */
   readonly keep: boolean;
-  /** Where failed tests leave what they saw; undefined: a new folder of the system's for temporary files. */
+  /** Where failed tests save their diagnostics. Defaults to a new temporary directory. */
   readonly artefacts: string | undefined;
 };
 
-/** Two clusters at a time are what two cores carry. */
+/** Two cores can run two clusters at a time. */
 const FILES_AT_ONCE_DEFAULT = 2;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The settings in `environment`, or everything that is wrong with it, one sentence each. */
+/** Returns the settings in `environment`, or one sentence for each invalid setting. */
 export function readSettings(
   environment: Environment,
   hasManifest: boolean,
@@ -60,16 +72,16 @@ export function readSettings(
     ...kubeconfigProblems(environment['KUBECONFIG']),
     ...(loadImage === undefined && image === undefined
       ? [
-          'QUORATE_E2E_LOAD_IMAGE is not set: name a command that gives an image to every node, such as scripts/e2e/load-into-kind, or set QUORATE_E2E_IMAGE to an image that the nodes can pull',
+          'QUORATE_E2E_LOAD_IMAGE is not set: set it to a command that loads an image into every node, such as scripts/e2e/load-into-kind, or set QUORATE_E2E_IMAGE to an image that the nodes can pull',
         ]
       : []),
     ...(operator === 'in-cluster' && !hasManifest
-      ? ['QUORATE_E2E_OPERATOR is in-cluster, and there is no manifests/install.yaml: run `make manifests`']
+      ? ['QUORATE_E2E_OPERATOR is in-cluster, but there is no manifests/install.yaml: run `make manifests`']
       : []),
     ...(operator === 'in-cluster' || operator === 'host'
       ? []
       : [`QUORATE_E2E_OPERATOR is "${operator}"; it must be in-cluster or host`]),
-    ...wishProblems({ filesAtOnce, security }, text),
+    ...optionProblems({ filesAtOnce, security }, text),
     ...pathProblems({ QUORATE_E2E_ARTEFACTS: artefacts, QUORATE_E2E_AUDIT_LOG: auditLog }),
   ];
   if (problems.length > 0 || security === undefined || (operator !== 'in-cluster' && operator !== 'host')) {
@@ -93,10 +105,10 @@ export function readSettings(
   };
 }
 
-/** Named on purpose: nobody's tests shall run in whatever cluster their kubectl happens to point at. */
+/** Requires an explicit KUBECONFIG, so that tests never run in whichever cluster kubectl happens to point to. */
 function kubeconfigProblems(kubeconfig: string | undefined): readonly string[] {
   if (kubeconfig === undefined || kubeconfig === '') {
-    return ['KUBECONFIG is not set: name the kubeconfig of a cluster that tests may use'];
+    return ['KUBECONFIG is not set: set it to the kubeconfig of a cluster that the tests can use'];
   }
   return kubeconfig.split(':').some((path) => existsSync(path))
     ? []
@@ -109,20 +121,20 @@ function pathProblems(paths: Environment): readonly string[] {
   );
 }
 
-/** A program and its arguments, separated by blanks; there is no shell to quote for. */
+/** Splits a program and its arguments at whitespace. No shell is involved, so quoting is not supported. */
 function commandOf(text: string | undefined): readonly string[] | undefined {
   const words = text?.split(/\s+/).filter((word) => word !== '') ?? [];
   return words.length === 0 ? undefined : words;
 }
 
-function wishProblems(
+function optionProblems(
   { filesAtOnce, security }: { readonly filesAtOnce: number; readonly security: SecurityMode | undefined },
   text: (name: string) => string | undefined,
 ): readonly string[] {
   return [
     ...(Number.isInteger(filesAtOnce) && filesAtOnce >= 1
       ? []
-      : [`QUORATE_E2E_FILES_AT_ONCE is "${text('FILES_AT_ONCE')}"; it must be a whole number from 1 on`]),
+      : [`QUORATE_E2E_FILES_AT_ONCE is "${text('FILES_AT_ONCE')}"; it must be a whole number of at least 1`]),
     ...(security === undefined
       ? [`QUORATE_E2E_SECURITY is "${text('SECURITY')}"; it must be ${SECURITY_MODES.join(', ')}`]
       : []),

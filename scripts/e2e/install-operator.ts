@@ -1,4 +1,4 @@
-/** Puts the definitions of our objects and, if it is to run there, the operator into the cluster, and takes them out again. */
+/** Installs the CRDs and, in `in-cluster` mode, the operator. Also removes the operator after the run. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { knowsPolicies, LIST_POLICIES } from '../cluster/admission-policies.ts';
@@ -10,26 +10,26 @@ import { mustRun, runCommand } from './run-command.ts';
 const root = join(import.meta.dirname, '..', '..');
 export const MANIFEST = join(root, 'manifests', 'install.yaml');
 const ADMISSION = join(root, 'manifests', 'admission.yaml');
-const DEFINITIONS = join(root, 'manifests', 'crd');
+const CRDS = join(root, 'manifests', 'crd');
 const FIELD_MANAGER = 'quorate-e2e';
 
-/** A Pod on a node that has the image is there within seconds. */
+/** A Pod starts within seconds on a node that has the image. */
 const ROLLOUT_SECONDS_MAX = 120;
 const REMOVAL_SECONDS_MAX = 120;
 
 export type InstalledOperator = {
-  /** Undefined: it runs on this machine, one for each test. */
+  /** Undefined if each test runs its own operator on this machine. */
   readonly deployment: DeploymentPlace | undefined;
-  /** Takes away what was put there; the definitions stay, since other people's clusters would go with them. */
+  /** Removes the installed objects, except for the CRDs. Deleting the CRDs would also delete other users' clusters. */
   readonly remove: () => void;
 };
 
-/** @throws Error when another operator is at work, or something cannot be installed */
+/** Installs the CRDs and the operator. @throws Error if another operator is running, or if the installation fails */
 export function installOperator(settings: E2eSettings, image: string): InstalledOperator {
   const { kubectl } = settings;
   if (!settings.keepDefinitions) {
-    mustRun([kubectl, 'apply', '--server-side', '--force-conflicts', '-f', DEFINITIONS]);
-    mustRun([kubectl, 'wait', '--for=condition=Established', '--timeout=60s', '-f', DEFINITIONS]);
+    mustRun([kubectl, 'apply', '--server-side', '--force-conflicts', '-f', CRDS]);
+    mustRun([kubectl, 'wait', '--for=condition=Established', '--timeout=60s', '-f', CRDS]);
   }
   if (settings.operator === 'host') {
     return { deployment: undefined, remove: () => undefined };
@@ -37,7 +37,7 @@ export function installOperator(settings: E2eSettings, image: string): Installed
   const others = operatorsAtWork(mustRun([kubectl, 'get', 'leases', '-A', '-o', 'json']), Date.now());
   if (others.length > 0) {
     throw new Error(
-      `other operators are at work in this cluster: ${others.join(', ')}. Stop them, or set QUORATE_E2E_OPERATOR=host`,
+      `other operators are running in this cluster: ${others.join(', ')}. Stop them, or set QUORATE_E2E_OPERATOR=host`,
     );
   }
   const { manifest, deployment } = withImage(readFileSync(MANIFEST, 'utf8'), image);
@@ -46,8 +46,8 @@ export function installOperator(settings: E2eSettings, image: string): Installed
   if (hasPolicies) {
     apply(kubectl, readFileSync(ADMISSION, 'utf8'));
   }
-  const place = ['-n', deployment.namespace, `deployment/${deployment.name}`];
-  mustRun([kubectl, 'rollout', 'status', ...place, `--timeout=${ROLLOUT_SECONDS_MAX}s`], {
+  const target = ['-n', deployment.namespace, `deployment/${deployment.name}`];
+  mustRun([kubectl, 'rollout', 'status', ...target, `--timeout=${ROLLOUT_SECONDS_MAX}s`], {
     timeoutMs: ROLLOUT_SECONDS_MAX * 1_500,
   });
   return {

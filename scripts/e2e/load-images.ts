@@ -1,4 +1,4 @@
-/** Gives the nodes what they cannot pull: the program's image, and etcd's of every tested version. */
+/** Loads the images that the nodes cannot pull: the quorate image, and the etcd image of every tested version. */
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
@@ -12,23 +12,23 @@ import type { E2eSettings } from './e2e-settings.ts';
 import { isOnEveryNode } from './node-images.ts';
 import { mustRun } from './run-command.ts';
 
-/** Where the API's default says etcd's images are. */
+/** The default etcd image repository in the API. */
 const ETCD_REPOSITORY = 'quay.io/coreos/etcd';
-const ETCD_PROGRAMS = ['etcd', 'etcdctl', 'etcdutl'] as const;
-/** Where it is published; see `go-tools.ts`. */
+const ETCD_BINARIES = ['etcd', 'etcdctl', 'etcdutl'] as const;
+/** The published name of the image; see `go-tools.ts`. */
 export const S3_IMAGE = `docker.io/versity/versitygw:${VERSITYGW.version}`;
-/** `nonroot` of distroless images, as whom everything runs. */
+/** The `nonroot` user of distroless images, which runs all containers. */
 const USER = '65532';
 const ENTRYPOINT: readonly string[] = ['/usr/local/bin/node', '/app/bin/quorate.cjs'];
 
-/** A build of one etcd release from its Go modules takes minutes. */
+/** Building one etcd release from its Go modules takes minutes. */
 const INSTALL_MS_MAX = 30 * 60_000;
-/** 200 MB to each of a few nodes, on a busy machine. */
+/** Allows for copying 200 MB to each of a few nodes on a busy machine. */
 const LOAD_MS_MAX = 5 * 60_000;
 
 const root = join(import.meta.dirname, '..', '..');
 
-/** Bundles the sources and lays out the image in `folder`; the image's program is the bundle in there. */
+/** Bundles the sources, and writes the image's files, including that bundle, to `folder`. */
 export function layOutImage(folder: string): void {
   mustRun([process.execPath, join(root, 'scripts', 'bundle.ts')]);
   mustRun([process.execPath, join(root, 'scripts', 'lay-out-image.ts'), folder, '--with-base'], {
@@ -36,7 +36,10 @@ export function layOutImage(folder: string): void {
   });
 }
 
-/** The image to test, on every node: the one that is named, or the one in `folder`, tagged by its content. */
+/**
+ * Returns the image to test. Unless the settings name an image, loads the files in `folder` into every node, tagged
+ * with their content hash.
+ */
 export function provideImage(settings: E2eSettings, folder: string): string {
   if (settings.image !== undefined) {
     return settings.image;
@@ -46,7 +49,10 @@ export function provideImage(settings: E2eSettings, folder: string): string {
   return image;
 }
 
-/** etcd's images out of the binaries that the local clusters run; `folder` is for laying them out. */
+/**
+ * Builds etcd images from the binaries that local clusters use, and loads them into the nodes. `folder` is a staging
+ * directory.
+ */
 export async function provideEtcd(settings: E2eSettings, folder: string): Promise<void> {
   if (settings.loadImage === undefined || settings.nodesPullEtcd) {
     return;
@@ -54,7 +60,7 @@ export async function provideEtcd(settings: E2eSettings, folder: string): Promis
   for (const text of TESTED_ETCD_VERSIONS) {
     const version = parseEtcdVersion(text);
     if (version === undefined) {
-      throw new Error(`"${text}" is no etcd version`);
+      throw new Error(`"${text}" is not an etcd version`);
     }
     const deps = installDeps(process.env, () => undefined);
     const found = await installEtcd(version, deps, AbortSignal.timeout(INSTALL_MS_MAX));
@@ -63,21 +69,21 @@ export async function provideEtcd(settings: E2eSettings, folder: string): Promis
     }
     const rootfs = join(folder, text);
     mkdirSync(join(rootfs, 'usr', 'local', 'bin'), { recursive: true });
-    for (const program of ETCD_PROGRAMS) {
+    for (const program of ETCD_BINARIES) {
       copyFileSync(found[program], join(rootfs, 'usr', 'local', 'bin', program));
     }
     load(settings, `${ETCD_REPOSITORY}:v${text}`, rootfs, ['/usr/local/bin/etcd']);
   }
 }
 
-/** A store for backups that speaks S3. */
+/** Loads the image of an S3-compatible server for backups into the nodes. */
 export async function provideS3(settings: E2eSettings, folder: string): Promise<void> {
   if (settings.loadImage === undefined || settings.nodesPullEtcd) {
     return;
   }
-  const folderOfPrograms = join(folder, 'usr', 'local', 'bin');
-  mkdirSync(folderOfPrograms, { recursive: true });
-  copyFileSync(await ensureGoTool(VERSITYGW), join(folderOfPrograms, 'versitygw'));
+  const binDirectory = join(folder, 'usr', 'local', 'bin');
+  mkdirSync(binDirectory, { recursive: true });
+  copyFileSync(await ensureGoTool(VERSITYGW), join(binDirectory, 'versitygw'));
   load(settings, S3_IMAGE, folder, ['/usr/local/bin/versitygw']);
 }
 
@@ -88,7 +94,7 @@ function load(settings: E2eSettings, image: string, folder: string, entrypoint: 
   mustRun(loadingCommand(settings.loadImage ?? [], image, folder, entrypoint), { timeoutMs: LOAD_MS_MAX });
 }
 
-/** The words of `loadImage` for the files in `folder`, which are ours unless `entrypoint` says otherwise. */
+/** Returns the `loadImage` command line for the files in `folder`. The default entry point is the quorate program. */
 export function loadingCommand(
   loadImage: readonly string[],
   image: string,

@@ -10,7 +10,7 @@ const nodesSchema = v.object({
   ),
 });
 
-/** Whether every node says that it has `image`, by the answer of `kubectl get nodes -o json`. */
+/** Returns whether every node reports `image` in the output of `kubectl get nodes -o json`. */
 export function isOnEveryNode(nodes: string, image: string): boolean {
   const { items } = v.parse(nodesSchema, JSON.parse(nodes));
   return (
@@ -21,7 +21,7 @@ export function isOnEveryNode(nodes: string, image: string): boolean {
   );
 }
 
-/** Nodes put the registry before names that have none. */
+/** Compares image names. Nodes prepend the default registry to a name that has none. */
 function isNameOf(name: string, image: string): boolean {
   return name === image || name.endsWith(`/${image}`);
 }

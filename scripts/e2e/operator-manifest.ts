@@ -1,8 +1,8 @@
-/** The operator's manifest with another image in it. */
+/** Replaces the image in the operator's manifest. */
 import * as v from 'valibot';
 import { parseAllDocuments, stringify } from 'yaml';
 
-/** Where the operator's Deployment is. */
+/** The namespace and name of the operator's Deployment. */
 export type DeploymentPlace = { readonly namespace: string; readonly name: string };
 
 const deploymentSchema = v.looseObject({
@@ -16,12 +16,13 @@ const containerSchema = v.looseObject({
   env: v.optional(v.array(v.looseObject({ name: v.string() })), []),
 });
 
-/** The variable that tells the operator which image its agents are. */
+/** The environment variable that sets the image for the operator's agents. */
 const AGENT_IMAGE = 'QUORATE_AGENT_IMAGE';
 
 /**
- * The objects of `manifest` (YAML) but for its CustomResourceDefinitions, with `image` for the operator and its
- * agents. @throws Error unless there is exactly one Deployment
+ * Returns the objects of `manifest` (YAML), except for the CustomResourceDefinitions, with `image` set for the operator
+ * and its agents.
+ * @throws Error unless there is exactly one Deployment
  */
 export function withImage(
   manifest: string,
@@ -30,19 +31,19 @@ export function withImage(
   const objects = parseAllDocuments(manifest)
     .map((document): unknown => document.toJS())
     .filter((object) => object !== null && kindOf(object) !== 'CustomResourceDefinition');
-  const places: DeploymentPlace[] = [];
+  const deployments: DeploymentPlace[] = [];
   const changed = objects.map((object) => {
     const parsed = v.safeParse(deploymentSchema, object);
     if (!parsed.success) {
       return object;
     }
     const { metadata } = parsed.output;
-    places.push({ namespace: metadata.namespace, name: metadata.name });
+    deployments.push({ namespace: metadata.namespace, name: metadata.name });
     return deploymentWithImage(parsed.output, image);
   });
-  const [deployment] = places;
-  if (deployment === undefined || places.length > 1) {
-    throw new Error(`the operator's manifest has ${places.length} Deployments; one is expected`);
+  const [deployment] = deployments;
+  if (deployment === undefined || deployments.length > 1) {
+    throw new Error(`the operator's manifest has ${deployments.length} Deployments; expected exactly one`);
   }
   return { manifest: changed.map((object) => stringify(object)).join('---\n'), deployment };
 }

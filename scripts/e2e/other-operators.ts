@@ -16,21 +16,21 @@ const leasesSchema = v.object({
   ),
 });
 
-/** What every operator calls its Lease. */
+/** The name of every operator's Lease. */
 const LEASE = 'quorate-operator';
-/** Another machine's clock may be off by a little. */
+/** Allows for a small clock skew between machines. */
 const CLOCK_SLACK_MS = 5_000;
 
 /**
- * Operators that are at work, by their Leases (`kubectl get leases -A -o json`), as `namespace (holder)`. Two must
- * never serve the same namespace, and one that is installed for all namespaces serves every one.
+ * Returns the running operators as `namespace (holder)`, based on their Leases (`kubectl get leases -A -o json`). Two
+ * operators must never manage the same namespace, and a cluster-wide operator manages every namespace.
  */
 export function operatorsAtWork(leases: string, nowMs: number): readonly string[] {
   return v.parse(leasesSchema, JSON.parse(leases)).items.flatMap(({ metadata, spec }) => {
     const { holderIdentity, renewTime, leaseDurationSeconds } = spec;
     const freshMs = (leaseDurationSeconds ?? 0) * 1_000 + CLOCK_SLACK_MS;
-    const isHeld = holderIdentity != null && holderIdentity !== '' && renewTime != null;
-    return metadata.name === LEASE && isHeld && nowMs - Date.parse(renewTime) <= freshMs
+    const hasHolder = holderIdentity != null && holderIdentity !== '' && renewTime != null;
+    return metadata.name === LEASE && hasHolder && nowMs - Date.parse(renewTime) <= freshMs
       ? [`${metadata.namespace} (${holderIdentity})`]
       : [];
   });

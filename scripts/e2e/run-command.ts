@@ -4,11 +4,11 @@ export type CommandOutcome = { readonly code: number; readonly stdout: string; r
 
 export type CommandOptions = { readonly input?: string; readonly timeoutMs?: number };
 
-/** Nothing of a set-up takes longer, but for what says so itself. */
+/** The default timeout. Setup commands that take longer specify their own. */
 const COMMAND_MS_MAX = 120_000;
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Runs a program to its end; what it could not even start with is its `stderr`. */
+/** Runs a program to completion. If the program cannot be started, `stderr` contains the error. */
 export function runCommand(words: readonly string[], options: CommandOptions = {}): CommandOutcome {
   const [program = '', ...args] = words;
   const { status, stdout, stderr, error } = spawnSync(program, args, {
@@ -24,15 +24,15 @@ export function runCommand(words: readonly string[], options: CommandOptions = {
   };
 }
 
-/** The same for one that has to succeed. @throws Error that names the command and what it said */
+/** Runs a program that must succeed, and returns its stdout. @throws Error with the command and its output */
 export function mustRun(words: readonly string[], options: CommandOptions = {}): string {
   const { code, stdout, stderr } = runCommand(words, options);
   if (code !== 0) {
-    const said = `${stdout.slice(-SAID_CHARS_MAX)}${stderr.slice(-SAID_CHARS_MAX)}`.trim();
-    throw new Error(`${words.join(' ')} ended with ${code}: ${said}`);
+    const output = `${stdout.slice(-OUTPUT_TAIL_CHARS_MAX)}${stderr.slice(-OUTPUT_TAIL_CHARS_MAX)}`.trim();
+    throw new Error(`${words.join(' ')} exited with code ${code}: ${output}`);
   }
   return stdout;
 }
 
-/** The end of what a failed command said is what matters. */
-const SAID_CHARS_MAX = 2_000;
+/** Only the end of a failed command's output is relevant. */
+const OUTPUT_TAIL_CHARS_MAX = 2_000;

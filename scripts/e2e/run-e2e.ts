@@ -1,10 +1,9 @@
 /**
- * The end-to-end tests, against the cluster that KUBECONFIG names:
+ * Runs the end-to-end tests against the cluster in KUBECONFIG:
  *
  *     node scripts/e2e/run-e2e.ts [TEST FILE]… [--only REGEXP]
  *
- * Loads the images, puts the operator into the cluster, runs the tests, and takes everything out again. What it
- * can be told is in `e2e-settings.ts`.
+ * Loads the images, installs the operator, runs the tests, and cleans up. `e2e-settings.ts` describes the settings.
  */
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -22,7 +21,7 @@ import { type InstalledOperator, installOperator, MANIFEST } from './install-ope
 import { layOutImage, provideEtcd, provideImage, provideS3 } from './load-images.ts';
 import type { RunFacts } from './run-facts.ts';
 
-/** For the sum of all tests of a file; each test has a much shorter time of its own. */
+/** The timeout for all tests of one file. Each test has its own, much shorter timeout. */
 const FILE_MS_MAX = 2 * 60 * 60_000;
 const root = join(import.meta.dirname, '..', '..');
 const { values, positionals } = parseArgs({
@@ -34,7 +33,7 @@ if ('problems' in settings) {
   process.stderr.write(`${settings.problems.map((problem) => `e2e: ${problem}`).join('\n')}\n`);
   process.exit(2);
 }
-// The on-call tests wait for real alerts, so they run only if they are named.
+// The on-call tests wait for real alerts, so they run only if they are named explicitly.
 const files =
   positionals.length > 0
     ? positionals.map((path) => relative(root, resolve(path)))
@@ -61,28 +60,28 @@ async function runAll(settings: E2eSettings): Promise<number> {
   let installed: InstalledOperator | undefined;
   try {
     const image = await provideImages(settings, scratch);
-    const rights = settings.auditLog === undefined ? undefined : beginRightsCheck(settings.auditLog);
+    const permissionCheck = settings.auditLog === undefined ? undefined : beginRightsCheck(settings.auditLog);
     installed = installOperator(settings, image);
-    const facts = factsOf(settings, { run, image, scratch, artefacts, installed });
+    const facts = runInfoOf(settings, { run, image, scratch, artefacts, installed });
     const file = join(artefacts, 'run.json');
     writeFileSync(file, `${JSON.stringify(facts, undefined, 2)}\n`);
-    say(
-      `run ${run}, image ${image}, ${whereOperatorIs(facts)}; failures leave their artefacts in ${artefacts}`,
+    print(
+      `run ${run}, image ${image}, ${describeOperator(facts)}; failed tests save their artifacts in ${artefacts}`,
     );
-    sayWhatIsLeftOut(settings);
+    printSkippedChecks(settings);
     const code = await runFiles(settings, { QUORATE_E2E_RUN: file, QUORATE_E2E_FAILURES: failures });
-    return areRightsRight(rights, installed) ? code : 1;
+    return checkPermissions(permissionCheck, installed) ? code : 1;
   } catch (error) {
-    say(error instanceof Error ? error.message : String(error));
+    print(error instanceof Error ? error.message : String(error));
     return 1;
   } finally {
     if (settings.keep) {
-      say(
-        `QUORATE_E2E_KEEP=1: the namespaces of run ${run} stay: kubectl get namespaces -l quorate.test/run=${run}`,
+      print(
+        `QUORATE_E2E_KEEP=1: keeping the namespaces of run ${run}. To list them: kubectl get namespaces -l quorate.test/run=${run}`,
       );
     } else {
       const left = clearNamespaces(settings.kubectl, run);
-      say(left === '' ? 'everything was taken out of the cluster again' : `left in the cluster: ${left}`);
+      print(left === '' ? 'deleted all test namespaces' : `failed to delete the test namespaces: ${left}`);
       installed?.remove();
     }
     rmSync(scratch, { recursive: true, force: true });
@@ -90,15 +89,18 @@ async function runAll(settings: E2eSettings): Promise<number> {
   }
 }
 
-/** Of a run that was not whole, it is only said what is wrong in any run. */
-function areRightsRight(rights: RightsCheck | undefined, { deployment }: InstalledOperator): boolean {
-  if (rights === undefined) {
+/** Prints the RBAC check, and returns whether it passed. A partial run is not checked for unused permissions. */
+function checkPermissions(
+  permissionCheck: RightsCheck | undefined,
+  { deployment }: InstalledOperator,
+): boolean {
+  if (permissionCheck === undefined) {
     return true;
   }
   const isWhole = positionals.length === 0 && values.only === undefined;
-  const { summary, problems } = endRightsCheck(rights, deployment, isWhole);
-  for (const line of [...summary, ...problems.map((problem) => `NOT RIGHT: ${problem}`)]) {
-    say(`rights: ${line}`);
+  const { summary, problems } = endRightsCheck(permissionCheck, deployment, isWhole);
+  for (const line of [...summary, ...problems.map((problem) => `FAILED ${problem}`)]) {
+    print(`RBAC: ${line}`);
   }
   return problems.length === 0;
 }
@@ -112,7 +114,7 @@ async function provideImages(settings: E2eSettings, scratch: string): Promise<st
   return image;
 }
 
-type Provided = {
+type RunSetup = {
   readonly run: string;
   readonly image: string;
   readonly scratch: string;
@@ -120,7 +122,7 @@ type Provided = {
   readonly installed: InstalledOperator;
 };
 
-function factsOf(settings: E2eSettings, { run, image, scratch, artefacts, installed }: Provided): RunFacts {
+function runInfoOf(settings: E2eSettings, { run, image, scratch, artefacts, installed }: RunSetup): RunFacts {
   const { kubectl, keep, security, nodectl, restartApi, loadImage } = settings;
   const { deployment } = installed;
   return {
@@ -138,12 +140,12 @@ function factsOf(settings: E2eSettings, { run, image, scratch, artefacts, instal
   };
 }
 
-/** What the tests and their reporter are told: the files of the run's facts and of its failures. */
+/** The paths of the run info file and the failures file, for the tests and their reporter. */
 type Environment = { readonly QUORATE_E2E_RUN: string; readonly QUORATE_E2E_FAILURES: string };
 
 /**
- * Tests that wait for minutes, for clients or for the clock, run beside all others, and those that stop the operator or
- * take nodes away by themselves, one at a time.
+ * Runs the test files. Tests that mostly wait, for clients or for the clock, run in parallel with the regular tests.
+ * Tests that stop the operator or take nodes down run alone, one at a time.
  */
 async function runFiles(settings: E2eSettings, environment: Environment): Promise<number> {
   const filesIn = (directory: string): readonly string[] =>
@@ -190,27 +192,27 @@ async function runTests(
   return code ?? 1;
 }
 
-function whereOperatorIs({ deployment }: RunFacts): string {
+function describeOperator({ deployment }: RunFacts): string {
   return deployment === undefined
-    ? 'an operator on this machine for each test'
+    ? 'one local operator for each test'
     : `operator in ${deployment.namespace}/${deployment.name}`;
 }
 
-function sayWhatIsLeftOut({ nodectl, restartApi, auditLog, operator }: E2eSettings): void {
+function printSkippedChecks({ nodectl, restartApi, auditLog, operator }: E2eSettings): void {
   if (operator === 'host') {
-    say('QUORATE_E2E_OPERATOR is host: the cluster is taken for shared, and no node is drained');
+    print('QUORATE_E2E_OPERATOR is host: treating the cluster as shared, so no node is drained');
   }
   if (nodectl === undefined) {
-    say('QUORATE_E2E_NODECTL is not set: no node is killed or cut off');
+    print('QUORATE_E2E_NODECTL is not set: no node is stopped or partitioned');
   }
   if (restartApi === undefined) {
-    say('QUORATE_E2E_API_RESTART is not set: the API server is not restarted');
+    print('QUORATE_E2E_API_RESTART is not set: the API server is not restarted');
   }
   if (auditLog === undefined) {
-    say('QUORATE_E2E_AUDIT_LOG is not set: rights are not compared with what was done with them');
+    print('QUORATE_E2E_AUDIT_LOG is not set: RBAC permissions are not compared with the API calls');
   }
 }
 
-function say(text: string): void {
+function print(text: string): void {
   process.stdout.write(`e2e: ${text}\n`);
 }

@@ -1,24 +1,24 @@
 import type { SecurityMode } from './e2e-settings.ts';
 import type { DeploymentPlace } from './operator-manifest.ts';
 
-/** What the tests of a run are told of it, as JSON in the file that QUORATE_E2E_RUN names. */
+/** The information about a run that its tests receive, as JSON in the file that QUORATE_E2E_RUN names. */
 export type RunFacts = {
-  /** Names the run; a label of all its namespaces. */
+  /** The ID of the run, which is also a label on all its namespaces. */
   readonly run: string;
   readonly kubectl: string;
   /** The image under test, which every node has or can pull. */
   readonly image: string;
-  /** The program in that image, on this machine. */
+  /** The local path of the program in that image. */
   readonly program: string;
-  /** Undefined: each test runs its own operator on this machine. */
+  /** Undefined if each test runs its own operator on this machine. */
   readonly deployment?: DeploymentPlace;
   readonly nodectl?: readonly string[];
-  /** Gives an image to every node; undefined: they pull. */
+  /** A command that loads an image into every node. Undefined if the nodes pull images. */
   readonly loadImage?: readonly string[];
   readonly restartApi?: readonly string[];
-  /** How clusters are secured where a test does not say it itself. */
+  /** The security mode of clusters, unless a test sets its own. */
   readonly security: SecurityMode;
   readonly keep: boolean;
-  /** Failed tests leave what they saw in a folder of their own in here. */
+  /** Each failed test saves its diagnostics in a subdirectory of this directory. */
   readonly artefacts: string;
 };

@@ -1,9 +1,9 @@
-/** Programs that build an image of a Dockerfile. */
+/** The programs that can build an image from a Dockerfile. */
 export type Builder = {
   readonly program: string;
-  /** Ends with 0 where it can build: a client alone cannot. */
+  /** The arguments of a command that exits with 0 if the builder works. A client without its daemon does not. */
   readonly probe: readonly string[];
-  /** Its arguments; `epoch`: time of the files, in seconds since 1970. */
+  /** Returns the build arguments. `epoch` is the file timestamp, in seconds since the Unix epoch. */
   readonly build: (name: string, epoch: string) => readonly string[];
 };
 
@@ -14,7 +14,7 @@ const withArgument = (name: string, epoch: string): readonly string[] => [
   '.',
 ];
 
-/** Those without a daemon take the time as an option, too, and give it to the whole image. */
+/** Daemonless builders also take the timestamp as an option, and apply it to the entire image. */
 const withTimestamp = (name: string, epoch: string): readonly string[] => {
   const [build = '', ...rest] = withArgument(name, epoch);
   return [build, `--timestamp=${epoch}`, ...rest];
@@ -27,7 +27,7 @@ const BUILDERS: readonly Builder[] = [
   { program: 'nerdctl', probe: ['info'], build: withArgument },
 ];
 
-/** The first that works, or a sentence that says what to do. `works`: whether a command ends well. */
+/** Returns the first working builder, or a message that says what to do. `works` returns whether a command succeeds. */
 export function chooseBuilder(
   works: (program: string, args: readonly string[]) => boolean,
 ): Builder | { readonly missing: string } {
@@ -35,7 +35,7 @@ export function chooseBuilder(
   const names = BUILDERS.map(({ program }) => program).join(', ');
   return (
     found ?? {
-      missing: `No image builder works here (${names}). Start or install one, or lay the image out as files: make image-rootfs DIR=FOLDER`,
+      missing: `No working image builder was found (tried ${names}). Start or install one, or write the image's files to a directory: make image-rootfs DIR=DIRECTORY`,
     }
   );
 }

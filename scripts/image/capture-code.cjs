@@ -1,5 +1,5 @@
-// Preloaded before the launcher: at the end writes the compiled code of what it ran to $CODE_FILE. What has run by
-// then is compiled and in it; the rest is compiled when it is needed, as always.
+// Preloaded before the launcher. On exit, writes the program's V8 code cache to $CODE_FILE. The cache contains the
+// functions that have run by then. V8 compiles all other functions on demand, as usual.
 'use strict';
 
 const { writeFileSync } = require('node:fs');
@@ -8,8 +8,8 @@ const vm = require('node:vm');
 const { Script } = vm;
 let program;
 vm.Script = class extends Script {
-  constructor(...given) {
-    super(...given);
+  constructor(...args) {
+    super(...args);
     program = this;
   }
 };

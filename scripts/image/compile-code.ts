@@ -8,25 +8,27 @@ import { text } from 'node:stream/consumers';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
 import { FRUGAL_ENVIRONMENT, frugalNodeFlagsFor } from '../../src/runtime/frugal-process.ts';
 
-/** The same bytes each time, and still good for a V8 without these (V8 13.6, `FlagList::Hash` skips both). */
+/**
+ * Flags that make the code cache reproducible. A V8 without these flags still accepts it (V8 13.6, `FlagList::Hash`
+ * skips both).
+ */
 const REPRODUCIBLE = ['--predictable', '--random-seed=1'];
-/** It ends by itself within a second. */
+/** The agent normally exits within a second. */
 const RUN_TIMEOUT_MS = 60_000;
 const ADDRESS = '127.0.0.1';
 
 /**
- * Writes the compiled code of an agent's start to `codeFile`: the launcher in `folder` starts an agent, which
- * loads all it has and ends, always at the same point, since its port is taken. It runs on this process's Node and
- * is good for no other version.
- *
- * @throws Error with the agent's last words when nothing was written
+ * Writes the V8 code cache for an agent's startup to `codeFile`. The launcher in `folder` starts an agent, which loads
+ * all its code and always exits at the same point, because its port is in use. The cache is valid only for the Node
+ * version of this process.
+ * @throws Error with the agent's stderr if no cache was written
  */
 export async function compileCode(folder: string, codeFile: string): Promise<void> {
   const launcher = join(folder, 'quorate.cjs');
-  refuseLetters(await readFile(join(folder, 'program.cjs')));
+  assertAscii(await readFile(join(folder, 'program.cjs')));
   const holder = createServer().listen(0, ADDRESS);
   await once(holder, 'listening');
-  const place = holder.address();
+  const address = holder.address();
   const scratch = await mkdtemp(join(tmpdir(), 'compile-code-'));
   try {
     const capture = ['--require', join(import.meta.dirname, 'capture-code.cjs')];
@@ -34,17 +36,19 @@ export async function compileCode(folder: string, codeFile: string): Promise<voi
     const agent = spawn(process.execPath, [...flags, launcher, 'agent'], {
       env: {
         ...FRUGAL_ENVIRONMENT,
-        ...agentEnvironment(scratch, place !== null && typeof place === 'object' ? place.port : 0),
+        ...agentEnvironment(scratch, address !== null && typeof address === 'object' ? address.port : 0),
         PATH: process.env['PATH'],
         CODE_FILE: codeFile,
       },
       stdio: ['ignore', 'ignore', 'pipe'],
       timeout: RUN_TIMEOUT_MS,
     });
-    const [words] = await Promise.all([text(agent.stderr), once(agent, 'close')]);
+    const [stderr] = await Promise.all([text(agent.stderr), once(agent, 'close')]);
     const written = await stat(codeFile).catch(() => undefined);
-    if (written === undefined || !words.includes('ADDRESS_IN_USE')) {
-      throw new Error(`the agent did not start as far as it should: ${words.trim() || 'it said nothing'}`);
+    if (written === undefined || !stderr.includes('ADDRESS_IN_USE')) {
+      throw new Error(
+        `the agent did not reach the expected point in its startup: ${stderr.trim() || 'no output'}`,
+      );
     }
   } finally {
     holder.close();
@@ -52,14 +56,14 @@ export async function compileCode(folder: string, codeFile: string): Promise<voi
   }
 }
 
-/** The launcher reads a byte as a letter. */
-function refuseLetters(program: Uint8Array): void {
+/** Checks that the bundle is ASCII, because the launcher reads each byte as one character. */
+function assertAscii(program: Uint8Array): void {
   if (program.some((byte) => byte >= 0x80)) {
-    throw new Error('the bundle is not all ASCII, as the launcher expects it');
+    throw new Error('the bundle contains non-ASCII characters, which the launcher does not support');
   }
 }
 
-/** A whole configuration; nothing in it is asked before the port turns out to be taken. */
+/** Returns a complete agent configuration. The agent fails on the port before it contacts any of these addresses. */
 function agentEnvironment(scratch: string, takenPort: number): Readonly<Record<string, string>> {
   return {
     QUORATE_CLUSTER: 'etcd',

@@ -1,26 +1,24 @@
-/**
- * The files of the image, in one list: the Dockerfile's build stage and `make image-rootfs` lay out the same.
- */
+/** Lists the files of the image once, for both the Dockerfile's build stage and `make image-rootfs`. */
 import { join } from 'node:path';
 import { BACKUP_PROGRAM, IMAGE_PROGRAM } from '../../src/resources/paths.ts';
 
 export type ImageFile = {
-  /** Path in the checkout, or the compiled code of the program in a folder of the image. */
+  /** A path in the checkout, or the image directory of the program to generate a V8 code cache for. */
   readonly from: { readonly checkout: string } | { readonly codeOf: string };
-  /** Absolute path in the image. */
+  /** The absolute path in the image. */
   readonly to: string;
 };
 
 /**
- * What the image holds beside its base: the launcher, the bundle, what it reads at run time, and at last, since it
- * takes the others, the compiled code.
+ * The files that the image adds to its base: the launcher, the bundles and their accompanying files. The code cache
+ * comes last, because generating it needs the other files.
  */
 export const IMAGE_FILES: readonly ImageFile[] = [
   { from: { checkout: join('scripts', 'image', 'launcher.cjs') }, to: IMAGE_PROGRAM },
   { from: { checkout: join('dist', 'bin', 'quorate.cjs') }, to: '/app/bin/program.cjs' },
   { from: { checkout: join('dist', 'bin', 'backup.cjs') }, to: BACKUP_PROGRAM },
   { from: { checkout: 'LICENSE' }, to: '/app/LICENSE' },
-  { from: { checkout: join('dist', 'LICENSES-OF-OTHERS') }, to: '/app/LICENSES-OF-OTHERS' },
-  { from: { checkout: join('dist', 'LICENSES-OF-OTHERS-BACKUP') }, to: '/app/LICENSES-OF-OTHERS-BACKUP' },
+  { from: { checkout: join('dist', 'THIRD_PARTY_LICENSES') }, to: '/app/THIRD_PARTY_LICENSES' },
+  { from: { checkout: join('dist', 'THIRD_PARTY_LICENSES-BACKUP') }, to: '/app/THIRD_PARTY_LICENSES-BACKUP' },
   { from: { codeOf: '/app/bin' }, to: '/app/bin/program.code' },
 ];

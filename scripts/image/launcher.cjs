@@ -1,6 +1,6 @@
-// Starts the program beside it from its compiled code, which takes a third off an agent's way to its first decision.
-// V8 refuses code of another version of itself, or compiled under other flags that matter, and compiles as ever then.
-// It knows the source by its length alone, so these files are laid out together, never one without the others.
+// Starts program.cjs with its V8 code cache, which shortens the time to an agent's first decision by a third.
+// V8 rejects a cache from another V8 version or with incompatible flags, and then compiles the source as usual.
+// V8 matches a cache to its source only by length, so these files must always be written together.
 'use strict';
 
 const { readFileSync } = require('node:fs');
@@ -8,10 +8,10 @@ const { join } = require('node:path');
 const { constants, Script } = require('node:vm');
 
 const path = join(__dirname, 'program.cjs');
-// esbuild writes ASCII, and a string of single bytes costs half the memory.
+// esbuild writes ASCII, and a one-byte string uses half the memory.
 const source = readFileSync(path, 'latin1');
 const script = new Script(`(function (exports, require, module, __filename, __dirname) {${source}\n})`, {
-  // It is part of the compiled code, which is the same wherever it was made.
+  // The file name is part of the code cache, which must not depend on the build directory.
   filename: '/app/bin/program.cjs',
   cachedData: readCode(join(__dirname, 'program.code')),
   importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,

@@ -6,17 +6,17 @@ import { IMAGE_FILES } from './image-files.ts';
 import { settleAttributes } from './settle-attributes.ts';
 
 export type Layout = {
-  /** The checkout, in which the bundle is up to date. */
+  /** The checkout, with an up-to-date bundle. */
   readonly root: string;
-  /** Empty or absent. */
+  /** Must be empty or not exist. */
   readonly folder: string;
-  /** Whether Node and what it needs is laid out, too, for machines that have no base image. */
+  /** Whether to include Node and its dependencies, for machines that have no base image. */
   readonly withBase: boolean;
-  /** Time of every file, in seconds since 1970. */
+  /** The timestamp of every file, in seconds since the Unix epoch. */
   readonly epochSeconds: number;
 };
 
-/** Lays out the image's files: the same bytes, names, modes and times for the same checkout and Node. */
+/** Writes the image's files. The same checkout and Node version give the same bytes, names, modes and timestamps. */
 export async function layOutImage({ root, folder, withBase, epochSeconds }: Layout): Promise<void> {
   await mkdir(folder, { recursive: true });
   if (withBase) {

@@ -4,12 +4,12 @@ import { join, sep } from 'node:path';
 const PROGRAM_MODE = 0o755;
 const FILE_MODE = 0o644;
 const FOLDER_MODE = 0o755;
-/** As everywhere: anybody's, and nobody removes what is another's. */
+/** The standard mode of /tmp: world-writable, with the sticky bit. */
 const TEMPORARY_MODE = 0o1777;
 
 /**
- * Gives everything in `folder`, and itself, the modes of an image and the time `epochSeconds`, whatever umask and
- * clock made it: programs stand in folders called `bin` or `lib`, everything else is read.
+ * Sets fixed modes and the timestamp `epochSeconds` on `folder` and its contents, regardless of the umask and the
+ * clock. Files in the `bin` and `lib` directories are executable, and other files are not.
  */
 export async function settleAttributes(folder: string, epochSeconds: number): Promise<void> {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true });
@@ -23,7 +23,7 @@ export async function settleAttributes(folder: string, epochSeconds: number): Pr
     }
   }
   await chmod(folder, FOLDER_MODE);
-  // Afterwards, and children before their folders, whose time they change no more.
+  // Set timestamps last, and children before their directory, so that nothing changes a directory's timestamp again.
   for (const entry of entries.toReversed()) {
     await lutimes(join(entry.parentPath, entry.name), epochSeconds, epochSeconds);
   }

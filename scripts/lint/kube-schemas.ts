@@ -1,4 +1,4 @@
-/** Schemas for kubeconform, from the OpenAPI documents in Kubernetes' own Go module and from our CRDs. */
+/** Generates schemas for kubeconform from the OpenAPI documents in the Kubernetes Go module and from quorate's CRDs. */
 
 import { execFile } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
@@ -9,10 +9,10 @@ import * as v from 'valibot';
 import { parse } from 'yaml';
 import { KUBERNETES_VERSION } from '../tools/kubernetes-binaries.ts';
 
-/** The module has 40 MB. */
+/** The module is 40 MB. */
 const DOWNLOAD_TIMEOUT_MS = 10 * 60_000;
 
-/** Where kubeconform finds the schema of a kind below the folder. */
+/** The path template with which kubeconform finds the schema of a kind. */
 export const SCHEMA_PATH = '{{.Group}}/{{.ResourceKind}}_{{.ResourceAPIVersion}}.json';
 
 const kindSchema = v.object({ group: v.string(), version: v.string(), kind: v.string() });
@@ -32,7 +32,7 @@ const definitionSchema = v.object({
   }),
 });
 
-/** Writes the schema of every kind of `apiVersions`, and of ours, below `folder`. */
+/** Writes the schemas of all kinds in `apiVersions`, and of quorate's CRDs, to `folder`. */
 export async function writeSchemas(
   root: string,
   folder: string,
@@ -49,14 +49,14 @@ export async function writeSchemas(
     const { spec } = v.parse(definitionSchema, parse(readFileSync(join(root, path), 'utf8')));
     for (const { name, schema } of spec.versions) {
       const kind = { group: spec.group, version: name, kind: spec.names.kind };
-      await writeSchema(folder, kind, strict(schema.openAPIV3Schema));
+      await writeSchema(folder, kind, forbidUnknownFields(schema.openAPIV3Schema));
     }
   }
 }
 
 async function writeKinds(folder: string, text: string): Promise<void> {
   const { components } = v.parse(v.pipe(v.string(), v.parseJson(), documentSchema), text);
-  const all = strict(components);
+  const all = forbidUnknownFields(components);
   for (const [name, { 'x-kubernetes-group-version-kind': kinds = [] }] of Object.entries(
     components.schemas,
   )) {
@@ -71,7 +71,7 @@ async function writeSchema(
   kind: v.InferOutput<typeof kindSchema>,
   schema: unknown,
 ): Promise<void> {
-  // kubeconform takes the core group's version for its name.
+  // For the core group, kubeconform uses the version as the group name.
   const path = SCHEMA_PATH.replace('{{.Group}}', kind.group || kind.version)
     .replace('{{.ResourceKind}}', kind.kind.toLowerCase())
     .replace('{{.ResourceAPIVersion}}', kind.version);
@@ -79,15 +79,18 @@ async function writeSchema(
   await writeFile(join(folder, path), JSON.stringify(schema));
 }
 
-/** The same with no field beside those that are named, so that a misspelt one is found. */
-function strict(node: unknown): unknown {
+/** Returns a copy of a schema that forbids unknown fields, so that misspelled fields are detected. */
+function forbidUnknownFields(node: unknown): unknown {
   if (Array.isArray(node)) {
-    return node.map(strict);
+    return node.map(forbidUnknownFields);
   }
   if (typeof node !== 'object' || node === null) {
     return node;
   }
-  const entries = Object.entries(node).map(([name, value]): [string, unknown] => [name, strict(value)]);
+  const entries = Object.entries(node).map(([name, value]): [string, unknown] => [
+    name,
+    forbidUnknownFields(value),
+  ]);
   const isClosed =
     'properties' in node &&
     typeof node.properties === 'object' &&

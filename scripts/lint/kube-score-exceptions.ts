@@ -1,8 +1,8 @@
-/** What kube-score would have otherwise, and why it stays as it is. One that excuses nothing fails the lint. */
+/** The kube-score findings that are accepted, with the reason for each. An unused exception fails the lint. */
 export type KubeScoreException = {
-  /** Identifier of the check (`kube-score list`). */
+  /** The ID of the check (`kube-score list`). */
   readonly check: string;
-  /** What is excused: object (`Kind/name`), container if any, and the check's words, as a finding shows them. */
+  /** Matches the text of the finding: the object (`Kind/name`), the container if any, and the message of the check. */
   readonly finding: RegExp;
   readonly reason: string;
 };
@@ -12,62 +12,63 @@ export const KUBE_SCORE_EXCEPTIONS: readonly KubeScoreException[] = [
     check: 'container-image-pull-policy',
     finding: /./,
     reason:
-      'Tags of ours and of etcd never change, and a member has to restart while the registry is away: IfNotPresent.',
+      'The quorate and etcd tags are immutable, and a member must be able to restart while the registry is unavailable, so the policy is IfNotPresent.',
   },
   {
     check: 'container-ephemeral-storage-request-and-limit',
     finding: /./,
     reason:
-      'Root file systems are read-only and nothing but logs is written outside of volumes; a limit would evict a member for what its log rotation does.',
+      'Root file systems are read-only, and only logs are written outside of volumes. A limit could evict a member because of log rotation.',
   },
   {
     check: 'container-resources',
     finding: /^StatefulSet\/.* \((agent|gate)\) CPU limit/,
-    reason: 'Throttled, the 0.2 s of an agent’s start become seconds in which its etcd may not start.',
+    reason: 'Throttling would stretch the agent’s 0.2 s startup to seconds, during which etcd cannot start.',
   },
   {
     check: 'container-resources',
     finding: /^Deployment\/.* \(operator\) CPU limit/,
     reason:
-      'It is idle for most of its life, and throttled when it is not, every cluster would wait: only its memory is limited.',
+      'The operator is mostly idle, and throttling it when it is busy would delay every cluster. Only its memory is limited.',
   },
   {
     check: 'pod-networkpolicy',
     finding: /^StatefulSet\//,
     reason:
-      'A cluster’s author asks for it (spec.security.networkPolicy): a policy nobody asked for cuts off clients nobody knew.',
+      'The policy is opt-in (spec.security.networkPolicy), because a default policy would block clients that the operator does not know about.',
   },
   {
     check: 'pod-networkpolicy',
     finding: /^Deployment\//,
     reason:
-      'The chart makes it when asked (networkPolicy.enabled): the address of an API server cannot be known.',
+      'The policy is opt-in in the chart (networkPolicy.enabled), because the address of the API server is not known in advance.',
   },
   {
     check: 'deployment-replicas',
     finding: /^Deployment\//,
     reason:
-      'Clusters run, heal and keep their quorum without an operator; a second one is a value of the chart.',
+      'Clusters run, recover and keep their quorum without an operator. A chart value adds a second replica.',
   },
   {
     check: 'deployment-has-host-podantiaffinity',
     finding: /^Deployment\//,
-    reason: 'A topologySpreadConstraint over nodes does the same, and is all that scales.',
+    reason:
+      'A topologySpreadConstraint across nodes has the same effect, and unlike anti-affinity it scales.',
   },
   {
     check: 'container-security-context-user-group-id',
     finding: /^StatefulSet\/demo /,
-    reason: 'The golden cluster that sets every field asks for this user.',
+    reason: 'The golden cluster that sets every field specifies this user.',
   },
   {
     check: 'statefulset-has-host-podantiaffinity',
     finding: /^StatefulSet\/demo /,
     reason:
-      'The golden cluster that sets every field asks for an affinity of its own, which takes the place of ours.',
+      'The golden cluster that sets every field specifies its own affinity, which replaces the default.',
   },
   {
     check: 'service-type',
     finding: /^Service\/demo-client /,
-    reason: 'The golden cluster that sets every field asks for a NodePort.',
+    reason: 'The golden cluster that sets every field specifies a NodePort.',
   },
 ];

@@ -3,8 +3,8 @@ import type { KubeScoreException } from './kube-score-exceptions.ts';
 import { type ManifestSource, streamOf } from './manifest-source.ts';
 import { runLinter } from './run-linter.ts';
 
-/** kube-score's grades: 1 is critical, 5 a warning, 7 almost fine, 10 fine. */
-const GRADE_FINE = 7;
+/** kube-score's grades: 1 is critical, 5 is a warning, 7 is almost OK, and 10 is OK. */
+const PASSING_GRADE = 7;
 
 export type Finding = {
   readonly check: string;
@@ -28,7 +28,7 @@ const reportSchema = v.nullable(
   ),
 );
 
-/** What kube-score would have otherwise. `minor`: of Kubernetes. */
+/** Runs kube-score on the objects of `source`, and returns its findings. */
 export async function kubeScore(
   program: string,
   source: ManifestSource,
@@ -39,12 +39,12 @@ export async function kubeScore(
   return findingsIn(await runLinter(program, args, streamOf(source)));
 }
 
-/** The findings in a report of kube-score (its JSON, version 2). */
+/** Returns the findings in a kube-score report (JSON format, version 2). */
 export function findingsIn(report: string): readonly Finding[] {
   const objects = v.parse(v.pipe(v.string(), v.parseJson(), reportSchema), report) ?? [];
   return objects.flatMap(({ object_name, checks }) =>
     checks
-      .filter(({ grade, skipped }) => !skipped && grade < GRADE_FINE)
+      .filter(({ grade, skipped }) => !skipped && grade < PASSING_GRADE)
       .flatMap(({ check, comments }) =>
         (comments ?? []).map(({ path, summary }) => ({
           check: check.id,
@@ -54,22 +54,24 @@ export function findingsIn(report: string): readonly Finding[] {
   );
 }
 
-/** Those that no exception excuses; those that did are put into `used`. */
+/** Returns the findings that no exception matches, and adds the exceptions that matched to `used`. */
 export function unexcused(
   findings: readonly Finding[],
   exceptions: readonly KubeScoreException[],
   used: Set<KubeScoreException>,
 ): readonly Finding[] {
   return findings.filter(({ check, text }) => {
-    const excuse = exceptions.find((each) => each.check === check && each.finding.test(text));
-    if (excuse !== undefined) {
-      used.add(excuse);
+    const exception = exceptions.find((each) => each.check === check && each.finding.test(text));
+    if (exception !== undefined) {
+      used.add(exception);
     }
-    return excuse === undefined;
+    return exception === undefined;
   });
 }
 
-/** kube-score writes `Kind/group/version/namespace/name`, without a group `Kind/version/…`. */
+/**
+ * Returns `Kind/name`. kube-score writes `Kind/group/version/namespace/name`, or `Kind/version/…` for the core group.
+ */
 function titleOf(name: string): string {
   const parts = name.split('/');
   return `${parts[0]}/${parts.at(-1)}`;

@@ -9,18 +9,22 @@ const reportSchema = v.object({
   summary: v.object({ valid: v.number() }),
 });
 
-/** What does not fit its schema, in one line each. `excused`: types that are not judged. */
+/** Returns one line for each object that violates its schema. Objects of `skippedTypes` are not validated. */
 export async function kubeconform(
   program: string,
   source: ManifestSource,
   schemas: string,
-  excused: ReadonlySet<string>,
+  skippedTypes: ReadonlySet<string>,
 ): Promise<readonly string[]> {
-  const objects = source.objects.filter((object) => !excused.has(typeOf(object)));
+  const objects = source.objects.filter((object) => !skippedTypes.has(typeOf(object)));
   const args = ['-output', 'json', '-summary', '-schema-location', join(schemas, SCHEMA_PATH), '-'];
-  const written = await runLinter(program, args, streamOf({ ...source, objects }));
-  const { resources, summary } = v.parse(v.pipe(v.string(), v.parseJson(), reportSchema), written);
-  const wrong = resources.map(({ kind, name, msg }) => `${kind}/${name} ${msg.replace(/^.*\.json#'/s, '')}`);
-  const judged = summary.valid + wrong.length;
-  return judged === objects.length ? wrong : [...wrong, `${objects.length - judged} objects were not judged`];
+  const output = await runLinter(program, args, streamOf({ ...source, objects }));
+  const { resources, summary } = v.parse(v.pipe(v.string(), v.parseJson(), reportSchema), output);
+  const violations = resources.map(
+    ({ kind, name, msg }) => `${kind}/${name} ${msg.replace(/^.*\.json#'/s, '')}`,
+  );
+  const validated = summary.valid + violations.length;
+  return validated === objects.length
+    ? violations
+    : [...violations, `${objects.length - validated} objects were not validated`];
 }

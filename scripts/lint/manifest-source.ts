@@ -1,6 +1,6 @@
-/** Objects that are checked together: what is in one file, or what the chart makes in one way. */
+/** Objects that are checked together: the contents of one file, or the output of one chart variant. */
 export type ManifestSource = {
-  /** As findings name it. */
+  /** The name that findings show. */
   readonly name: string;
   readonly objects: readonly ManifestObject[];
 };
@@ -11,12 +11,12 @@ export type ManifestObject = {
   readonly metadata: { readonly name: string };
 };
 
-/** Several documents in JSON, which YAML 1.1 and 1.2 read alike. */
+/** Returns the objects as a stream of JSON documents, which YAML 1.1 and 1.2 parse identically. */
 export function streamOf({ objects }: ManifestSource): string {
   return objects.map((object) => `---\n${JSON.stringify(object)}\n`).join('');
 }
 
-/** Such as `apps/v1/Deployment`. */
+/** Returns the type of an object, such as `apps/v1/Deployment`. */
 export function typeOf({ apiVersion, kind }: ManifestObject): string {
   return `${apiVersion}/${kind}`;
 }

@@ -6,7 +6,10 @@ import { ADMISSION_FILE, INSTALL_FILE, MONITORING_FILE, renderTemplates } from '
 import { CHART_VARIANTS } from '../chart/variants.ts';
 import type { ManifestObject, ManifestSource } from './manifest-source.ts';
 
-/** Everything of ours that Kubernetes may be given; the golden files are what the operator makes of clusters. */
+/**
+ * All manifests that quorate can apply to Kubernetes. The golden files are the objects that the operator generates for
+ * clusters.
+ */
 const FILES = [
   INSTALL_FILE,
   ADMISSION_FILE,
@@ -22,10 +25,10 @@ const objectSchema = v.looseObject({
   metadata: v.looseObject({ name: v.string() }),
 });
 
-/** Reads every file and renders the chart in every way. `helm`: path of the program. */
+/** Reads every file and renders every chart variant. `helm` is the path of the Helm binary. */
 export async function readSources(root: string, helm: string): Promise<readonly ManifestSource[]> {
   const files = FILES.flatMap((pattern) => globSync(pattern, { cwd: root })).toSorted();
-  const written = files.map((name) => {
+  const fromFiles = files.map((name) => {
     const documents = parseAllDocuments(readFileSync(join(root, name), 'utf8'));
     return { name, objects: documents.map((document) => objectOf(name, document.toJS())) };
   });
@@ -34,13 +37,13 @@ export async function readSources(root: string, helm: string): Promise<readonly 
     const texts = await renderTemplates(root, helm, options);
     return { name, objects: texts.map((text) => objectOf(name, parse(text))) };
   });
-  return [...written, ...(await Promise.all(rendered))];
+  return [...fromFiles, ...(await Promise.all(rendered))];
 }
 
 function objectOf(source: string, value: unknown): ManifestObject {
   const parsed = v.safeParse(objectSchema, value);
   if (!parsed.success) {
-    throw new Error(`${source}: not everything in it is an object of Kubernetes with a name`);
+    throw new Error(`${source}: a document is not a Kubernetes object with a name`);
   }
   return parsed.output;
 }

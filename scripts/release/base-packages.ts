@@ -1,6 +1,6 @@
 /**
- * What the released image stands on: the same packages of Debian that `node:24-slim` has, by version and digest, in
- * `base-packages.json`. `make release-base` writes there what Debian has now.
+ * The base of the released image: the same Debian packages as in `node:24-slim`, pinned by version and digest in
+ * `base-packages.json`. `make release-base` updates that file to Debian's current versions.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,14 +8,14 @@ import * as v from 'valibot';
 
 export const PINS_FILE = join('scripts', 'release', 'base-packages.json');
 
-/** An architecture in the words of Debian and of images, which are the same, and of the others. */
+/** A CPU architecture. Debian and OCI images both use `name`; the other fields give its names elsewhere. */
 export type Architecture = {
   readonly name: 'amd64' | 'arm64';
-  /** The npm package that brings Node. */
+  /** The npm package that contains the Node binary. */
   readonly node: string;
-  /** Folder of its libraries. */
+  /** The name of the library directory. */
   readonly libraries: string;
-  /** What programs name as their loader. */
+  /** The path of the dynamic loader that binaries refer to. */
   readonly loader: string;
 };
 
@@ -34,26 +34,29 @@ export const ARCHITECTURES: readonly Architecture[] = [
   },
 ];
 
-/** For each package what is taken of it, from where to where: no more than Node, a shell and `mkfifo` need. */
+/**
+ * Returns the files to copy from each package, as source and target paths. These are only the files that Node, a shell
+ * and `mkfifo` need.
+ */
 export function filesOfPackages({
   libraries,
   loader,
 }: Architecture): Readonly<Record<string, Readonly<Record<string, string>>>> {
-  const same = (folder: string, names: readonly string[]): Record<string, string> =>
+  const libraryFiles = (folder: string, names: readonly string[]): Record<string, string> =>
     Object.fromEntries(names.map((name) => [`${folder}/${libraries}/${name}`, `lib/${libraries}/${name}`]));
   return {
     libc6: {
-      ...same('lib', ['libc.so.6', 'libm.so.6', 'libdl.so.2', 'libpthread.so.0']),
+      ...libraryFiles('lib', ['libc.so.6', 'libm.so.6', 'libdl.so.2', 'libpthread.so.0']),
       [`lib/${libraries}/${loader.replace(/^.*\//, '')}`]: loader,
     },
-    'libgcc-s1': same('lib', ['libgcc_s.so.1']),
-    'libstdc++6': same('usr/lib', ['libstdc++.so.6']),
-    // The licences of the two above.
+    'libgcc-s1': libraryFiles('lib', ['libgcc_s.so.1']),
+    'libstdc++6': libraryFiles('usr/lib', ['libstdc++.so.6']),
+    // Contains the licenses of the two packages above.
     'gcc-12-base': {},
     dash: { 'bin/dash': 'usr/bin/sh' },
     coreutils: { 'usr/bin/mkfifo': 'usr/bin/mkfifo' },
-    libselinux1: same('lib', ['libselinux.so.1']),
-    'libpcre2-8-0': same('usr/lib', ['libpcre2-8.so.0']),
+    libselinux1: libraryFiles('lib', ['libselinux.so.1']),
+    'libpcre2-8-0': libraryFiles('usr/lib', ['libpcre2-8.so.0']),
   };
 }
 
@@ -66,7 +69,7 @@ const pinsSchema = v.object({
 export type Pin = v.InferOutput<typeof pinSchema>;
 export type Pins = v.InferOutput<typeof pinsSchema>;
 
-/** Those of the checkout at `root`. */
+/** Reads the pinned packages of the checkout at `root`. */
 export function readPins(root: string): Pins {
   return v.parse(pinsSchema, JSON.parse(readFileSync(join(root, PINS_FILE), 'utf8')));
 }

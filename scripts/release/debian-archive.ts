@@ -3,10 +3,9 @@ import { join } from 'node:path';
 import { runTool } from './run-tool.ts';
 
 /**
- * Downloads packages for an architecture that need not be this machine's, from where its apt gets packages, whose
- * signatures apt checks. Each of `packages` is a name, or `name=version`. Nothing is installed, and apt's own lists stay as they are.
- *
- * @throws Error with apt's last words
+ * Downloads packages for any architecture from this machine's apt sources, with apt's signature checks. Each entry of
+ * `packages` is a name or `name=version`. Installs nothing, and leaves the system's package lists unchanged.
+ * @throws Error with apt's error output
  */
 export async function downloadPackages(
   architecture: string,

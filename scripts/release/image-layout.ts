@@ -3,7 +3,7 @@ import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Archive } from './write-archive.ts';
 
-/** What a manifest says of something else: where it is, and what it is. */
+/** An OCI content descriptor, which gives the digest and type of a blob. */
 export type Descriptor = {
   readonly mediaType: string;
   readonly digest: string;
@@ -24,23 +24,23 @@ const BLOBS = join('blobs', 'sha256');
 /** An image for one architecture. */
 export type Variant = {
   readonly architecture: string;
-  /** From the lowest to the highest: archives in a folder of this disk, and what is said of them. */
+  /** The layer archives on the local file system and their digests, lowest layer first. */
   readonly layers: readonly { readonly file: string; readonly archive: Archive }[];
 };
 
 export type Image = {
-  /** Without a registry, and its tag. */
+  /** The repository without a registry. */
   readonly repository: string;
   readonly tag: string;
-  /** When it was made: RFC 3339. */
+  /** The creation time in RFC 3339 format. */
   readonly created: string;
-  /** How its containers start. */
+  /** The container configuration. */
   readonly config: object;
-  /** The first is the one that a Docker takes which knows nothing of images for several architectures. */
+  /** A Docker version without multi-architecture support loads the first variant. */
   readonly variants: readonly Variant[];
 };
 
-/** Writes an OCI image layout into `folder`, with the file beside it by which older Dockers load it. */
+/** Writes an OCI image layout to `folder`, plus the `manifest.json` that older Docker versions need to load it. */
 export function writeImageLayout(folder: string, image: Image): void {
   mkdirSync(join(folder, BLOBS), { recursive: true });
   const manifests = image.variants.map((variant) => writeVariant(folder, image, variant));
@@ -49,7 +49,7 @@ export function writeImageLayout(folder: string, image: Image): void {
     mediaType: MEDIA_TYPE.index,
     manifests: manifests.map(({ descriptor }) => descriptor),
   });
-  // containerd and podman take the name from the first of these, skopeo the tag from the second.
+  // containerd and podman take the name from `image.name`, and skopeo takes the tag from `ref.name`.
   const annotations = {
     'io.containerd.image.name': `docker.io/library/${image.repository}:${image.tag}`,
     'org.opencontainers.image.created': image.created,

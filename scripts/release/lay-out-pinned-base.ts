@@ -9,16 +9,16 @@ import { isPinnedThere, keepPinned, pathOfPinned } from './pinned-file.ts';
 import { runTool } from './run-tool.ts';
 
 export type BaseLayout = {
-  /** The checkout, whose lock file has Node's version. */
+  /** The checkout, whose lock file determines the Node version. */
   readonly root: string;
   readonly architecture: Architecture;
-  /** Absent. */
+  /** Must not exist. */
   readonly folder: string;
-  /** Empty, for what is unpacked. */
+  /** An empty directory for unpacked packages. */
   readonly scratch: string;
 };
 
-/** Lays out what `make image-rootfs` takes of this machine from packages that are the same everywhere. */
+/** Writes the base files from pinned packages. `make image-rootfs` copies the same files from this machine instead. */
 export async function layOutPinnedBase({ root, architecture, folder, scratch }: BaseLayout): Promise<void> {
   layOutFolders(folder);
   const node = await nodePackage(root, architecture, scratch);
@@ -33,15 +33,15 @@ export async function layOutPinnedBase({ root, architecture, folder, scratch }: 
     for (const [from, to] of Object.entries(files)) {
       await copyTo(join(unpacked, from), join(folder, to));
     }
-    const licence = join('usr/share/doc', name, 'copyright');
-    // Some packages only link to the licence of another one.
-    if (existsSync(join(unpacked, licence))) {
-      await copyTo(join(unpacked, licence), join(folder, licence));
+    const license = join('usr/share/doc', name, 'copyright');
+    // Some packages only link to the license of another package.
+    if (existsSync(join(unpacked, license))) {
+      await copyTo(join(unpacked, license), join(folder, license));
     }
   }
 }
 
-/** What links lead to, not the links. */
+/** Copies a file, following symbolic links. */
 async function copyTo(from: string, to: string): Promise<void> {
   await mkdir(dirname(to), { recursive: true });
   await copyFile(from, to);
@@ -60,13 +60,13 @@ async function nodePackage(root: string, { node }: Architecture, scratch: string
   return pathOfPinned(file);
 }
 
-/** Where each of Debian's packages is, by name. */
+/** Returns the path of each Debian package, by name. Downloads the packages that are not cached. */
 async function debianPackages(
   root: string,
   { name: architecture }: Architecture,
   scratch: string,
 ): Promise<ReadonlyMap<string, string>> {
-  const wanted = Object.entries(readPins(root)[architecture]).map(([name, { version, sha256 }]) => ({
+  const pinned = Object.entries(readPins(root)[architecture]).map(([name, { version, sha256 }]) => ({
     name,
     version,
     file: {
@@ -74,17 +74,18 @@ async function debianPackages(
       integrity: `sha256-${Buffer.from(sha256, 'hex').toString('base64')}`,
     },
   }));
-  const isThere = await Promise.all(wanted.map(({ file }) => isPinnedThere(file)));
-  const missing = wanted.filter((_, index) => !isThere[index]);
+  const isCached = await Promise.all(pinned.map(({ file }) => isPinnedThere(file)));
+  const missing = pinned.filter((_, index) => !isCached[index]);
   if (missing.length > 0) {
     const names = missing.map(({ name, version }) => `${name}=${version}`);
     await downloadPackages(architecture, names, scratch).catch((cause) => {
-      const remedy = 'where they are no more, `make release-base` pins what there is now, to be committed';
-      throw new Error(`${names.join(', ')} of Debian 12 cannot be had: ${remedy}. ${cause.message}`, {
+      const remedy =
+        'If Debian no longer provides these versions, run `make release-base` to pin the current versions, and commit the result.';
+      throw new Error(`failed to download ${names.join(', ')} from Debian 12: ${cause.message}\n${remedy}`, {
         cause,
       });
     });
   }
   await Promise.all(missing.map(({ file }) => keepPinned(file, join(scratch, file.name))));
-  return new Map(wanted.map(({ name, file }) => [name, pathOfPinned(file)]));
+  return new Map(pinned.map(({ name, file }) => [name, pathOfPinned(file)]));
 }

@@ -1,4 +1,6 @@
-/** Writes which packages of Debian the released image stands on: the newest that this machine's apt knows. */
+/**
+ * Pins the Debian packages in the base of the released image to the newest versions that this machine's apt can find.
+ */
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -5,36 +5,36 @@ import { cacheDirectoryOf } from '../tools/cache-directory.ts';
 
 export type PinnedFile = {
   readonly name: string;
-  /** Algorithm and digest as in a lock file: `sha512-…` in base64. */
+  /** The algorithm and digest in lock file format: `sha512-…` in base64. */
   readonly integrity: string;
 };
 
-/** Files that a release takes from elsewhere are kept here: they may be gone there one day. */
+/** Returns the cache path of a downloaded file. Files are cached because their source might remove them later. */
 export function pathOfPinned({ name }: PinnedFile): string {
   return join(cacheDirectoryOf(process.env), 'quorate', 'release', name);
 }
 
-/** Whether it is kept, and is what was pinned. */
+/** Returns whether the file is cached and has the pinned digest. */
 export async function isPinnedThere(file: PinnedFile): Promise<boolean> {
   const bytes = await readFile(pathOfPinned(file)).catch(() => undefined);
   return bytes !== undefined && integrityOf(bytes, file.integrity) === file.integrity;
 }
 
-/** Keeps what was downloaded. @throws Error when it is not what was pinned */
+/** Adds a downloaded file to the cache. @throws Error if the file does not have the pinned digest */
 export async function keepPinned(file: PinnedFile, downloaded: string): Promise<void> {
   const found = integrityOf(await readFile(downloaded), file.integrity);
   if (found !== file.integrity) {
-    throw new Error(`${file.name} has the digest ${found}, and ${file.integrity} was pinned`);
+    throw new Error(`${file.name} has the digest ${found}, but ${file.integrity} is pinned`);
   }
   const path = pathOfPinned(file);
   await mkdir(dirname(path), { recursive: true });
-  // By one rename: whoever looks meanwhile finds all of it or nothing.
+  // Rename atomically, so that a concurrent reader never sees a partial file.
   const partial = `${path}.${process.pid}`;
   await copyFile(downloaded, partial);
   await rename(partial, path);
 }
 
-function integrityOf(bytes: Uint8Array, like: string): string {
-  const [algorithm = ''] = like.split('-');
+function integrityOf(bytes: Uint8Array, reference: string): string {
+  const [algorithm = ''] = reference.split('-');
   return `${algorithm}-${createHash(algorithm).update(bytes).digest('base64')}`;
 }

@@ -9,16 +9,21 @@ export type Wish = {
   readonly root: string;
 };
 
-/** What has to be installed, how to see that it is the right one, and where it comes from. */
-const TOOLS: readonly { readonly name: string; readonly says: RegExp; readonly remedy: string }[] = [
-  { name: 'git', says: /^git version/, remedy: 'install git' },
-  { name: 'tar', says: /GNU tar/, remedy: 'install GNU tar and have it on the PATH as tar' },
-  // Older ones write another bill of materials.
-  { name: 'npm', says: /^(1[1-9]|[2-9]\d)\./, remedy: 'install npm 11 or newer, which comes with Node 24' },
-  { name: 'dpkg-deb', says: /dpkg-deb/i, remedy: 'install dpkg' },
-];
+/** The required tools, each with the expected `--version` output and installation advice. */
+const TOOLS: readonly { readonly name: string; readonly versionPattern: RegExp; readonly remedy: string }[] =
+  [
+    { name: 'git', versionPattern: /^git version/, remedy: 'install git' },
+    { name: 'tar', versionPattern: /GNU tar/, remedy: 'install GNU tar, and put it on the PATH as tar' },
+    // Older versions write a different SBOM.
+    {
+      name: 'npm',
+      versionPattern: /^(1[1-9]|[2-9]\d)\./,
+      remedy: 'install npm 11 or newer, which comes with Node 24',
+    },
+    { name: 'dpkg-deb', versionPattern: /dpkg-deb/i, remedy: 'install dpkg' },
+  ];
 
-/** Why nothing is released, in one sentence with a remedy; undefined when everything is fine. */
+/** Returns why the release cannot be built and what to do, or undefined if all preconditions are met. */
 export async function releaseRefusal({
   version,
   repository = '',
@@ -27,10 +32,10 @@ export async function releaseRefusal({
 }: Wish): Promise<string | undefined> {
   return (
     versionRefusal(version) ??
-    repositoryRefusal(repository) ??
-    folderRefusal(folder) ??
-    (await toolRefusal(root)) ??
-    machineRefusal() ??
+    checkRepository(repository) ??
+    checkOutputDirectory(folder) ??
+    (await checkTools(root)) ??
+    checkPlatform() ??
     (await changesRefusal(root))
   );
 }
@@ -38,46 +43,46 @@ export async function releaseRefusal({
 /** An optional registry with a port, then lowercase path components. A tag or a digest is not allowed. */
 const REPOSITORY = /^([a-z0-9.-]+(:\d+)?\/)?[a-z0-9][a-z0-9._-]*(\/[a-z0-9][a-z0-9._-]*)*$/;
 
-function repositoryRefusal(repository: string): string | undefined {
+function checkRepository(repository: string): string | undefined {
   return repository === '' || REPOSITORY.test(repository)
     ? undefined
     : `"${repository}" is not an image repository. Use lowercase letters and no tag, as in REPOSITORY=registry.example/quorate.`;
 }
 
-function folderRefusal(folder: string): string | undefined {
+function checkOutputDirectory(folder: string): string | undefined {
   return existsSync(folder)
-    ? `${folder} is there already: delete it, or name another folder with DIR=FOLDER.`
+    ? `${folder} already exists. Delete it, or choose another directory with DIR=DIRECTORY.`
     : undefined;
 }
 
-/** The image brings code that Node has compiled, and it compiles for the machine it runs on. */
-function machineRefusal(): string | undefined {
+/** The image contains a V8 code cache, which Node generates for the machine that it runs on. */
+function checkPlatform(): string | undefined {
   const machine = `${process.platform}-${process.arch}`;
   return machine === 'linux-x64'
     ? undefined
-    : `Releases are made on Linux on x64, and this is ${machine}: run it there, in a virtual machine if need be.`;
+    : `Releases must be built on Linux x64, but this machine is ${machine}. Use a Linux x64 machine or virtual machine.`;
 }
 
-async function toolRefusal(root: string): Promise<string | undefined> {
-  for (const { name, says, remedy } of TOOLS) {
-    const words = await runTool(name, ['--version'], root).catch(() => '');
-    if (!says.test(words)) {
-      return `A release needs ${name}, which is missing here or is another one: ${remedy}.`;
+async function checkTools(root: string): Promise<string | undefined> {
+  for (const { name, versionPattern, remedy } of TOOLS) {
+    const output = await runTool(name, ['--version'], root).catch(() => '');
+    if (!versionPattern.test(output)) {
+      return `A release needs ${name}, which is missing or is an unsupported version: ${remedy}.`;
     }
   }
   return undefined;
 }
 
-/** The same for what has changed since the last commit of `root`. */
+/** Returns a message if `root` is not a git repository or has uncommitted changes. */
 export async function changesRefusal(root: string): Promise<string | undefined> {
   const status = await runTool('git', ['status', '--porcelain'], root).catch(() => undefined);
   if (status === undefined) {
-    return `A release is made of a commit, and ${root} is no git repository: run it in a clone.`;
+    return `A release is built from a commit, but ${root} is not a git repository. Run this command in a clone.`;
   }
   const [first, ...others] = status.split('\n').filter((line) => line !== '');
   if (first === undefined) {
     return undefined;
   }
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
-  return `A release is made of a commit, and ${first.slice(3)}${more} changed since: commit that, or put it aside with \`git stash --include-untracked\`.`;
+  return `A release is built from a commit, but there are uncommitted changes in ${first.slice(3)}${more}. Commit them, or stash them with \`git stash --include-untracked\`.`;
 }

@@ -1,19 +1,19 @@
-/** What every part of a release is made of. */
+/** The inputs that all artifacts of a release share. */
 export type Release = {
   readonly version: string;
-  /** The sources as they were committed, with this version, and their programs built. */
+  /** The committed sources, with this version set and the programs built. */
   readonly root: string;
-  /** Where the parts go. */
+  /** The output directory for the artifacts. */
   readonly folder: string;
-  /** For files in between; each part uses names of its own. */
+  /** A directory for intermediate files. Each artifact uses its own file names. */
   readonly scratch: string;
   readonly commit: string;
-  /** Time of the commit, in seconds since 1970. */
+  /** The commit time, in seconds since the Unix epoch. */
   readonly epochSeconds: number;
-  /** The same as RFC 3339 has it. */
+  /** The commit time in RFC 3339 format. */
   readonly created: string;
-  /** Path of the program. */
+  /** The path of the Helm binary. */
   readonly helm: string;
-  /** Address at which `folder` will be served, as far as it is known. */
+  /** The URL at which `folder` will be served, if known. */
   readonly url: string | undefined;
 };

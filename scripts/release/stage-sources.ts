@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { CHART } from '../generate-chart.ts';
 import { runTool } from './run-tool.ts';
 
-/** As files are in the repository, whatever this user's git makes of them. */
+/** Exports files exactly as they are in the repository, regardless of the user's git configuration. */
 const AS_COMMITTED = ['-c', 'core.autocrlf=false', '-c', 'core.eol=lf', '-c', 'tar.umask=022'];
-const PROGRAM = ['scripts/bundle.ts', 'scripts/build-api-types.ts'];
+const BUILD_SCRIPTS = ['scripts/bundle.ts', 'scripts/build-api-types.ts'];
 
 /**
- * Lays out the last commit of `root` in `folder`, as if it had `version`, and builds its programs there: the checkout
- * stays as it is. `folder` is on the same disk.
+ * Exports the last commit of `root` to `folder`, sets its version to `version`, and builds the programs there. The
+ * checkout is not modified. `folder` must be on the same file system as `root`.
  */
 export async function stageSources(root: string, folder: string, version: string): Promise<void> {
   await mkdir(folder, { recursive: true });
@@ -17,15 +17,15 @@ export async function stageSources(root: string, folder: string, version: string
   await runTool('git', [...AS_COMMITTED, 'archive', `--output=${archive}`, 'HEAD'], root);
   await runTool('tar', ['--extract', '--no-same-owner', `--file=${archive}`], folder);
   await rm(archive);
-  // Half a gigabyte, which nobody writes to: linked in a second.
+  // node_modules is about 500 MB and is not modified here, so hard-link it, which takes a second.
   await runTool('cp', ['--archive', '--link', join(root, 'node_modules'), folder], root);
   await setVersion(folder, version);
-  for (const script of PROGRAM) {
+  for (const script of BUILD_SCRIPTS) {
     await runTool(process.execPath, [join(folder, script)], folder);
   }
 }
 
-/** Everything else that has a version is made of these. */
+/** Sets the version in the files from which all other version numbers are derived. */
 async function setVersion(root: string, version: string): Promise<void> {
   await rewrite(join(root, 'package.json'), (text) => json({ ...JSON.parse(text), version }));
   await rewrite(join(root, 'package-lock.json'), (text) => {

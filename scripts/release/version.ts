@@ -1,18 +1,18 @@
-/** Semantic Versioning 2.0.0 without build metadata, which no tag of an image can have. */
+/** Semantic Versioning 2.0.0 without build metadata, which an image tag cannot contain. */
 const VERSION =
   /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-(0|[1-9]\d*|\d*[a-zA-Z-][\da-zA-Z-]*)(\.(0|[1-9]\d*|\d*[a-zA-Z-][\da-zA-Z-]*))*)?$/;
-/** Objects have it as a label, which takes no more and ends with a letter or a digit. */
+/** The version is used as a label value, which has at most 63 characters and must end with a letter or digit. */
 const CHARS_MAX = 63;
 
 const EXAMPLE = 'make release VERSION=1.2.3';
 
-/** Why `version` cannot be released, and what to write; undefined when it can. */
+/** Returns why `version` cannot be released and what to use instead, or undefined if it is valid. */
 export function versionRefusal(version: string): string | undefined {
   if (version === '') {
-    return `No version: name the one to release, as in \`${EXAMPLE}\`.`;
+    return `No version was specified. Specify the version to release, as in \`${EXAMPLE}\`.`;
   }
   if (version.length <= CHARS_MAX && VERSION.test(version) && /[\da-zA-Z]$/.test(version)) {
     return undefined;
   }
-  return `"${version}" is no version that can be released: write three numbers, and what it is before if need be (semver.org), as in \`${EXAMPLE}\` or 1.2.3-rc.1, without "v" or "+".`;
+  return `"${version}" is not a valid release version. Use three numbers and an optional pre-release suffix (semver.org), without "v" or "+", as in \`${EXAMPLE}\` or 1.2.3-rc.1.`;
 }

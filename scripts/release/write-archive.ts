@@ -8,51 +8,60 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { runTool } from './run-tool.ts';
 
-/** Nothing of who packs it, or of the order in which a disk has files. */
-const SAME_EVERYWHERE = ['--format=ustar', '--sort=name', '--owner=0', '--group=0', '--numeric-owner'];
+/** Makes the archive independent of the current user and of the file order on disk. */
+const REPRODUCIBLE_FLAGS = ['--format=ustar', '--sort=name', '--owner=0', '--group=0', '--numeric-owner'];
 
-type Packing = {
-  /** What is in it is packed, not the folder itself. */
+type ArchiveOptions = {
+  /** The contents of this directory are archived, not the directory itself. */
   readonly folder: string;
   readonly file: string;
-  /** Time of all that is packed, in seconds since 1970. */
+  /** The timestamp of all entries, in seconds since the Unix epoch. */
   readonly epochSeconds: number;
   readonly isCompressed: boolean;
 };
 
 export type Archive = {
-  /** SHA-256 of the file, in hexadecimal digits. */
+  /** The SHA-256 of the file, in hexadecimal. */
   readonly digest: string;
   readonly bytes: number;
-  /** The same before it was compressed. */
+  /** The SHA-256 of the uncompressed archive. */
   readonly contentDigest: string;
 };
 
 /**
- * Packs a folder with GNU tar: the same bytes for the same names, modes and contents. zlib is Node's own, and so the
- * one that the lock file has, not this machine's.
+ * Archives a directory with GNU tar. The same names, modes and contents give the same bytes. Compression uses Node's
+ * built-in zlib, so the lock file determines its version rather than this machine.
  */
-export async function writeArchive({ folder, file, epochSeconds, isCompressed }: Packing): Promise<Archive> {
+export async function writeArchive({
+  folder,
+  file,
+  epochSeconds,
+  isCompressed,
+}: ArchiveOptions): Promise<Archive> {
   const names = (await readdir(folder)).toSorted();
-  const place = ['--create', '--file=-', `--directory=${folder}`];
-  const tar = spawn('tar', [...place, ...SAME_EVERYWHERE, `--mtime=@${epochSeconds}`, '--', ...names], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
+  const createFlags = ['--create', '--file=-', `--directory=${folder}`];
+  const tar = spawn(
+    'tar',
+    [...createFlags, ...REPRODUCIBLE_FLAGS, `--mtime=@${epochSeconds}`, '--', ...names],
+    {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    },
+  );
   const [content, packed] = [createHash('sha256'), createHash('sha256')];
   const output = createWriteStream(file);
   const compress = isCompressed ? createGzip() : new PassThrough();
   const [[code]] = await Promise.all([
     once(tar, 'close'),
-    pipeline(tar.stdout, hashing(content), compress, hashing(packed), output),
+    pipeline(tar.stdout, createHashingStream(content), compress, createHashingStream(packed), output),
   ]);
   if (code !== 0) {
-    throw new Error(`tar could not pack ${folder}: it ended with ${code}`);
+    throw new Error(`failed to archive ${folder}: tar exited with code ${code}`);
   }
   return { digest: packed.digest('hex'), bytes: output.bytesWritten, contentDigest: content.digest('hex') };
 }
 
-/** Lets everything through and has it in `hash`. */
-function hashing(hash: Hash): Transform {
+/** Returns a pass-through stream that feeds all data into `hash`. */
+function createHashingStream(hash: Hash): Transform {
   return new Transform({
     transform(chunk, _encoding, done) {
       hash.update(chunk);
@@ -61,7 +70,7 @@ function hashing(hash: Hash): Transform {
   });
 }
 
-/** Unpacks an archive of others into `folder`, which is absent, and gives that. */
+/** Unpacks an archive from another tool into `folder`, which must not exist, and returns `folder`. */
 export async function unpackArchive(file: string, folder: string): Promise<string> {
   await mkdir(folder);
   await runTool('tar', ['--extract', '--no-same-owner', '--no-same-permissions', `--file=${file}`], folder);

@@ -4,19 +4,19 @@ import { type Pin, readPins } from './base-packages.ts';
 import type { Release } from './release.ts';
 import { runTool } from './run-tool.ts';
 
-/** Writes what is shipped of others: the packages of npm, and those of Debian that the image stands on. */
+/** Writes the SBOM, which lists the third-party npm packages and the Debian packages in the base of the image. */
 export async function writeBill({ root, folder }: Release): Promise<void> {
   await runTool(process.execPath, [join(root, 'scripts', 'build-sbom.ts'), folder], root);
   const path = join(folder, 'sbom.cdx.json');
-  const bill = JSON.parse(await readFile(path, 'utf8'));
+  const sbom = JSON.parse(await readFile(path, 'utf8'));
   const base = Object.entries(readPins(root)).flatMap(([architecture, pins]) =>
     Object.entries(pins).map(([name, pin]) => componentOf(architecture, name, pin)),
   );
-  const components = [...bill.components, ...base];
-  await writeFile(path, `${JSON.stringify({ ...bill, components }, undefined, 2)}\n`);
+  const components = [...sbom.components, ...base];
+  await writeFile(path, `${JSON.stringify({ ...sbom, components }, undefined, 2)}\n`);
 }
 
-/** In the words of CycloneDX. */
+/** Returns a Debian package as a CycloneDX component. */
 function componentOf(architecture: string, name: string, { version, sha256 }: Pin): object {
   const purl = `pkg:deb/debian/${name}@${encodeURIComponent(version)}?arch=${architecture}&distro=debian-12`;
   const hashes = [{ alg: 'SHA-256', content: sha256 }];

@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises';
 
 const CHECKSUMS = 'SHA256SUMS';
 
-/** Writes what `sha256sum --check SHA256SUMS` compares all that is in `folder` with. */
+/** Writes the checksums of all files in `folder`, for `sha256sum --check SHA256SUMS`. */
 export async function writeChecksums(folder: string): Promise<void> {
   const names = (await readdir(folder)).toSorted();
   const lines = await Promise.all(

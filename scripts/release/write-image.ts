@@ -9,10 +9,10 @@ import { layOutPinnedBase } from './lay-out-pinned-base.ts';
 import type { Release } from './release.ts';
 import { writeArchive } from './write-archive.ts';
 
-/** As the chart has it where nobody says otherwise. */
+/** The chart's default image repository. */
 const REPOSITORY = 'quorate';
 
-/** Writes the image for all architectures into one archive, without a builder. */
+/** Writes the image for all architectures into one archive, without using an image builder. */
 export async function writeImage(release: Release): Promise<void> {
   const { root, scratch, version, epochSeconds, created } = release;
   const program = join(scratch, 'program');
@@ -36,7 +36,7 @@ export async function writeImage(release: Release): Promise<void> {
     variants,
   });
   const file = join(release.folder, `quorate-${version}-image.tar`);
-  // What is big in it is compressed already.
+  // The large files in the archive are already compressed.
   await writeArchive({ folder, file, epochSeconds, isCompressed: false });
 }
 
@@ -45,18 +45,18 @@ async function buildVariant(
   architecture: Architecture,
   program: string,
 ): Promise<Variant> {
-  const place = join(scratch, architecture.name);
-  await mkdir(join(place, 'scratch'), { recursive: true });
-  const base = join(place, 'base');
-  await layOutPinnedBase({ root, architecture, folder: base, scratch: join(place, 'scratch') });
+  const variantDirectory = join(scratch, architecture.name);
+  await mkdir(join(variantDirectory, 'scratch'), { recursive: true });
+  const base = join(variantDirectory, 'base');
+  await layOutPinnedBase({ root, architecture, folder: base, scratch: join(variantDirectory, 'scratch') });
   await settleAttributes(base, epochSeconds);
   if (architecture.name !== 'amd64') {
-    // V8 takes no code that another architecture's has compiled, and compiles as ever without it.
+    // V8 rejects a code cache from another architecture. Without a cache, it compiles the code as usual.
     await rm(join(program, 'app', 'bin', 'program.code'), { force: true });
   }
   const layers = await Promise.all(
     [base, program].map(async (folder, index) => {
-      const file = join(place, `layer-${index}`);
+      const file = join(variantDirectory, `layer-${index}`);
       return { file, archive: await writeArchive({ folder, file, epochSeconds, isCompressed: true }) };
     }),
   );

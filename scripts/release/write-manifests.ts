@@ -3,14 +3,14 @@ import { basename, join } from 'node:path';
 import { renderInstall } from '../chart/render-install.ts';
 import type { Release } from './release.ts';
 
-const DEFINITIONS = join('manifests', 'crd');
+const CRDS = join('manifests', 'crd');
 
-/** Writes what `kubectl apply` takes: install.yaml, admission.yaml, and the CRDs by themselves. */
+/** Writes the manifests for `kubectl apply`: install.yaml, admission.yaml, and crds.yaml with only the CRDs. */
 export async function writeManifests({ root, folder, helm }: Release): Promise<void> {
   for (const [path, text] of await renderInstall(root, helm)) {
     await writeFile(join(folder, basename(path)), text);
   }
-  const names = (await readdir(join(root, DEFINITIONS))).toSorted();
-  const texts = await Promise.all(names.map((name) => readFile(join(root, DEFINITIONS, name), 'utf8')));
+  const names = (await readdir(join(root, CRDS))).toSorted();
+  const texts = await Promise.all(names.map((name) => readFile(join(root, CRDS, name), 'utf8')));
   await writeFile(join(folder, 'crds.yaml'), texts.join('---\n'));
 }

@@ -7,14 +7,17 @@ import { writeArchive } from './write-archive.ts';
 
 const BUNDLE = 'dist/bin/kubectl-etcd.cjs';
 const LAUNCHER = 'bin/kubectl-etcd';
-/** What `kubectl etcd` consists of; the second launcher finds a Node for the first. */
-const FILES = [LAUNCHER, 'bin/quorate', BUNDLE, 'dist/LICENSES-OF-OTHERS-KUBECTL-ETCD', 'LICENSE'];
+/** The files of the `kubectl etcd` plugin. The launcher `bin/quorate` finds a Node binary for `bin/kubectl-etcd`. */
+const FILES = [LAUNCHER, 'bin/quorate', BUNDLE, 'dist/THIRD_PARTY_LICENSES-KUBECTL-ETCD', 'LICENSE'];
 
-/** Writes `kubectl etcd` for krew: archive and manifest. Sources that have no such program get neither, and a word. */
+/**
+ * Writes the krew archive and manifest for `kubectl etcd`. If the sources do not build the plugin, prints a notice
+ * instead.
+ */
 export async function writePlugin(release: Release): Promise<void> {
   const { root, folder, scratch, version, epochSeconds, url } = release;
   if (!existsSync(join(root, BUNDLE))) {
-    process.stderr.write(`Left out: the krew plugin, since these sources build no ${BUNDLE}.\n`);
+    process.stderr.write(`Skipping the krew plugin, because these sources do not build ${BUNDLE}.\n`);
     return;
   }
   const plugin = join(scratch, 'plugin');
@@ -29,10 +32,10 @@ export async function writePlugin(release: Release): Promise<void> {
   await writeFile(join(folder, 'krew.yaml'), krewManifest(version, address, digest, url === undefined));
 }
 
-/** `isLocal`: krew downloads nothing then, and has to be given the archive. */
+/** Returns the krew manifest. If `isLocal` is true, krew cannot download the archive, so the user must pass it in. */
 function krewManifest(version: string, uri: string, sha256: string, isLocal: boolean): string {
   const head = isLocal
-    ? `# Nobody has said where this release is served (make release URL=…), so the archive has to lie here:
+    ? `# This release was built without a download URL (make release URL=…), so install it from the local archive:
 #
 #   kubectl krew install --manifest=krew.yaml --archive=${uri}
 `
@@ -50,9 +53,9 @@ function krewManifest(version: string, uri: string, sha256: string, isLocal: boo
     metadata: { name: 'etcd' },
     spec: {
       version: `v${version}`,
-      shortDescription: 'See and steer the etcd clusters of quorate',
-      description: 'Says how an EtcdCluster is, why, and what to do about it.\n',
-      caveats: 'It needs Node 24.12 or newer on the PATH, which krew does not bring.\n',
+      shortDescription: 'Inspect and manage quorate etcd clusters',
+      description: 'Shows the status of an EtcdCluster, explains problems, and suggests how to fix them.\n',
+      caveats: 'Requires Node 24.12 or newer on the PATH, which krew does not install.\n',
       platforms: [platform],
     },
   })}`;

@@ -1,7 +1,7 @@
 /**
- * The calls in an API server's audit log (audit.k8s.io/v1, a line of JSON for each event, level Metadata). Of all that
- * tells who called what, it alone has the account, what the request was taken for, and whether RBAC allowed it, from
- * the one place that every call passes; a proxy of ours between would see calls only of those who were led through it.
+ * Reads the API calls from an API server's audit log (audit.k8s.io/v1, one line of JSON for each event, level
+ * Metadata). The audit log is the only source that has the account, the parsed request and the RBAC decision for every
+ * call. A proxy would see only the clients that are configured to use it.
  */
 import * as v from 'valibot';
 import type { Call } from './permission.ts';
@@ -9,9 +9,9 @@ import type { Call } from './permission.ts';
 export type AuditedCall = Call & {
   /** Such as `system:serviceaccount:NAMESPACE:NAME`. */
   readonly account: string;
-  /** Undefined for what has none. */
+  /** Undefined if the request has no namespace. */
   readonly namespace: string | undefined;
-  /** Whether RBAC let it pass; quotas and other admission may have refused it all the same. */
+  /** Whether RBAC allowed the call. Quotas and other admission checks might still have rejected it. */
   readonly isAllowed: boolean;
 };
 
@@ -19,7 +19,7 @@ const eventSchema = v.object({
   kind: v.literal('Event'),
   verb: v.string(),
   user: v.object({ username: v.string() }),
-  /** Absent for what is no resource, such as `/version`. */
+  /** Absent for non-resource requests, such as `/version`. */
   objectRef: v.optional(
     v.object({
       resource: v.optional(v.string(), ''),
@@ -33,15 +33,15 @@ const eventSchema = v.object({
   annotations: v.optional(v.record(v.string(), v.string()), {}),
 });
 
-/** Said of every request that was authorised or refused (Kubernetes 1.9). */
+/** An annotation on every request that was allowed or denied (since Kubernetes 1.9). */
 const DECISION = 'authorization.k8s.io/decision';
 const CREATED = 201;
 
-/** Every call in `log`, in order; a last line that is still being written is left out. @throws Error for other lines */
+/** Returns the calls in `log` in order, ignoring an incomplete last line. @throws Error if another line is invalid */
 export function callsInAuditLog(log: string): readonly AuditedCall[] {
   const lines = log.split('\n');
-  const whole = log.endsWith('\n') ? lines : lines.slice(0, -1);
-  return whole.filter((line) => line !== '').flatMap(callsIn);
+  const complete = log.endsWith('\n') ? lines : lines.slice(0, -1);
+  return complete.filter((line) => line !== '').flatMap(callsIn);
 }
 
 function callsIn(line: string): readonly AuditedCall[] {
@@ -60,7 +60,8 @@ function callsIn(line: string): readonly AuditedCall[] {
     name,
     isAllowed: annotations[DECISION] === 'allow',
   };
-  // Server-side apply of what was not there asks for `create`, too (`withAuthorization`, Kubernetes 1.34), untold.
+  // A server-side apply that creates an object also needs `create`, which is not logged (`withAuthorization`,
+  // Kubernetes 1.34).
   return verb === 'patch' && responseStatus.code === CREATED
     ? [call, { ...call, verb: 'create', name: undefined }]
     : [call];

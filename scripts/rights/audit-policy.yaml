@@ -1,15 +1,15 @@
-# What an API server logs for `scripts/rights`: the calls of ServiceAccounts, without what is in them. Those of
-# Kubernetes' own are left out, since they are the most by far.
+# The audit policy for the RBAC permission checks in this directory. Logs the calls of ServiceAccounts without their
+# bodies. The ServiceAccounts of Kubernetes itself are excluded, because they make by far the most calls.
 apiVersion: audit.k8s.io/v1
 kind: Policy
-# A watch is told when it begins: it may outlive the log.
+# ResponseStarted is kept, because a watch can still be open when the log is read.
 omitStages: [RequestReceived]
 rules:
   - level: None
     userGroups: ['system:serviceaccounts:kube-system']
   - level: Metadata
     userGroups: ['system:serviceaccounts']
-  # From then on, who lives in the namespace loses his rights one by one.
+  # After a namespace is deleted, its accounts lose their permissions one by one, so denials are expected.
   - level: Metadata
     verbs: [delete]
     resources:

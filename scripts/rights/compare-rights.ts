@@ -1,19 +1,19 @@
-/** Least privilege, both ways: what is granted was used, and what was used is granted. Pure. */
+/** Checks least privilege in both directions: every granted permission is used, and every call is granted. Pure. */
 import { allows, type Call, type Permission, permissionText } from './permission.ts';
 
-/** Rights that no call shows although they are needed: what `permissionText` says of each, and why. */
+/** Permissions that are needed although no call uses them. Maps the `permissionText` of each to the reason. */
 export type Exceptions = Readonly<Record<string, string>>;
 
 export type RightsFindings = {
-  /** Granted, and never used. */
+  /** Permissions that are granted but never used. */
   readonly surplus: readonly string[];
-  /** Used, and not among what is granted here: somebody else has granted it. */
+  /** Calls that these permissions do not allow, which means that another role granted them. */
   readonly unexpected: readonly string[];
-  /** Exceptions that are not granted, or are used: they are none. */
+  /** Exceptions that are unnecessary, because the permission is used or is not granted. */
   readonly idle: readonly string[];
 };
 
-/** Compares one account's rights with all its calls that were allowed. Each finding is a sentence's subject. */
+/** Compares the permissions of one account with its allowed calls. Each finding is a phrase from `permissionText`. */
 export function compareRights(
   granted: readonly Permission[],
   calls: readonly Call[],
@@ -30,7 +30,7 @@ export function compareRights(
   };
 }
 
-/** Such as `delete pods called demo-0`. */
+/** Describes a call, such as `delete pods called demo-0`. */
 export function callText({ name, ...call }: Call): string {
   return permissionText({ ...call, names: name === undefined ? undefined : [name] });
 }

@@ -1,4 +1,4 @@
-/** Who is granted what in manifests, as RBAC reads their roles and bindings. */
+/** Derives the permissions of an account from the roles and bindings in manifests, as RBAC does. */
 import * as v from 'valibot';
 import { type Permission, permissionsOf } from './permission.ts';
 
@@ -24,14 +24,14 @@ const bindingSchema = v.object({
 type Role = v.InferOutput<typeof roleSchema>;
 type Binding = v.InferOutput<typeof bindingSchema>;
 
-/** What the roles among `objects` allow to the ServiceAccount of that namespace and name, wherever they are bound to it. */
+/** Returns the permissions that the roles in `objects` grant to a ServiceAccount, through bindings in any namespace. */
 export function grantedIn(
   objects: readonly unknown[],
   account: { readonly namespace: string; readonly name: string },
 ): readonly Permission[] {
   const bindings = objects.filter((object) => v.is(bindingSchema, object));
   const isBound = (role: Role): boolean =>
-    bindings.some((binding) => isOf(binding, role) && isTo(binding, account));
+    bindings.some((binding) => refersToRole(binding, role) && hasSubject(binding, account));
   return permissionsOf(
     rolesIn(objects)
       .filter(isBound)
@@ -39,7 +39,7 @@ export function grantedIn(
   );
 }
 
-/** What the role of this kind and name allows to whomever it is bound. */
+/** Returns the permissions of the role with this kind and name, regardless of its bindings. */
 export function permissionsIn(
   objects: readonly unknown[],
   kind: string,
@@ -59,13 +59,13 @@ function rolesIn(objects: readonly unknown[]): readonly Role[] {
   });
 }
 
-function isOf({ roleRef, metadata }: Binding, role: Role): boolean {
-  const isHere = role.kind === 'ClusterRole' || role.metadata.namespace === metadata.namespace;
-  return isHere && roleRef.kind === role.kind && roleRef.name === role.metadata.name;
+function refersToRole({ roleRef, metadata }: Binding, role: Role): boolean {
+  const isInScope = role.kind === 'ClusterRole' || role.metadata.namespace === metadata.namespace;
+  return isInScope && roleRef.kind === role.kind && roleRef.name === role.metadata.name;
 }
 
-/** A subject without a namespace is one of the binding's own. */
-function isTo({ subjects, metadata }: Binding, account: { namespace: string; name: string }): boolean {
+/** Returns whether a binding applies to an account. A subject without a namespace is in the binding's namespace. */
+function hasSubject({ subjects, metadata }: Binding, account: { namespace: string; name: string }): boolean {
   return subjects.some(
     ({ kind, namespace = metadata.namespace, name }) =>
       kind === 'ServiceAccount' && namespace === account.namespace && name === account.name,

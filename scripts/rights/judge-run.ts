@@ -1,4 +1,4 @@
-/** What the calls of a run of tests say of the rights of operator and agents. Pure. */
+/** Checks the RBAC permissions of the operator, the agents and the Jobs against the API calls of a test run. Pure. */
 import { agentRole } from '../../src/resources/agent-role.ts';
 import { resolveSpec } from '../../src/resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
@@ -9,13 +9,13 @@ import { OPERATOR_EXCEPTIONS } from './operator-exceptions.ts';
 import { allows, type Permission, permissionsOf } from './permission.ts';
 
 export type RunOfCalls = {
-  /** Of everybody, in order. */
+  /** The calls of all accounts, in order. */
   readonly calls: readonly AuditedCall[];
-  /** Namespaces of the tests; agents are there. */
+  /** Returns whether a namespace belongs to the tests. The agents run in these namespaces. */
   readonly isTests: (namespace: string) => boolean;
-  /** Undefined where it is no ServiceAccount: then nothing is said of it. */
+  /** Undefined if the operator does not run as a ServiceAccount, in which case it is not checked. */
   readonly operator: OperatorRights | undefined;
-  /** Whether all tests were run: only then is a right that nobody used surplus. */
+  /** Whether all tests ran. Only then is an unused permission reported. */
   readonly isWhole: boolean;
 };
 
@@ -23,53 +23,56 @@ export type OperatorRights = {
   /** Such as `system:serviceaccount:NAMESPACE:NAME`. */
   readonly account: string;
   readonly granted: readonly Permission[];
-  /** What it gets where somebody lets it in; surplus only in part. */
+  /**
+   * The permissions that a namespace can opt in to granting. They are checked only if the operator used any of them.
+   */
   readonly optional: readonly Permission[];
 };
 
 export type RightsVerdict = {
-  /** One line for each account, about what was compared. */
+  /** One line for each account, with the numbers that were compared. */
   readonly summary: readonly string[];
-  /** One line for each thing that is not right. */
+  /** One line for each problem. */
   readonly problems: readonly string[];
 };
 
-/** What tests ask for in order to see it refused, and why. */
-const PROVOKED: Exceptions = {
-  'get secrets': 'a cluster asks for TLS in a namespace that has not let the operator in (SecretsForbidden)',
+/** The calls that tests trigger on purpose to see them denied, with the reason. */
+const EXPECTED_DENIALS: Exceptions = {
+  'get secrets':
+    'a cluster requests TLS in a namespace that has not granted the operator access to Secrets (SecretsForbidden)',
 };
 
-/** A cluster that stands for all: their names are taken for its names. */
+/** The names of all clusters are normalized to this name, so that one Role represents them all. */
 const CLUSTER = 'demo';
 
 export function judgeRun(run: RunOfCalls): RightsVerdict {
   const { calls, isTests, operator, isWhole } = run;
-  const agentCalls = calls.flatMap((call) => ofAgents(call, isTests) ?? []);
-  const verdicts = [
-    verdictOf('the agents', agentRights(), agentCalls, {}, isWhole),
-    ...(operator === undefined ? [] : [operatorVerdict(operator, calls, isWhole)]),
-    ...JOB_KINDS.flatMap((kind) => jobsVerdict(kind, run)),
+  const agentCalls = calls.flatMap((call) => asAgentCall(call, isTests) ?? []);
+  const reports = [
+    checkAccount('the agents', agentPermissions(), agentCalls, {}, isWhole),
+    ...(operator === undefined ? [] : [checkOperator(operator, calls, isWhole)]),
+    ...JOB_KINDS.flatMap((kind) => checkJobs(kind, run)),
   ];
   const known = (call: AuditedCall): boolean =>
     call.account === operator?.account ||
-    ofAgents(call, isTests) !== undefined ||
+    asAgentCall(call, isTests) !== undefined ||
     ofJob(call, isTests) !== undefined;
-  const strangers = calls.filter(
+  const unknownCalls = calls.filter(
     (call) =>
       !known(call) && call.account.startsWith('system:serviceaccount:') && isTests(call.namespace ?? ''),
   );
   return {
-    summary: verdicts.flatMap(({ summary }) => summary),
+    summary: reports.flatMap(({ summary }) => summary),
     problems: [
-      ...verdicts.flatMap(({ problems }) => problems),
-      ...new Set(strangers.map((call) => `${call.account} has called: ${callText(call)}`)),
-      ...refusals(run),
+      ...reports.flatMap(({ problems }) => problems),
+      ...new Set(unknownCalls.map((call) => `${call.account} made an unexpected call: ${callText(call)}`)),
+      ...findDenials(run),
     ],
   };
 }
 
-/** Where no test has made one, nothing can be said of them. */
-function jobsVerdict(
+/** Checks the Jobs of one kind. Returns nothing if no test ran such a Job. */
+function checkJobs(
   kind: (typeof JOB_KINDS)[number],
   { calls, isTests, isWhole }: RunOfCalls,
 ): readonly RightsVerdict[] {
@@ -77,26 +80,26 @@ function jobsVerdict(
     const found = ofJob(call, isTests);
     return found?.kind === kind ? [found.call] : [];
   });
-  return own.length === 0 ? [] : [verdictOf(`the Jobs of ${kind}s`, jobRights(kind), own, {}, isWhole)];
+  return own.length === 0 ? [] : [checkAccount(`the ${kind} Jobs`, jobRights(kind), own, {}, isWhole)];
 }
 
-function operatorVerdict(
+function checkOperator(
   { account, granted, optional }: OperatorRights,
   calls: readonly AuditedCall[],
   isWhole: boolean,
 ): RightsVerdict {
   const own = calls.filter((call) => call.account === account);
-  const isLetIn = own.some((call) => call.isAllowed && optional.some((each) => allows(each, call)));
-  return verdictOf(
+  const hasOptionalAccess = own.some((call) => call.isAllowed && optional.some((each) => allows(each, call)));
+  return checkAccount(
     'the operator',
-    isLetIn ? [...granted, ...optional] : granted,
+    hasOptionalAccess ? [...granted, ...optional] : granted,
     own,
     OPERATOR_EXCEPTIONS,
     isWhole,
   );
 }
 
-function verdictOf(
+function checkAccount(
   who: string,
   granted: readonly Permission[],
   calls: readonly AuditedCall[],
@@ -107,37 +110,41 @@ function verdictOf(
   const { surplus, unexpected, idle }: RightsFindings = compareRights(granted, allowed, exceptions);
   return {
     summary: [
-      `${who}: ${granted.length} rights, ${allowed.length} calls, ${Object.keys(exceptions).length} exceptions`,
+      `${who}: ${granted.length} permissions, ${allowed.length} calls, ${Object.keys(exceptions).length} exceptions`,
     ],
     problems: [
-      ...unexpected.map((text) => `${who} used what is not granted here: ${text}`),
-      ...(isWhole ? surplus.map((text) => `${who} may and never did: ${text}`) : []),
-      ...(isWhole ? idle.map((text) => `${who} needs no exception for: ${text}`) : []),
+      ...unexpected.map((text) => `${who} used a permission that the manifests do not grant: ${text}`),
+      ...(isWhole ? surplus.map((text) => `${who} never used a granted permission: ${text}`) : []),
+      ...(isWhole ? idle.map((text) => `unnecessary exception for ${who}: ${text}`) : []),
     ],
   };
 }
 
-/** What RBAC refused, but for what tests provoke, and for who loses his rights one by one with his namespace. */
-function refusals({ calls, operator, isTests }: RunOfCalls): readonly string[] {
-  const going = new Set<string>();
+/**
+ * Returns the calls that RBAC denied. Ignores denials that tests trigger on purpose, and denials in a namespace that is
+ * being deleted, where accounts lose their permissions one by one.
+ */
+function findDenials({ calls, operator, isTests }: RunOfCalls): readonly string[] {
+  const deletedNamespaces = new Set<string>();
   const found = new Set<string>();
   for (const call of calls) {
     const { resource, verb, namespace = '', name = '', account } = call;
     if (resource === 'namespaces' && verb === 'delete') {
-      going.add(name);
+      deletedNamespaces.add(name);
     }
-    const isOperators = account === operator?.account;
-    const isProvoked = isOperators && Object.hasOwn(PROVOKED, callText({ ...call, name: undefined }));
-    const isOurs = isOperators || ofAgents(call, isTests) !== undefined;
-    if (isOurs && !call.isAllowed && !isProvoked && !going.has(namespace)) {
-      found.add(`${account} was refused: ${callText(call)}`);
+    const isOperatorCall = account === operator?.account;
+    const isExpected =
+      isOperatorCall && Object.hasOwn(EXPECTED_DENIALS, callText({ ...call, name: undefined }));
+    const isOurs = isOperatorCall || asAgentCall(call, isTests) !== undefined;
+    if (isOurs && !call.isAllowed && !isExpected && !deletedNamespaces.has(namespace)) {
+      found.add(`${account} was denied: ${callText(call)}`);
     }
   }
   return [...found];
 }
 
-/** The call of an agent, as the agent of `demo` would have made it; undefined for everybody else's. */
-function ofAgents(call: AuditedCall, isTests: (namespace: string) => boolean): AuditedCall | undefined {
+/** Returns an agent's call with its cluster name normalized to `demo`, or undefined if the caller is not an agent. */
+function asAgentCall(call: AuditedCall, isTests: (namespace: string) => boolean): AuditedCall | undefined {
   const [, namespace = '', cluster = ''] =
     /^system:serviceaccount:([^:]+):(.+)-agent$/.exec(call.account) ?? [];
   if (cluster === '' || !isTests(namespace)) {
@@ -148,7 +155,7 @@ function ofAgents(call: AuditedCall, isTests: (namespace: string) => boolean): A
   return { ...call, name: rest === undefined ? name : `${CLUSTER}${rest}` };
 }
 
-function agentRights(): readonly Permission[] {
+function agentPermissions(): readonly Permission[] {
   const spec = { maintenance: { defrag: { schedule: '@yearly' } } };
   const source = { name: CLUSTER, namespace: undefined, uid: 'any', spec };
   const resolved = resolveSpec(source, NO_SETTINGS, 'plain');
@@ -158,7 +165,7 @@ function agentRights(): readonly Permission[] {
   return permissionsOf(agentRole(resolved).rules);
 }
 
-/** No Role depends on any. */
+/** Placeholder settings, because no Role depends on them. */
 const NO_SETTINGS: ResourceSettings = {
   agent: { image: '', pullPolicy: 'Never', command: [], environment: {} },
   clusterDomain: 'cluster.local',

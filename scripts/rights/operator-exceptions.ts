@@ -1,11 +1,11 @@
 import type { Exceptions } from './compare-rights.ts';
 
-/** Rights of the operator that it holds without calls of its own. */
+/** The permissions that the operator needs although it makes no call that uses them. */
 export const OPERATOR_EXCEPTIONS: Exceptions = {
   'update etcdclusters/finalizers.etcd.etcd.io':
-    'an API server with the admission plugin OwnerReferencesPermissionEnforcement asks for it where an object names the cluster as the owner whose deletion waits for it',
+    'the OwnerReferencesPermissionEnforcement admission plugin requires it to set blockOwnerDeletion on an owner reference to the cluster',
   'get pods':
-    'nobody may grant what he may not do himself (RBAC, "Privilege escalation prevention"), and the agents’ Role has it',
+    'the agents’ Role has this permission, and the operator can only grant permissions that it holds (RBAC, "Privilege escalation prevention")',
   'create pods/eviction':
-    'the same, where a cluster is defragmented on a schedule: its Job runs as the agents do, and replaces Pods',
+    'the operator grants it to the agents’ account if a cluster has a defragmentation schedule, because that Job replaces Pods',
 };

@@ -1,32 +1,32 @@
-/** What somebody may do, and what somebody did, in the words of Kubernetes' RBAC. */
+/** Represents permissions and API calls in the terms of Kubernetes RBAC. */
 
-/** A rule of a Role or ClusterRole (rbac.authorization.k8s.io/v1), as ours are written: without wildcards. */
+/** A rule of a Role or ClusterRole (rbac.authorization.k8s.io/v1). quorate's rules have no wildcards. */
 export type PolicyRule = {
   readonly apiGroups: readonly string[];
   readonly resources: readonly string[];
-  /** Absent: all of them. */
+  /** If absent, the rule applies to all objects. */
   readonly resourceNames?: readonly string[] | undefined;
   readonly verbs: readonly string[];
 };
 
-/** One verb on one kind of object. */
+/** One verb on one resource. */
 export type Permission = {
   /** Empty for the core group. */
   readonly group: string;
-  /** With its subresource, such as `etcdclusters/status`. */
+  /** Includes the subresource, as in `etcdclusters/status`. */
   readonly resource: string;
   readonly verb: string;
-  /** The only objects that are meant; undefined: all. */
+  /** The names of the objects that the permission is limited to, or undefined for all objects. */
   readonly names: readonly string[] | undefined;
 };
 
-/** One call, as it is compared with permissions. */
+/** One API call, in the form in which it is compared with permissions. */
 export type Call = Omit<Permission, 'names'> & {
-  /** Undefined for collections, and where the server makes up the name. */
+  /** Undefined for collections, and if the server generates the name. */
   readonly name: string | undefined;
 };
 
-/** Everything that `rules` allow, one verb and one kind at a time. */
+/** Expands `rules` into one permission for each verb and resource. */
 export function permissionsOf(rules: readonly PolicyRule[]): readonly Permission[] {
   return rules.flatMap(({ apiGroups, resources, verbs, resourceNames: names }) =>
     apiGroups.flatMap((group) =>
@@ -35,20 +35,23 @@ export function permissionsOf(rules: readonly PolicyRule[]): readonly Permission
   );
 }
 
-/** Such as `get statefulsets.apps`, or `update leases.coordination.k8s.io called quorate-operator`. */
+/**
+ * Describes a permission, such as `get statefulsets.apps` or `update leases.coordination.k8s.io called
+ * quorate-operator`.
+ */
 export function permissionText({ group, resource, verb, names }: Permission): string {
   const kind = group === '' ? resource : `${resource}.${group}`;
   return `${verb} ${kind}${names === undefined ? '' : ` called ${names.join(' or ')}`}`;
 }
 
-/** Whether `permission` allows `call`. */
+/** Returns whether `permission` allows `call`. */
 export function allows(permission: Permission, call: Call): boolean {
   const { group, resource, verb, names } = permission;
   return (
     group === call.group &&
     resource === call.resource &&
     verb === call.verb &&
-    // A rule with names allows no call that names nothing (RBAC, "Referring to resources").
+    // A rule with resource names does not allow a call without a name (RBAC, "Referring to resources").
     (names === undefined || (call.name !== undefined && names.includes(call.name)))
   );
 }

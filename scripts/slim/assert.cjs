@@ -1,7 +1,7 @@
-// What pino's streams use of node:assert, which would load a printer of differences, and open the terminal for its colours.
+// Replaces node:assert for pino's streams. The real module would load a diff printer, and open the terminal to detect colors.
 'use strict';
-module.exports = (isKept, message) => {
-  if (!isKept) {
+module.exports = (condition, message) => {
+  if (!condition) {
     throw new Error(message);
   }
 };

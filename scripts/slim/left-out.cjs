@@ -1,17 +1,17 @@
-// Stands in for what client-node imports and the operator never uses.
+// A stub for the modules that client-node imports but the operator never uses.
 'use strict';
 
-class LeftOut {
+class NotBundled {
   constructor() {
-    throw new Error('left out of the bundle: see scripts/bundle.ts');
+    throw new Error('this module is not included in the bundle: see scripts/bundle.ts');
   }
 }
 
 module.exports = {
-  Agent: LeftOut,
-  ProxyAgent: LeftOut,
-  SocksProxyAgent: LeftOut,
-  SocksClient: LeftOut,
-  HttpProxyAgent: LeftOut,
-  HttpsProxyAgent: LeftOut,
+  Agent: NotBundled,
+  ProxyAgent: NotBundled,
+  SocksProxyAgent: NotBundled,
+  SocksClient: NotBundled,
+  HttpProxyAgent: NotBundled,
+  HttpsProxyAgent: NotBundled,
 };

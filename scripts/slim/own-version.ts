@@ -2,7 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from 'esbuild';
 
-/** Of the `package.json` in `root` a bundle gets the version alone: it is the same whatever tools are pinned there. */
+/**
+ * Returns a plugin that reduces the `package.json` in `root` to its version, so that a bundle does not depend on the
+ * tool versions pinned there.
+ */
 export function ownVersion(root: string): Plugin {
   const manifest = join(root, 'package.json');
   return {

@@ -1,7 +1,9 @@
 import type { Plugin } from 'esbuild';
 import protobuf from 'protobufjs';
 
-/** A `.proto` file that is bundled becomes what protobufjs reads out of it, and all that it imports, as JSON. */
+/**
+ * A plugin that replaces a bundled `.proto` file with the JSON that protobufjs parses from the file and its imports.
+ */
 export const parsedProtos: Plugin = {
   name: 'parsed-protos',
   setup: ({ onLoad }) => {

@@ -1,4 +1,4 @@
-// What agent and operator use of prom-client: its index also loads node:cluster and the default metrics.
+// The parts of prom-client that the agent and operator use. Its index would also load node:cluster and the default metrics.
 'use strict';
 module.exports = {
   Registry: require('../../node_modules/prom-client/lib/registry'),

@@ -1,10 +1,10 @@
-// What etcd3 uses of @grpc/proto-loader: how the calls of its services become bytes. `.proto` files are read when this is
-// bundled; and no message is described for reflection, which takes the loader most of its time and which nobody asks for.
+// The part of @grpc/proto-loader that etcd3 uses: the serializers for its service methods. `.proto` files are parsed at
+// bundle time. The reflection descriptors are omitted, because they take most of the loader's time and are never used.
 'use strict';
 const camelCase = require('lodash.camelcase');
 const { Root } = require('protobufjs/light');
 
-/** By the path that etcd3 asks for. */
+/** Keyed by the file name that etcd3 requests. */
 const PROTOS = { 'rpc.proto': require('../../node_modules/etcd3/proto/rpc.proto') };
 
 exports.loadSync = (path, options) => {

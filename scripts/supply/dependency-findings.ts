@@ -1,9 +1,12 @@
 import * as v from 'valibot';
 import type { LockedPackage } from './lock-file.ts';
 
-/** Packages of the production tree that may have an install script, and why; none is run (`allowScripts` in package.json). */
+/**
+ * The production packages that are allowed to have an install script, with the reason. No script is run (`allowScripts`
+ * in package.json).
+ */
 export const INSTALL_SCRIPTS: Readonly<Record<string, string>> = {
-  protobufjs: 'it warns of version ranges in the package.json around it, and does nothing else',
+  protobufjs: 'the script only warns about version ranges in the enclosing package.json',
 };
 
 const MANIFEST = v.object({
@@ -13,19 +16,19 @@ const MANIFEST = v.object({
 });
 
 const EXACT = /^\d+\.\d+\.\d+$/;
-/** One digest, and none of the older kinds that npm would accept beside it. */
+/** Exactly one SHA-512 digest, without a weaker digest that npm would also accept. */
 const SHA512 = /^sha512-[A-Za-z0-9+/]{86}==$/;
 
-/** What of the wanted and of the locked packages could become something else than what was looked at. */
+/** Returns the declared and locked dependencies whose content could differ from what was reviewed. */
 export function dependencyFindings(manifest: unknown, packages: readonly LockedPackage[]): readonly string[] {
-  return [...looseVersions(manifest), ...packages.flatMap(problemsOf), ...idleExceptions(packages)];
+  return [...looseVersions(manifest), ...packages.flatMap(problemsOf), ...unusedExceptions(packages)];
 }
 
 function looseVersions(manifest: unknown): readonly string[] {
-  return Object.values(v.parse(MANIFEST, manifest)).flatMap((wanted) =>
-    Object.entries(wanted)
+  return Object.values(v.parse(MANIFEST, manifest)).flatMap((declared) =>
+    Object.entries(declared)
       .filter(([, version]) => !EXACT.test(version))
-      .map(([name, version]) => `${name} is wanted as "${version}", which is no exact version`),
+      .map(([name, version]) => `${name} is declared as "${version}", which is not an exact version`),
   );
 }
 
@@ -33,7 +36,7 @@ function problemsOf(found: LockedPackage): readonly string[] {
   const { name, version, folder, integrity, from, isDevelopment, hasInstallScript } = found;
   const problems: string[] = [];
   if (!folder.startsWith('node_modules/')) {
-    problems.push('is a folder of this machine');
+    problems.push('is a local directory');
   }
   if (!SHA512.test(integrity)) {
     problems.push('has no SHA-512 digest');
@@ -47,9 +50,9 @@ function problemsOf(found: LockedPackage): readonly string[] {
   return problems.map((problem) => `${name}@${version} ${problem}`);
 }
 
-function idleExceptions(packages: readonly LockedPackage[]): readonly string[] {
+function unusedExceptions(packages: readonly LockedPackage[]): readonly string[] {
   const used = new Set(packages.filter((each) => each.hasInstallScript).map(({ name }) => name));
   return Object.keys(INSTALL_SCRIPTS)
     .filter((name) => !used.has(name))
-    .map((name) => `the exception for the install script of ${name} excuses nothing`);
+    .map((name) => `the exception for the install script of ${name} is unused`);
 }

@@ -1,6 +1,9 @@
 import type { LockedPackage } from './lock-file.ts';
 
-/** They ask for their notice to be passed on, at most, and for nothing of what they are built into. */
+/**
+ * These licenses require at most that their notice is included, and impose no conditions on the software that bundles
+ * them.
+ */
 export const LICENCES_ALLOWED: ReadonlySet<string> = new Set([
   '0BSD',
   'Apache-2.0',
@@ -10,27 +13,28 @@ export const LICENCES_ALLOWED: ReadonlySet<string> = new Set([
   'MIT',
 ]);
 
-/** Packages under another licence, `name licence`, and why it will do. */
+/** The packages that are accepted under another license, keyed by `name license`, with the reason. */
 export const LICENCE_EXCEPTIONS: Readonly<Record<string, string>> = {
-  'argparse PSF-2.0': 'Python’s licence, as permissive as BSD; below js-yaml, which reads kubeconfigs',
-  'stream-buffers Unlicense': 'given to the public; below client-node, and left out of the bundle',
+  'argparse PSF-2.0':
+    'the Python license, which is as permissive as BSD; a dependency of js-yaml, which reads kubeconfigs',
+  'stream-buffers Unlicense': 'public domain; a dependency of client-node that is not included in the bundle',
 };
 
-/** The packages that nobody has agreed to, and the exceptions that excuse nothing. */
+/** Returns the packages whose license is not approved, and the unused exceptions. */
 export function licenceFindings(packages: readonly LockedPackage[]): readonly string[] {
   const other = packages.filter(({ licence }) => !LICENCES_ALLOWED.has(licence));
   const used = new Set(other.map(({ name, licence }) => `${name} ${licence}`));
   return [
     ...other
       .filter(({ name, licence }) => !Object.hasOwn(LICENCE_EXCEPTIONS, `${name} ${licence}`))
-      .map(({ name, version, licence }) => `${name}@${version} has the licence "${licence}"`),
+      .map(({ name, version, licence }) => `${name}@${version} has the unapproved license "${licence}"`),
     ...Object.keys(LICENCE_EXCEPTIONS)
       .filter((exception) => !used.has(exception))
-      .map((exception) => `the exception for ${exception} excuses nothing`),
+      .map((exception) => `the exception for ${exception} is unused`),
   ];
 }
 
-/** One line a package: name, version, licence. */
+/** Returns one line for each package, with its name, version and license. */
 export function licenceList(packages: readonly LockedPackage[]): string {
   const lines = packages.map(({ name, version, licence }) => `${name} ${version} ${licence}\n`);
   return [...new Set(lines)].toSorted().join('');

@@ -2,16 +2,16 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 
-/** One package as the lock file pins it. */
+/** One package that the lock file pins. */
 export type LockedPackage = {
   readonly name: string;
   readonly version: string;
-  /** Its folder in the checkout, which is there once it is installed for this machine. */
+  /** The package's directory in the checkout, which exists only if the package is installed on this machine. */
   readonly folder: string;
-  /** As its own package.json has it: an SPDX expression; empty where it has none. */
+  /** The SPDX expression from the package's package.json, or empty if it has none. */
   readonly licence: string;
   readonly integrity: string;
-  /** Where it is taken from; the lock file says so of those alone that do not come from the registry in use. */
+  /** The source URL. The lock file records it only for packages that do not come from the configured registry. */
   readonly from: string;
   readonly isDevelopment: boolean;
   readonly hasInstallScript: boolean;
@@ -31,25 +31,25 @@ const lockFileSchema = v.object({
       resolved: v.optional(v.string(), ''),
       dev: v.optional(v.boolean(), false),
       hasInstallScript: v.optional(v.boolean(), false),
-      /** Folders of the checkout with a package.json of their own; the root alone names any. */
+      /** The directories in the checkout that have their own package.json. Only the root entry lists them. */
       workspaces: v.optional(v.array(v.string()), []),
     }),
   ),
 });
 
-/** Every package of others that the lock file of the checkout at `root` pins, by folder. */
+/** Returns every third-party package that the lock file in `root` pins, ordered by directory. */
 export function readLockFile(root: string): readonly LockedPackage[] {
   const text = readFileSync(join(root, 'package-lock.json'), 'utf8');
   return parseLockFile(text);
 }
 
-/** @throws ValiError when `text` is no lock file of version 3 */
+/** Parses a lock file. @throws ValiError if `text` is not a version 3 lock file */
 export function parseLockFile(text: string): readonly LockedPackage[] {
   const { packages } = v.parse(v.pipe(v.string(), v.parseJson(), lockFileSchema), text);
   const ours = ['', ...(packages['']?.workspaces ?? [])];
   return Object.entries(packages).flatMap(([folder, entry]) => {
     const at = folder.lastIndexOf(NODE_MODULES);
-    // npm installs a workspace as a link to it.
+    // npm installs a workspace as a symbolic link.
     if (ours.includes(folder) || (entry.resolved !== '' && ours.includes(entry.resolved))) {
       return [];
     }

@@ -1,4 +1,7 @@
-/** The MIT licence (opensource.org/license/mit) for a package that names it and leaves out its text. */
+/**
+ * Returns the text of the MIT license (opensource.org/license/mit), for a package that declares the license but omits
+ * its text.
+ */
 export function mitText(author: string): string {
   return `MIT License
 

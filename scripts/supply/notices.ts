@@ -7,10 +7,9 @@ import { mitText } from './mit-text.ts';
 const NOTICE_FILE = /^(licen[cs]e|copying|notice)([.-]|$)/i;
 
 /**
- * What has to be passed on with a bundle of `inputs`, paths from `root`: for each package that any of them lies in
- * its name, version and licence, and the texts it brings.
- *
- * @throws Error when a package brings none, or one of the inputs is of no package that the lock file pins
+ * Returns the third-party notices for a bundle of `inputs`, which are paths relative to `root`. For each package that
+ * contains an input, lists the name, version, license and license texts.
+ * @throws Error if a package has no license text, or if an input belongs to no package in the lock file
  */
 export function noticesOf(
   root: string,
@@ -24,19 +23,21 @@ export function noticesOf(
     .join(`\n${'-'.repeat(80)}\n\n`);
 }
 
-/** Of packages inside one another, the innermost owns a file. */
+/** Returns a function that finds the package of a file. If packages are nested, the innermost package owns the file. */
 function ownerOf(packages: readonly LockedPackage[]): (path: string) => LockedPackage {
   const byDepth = packages.toSorted((a, b) => b.folder.length - a.folder.length);
   return (path) => {
     const owner = byDepth.find(({ folder }) => path.startsWith(`${folder}/`));
     if (owner === undefined) {
-      throw new Error(`${path} is in the bundle and of no package of the lock file`);
+      throw new Error(`${path} is in the bundle, but belongs to no package in the lock file`);
     }
     return owner;
   };
 }
 
-/** Some packages bring no text, while others that are published from the same repository do. */
+/**
+ * Returns the license texts of a package. If it has none, uses the texts of another package from the same repository.
+ */
 function textsOf(root: string, own: LockedPackage, packages: readonly LockedPackage[]): string {
   const ownTexts = ownTextsOf(root, own);
   if (ownTexts !== '') {
@@ -51,7 +52,7 @@ function textsOf(root: string, own: LockedPackage, packages: readonly LockedPack
     return texts;
   }
   if (own.licence !== 'MIT') {
-    throw new Error(`${own.name} is in the bundle and brings no text of its licence`);
+    throw new Error(`${own.name} is in the bundle, but has no license text`);
   }
   return mitText(author ?? `the authors of ${own.name}`);
 }

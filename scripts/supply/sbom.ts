@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import * as v from 'valibot';
 
-/** npm reads one file, and starts slowly on a loaded machine. */
+/** npm only reads one file, but starts slowly on a loaded machine. */
 const NPM_TIMEOUT_MS = 60_000;
 const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -17,10 +17,9 @@ const bomSchema = v.looseObject({
 export type Bom = v.InferOutput<typeof bomSchema>;
 
 /**
- * The bill of materials of what the checkout at `root` ships, by npm from the lock file alone: the same for the same
- * lock file, whatever is installed, whenever and wherever it is asked for.
- *
- * @throws Error when npm fails
+ * Returns the software bill of materials (SBOM) of the checkout at `root`. npm generates it from the lock file alone,
+ * so the result does not depend on the installed packages, the time or the location.
+ * @throws Error if npm fails
  */
 export function billOfMaterials(root: string, name: string): Bom {
   const flags = ['--package-lock-only', '--omit=dev', '--sbom-format=cyclonedx', '--loglevel=error'];
@@ -30,10 +29,13 @@ export function billOfMaterials(root: string, name: string): Bom {
     timeout: NPM_TIMEOUT_MS,
     maxBuffer: OUTPUT_BYTES_MAX,
   });
-  return settled(withoutSources(v.parse(v.pipe(v.string(), v.parseJson(), bomSchema), text)), name);
+  return withoutVariableFields(
+    withoutSources(v.parse(v.pipe(v.string(), v.parseJson(), bomSchema), text)),
+    name,
+  );
 }
 
-/** npm tells of `src/package.json` as of a package between ours and the libraries. */
+/** Removes the `src` workspace, which npm lists as a package between quorate and its libraries. */
 function withoutSources(bom: Bom): Bom {
   const isSources = (ref: string): boolean => ref.startsWith('quorate-sources@');
   const libraries = bom.dependencies.find(({ ref }) => isSources(ref))?.dependsOn ?? [];
@@ -49,8 +51,11 @@ function withoutSources(bom: Bom): Bom {
   };
 }
 
-/** Without a number drawn anew, a time, the version of npm, and the name of the folder the checkout lies in. */
-function settled({ serialNumber: _number, ...bom }: Bom, name: string): Bom {
+/**
+ * Removes the values that vary between runs: the random serial number, the time, the npm version and the name of the
+ * checkout directory.
+ */
+function withoutVariableFields({ serialNumber: _number, ...bom }: Bom, name: string): Bom {
   const { timestamp: _time, tools: _tools, ...metadata } = bom.metadata;
   return { ...bom, metadata: { ...metadata, component: { ...metadata.component, name } } };
 }

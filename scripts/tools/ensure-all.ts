@@ -1,4 +1,4 @@
-/** Builds every Go program that tests and generators run, as far as it is missing. */
+/** Builds the Go programs that tests and generators run, unless they are already cached. */
 import { ensureGoTool, ensureOwnGoTool } from './ensure-go-tool.ts';
 import { HELM, KUBE_SCORE, KUBECONFORM, LINEARIZABILITY, PROMTOOL } from './go-tools.ts';
 

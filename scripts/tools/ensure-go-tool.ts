@@ -6,14 +6,17 @@ import { folderHash } from './folder-hash.ts';
 import type { GoTool, OwnGoTool } from './go-tools.ts';
 import { assertPrepared } from './prepared-tools.ts';
 
-/** Helm takes two minutes on two cores; one slow core that also downloads its modules may take ten times that. */
+/**
+ * Building Helm takes two minutes on two cores. One slow core that also downloads the modules can take ten times as
+ * long.
+ */
 const BUILD_TIMEOUT_MS = 20 * 60_000;
-/** How much of go's last words is shown. */
-const COMPLAINT_CHARS_MAX = 500;
+/** How much of the end of go's output an error message shows. */
+const OUTPUT_CHARS_MAX = 500;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The program that `tool` is: from the cache, or built into it. @throws Error that says what to do */
+/** Returns the path of a tool's binary, and builds it first if it is not cached. @throws Error that says what to do */
 export function ensureGoTool(
   tool: GoTool,
   environment: Environment = process.env,
@@ -21,11 +24,15 @@ export function ensureGoTool(
 ): Promise<string> {
   const { name, version, tags } = tool;
   const tagged = tags === undefined ? [] : [`-tags=${tags}`];
-  const build = { name, version, args: ['install', ...LEAN, ...tagged, `${tool.package}@${version}`] };
+  const build = {
+    name,
+    version,
+    args: ['install', ...SMALL_BINARY_FLAGS, ...tagged, `${tool.package}@${version}`],
+  };
   return ensureBuilt(build, environment, signal);
 }
 
-/** The same for a Go program of this repository, which is built anew when anything in its folder has changed. */
+/** Returns the path of a Go program from this repository, and rebuilds it if any file in its directory has changed. */
 export function ensureOwnGoTool(
   tool: OwnGoTool,
   environment: Environment = process.env,
@@ -35,7 +42,7 @@ export function ensureOwnGoTool(
   const build = {
     name: tool.name,
     version: folderHash(folder),
-    args: ['install', ...LEAN, '.'],
+    args: ['install', ...SMALL_BINARY_FLAGS, '.'],
     cwd: folder,
   };
   return ensureBuilt(build, environment, signal);
@@ -44,19 +51,19 @@ export function ensureOwnGoTool(
 type Build = {
   readonly name: string;
   readonly version: string;
-  /** Of go, which puts the program into GOBIN. */
+  /** The arguments for go, which installs the program into GOBIN. */
   readonly args: readonly string[];
   readonly cwd?: string;
 };
 
-const LEAN = ['-trimpath', '-ldflags=-s -w'];
+const SMALL_BINARY_FLAGS = ['-trimpath', '-ldflags=-s -w'];
 
 async function ensureBuilt(build: Build, environment: Environment, signal: AbortSignal): Promise<string> {
   assertPrepared(build.name, environment);
   const cache = join(cacheDirectoryOf(environment), 'quorate', 'tools');
-  const place = join(cache, `${build.name}@${build.version}`);
-  const program = join(place, build.name);
-  if (await isProgram(program)) {
+  const directory = join(cache, `${build.name}@${build.version}`);
+  const program = join(directory, build.name);
+  if (await isExecutable(program)) {
     return program;
   }
   process.stderr.write(`Building ${build.name} ${build.version} from its Go module …\n`);
@@ -64,8 +71,8 @@ async function ensureBuilt(build: Build, environment: Environment, signal: Abort
   const staging = await mkdtemp(join(cache, '.staging-'));
   try {
     await runGo(build, staging, environment, signal);
-    await mkdir(place, { recursive: true });
-    // By one rename: whoever looks meanwhile finds all of it or nothing.
+    await mkdir(directory, { recursive: true });
+    // Rename atomically, so that a concurrent process never sees a partial binary.
     await rename(join(staging, build.name), program);
   } finally {
     await rm(staging, { recursive: true, force: true });
@@ -94,12 +101,12 @@ async function runGo(
   }
   const why =
     built.kind === 'not-started'
-      ? 'there is no go on the PATH; install Go (go.dev/dl)'
-      : built.output.trim().slice(-COMPLAINT_CHARS_MAX);
-  throw new Error(`${name} ${version} cannot be built: ${why}`);
+      ? 'go is not on the PATH; install Go (go.dev/dl)'
+      : built.output.trim().slice(-OUTPUT_CHARS_MAX);
+  throw new Error(`failed to build ${name} ${version}: ${why}`);
 }
 
-function isProgram(path: string): Promise<boolean> {
+function isExecutable(path: string): Promise<boolean> {
   return access(path, constants.X_OK).then(
     () => true,
     () => false,

@@ -36,7 +36,7 @@ function installPrebuilt(programs: readonly string[]): boolean {
 
 function build(programs: readonly string[]): void {
   process.stderr.write(
-    `Building ${programs.join(' and ')} ${VERSION} from Go modules; ten minutes on two cores …\n`,
+    `Building ${programs.join(' and ')} ${VERSION} from Go modules, which takes ten minutes on two cores …\n`,
   );
   const staging = mkdtempSync(join(folder, '.staging-'));
   try {
@@ -45,7 +45,7 @@ function build(programs: readonly string[]): void {
       // -mod=mod lets go complete the go.mod file and write its go.sum.
       const args = ['build', '-mod=mod', '-trimpath', `-ldflags=${linkerFlags()}`, '-o', name];
       go([...args, `k8s.io/kubernetes/cmd/${name}`], staging);
-      // By one rename: whoever looks meanwhile finds all of it or nothing.
+      // Rename atomically, so that a concurrent process never sees a partial binary.
       renameSync(join(staging, name), join(folder, 'bin', name));
     }
   } finally {
@@ -53,7 +53,10 @@ function build(programs: readonly string[]): void {
   }
 }
 
-/** A module of our own, since Kubernetes' replaces its staging modules by folders that its module does not have. */
+/**
+ * Returns a go.mod for a wrapper module. The Kubernetes go.mod replaces its staging modules with directories that the
+ * published module does not contain.
+ */
 function moduleFile(): string {
   const found = go(['mod', 'download', '-json', `k8s.io/kubernetes@${VERSION}`], undefined);
   const { GoMod: path } = v.parse(v.pipe(v.string(), v.parseJson(), v.object({ GoMod: v.string() })), found);
@@ -70,10 +73,12 @@ function moduleFile(): string {
   ].join('\n\n');
 }
 
-/** A server that does not know its own version serves none of its newer fields. */
+/**
+ * Returns linker flags that embed the version. A server that does not know its version does not serve its newer fields.
+ */
 function linkerFlags(): string {
   const minor = VERSION.split('.')[1];
-  const facts = {
+  const versionInfo = {
     gitVersion: VERSION,
     gitMajor: '1',
     gitMinor: minor,
@@ -82,7 +87,7 @@ function linkerFlags(): string {
   };
   const names = ['k8s.io/component-base/version', 'k8s.io/client-go/pkg/version'];
   const sets = names.flatMap((name) =>
-    Object.entries(facts).map(([key, value]) => `-X ${name}.${key}=${value}`),
+    Object.entries(versionInfo).map(([key, value]) => `-X ${name}.${key}=${value}`),
   );
   return ['-s', '-w', ...sets].join(' ');
 }
@@ -95,9 +100,7 @@ function go(args: readonly string[], cwd: string | undefined): string {
   });
   if (status !== 0) {
     const why =
-      error === undefined
-        ? stderr.trim().slice(-2_000)
-        : 'there is no go on the PATH; install Go (go.dev/dl)';
+      error === undefined ? stderr.trim().slice(-2_000) : 'go is not on the PATH; install Go (go.dev/dl)';
     throw new Error(`go ${args[0]} failed: ${why}`);
   }
   return stdout;

@@ -5,20 +5,23 @@ import { runCommand } from '../../src/runtime/run-command.ts';
 import { cacheDirectoryOf } from './cache-directory.ts';
 import { assertPrepared } from './prepared-tools.ts';
 
-/** A program that comes as an npm package, which would bring the checkout more than all of its own packages. */
+/**
+ * A tool from an npm package. It is not a dependency of the checkout, because it would add more than all other packages
+ * together.
+ */
 export type NpmTool = { readonly name: string; readonly version: string; readonly program: string };
 
-/** A server of Azure's blob protocol. */
+/** An Azure Blob Storage emulator. */
 export const AZURITE: NpmTool = { name: 'azurite', version: '3.35.0', program: 'azurite-blob' };
 
 const INSTALL_MS_MAX = 10 * 60_000;
 
-/** Path of the tool's script: from the cache, or installed into it. @throws Error with npm's last words */
+/** Returns the path of a tool's script, and installs it first if it is not cached. @throws Error with npm's output */
 export async function ensureNpmTool({ name, version, program }: NpmTool): Promise<string> {
   assertPrepared(name, process.env);
   const cache = join(cacheDirectoryOf(process.env), 'quorate', 'tools');
-  const place = join(cache, `${name}@${version}`);
-  if (!existsSync(place)) {
+  const directory = join(cache, `${name}@${version}`);
+  if (!existsSync(directory)) {
     process.stderr.write(`Installing ${name} ${version} …\n`);
     await mkdir(cache, { recursive: true });
     const staging = await mkdtemp(join(cache, '.staging-'));
@@ -30,14 +33,14 @@ export async function ensureNpmTool({ name, version, program }: NpmTool): Promis
         AbortSignal.timeout(INSTALL_MS_MAX),
       );
       if (installed.kind !== 'exited' || installed.code !== 0) {
-        const words = installed.kind === 'not-started' ? installed.reason : installed.output.slice(-500);
-        throw new Error(`${name} ${version} cannot be installed: ${words}`);
+        const output = installed.kind === 'not-started' ? installed.reason : installed.output.slice(-500);
+        throw new Error(`failed to install ${name} ${version}: ${output}`);
       }
-      // By one rename: whoever looks meanwhile finds all of it or nothing.
-      await rename(staging, place);
+      // Rename atomically, so that a concurrent process never sees a partial installation.
+      await rename(staging, directory);
     } finally {
       await rm(staging, { recursive: true, force: true });
     }
   }
-  return join(place, 'node_modules', '.bin', program);
+  return join(directory, 'node_modules', '.bin', program);
 }

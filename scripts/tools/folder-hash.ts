@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What a folder holds, in 12 hexadecimal digits: names, modes, contents and the targets of links. */
+/** Returns a 12-digit hexadecimal hash of a directory's file names, modes, contents and link targets. */
 export function folderHash(folder: string): string {
   const hash = createHash('sha256');
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).toSorted();
@@ -22,5 +22,5 @@ export function folderHash(folder: string): string {
   return hash.digest('hex').slice(0, DIGITS);
 }
 
-/** Enough for no two builds of one day to meet, short enough for people to compare. */
+/** Long enough to avoid collisions between the builds of one day, and short enough to compare by eye. */
 const DIGITS = 12;

@@ -1,34 +1,34 @@
-/** Programs that are built from their Go modules, each at one version. */
+/** The programs that are built from their Go modules, each at a pinned version. */
 
 export type GoTool = {
-  /** Of the program. */
+  /** The name of the binary. */
   readonly name: string;
-  /** Package of its main function. */
+  /** The import path of the main package. */
   readonly package: string;
   readonly version: string;
-  /** Of its build. */
+  /** Go build tags. */
   readonly tags?: string;
 };
 
-/** A program whose Go module lies in this repository. */
+/** A program whose Go module is in this repository. */
 export type OwnGoTool = {
-  /** Of the program: the last part of its module's path. */
+  /** The name of the binary, which is the last element of the module path. */
   readonly name: string;
-  /** From the root of the repository. */
+  /** Relative to the repository root. */
   readonly folder: string;
 };
 
-/** Renders the chart, of which install.yaml is made. */
+/** Renders the chart, from which install.yaml is generated. */
 export const HELM: GoTool = { name: 'helm', package: 'helm.sh/helm/v4/cmd/helm', version: 'v4.3.1' };
 
-/** Compares objects with the schemas of the Kubernetes API. */
+/** Validates objects against the Kubernetes API schemas. */
 export const KUBECONFORM: GoTool = {
   name: 'kubeconform',
   package: 'github.com/yannh/kubeconform/cmd/kubeconform',
   version: 'v0.8.0',
 };
 
-/** Looks for what is allowed and yet unwise. */
+/** Checks manifests against best practices. */
 export const KUBE_SCORE: GoTool = {
   name: 'kube-score',
   package: 'github.com/zegl/kube-score/cmd/kube-score',
@@ -44,7 +44,10 @@ export const ACTIONLINT: GoTool = {
 
 const PROMETHEUS_VERSION = 'v0.316.0';
 
-/** Tries alerts on series. It needs nothing of what finds targets in a dozen clouds. */
+/**
+ * Tests alert rules against time series. Built without the service discovery for a dozen cloud providers, which it does
+ * not need.
+ */
 export const PROMTOOL: GoTool = {
   name: 'promtool',
   package: 'github.com/prometheus/prometheus/cmd/promtool',
@@ -52,7 +55,10 @@ export const PROMTOOL: GoTool = {
   tags: 'remove_all_sd',
 };
 
-/** Watches clusters on a real Kubernetes, and finds targets nowhere else. Its module lacks the web pages, not the API. */
+/**
+ * Monitors clusters on a real Kubernetes, with only Kubernetes service discovery. The module lacks the web UI, but has
+ * the API.
+ */
 export const PROMETHEUS: GoTool = {
   name: 'prometheus',
   package: 'github.com/prometheus/prometheus/cmd/prometheus',
@@ -60,21 +66,21 @@ export const PROMETHEUS: GoTool = {
   tags: 'remove_all_sd,enable_kubernetes_sd',
 };
 
-/** An S3 server over a folder, which honours checksums, multipart uploads and conditions. */
+/** An S3 server that is backed by a directory, and supports checksums, multipart uploads and conditional writes. */
 export const VERSITYGW: GoTool = {
   name: 'versitygw',
   package: 'github.com/versity/versitygw/cmd/versitygw',
   version: 'v1.8.0',
 };
 
-/** A server of Google Cloud Storage's protocol. */
+/** A Google Cloud Storage emulator. */
 export const FAKE_GCS: GoTool = {
   name: 'fake-gcs-server',
   package: 'github.com/fsouza/fake-gcs-server',
   version: 'v1.56.1',
 };
 
-/** Says whether what clients saw can have happened in one order; `check-history.ts` runs it. */
+/** Checks whether a history of client operations is linearizable. `check-history.ts` runs it. */
 export const LINEARIZABILITY: OwnGoTool = {
   name: 'linearizability',
   folder: 'test/scenario/linearizability',

@@ -1,4 +1,4 @@
-/** Whoever installs the package can write objects of our kinds in TypeScript. */
+/** Tests that users of the npm package can write quorate's custom resources in TypeScript. */
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -35,7 +35,7 @@ before(() => {
 });
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What the compiler complains of; empty when it is content. */
+/** Returns the compiler's errors, or an empty string if there are none. */
 function compile(text: string, module: string, resolution: string): Promise<string> {
   writeFileSync(join(folder, 'consumer.ts'), text);
   const options = ['--noEmit', '--strict', '--types', '', '--skipLibCheck', 'false'];
@@ -47,17 +47,17 @@ function compile(text: string, module: string, resolution: string): Promise<stri
   return promise;
 }
 
-describe('the types of our kinds', () => {
+describe('the API type declarations', () => {
   for (const [module, resolution] of [
     ['nodenext', 'nodenext'],
     ['esnext', 'bundler'],
   ] as const) {
-    it(`are found and whole (moduleResolution ${resolution})`, async () => {
+    it(`resolve and are complete (moduleResolution ${resolution})`, async () => {
       assert.equal(await compile(GOOD, module, resolution), '');
     });
   }
 
-  it('refuse a field that there is not', async () => {
+  it('reject an unknown field', async () => {
     assert.match(
       await compile(BAD, 'nodenext', 'nodenext'),
       /'sizee' does not exist in type 'EtcdClusterSpec'/,

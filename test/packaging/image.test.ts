@@ -14,6 +14,9 @@ import { readSources, type SourceFile } from '../architecture/source-files.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const EPOCH_SECONDS = 1_700_000_000;
+const QUOTED = /'(\w+ [\w :;,.-]+)'/g;
+/** The text before the first placeholder of a template literal. A shorter text could also occur in a library. */
+const TEMPLATE_START = /`(\w+ [\w :;,.-]{20,})\$\{/g;
 
 let scratch: string;
 before(async () => {
@@ -32,7 +35,7 @@ async function layOut(name: string, umask: number): Promise<void> {
   }
 }
 
-/** Everything that a layer of an image keeps of a file. */
+/** Returns every file attribute that an image layer records. */
 async function listing(name: string): Promise<readonly string[]> {
   const folder = join(scratch, name);
   const paths = ['', ...(await readdir(folder, { recursive: true }))].toSorted();
@@ -63,12 +66,12 @@ async function run(flags: readonly string[], args: readonly string[]): Promise<s
 }
 
 describe('the files of the image', () => {
-  it('are the same twice, byte for byte, with modes and times, whatever the umask', async () => {
+  it('are reproducible in content, modes and timestamps, regardless of the umask', async () => {
     await layOut('second', 0o077);
     assert.deepEqual(await listing('second'), await listing('first'));
   });
 
-  it('have the time they were given, and none is executable: Node is all that runs', async () => {
+  it('have the requested timestamp, and are not executable because only Node runs', async () => {
     const lines = await listing('first');
     assert.ok(lines.every((line) => line.includes(` ${EPOCH_SECONDS * 1_000} `)));
     assert.deepEqual(
@@ -77,7 +80,7 @@ describe('the files of the image', () => {
     );
   });
 
-  it('are those of the list and no others', async () => {
+  it('are exactly the files in IMAGE_FILES', async () => {
     const present = (await listing('first')).flatMap((line) =>
       / 100\d+ /.test(line) ? [`/${line.split(' ')[0]}`] : [],
     );
@@ -91,8 +94,8 @@ describe('the files of the image', () => {
 });
 
 describe('the program in the image', () => {
-  it('holds nothing of what people run on their machine: local clusters, stand-ins, tours, benchmarks', async () => {
-    const texts = textsOfPlaygroundAlone();
+  it('contains no playground code: local clusters, fakes, tours or benchmarks', async () => {
+    const texts = playgroundOnlyStrings();
     const programOf = (path: string): Promise<string> => readFile(path, 'latin1');
     const playground = await programOf(join(ROOT, 'dist', 'bin', 'playground.cjs'));
     assert.ok(texts.filter((text) => playground.includes(text)).length > 100);
@@ -105,11 +108,11 @@ describe('the program in the image', () => {
     assert.deepEqual(commands, ['agent', 'operator', 'help']);
   });
 
-  it('runs as the bundle does', async () => {
+  it('runs like the bundle', async () => {
     assert.match(await run([], ['operator', '--help']), /--namespaces/);
   });
 
-  it('starts from its compiled code, which V8 accepts under an agent’s flags', async () => {
+  it('starts from its code cache, which V8 accepts with an agent’s flags', async () => {
     const probe = join(scratch, 'probe.cjs');
     await writeFile(probe, PROBE);
     const preload = ['--require', probe];
@@ -119,7 +122,7 @@ describe('the program in the image', () => {
     );
   });
 
-  it('compiles what it runs where there is no compiled code', async () => {
+  it('runs without a code cache', async () => {
     const code = join(scratch, 'first', 'app', 'bin', 'program.code');
     const bytes = await readFile(code);
     await rm(code);
@@ -133,23 +136,26 @@ describe('the program in the image', () => {
   });
 });
 
-/** Several words in quotes that stand in the sources of the playground or the benchmarks, and nowhere else in `src`. */
-function textsOfPlaygroundAlone(): readonly string[] {
+/**
+ * Returns the multi-word string literals that appear in the playground or benchmark sources, and nowhere else in `src`.
+ */
+function playgroundOnlyStrings(): readonly string[] {
   const sources = readSources('src');
   const isPlayground = ({ path }: SourceFile): boolean => /^src\/(playground|bench)\//.test(path);
   const others = sources.filter((file) => !isPlayground(file)).map(({ code }) => code);
   const quoted = sources
     .filter(isPlayground)
-    .flatMap(({ code }) => [...code.matchAll(/'(\w+ [\w :;,.-]+)'/g)].map(([, text = '']) => text));
+    .flatMap(({ code }) => [...code.matchAll(QUOTED), ...code.matchAll(TEMPLATE_START)])
+    .map(([, text = '']) => text);
   return [...new Set(quoted)].filter((text) => !others.some((code) => code.includes(text)));
 }
 
-/** Says, in place of the program's own words, whether V8 took the compiled code. */
+/** Replaces the program's output with whether V8 accepted the code cache. */
 const PROBE = `
 const vm = require('node:vm');
 const { Script } = vm;
 let script;
-vm.Script = class extends Script { constructor(...given) { super(...given); script = this; } };
+vm.Script = class extends Script { constructor(...args) { super(...args); script = this; } };
 process.stdout.write = () => true;
 process.on('exit', () => {
   require('node:fs').writeSync(1, script.cachedDataRejected === false ? 'accepted' : 'rejected');

@@ -1,4 +1,7 @@
-/** How findings of linters are read and excused; the linters themselves run in `make lint-manifests`. */
+/**
+ * Tests how linter findings are parsed and matched with exceptions. The linters themselves run in `make
+ * lint-manifests`.
+ */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { findingsIn, unexcused } from '../../scripts/lint/kube-score.ts';
@@ -14,7 +17,7 @@ const check = (id: string, grade: number, comments: readonly object[] | null, sk
 const limit = { path: 'agent', summary: 'CPU limit is not set' };
 
 describe('findings of kube-score', () => {
-  it('are what is graded below fine, with object and container', () => {
+  it('are the checks below the passing grade, with their object and container', () => {
     const checks = [
       check('container-resources', 1, [limit]),
       check('stable-version', 10, null),
@@ -26,25 +29,25 @@ describe('findings of kube-score', () => {
     ]);
   });
 
-  it('are none where nothing was judged', () => {
+  it('are empty if no object was checked', () => {
     assert.deepEqual(findingsIn('null'), []);
   });
 
-  it('are excused by check and words, and the excuse is noted', () => {
-    const excuse: KubeScoreException = { check: 'a', finding: /^Pod\/x /, reason: 'because' };
+  it('match an exception by check and text, which marks the exception as used', () => {
+    const exception: KubeScoreException = { check: 'a', finding: /^Pod\/x /, reason: 'because' };
     const used = new Set<KubeScoreException>();
     const findings = [
       { check: 'a', text: 'Pod/x is odd' },
       { check: 'a', text: 'Pod/y is odd' },
       { check: 'b', text: 'Pod/x is odd' },
     ];
-    assert.deepEqual(unexcused(findings, [excuse], used), findings.slice(1));
-    assert.deepEqual([...used], [excuse]);
+    assert.deepEqual(unexcused(findings, [exception], used), findings.slice(1));
+    assert.deepEqual([...used], [exception]);
   });
 });
 
-describe('objects that go to a linter', () => {
-  it('are in JSON, so that "no" stays a text', () => {
+describe('the objects that are passed to a linter', () => {
+  it('are JSON, so that "no" stays a string', () => {
     const object = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'no' } };
     assert.equal(streamOf({ name: 'x', objects: [object] }), `---\n${JSON.stringify(object)}\n`);
   });

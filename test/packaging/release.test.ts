@@ -1,4 +1,4 @@
-/** What `make release` refuses, and the parts that need neither Helm nor packages from elsewhere. */
+/** Tests the preconditions of `make release`, and the artifacts that need neither Helm nor downloaded packages. */
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -29,47 +29,50 @@ function aFolder(t: TestContext): string {
 }
 
 describe('a version', () => {
-  it('is released when it is one', () => {
+  it('is accepted if it is a semantic version', () => {
     for (const version of ['1.2.3', '0.0.0', '10.20.30', '1.2.3-rc.1', '1.2.3-alpha-2.x7']) {
       assert.equal(versionRefusal(version), undefined, version);
     }
   });
 
-  it('is refused with what to write when it is none, or none that an image and a label can have', () => {
-    const refused = ['', '1', '1.2', 'v1.2.3', '01.2.3', '1.2.3-01', '1.2.3-', '1.2.3-a..b', '1.2.3+build'];
-    for (const version of [...refused, '1.2.3-a-', ' 1.2.3', '1.2.3\n', `1.2.3-${'a'.repeat(60)}`]) {
+  it('is rejected with an example if it is malformed, or is not valid as an image tag and a label value', () => {
+    const invalid = ['', '1', '1.2', 'v1.2.3', '01.2.3', '1.2.3-01', '1.2.3-', '1.2.3-a..b', '1.2.3+build'];
+    for (const version of [...invalid, '1.2.3-a-', ' 1.2.3', '1.2.3\n', `1.2.3-${'a'.repeat(60)}`]) {
       assert.match(versionRefusal(version) ?? '', /make release VERSION=1\.2\.3/, version);
     }
   });
 });
 
 describe('a release', () => {
-  it('is made of a commit and nothing else', async (t) => {
+  it('requires a git repository without uncommitted changes', async (t) => {
     const root = aFolder(t);
-    assert.match((await changesRefusal(root)) ?? '', /no git repository: run it in a clone/);
+    assert.match((await changesRefusal(root)) ?? '', /not a git repository.* clone/);
     execFileSync('git', ['init', '--quiet'], { cwd: root });
     assert.equal(await changesRefusal(root), undefined);
     writeFileSync(join(root, 'a'), '');
-    assert.match((await changesRefusal(root)) ?? '', /, and a changed since: commit that, or /);
+    assert.match(
+      (await changesRefusal(root)) ?? '',
+      /uncommitted changes in a\. .*git stash --include-untracked/,
+    );
     writeFileSync(join(root, 'b'), '');
-    assert.match((await changesRefusal(root)) ?? '', /, and a and 1 more changed since: /);
+    assert.match((await changesRefusal(root)) ?? '', /uncommitted changes in a and 1 more\b/);
   });
 
   it('rejects an image repository with a tag, a digest or uppercase letters', async (t) => {
     const folder = join(aFolder(t), 'release');
     for (const repository of ['registry.example/quorate:1', 'quorate@sha256:00', 'Org/quorate', 'a b']) {
-      const refusal = await releaseRefusal({ version: '1.2.3', repository, root: ROOT, folder });
-      assert.match(refusal ?? '', /is not an image repository/, repository);
+      const problem = await releaseRefusal({ version: '1.2.3', repository, root: ROOT, folder });
+      assert.match(problem ?? '', /is not an image repository/, repository);
     }
   });
 
-  it('replaces nothing', async (t) => {
+  it('does not overwrite an existing directory', async (t) => {
     const folder = aFolder(t);
-    const refusal = await releaseRefusal({ version: '1.2.3', root: ROOT, folder });
-    assert.match(refusal ?? '', /there already: delete it, or /);
+    const problem = await releaseRefusal({ version: '1.2.3', root: ROOT, folder });
+    assert.match(problem ?? '', /already exists.*DIR=/);
   });
 
-  it('names a tool that is missing, in one sentence, and writes nothing', async (t) => {
+  it('reports a missing tool in one sentence, and writes nothing', async (t) => {
     const folder = aFolder(t);
     const target = join(folder, 'target');
     const args = [join(ROOT, 'scripts', 'build-release.ts'), '--version=1.2.3', `--folder=${target}`];
@@ -77,31 +80,35 @@ describe('a release', () => {
     execFile(process.execPath, args, { env: { PATH: folder } }, (error, _stdout, stderr) =>
       resolve([error?.code ?? 0, stderr]),
     );
-    const [code, complaint] = await promise;
+    const [code, stderr] = await promise;
     assert.equal(code, 2);
-    assert.match(complaint, /^A release needs git, [^\n]+: install git\.\n$/);
+    assert.match(stderr, /^A release needs git, [^\n]+: install git\.\n$/);
     assert.ok(!existsSync(target));
   });
 });
 
 describe('the base of the released image', () => {
-  it('has a pin for each package of which it takes something, and no others', () => {
+  it('has a pin for each package that it uses, and no other pins', () => {
     const pins = readPins(ROOT);
     for (const architecture of ARCHITECTURES) {
-      const wanted = Object.keys(filesOfPackages(architecture)).toSorted();
-      assert.deepEqual(Object.keys(pins[architecture.name]).toSorted(), wanted);
+      const expected = Object.keys(filesOfPackages(architecture)).toSorted();
+      assert.deepEqual(Object.keys(pins[architecture.name]).toSorted(), expected);
     }
   });
 });
 
 describe('the krew plugin', () => {
   const BUNDLE = 'dist/bin/kubectl-etcd.cjs';
-  const OTHERS = ['bin/kubectl-etcd', 'bin/quorate', 'dist/LICENSES-OF-OTHERS-KUBECTL-ETCD', 'LICENSE'];
+  const OTHERS = ['bin/kubectl-etcd', 'bin/quorate', 'dist/THIRD_PARTY_LICENSES-KUBECTL-ETCD', 'LICENSE'];
 
-  /** Of sources that consist of `files`. */
-  async function writtenOf(t: TestContext, files: readonly string[], url?: string): Promise<string> {
-    const place = aFolder(t);
-    const [root, folder, scratch] = [join(place, 'root'), join(place, 'release'), join(place, 'scratch')];
+  /** Writes the plugin for sources that consist of `files`, and returns the release directory. */
+  async function writePluginFor(t: TestContext, files: readonly string[], url?: string): Promise<string> {
+    const directory = aFolder(t);
+    const [root, folder, scratch] = [
+      join(directory, 'root'),
+      join(directory, 'release'),
+      join(directory, 'scratch'),
+    ];
     for (const path of [folder, scratch, ...files.map((file) => dirname(join(root, file)))]) {
       mkdirSync(path, { recursive: true });
     }
@@ -113,12 +120,12 @@ describe('the krew plugin', () => {
     return folder;
   }
 
-  it('is left out, with no manifest that leads nowhere, where the sources build none', async (t) => {
-    assert.deepEqual(readdirSync(await writtenOf(t, OTHERS)), []);
+  it('is skipped, including its manifest, if the sources do not build it', async (t) => {
+    assert.deepEqual(readdirSync(await writePluginFor(t, OTHERS)), []);
   });
 
-  it('is an archive with launchers that run, and a manifest that has its address and digest', async (t) => {
-    const folder = await writtenOf(t, [BUNDLE, ...OTHERS], 'https://example.org/1.2.3/');
+  it('is an archive with executable launchers, and a manifest with its URL and digest', async (t) => {
+    const folder = await writePluginFor(t, [BUNDLE, ...OTHERS], 'https://example.org/1.2.3/');
     const archive = join(folder, 'kubectl-etcd-1.2.3.tar.gz');
     const { metadata, spec } = parse(readFileSync(join(folder, 'krew.yaml'), 'utf8'));
     assert.deepEqual([metadata.name, spec.version], ['etcd', 'v1.2.3']);
@@ -132,8 +139,8 @@ describe('the krew plugin', () => {
     assert.ok(listed.includes(` ${BUNDLE}\n`));
   });
 
-  it('says how to install it from the folder where nobody has said where that is served', async (t) => {
-    const folder = await writtenOf(t, [BUNDLE, ...OTHERS]);
+  it('explains how to install from the local archive if no URL was specified', async (t) => {
+    const folder = await writePluginFor(t, [BUNDLE, ...OTHERS]);
     const text = readFileSync(join(folder, 'krew.yaml'), 'utf8');
     assert.match(text, /--manifest=krew\.yaml --archive=kubectl-etcd-1\.2\.3\.tar\.gz\n/);
   });

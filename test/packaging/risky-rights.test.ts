@@ -1,4 +1,4 @@
-/** Nothing that we ship gives anybody a right that is too much; what Helm renders is looked at in the integration tests. */
+/** Tests that the shipped manifests grant no risky RBAC permissions. The integration tests check what Helm renders. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,22 +28,22 @@ const bindingOf = (kind: 'RoleBinding' | 'ClusterRoleBinding', name = 'r'): obje
   roleRef: { kind: 'ClusterRole', name },
 });
 
-describe('rights', () => {
+describe('RBAC permissions', () => {
   for (const path of [INSTALL_FILE, 'manifests/standalone/etcd.yaml']) {
-    it(`of ${path} have no wildcard, no way to more of them, and no Secrets of all namespaces`, () => {
+    it(`in ${path} include no wildcard, no privilege escalation, and no cluster-wide access to Secrets`, () => {
       const documents = documentsIn(path);
       assert.ok(documents.some((each) => String(Object(each).kind).endsWith('Role')));
       assert.deepEqual(riskyRights(documents), []);
     });
   }
 
-  it('of the agents of a cluster have none either, with TLS as without', () => {
+  it("of a cluster's agents are not risky, with or without TLS", () => {
     for (const resolved of [aResolvedSpec(), aResolvedSpec({}, {}, {}, TLS)]) {
       assert.deepEqual(riskyRights([agentRole(resolved), agentRoleBinding(resolved)]), []);
     }
   });
 
-  it('that the chart would give everywhere or bind by hand have none either', () => {
+  it('that the chart grants cluster-wide, or that users bind manually, are not risky', () => {
     const everywhere = [
       roleOf('ClusterRole', rulesIn('operator-rules.yaml')),
       bindingOf('ClusterRoleBinding'),
@@ -55,7 +55,7 @@ describe('rights', () => {
   });
 });
 
-describe('a right that is too much', () => {
+describe('a risky permission', () => {
   const good: Rule = { apiGroups: [''], resources: ['pods'], verbs: ['get'] };
   const cases: readonly (readonly [what: string, Partial<Record<string, readonly string[]>>])[] = [
     ['a wildcard', { verbs: ['*'] }],
@@ -76,7 +76,7 @@ describe('a right that is too much', () => {
     });
   }
 
-  it('is found: Secrets by name in a ClusterRole that is bound everywhere, and not where it is bound somewhere', () => {
+  it('is found: access to Secrets in a ClusterRole with a ClusterRoleBinding, but not with a RoleBinding', () => {
     const role = roleOf('ClusterRole', [{ ...good, resources: ['secrets'] }]);
     assert.deepEqual(riskyRights([role, bindingOf('ClusterRoleBinding')]), [
       'ClusterRole r: Secrets of every namespace',
@@ -84,7 +84,7 @@ describe('a right that is too much', () => {
     assert.deepEqual(riskyRights([role, bindingOf('RoleBinding')]), []);
   });
 
-  it('is found: Secrets for all users', () => {
+  it('is found: access to Secrets in an aggregated user-facing role', () => {
     const labels = { 'rbac.authorization.k8s.io/aggregate-to-view': 'true' };
     const rules = [{ ...good, resources: ['secrets'] }];
     assert.deepEqual(riskyRights([{ kind: 'ClusterRole', metadata: { name: 'r', labels }, rules }]), [
@@ -92,7 +92,7 @@ describe('a right that is too much', () => {
     ]);
   });
 
-  it('is found: a role of Kubernetes itself', () => {
+  it('is found: a binding to a built-in Kubernetes role', () => {
     assert.deepEqual(riskyRights([bindingOf('ClusterRoleBinding', 'cluster-admin')]), [
       'ClusterRoleBinding b: a role that is not among these',
     ]);

@@ -1,4 +1,4 @@
-/** What is passed on of others, and what is told of it: licences, notices, the bill of materials. */
+/** Tests the reports about third-party packages: licenses, notices and the bill of materials. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -20,13 +20,13 @@ async function aFolder(t: TestContext): Promise<string> {
   return folder;
 }
 
-describe('licences of what is shipped', () => {
-  it('are all among those agreed to, or excused by name', () => {
+describe('the licenses of shipped packages', () => {
+  it('are all approved or have an exception', () => {
     assert.deepEqual(licenceFindings(SHIPPED), []);
   });
 
-  it('are found when nobody has agreed to them, and so are excuses for nothing', () => {
-    const excused = ['argparse PSF-2.0', 'stream-buffers Unlicense'].map((each) => {
+  it('are reported if they are not approved, and unused exceptions are also reported', () => {
+    const exempt = ['argparse PSF-2.0', 'stream-buffers Unlicense'].map((each) => {
       const [name = '', licence = ''] = each.split(' ');
       return aLockedPackage({ name, licence });
     });
@@ -38,13 +38,14 @@ describe('licences of what is shipped', () => {
       'PSF-2.0',
       '',
     ]) {
-      assert.deepEqual(licenceFindings([aLockedPackage({ licence }), ...excused]), [
-        `a@1.0.0 has the licence "${licence}"`,
-      ]);
+      const findings = licenceFindings([aLockedPackage({ licence }), ...exempt]);
+      assert.equal(findings.length, 1, licence);
+      assert.match(findings.join(), /^a@1\.0\.0 /);
+      assert.ok(findings.join().includes(`"${licence}"`), licence);
     }
-    assert.deepEqual(licenceFindings(excused.slice(1)), [
-      'the exception for argparse PSF-2.0 excuses nothing',
-    ]);
+    const unused = licenceFindings(exempt.slice(1));
+    assert.equal(unused.length, 1);
+    assert.match(unused.join(), /exception .*argparse PSF-2\.0.* unused/);
   });
 
   it('are listed once for each version, in order', () => {
@@ -59,20 +60,20 @@ describe('licences of what is shipped', () => {
 });
 
 describe('the bill of materials', () => {
-  it('is the same twice, and names neither a registry nor this checkout', async (t) => {
-    const [first, second] = await Promise.all([written(await aFolder(t)), written(await aFolder(t))]);
+  it('is reproducible, and mentions neither a registry nor this checkout', async (t) => {
+    const [first, second] = await Promise.all([buildSbom(await aFolder(t)), buildSbom(await aFolder(t))]);
     assert.deepEqual(first, second);
-    const [, bill = ''] = first;
-    assert.equal(JSON.parse(bill).metadata.component.name, 'quorate');
-    assert.doesNotMatch(bill, /registry|distribution|serialNumber|timestamp/);
-    assert.ok(!bill.includes(ROOT));
+    const [, sbom = ''] = first;
+    assert.equal(JSON.parse(sbom).metadata.component.name, 'quorate');
+    assert.doesNotMatch(sbom, /registry|distribution|serialNumber|timestamp/);
+    assert.ok(!sbom.includes(ROOT));
   });
 
-  it('tells of what the list of licences tells of, which is everything that is bundled', async (t) => {
-    const [list = '', bill = ''] = await written(await aFolder(t));
-    const told = JSON.parse(bill).components.map((each: { 'bom-ref': string }) => each['bom-ref']);
+  it('lists the same packages as the license list, including every bundled package', async (t) => {
+    const [list = '', sbom = ''] = await buildSbom(await aFolder(t));
+    const inSbom = JSON.parse(sbom).components.map((each: { 'bom-ref': string }) => each['bom-ref']);
     const listed = list.trim().split('\n').map(packageAt);
-    assert.deepEqual(listed.toSorted(), [...new Set<string>(told)].toSorted());
+    assert.deepEqual(listed.toSorted(), [...new Set<string>(inSbom)].toSorted());
     assert.deepEqual(
       (await bundledPackages()).filter((each) => !listed.includes(each)),
       [],
@@ -80,25 +81,25 @@ describe('the bill of materials', () => {
   });
 });
 
-/** Of `name version licence`. */
+/** Converts a `name version license` line to `name@version`. */
 function packageAt(line: string): string {
   return line.split(' ').slice(0, 2).join('@');
 }
 
 async function bundledPackages(): Promise<readonly string[]> {
-  const notices = await readFile(join(ROOT, 'dist', 'LICENSES-OF-OTHERS'), 'utf8');
+  const notices = await readFile(join(ROOT, 'dist', 'THIRD_PARTY_LICENSES'), 'utf8');
   return notices.split(/^-{80}\n\n/m).map(packageAt);
 }
 
-/** The files that `make sbom` writes, in the order of their names. */
-async function written(folder: string): Promise<readonly string[]> {
+/** Runs the script of `make sbom`, and returns the contents of its files, sorted by file name. */
+async function buildSbom(folder: string): Promise<readonly string[]> {
   await promisify(execFile)(process.execPath, [join(ROOT, 'scripts', 'build-sbom.ts'), folder]);
   const names = (await readdir(folder)).toSorted();
   assert.deepEqual(names, ['licences.txt', 'sbom.cdx.json']);
   return Promise.all(names.map((name) => readFile(join(folder, name), 'utf8')));
 }
 
-describe('notices that go with the bundle', () => {
+describe('the third-party notices of a bundle', () => {
   const inner = aLockedPackage({
     name: 'inner',
     folder: 'node_modules/a/node_modules/inner',
@@ -115,7 +116,7 @@ describe('notices that go with the bundle', () => {
     return root;
   }
 
-  it('are those of every package that has a file in it, of the innermost one each, with all texts', async (t) => {
+  it('include all license texts of the innermost package of each bundled file', async (t) => {
     const root = await installed(t, {
       'node_modules/a/LICENSE': 'Of a.\n',
       'node_modules/a/NOTICE.txt': 'By us.',
@@ -130,7 +131,7 @@ describe('notices that go with the bundle', () => {
     );
   });
 
-  it('take the text of a package without one from another of the same repository', async (t) => {
+  it('use the text of another package from the same repository if a package has none', async (t) => {
     const repository = { url: 'https://git.example/all' };
     const root = await installed(t, {
       'node_modules/a/package.json': JSON.stringify({ repository }),
@@ -142,23 +143,23 @@ describe('notices that go with the bundle', () => {
     assert.match(notices, /^a 1\.0\.0 \(MIT\)\n\nOf both\.\n/);
   });
 
-  it('are not written without the text of a licence, but for MIT, which is the same text for everybody', async (t) => {
+  it('fail if a license text is missing, except for MIT, which has a standard text', async (t) => {
     const root = await installed(t, { 'node_modules/a/package.json': '{"author":"Ann"}' });
     assert.match(noticesOf(root, ['node_modules/a/x.js'], packages), /Copyright .*Ann/);
     assert.throws(
       () => noticesOf(root, ['node_modules/a/x.js'], [aLockedPackage({ licence: 'ISC' })]),
-      /a is in the bundle and brings no/,
+      /^Error: a is in the bundle.* no license text/,
     );
   });
 
-  it('are not written where something in the bundle is of nobody', () => {
+  it('fail if a bundled file belongs to no package', () => {
     assert.throws(
       () => noticesOf('/', ['node_modules/other/x.js'], packages),
-      /node_modules\/other\/x\.js is in the bundle and of no package/,
+      /node_modules\/other\/x\.js .*no package/,
     );
   });
 
-  it('in the image tell of all that the bundle holds', async () => {
+  it('in the image cover the bundled packages', async () => {
     const names = (await bundledPackages()).map((each) => each.replace(/@[^@]*$/, ''));
     for (const name of ['etcd3', '@grpc/grpc-js', 'protobufjs', 'valibot', 'pino']) {
       assert.ok(names.includes(name), name);

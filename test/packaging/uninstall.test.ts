@@ -11,20 +11,20 @@ type Answers = {
   readonly policies?: string;
 };
 
-/** A kubectl that answers as told, and what it was asked: the first two words of each command. */
-function someKubectl(answers: Answers): {
+/** Returns a fake kubectl with canned answers, and the first two words of each command that it receives. */
+function aFakeKubectl(answers: Answers): {
   readonly kubectl: Kubectl;
-  readonly asked: string[];
+  readonly commands: string[];
   readonly files: string[];
 } {
-  const asked: string[] = [];
+  const commands: string[] = [];
   const files: string[] = [];
   const kubectl: Kubectl = (args) => {
     const words = args.slice(0, 2).join(' ').replace(/ --.*/, '');
-    asked.push(words);
+    commands.push(words);
     files.push(...args.flatMap((arg) => /^--filename=(.+)$/.exec(arg)?.[1] ?? []));
     if (words === answers.failing) {
-      return { ok: false, complaint: 'connection refused' };
+      return { ok: false, stderr: 'connection refused' };
     }
     const outputs: Readonly<Record<string, string | undefined>> = {
       'get customresourcedefinition/etcdclusters.etcd.etcd.io': answers.defined,
@@ -33,24 +33,24 @@ function someKubectl(answers: Answers): {
     };
     return { ok: true, output: outputs[words] ?? '' };
   };
-  return { kubectl, asked, files };
+  return { kubectl, commands, files };
 }
 
 const DEFINED = 'customresourcedefinition.apiextensions.k8s.io/etcdclusters.etcd.etcd.io\n';
 const GET_DEFINITION = 'get customresourcedefinition/etcdclusters.etcd.etcd.io';
 
 describe('uninstalling', () => {
-  it('refuses while there are etcd clusters, and names them', () => {
-    const { kubectl, asked } = someKubectl({ defined: DEFINED, clusters: 'shop/a\nshop/b\n' });
+  it('is rejected while etcd clusters exist, and lists them', () => {
+    const { kubectl, commands } = aFakeKubectl({ defined: DEFINED, clusters: 'shop/a\nshop/b\n' });
     const result = uninstall(kubectl, MANIFESTS, false);
     assert.match(result.kind === 'refused' ? result.why : '', /shop\/a, shop\/b.*FORCE=1/);
-    assert.deepEqual(asked, [GET_DEFINITION, 'get etcdclusters']);
+    assert.deepEqual(commands, [GET_DEFINITION, 'get etcdclusters']);
   });
 
-  it('deletes the etcd clusters before their operator when it is forced', () => {
-    const { kubectl, asked } = someKubectl({ defined: DEFINED, clusters: 'shop/a\n' });
+  it('deletes the etcd clusters before the operator if it is forced', () => {
+    const { kubectl, commands } = aFakeKubectl({ defined: DEFINED, clusters: 'shop/a\n' });
     assert.deepEqual(uninstall(kubectl, MANIFESTS, true), { kind: 'done' });
-    assert.deepEqual(asked, [
+    assert.deepEqual(commands, [
       GET_DEFINITION,
       'get etcdclusters',
       'delete etcdclusters',
@@ -60,41 +60,41 @@ describe('uninstalling', () => {
     ]);
   });
 
-  it('leaves the operator where etcd clusters are not gone in time', () => {
-    const { kubectl, asked } = someKubectl({
+  it('keeps the operator if the etcd clusters are not deleted in time', () => {
+    const { kubectl, commands } = aFakeKubectl({
       defined: DEFINED,
       clusters: 'shop/a\n',
       failing: 'delete etcdclusters',
     });
     assert.equal(uninstall(kubectl, MANIFESTS, true).kind, 'refused');
-    assert.ok(!asked.includes('delete'));
+    assert.ok(!commands.includes('delete'));
   });
 
-  it('deletes everything where there is no etcd cluster, or no definition', () => {
+  it('deletes everything if there is no etcd cluster or no CRD', () => {
     for (const answers of [{ defined: DEFINED, clusters: '' }, {}]) {
-      const { kubectl, asked } = someKubectl(answers);
+      const { kubectl, commands } = aFakeKubectl(answers);
       assert.deepEqual(uninstall(kubectl, MANIFESTS, false), { kind: 'done' });
-      assert.equal(asked.at(-1), 'delete');
+      assert.equal(commands.at(-1), 'delete');
     }
   });
 
-  it('names policies only to a Kubernetes that knows what they are', () => {
-    const old = someKubectl({ policies: 'mutatingwebhookconfigurations.admissionregistration.k8s.io\n' });
+  it('deletes the admission policies only if Kubernetes supports them', () => {
+    const old = aFakeKubectl({ policies: 'mutatingwebhookconfigurations.admissionregistration.k8s.io\n' });
     uninstall(old.kubectl, MANIFESTS, false);
     assert.deepEqual(old.files, ['all.yaml']);
-    const young = someKubectl({
+    const recent = aFakeKubectl({
       policies: 'a.b\nvalidatingadmissionpolicies.admissionregistration.k8s.io\n',
     });
-    uninstall(young.kubectl, MANIFESTS, false);
-    assert.deepEqual(young.files, ['policies.yaml', 'all.yaml']);
+    uninstall(recent.kubectl, MANIFESTS, false);
+    assert.deepEqual(recent.files, ['policies.yaml', 'all.yaml']);
   });
 
-  it('deletes nothing where the API server does not say whether there are any', () => {
+  it('deletes nothing if the API server cannot be queried', () => {
     for (const failing of [GET_DEFINITION, 'get etcdclusters', 'api-resources']) {
-      const { kubectl, asked } = someKubectl({ defined: DEFINED, failing });
+      const { kubectl, commands } = aFakeKubectl({ defined: DEFINED, failing });
       const result = uninstall(kubectl, MANIFESTS, false);
-      assert.match(result.kind === 'refused' ? result.why : '', /unknown: connection refused/);
-      assert.ok(asked.every((words) => !words.startsWith('delete')));
+      assert.match(result.kind === 'refused' ? result.why : '', /failed to check .*: connection refused/);
+      assert.ok(commands.every((words) => !words.startsWith('delete')));
     }
   });
 });

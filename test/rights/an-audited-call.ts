@@ -2,7 +2,7 @@ import type { AuditedCall } from '../../scripts/rights/audit-log.ts';
 
 export const OPERATOR = 'system:serviceaccount:quorate-system:quorate-operator';
 
-/** A call of the operator's that was allowed, unless said otherwise. */
+/** Returns an audited call. By default, it is an allowed call by the operator. */
 export function anAuditedCall(fields: Partial<AuditedCall> = {}): AuditedCall {
   return {
     account: OPERATOR,

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { callsInAuditLog } from '../../scripts/rights/audit-log.ts';
 import { anAuditedCall } from './an-audited-call.ts';
 
-/** As kube-apiserver 1.34 writes it, but for what nobody reads. */
+/** Returns an audit event as kube-apiserver 1.34 writes it, without the fields that the parser ignores. */
 function anEvent(fields: object = {}): string {
   return JSON.stringify({
     kind: 'Event',
@@ -20,7 +20,7 @@ function anEvent(fields: object = {}): string {
   });
 }
 
-const refused = { 'authorization.k8s.io/decision': 'forbid', 'authorization.k8s.io/reason': '' };
+const denied = { 'authorization.k8s.io/decision': 'forbid', 'authorization.k8s.io/reason': '' };
 const status = {
   apiGroup: 'etcd.etcd.io',
   resource: 'etcdclusters',
@@ -30,8 +30,8 @@ const status = {
 };
 
 describe('an audit log', () => {
-  it('tells who did what to which object, and whether he might', () => {
-    const log = `${anEvent()}\n${anEvent({ verb: 'patch', objectRef: status, annotations: refused, responseStatus: { code: 403 } })}\n`;
+  it('gives the account, verb and object of each call, and whether the call was allowed', () => {
+    const log = `${anEvent()}\n${anEvent({ verb: 'patch', objectRef: status, annotations: denied, responseStatus: { code: 403 } })}\n`;
     assert.deepEqual(callsInAuditLog(log), [
       anAuditedCall(),
       anAuditedCall({
@@ -45,12 +45,12 @@ describe('an audit log', () => {
     ]);
   });
 
-  it('tells of a quota no refusal: the caller might', () => {
+  it('counts a call that a quota rejected as allowed by RBAC', () => {
     const [call] = callsInAuditLog(`${anEvent({ responseStatus: { code: 403 } })}\n`);
     assert.equal(call?.isAllowed, true);
   });
 
-  it('counts an apply that made something for what it asked: to patch, and to create', () => {
+  it('counts an apply that created an object as both patch and create', () => {
     const objectRef = { apiGroup: 'apps', resource: 'statefulsets', namespace: 'a', name: 'demo' };
     const calls = callsInAuditLog(
       `${anEvent({ verb: 'patch', objectRef, responseStatus: { code: 201 } })}\n`,
@@ -64,13 +64,13 @@ describe('an audit log', () => {
     );
   });
 
-  it('leaves out what is about no object, and a line that is still being written', () => {
+  it('omits non-resource requests and an incomplete last line', () => {
     const { objectRef: _, ...version } = JSON.parse(anEvent({ requestURI: '/version' }));
     assert.deepEqual(callsInAuditLog(`${JSON.stringify(version)}\n${anEvent().slice(0, 40)}`), []);
     assert.deepEqual(callsInAuditLog(''), []);
   });
 
-  it('is refused where it is none', () => {
+  it('is rejected if it contains anything other than audit events', () => {
     assert.throws(() => callsInAuditLog('{"kind":"Pod"}\n'));
     assert.throws(() => callsInAuditLog('nothing\n'));
   });

@@ -23,18 +23,18 @@ function findings(calls: readonly Call[], exceptions: Exceptions = {}): Partial<
   return Object.fromEntries(Object.entries(all).filter(([, found]) => found.length > 0));
 }
 
-describe('rights and calls', () => {
-  it('agree where each right was used and each call was granted', () => {
+describe('comparing permissions with calls', () => {
+  it('finds nothing if each permission was used and each call was granted', () => {
     assert.deepEqual(findings([get, remove, limits, get]), {});
   });
 
-  it('disagree about what nobody did', () => {
+  it('finds unused permissions', () => {
     assert.deepEqual(findings([get]), {
       surplus: ['delete statefulsets.apps', 'get configmaps called limits'],
     });
   });
 
-  it('disagree about what nobody granted: another verb, group, subresource or name', () => {
+  it('finds calls that are not granted: another verb, group, subresource or name', () => {
     const others = [
       aCall('list', 'apps', 'statefulsets'),
       aCall('get', '', 'statefulsets', 'demo'),
@@ -53,7 +53,7 @@ describe('rights and calls', () => {
     });
   });
 
-  it('agree about an exception, as long as it is one', () => {
+  it('accepts an exception only if the permission is granted and unused', () => {
     const exceptions = { 'delete statefulsets.apps': 'because' };
     assert.deepEqual(findings([get, limits], exceptions), {});
     assert.deepEqual(findings([get, remove, limits], exceptions), { idle: ['delete statefulsets.apps'] });

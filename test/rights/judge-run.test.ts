@@ -45,10 +45,10 @@ describe('a run of tests', () => {
   });
 
   it('shows what nobody did, unless only a part of it was run', () => {
-    assert.deepEqual(problems(AGENTS), ['the operator may and never did: list pods']);
+    assert.deepEqual(problems(AGENTS), ['the operator never used a granted permission: list pods']);
     assert.match(
       problems([anAuditedCall()])[0] ?? '',
-      /^the agents may and never did: get statefulsets\.apps called demo$/,
+      /^the agents never used .*: get statefulsets\.apps called demo$/,
     );
     assert.deepEqual(problems([], { isWhole: false }), []);
   });
@@ -64,29 +64,29 @@ describe('a run of tests', () => {
     assert.deepEqual(problems(calls), []);
     const more = inTest({ account: `${account}-restore`, resource: 'secrets', verb: 'get', name: 'any' });
     assert.deepEqual(problems([...calls, more]), [
-      'the Jobs of restores used what is not granted here: get secrets called any',
+      'the restore Jobs used a permission that the manifests do not grant: get secrets called any',
     ]);
   });
 
   it('shows what was done by a right from elsewhere', () => {
     const more = [anAuditedCall({ verb: 'watch' }), byAgent({ resource: 'pods', verb: 'list' })];
     assert.deepEqual(problems([anAuditedCall(), ...AGENTS, ...more]), [
-      'the agents used what is not granted here: list pods',
-      'the operator used what is not granted here: watch pods',
+      'the agents used a permission that the manifests do not grant: list pods',
+      'the operator used a permission that the manifests do not grant: watch pods',
     ]);
   });
 
   it('shows an agent that touches another cluster', () => {
     const other = byAgent({ resource: 'configmaps', name: 'other-formation' });
     assert.deepEqual(problems([anAuditedCall(), ...AGENTS, other]), [
-      'the agents used what is not granted here: get configmaps called other-formation',
+      'the agents used a permission that the manifests do not grant: get configmaps called other-formation',
     ]);
   });
 
   it('asks for all of what the operator is given where it is let in, once it was let in', () => {
     const secret = inTest({ resource: 'secrets', verb: 'get', name: 'demo-ca' });
     assert.deepEqual(problems([anAuditedCall(), ...AGENTS, secret]), [
-      'the operator may and never did: create secrets',
+      'the operator never used a granted permission: create secrets',
     ]);
   });
 
@@ -94,7 +94,7 @@ describe('a run of tests', () => {
     const secret = inTest({ resource: 'secrets', verb: 'get', name: 'demo-ca', isAllowed: false });
     const pods = byAgent({ resource: 'pods', verb: 'list', isAllowed: false });
     assert.deepEqual(problems([anAuditedCall(), ...AGENTS, secret, pods, pods]), [
-      'system:serviceaccount:e2e-a:my-etcd-agent was refused: list pods',
+      'system:serviceaccount:e2e-a:my-etcd-agent was denied: list pods',
     ]);
     assert.equal(problems([anAuditedCall(), ...AGENTS, { ...secret, account: pods.account }]).length, 1);
   });
@@ -110,7 +110,7 @@ describe('a run of tests', () => {
     const account = 'system:serviceaccount:e2e-a:default';
     const stranger = inTest({ account, resource: 'secrets', name: 's' });
     assert.deepEqual(problems([anAuditedCall(), ...AGENTS, stranger]), [
-      `${account} has called: list secrets called s`,
+      `${account} made an unexpected call: list secrets called s`,
     ]);
     assert.deepEqual(problems([anAuditedCall(), ...AGENTS, { ...stranger, account: 'admin' }]), []);
   });
