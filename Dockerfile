@@ -1,5 +1,5 @@
-# The one image of operator, agents and jobs. `make image` builds it; `make image-rootfs` lays out the same files
-# where there is no builder. Both stages run the same Node, or V8 would refuse the compiled code.
+# The single image for the operator, the agents and the Jobs. `make image` builds it, and `make image-rootfs` writes the
+# same files without an image builder. Both stages must use the same Node version, or V8 rejects the code cache.
 ARG NODE_VERSION=24.21.0
 
 FROM node:${NODE_VERSION} AS build
@@ -16,7 +16,7 @@ RUN node scripts/bundle.ts && SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH} node script
 
 FROM node:${NODE_VERSION}-slim
 LABEL org.opencontainers.image.title="quorate" \
-      org.opencontainers.image.description="An etcd that organises itself on Kubernetes: operator and agent" \
+      org.opencontainers.image.description="A self-organizing etcd for Kubernetes: operator and agent" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=build /image/ /
 WORKDIR /app
