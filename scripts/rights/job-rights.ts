@@ -7,6 +7,9 @@ import { type Permission, permissionsOf } from './permission.ts';
 /** One object that stands for all: their names are taken for its name. */
 const OBJECT = 'one';
 
+/** The account that the Jobs of both kinds share in the test of workload identity. */
+const SHARED_ACCOUNT = 'cloud';
+
 type JobKind = 'backup' | 'restore';
 
 export const JOB_KINDS: readonly JobKind[] = ['backup', 'restore'];
@@ -21,6 +24,13 @@ export function ofJob(
   call: AuditedCall,
   isTests: (namespace: string) => boolean,
 ): { readonly kind: JobKind; readonly call: AuditedCall } | undefined {
+  if (
+    call.account === `system:serviceaccount:${call.namespace}:${SHARED_ACCOUNT}` &&
+    isTests(call.namespace ?? '')
+  ) {
+    const kind = call.resource.startsWith('etcdrestores') ? 'restore' : 'backup';
+    return { kind, call: { ...call, name: OBJECT } };
+  }
   const [, namespace = '', object = '', word] =
     /^system:serviceaccount:([^:]+):(.+)-(backup|restore)$/.exec(call.account) ?? [];
   const kind = JOB_KINDS.find((each) => each === word);

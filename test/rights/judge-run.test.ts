@@ -62,6 +62,13 @@ describe('a run of tests', () => {
       inTest({ ...status, account: `${account}-restore`, resource: 'etcdrestores/status', name: 'nightly' }),
     ];
     assert.deepEqual(problems(calls), []);
+    const shared = inTest({
+      ...status,
+      account: 'system:serviceaccount:e2e-a:cloud',
+      resource: 'etcdrestores/status',
+      name: 'back',
+    });
+    assert.deepEqual(problems([...calls, shared]), []);
     const more = inTest({ account: `${account}-restore`, resource: 'secrets', verb: 'get', name: 'any' });
     assert.deepEqual(problems([...calls, more]), [
       'the Jobs of restores used what is not granted here: get secrets called any',

@@ -12,7 +12,7 @@ import { timestampOf } from '../../runtime/timestamp.ts';
 import type { ObservedSchedule } from '../observe/known-schedules.ts';
 import type { KeptBackup } from './read-backup.ts';
 
-type Cluster = Pick<BackupBlueprint['cluster'], 'uid' | 'createdAtMs' | 'isHibernated'>;
+type Cluster = Pick<BackupBlueprint['cluster'], 'uid' | 'createdAtMs' | 'isHibernated' | 'parent'>;
 
 const MESSAGE_CHARS_MAX = 1_024;
 
@@ -46,10 +46,16 @@ export function predecessorText(backup: KeptBackup, cluster: Cluster | undefined
     ignoredPredecessor,
   } = backup;
   const id = catalog?.clusterUID === cluster?.uid ? catalog?.predecessor : undefined;
-  if (id === undefined || id === ignoredPredecessor) {
+  const historyOf = (id: string | undefined) => catalog?.histories.find((history) => history.id === id);
+  const { clusterUID, ranges } = historyOf(id) ?? {};
+  // After a restore, the catalog is out of date until the next backup.
+  const isRestored =
+    id === cluster?.parent ||
+    (clusterUID !== undefined && clusterUID === historyOf(cluster?.parent)?.clusterUID);
+  if (id === undefined || id === ignoredPredecessor || isRestored) {
     return undefined;
   }
-  const last = catalog?.histories.find((history) => history.id === id)?.ranges.at(-1)?.to;
+  const last = ranges?.at(-1)?.to;
   const end = last === undefined ? '' : `, up to revision ${last.revision} of ${last.time}`;
   return [
     `The store has backups of an earlier cluster named ${spec.clusterName} (history ${id}${end}), and this cluster was not restored from them.`,

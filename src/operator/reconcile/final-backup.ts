@@ -6,7 +6,12 @@ import { failureText } from '../../kube/outcome.ts';
 import { readBackup } from '../backups/read-backup.ts';
 import { sentenceOf } from '../backups/workload-problems.ts';
 import type { LastBackup } from '../last-backups/judge-last-backup.ts';
-import { LAST_BACKUP_MS_MAX, lastBackupName, occasionOf } from '../last-backups/judge-last-backup.ts';
+import {
+  judgeLastBackup,
+  LAST_BACKUP_MS_MAX,
+  lastBackupName,
+  occasionOf,
+} from '../last-backups/judge-last-backup.ts';
 import type { LastBackupDeps } from '../last-backups/make-last-backup.ts';
 import { makeLastBackup } from '../last-backups/make-last-backup.ts';
 import { formationOf } from '../members/formation.ts';
@@ -84,13 +89,7 @@ async function finalBackup(
     return undefined;
   }
   const wish = { namespace, cluster: name, occasion: occasionOf('end', uid), like, nowMs };
-  const obstacle =
-    statefulSet === undefined || statefulSet.deleting
-      ? 'its members have stopped'
-      : statefulSet.replicas === 0
-        ? 'it is hibernated, so no member can be backed up'
-        : undefined;
-  if (obstacle === undefined) {
+  if (statefulSet !== undefined && !statefulSet.deleting && statefulSet.replicas !== 0) {
     return makeLastBackup(context, wish, signal);
   }
   const found = await context.reader.read(
@@ -101,7 +100,13 @@ async function finalBackup(
   if (found.kind !== 'done' && found.kind !== 'not-found') {
     throw new Error(`the final backup of ${name}: ${failureText(found)}`);
   }
-  return found.kind === 'done' && readBackup(found.value).status.phase === 'Completed'
-    ? { kind: 'complete' }
-    : { kind: 'given-up', why: obstacle };
+  // Later passes of the deletion report the same cause as the first one, so that they repeat one Event.
+  const backup = found.kind === 'done' ? readBackup(found.value) : undefined;
+  const result = backup && judgeLastBackup(backup.status, backup.createdAtMs, nowMs);
+  if (result !== undefined && result.kind !== 'under-way') {
+    return result;
+  }
+  const isHibernated = cluster.spec.size === 0 || statefulSet?.replicas === 0;
+  const why = isHibernated ? 'it is hibernated, so no member can be backed up' : 'its members have stopped';
+  return { kind: 'given-up', why };
 }

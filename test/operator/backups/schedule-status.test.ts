@@ -80,6 +80,16 @@ describe('the status of a schedule', () => {
     );
   });
 
+  it('stops pointing to a predecessor as soon as the cluster is restored from any of its histories', () => {
+    const history = (id: string, clusterUID: string) => ({
+      ...{ id, clusterID: id, clusterUID, path: 'team/demo/', snapshots: 1, ranges: [], gaps: [] },
+    });
+    const histories = [history('a1', 'lost'), history('a0', 'lost'), history('b2', 'another')];
+    const backup = aSchedule({ catalog: { ...CATALOG, predecessor: 'a1', histories } });
+    const isReported = (parent: string) => predecessorText(backup, { ...CLUSTER, parent }) !== undefined;
+    assert.deepEqual(['a1', 'a0', 'b2'].map(isReported), [false, false, true]);
+  });
+
   it('has the size and the duration of the newest completed run', () => {
     const run = (day: number, backupSize: number) => ({
       startTime: `2026-03-0${day}T02:00:00Z`,
