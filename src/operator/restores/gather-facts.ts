@@ -1,9 +1,11 @@
 /** Gathers what the state machine needs to know about a cluster's restores. */
+
 import { RESTORE_ANNOTATION } from '../../api/annotations.ts';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
 import type { Transaction } from '../../model/restore-record.ts';
 import type { RestoreBlueprint } from '../../resources/restore/restore-job.ts';
-import type { Progress, RestoreFacts, StoredState } from '../../restore/facts.ts';
+import type { Objection } from '../../restore/checks.ts';
+import type { RestoreFacts, StoredState } from '../../restore/facts.ts';
 import { readBackup } from '../backups/read-backup.ts';
 import { occasionOf } from '../last-backups/judge-last-backup.ts';
 import { makeLastBackup } from '../last-backups/make-last-backup.ts';
@@ -34,11 +36,10 @@ export async function gatherFacts(deps: RestoreDeps, scene: Scene, signal: Abort
   const backups = await Promise.all(restores.map((restore) => findBackup(deps, restore, signal)));
   const requests = restores.map((restore, index) => {
     const backup = backups[index];
-    const missing: Progress | undefined =
-      typeof backup === 'string' ? { reason: 'BackupMissing', message: backup } : undefined;
+    const unusable = backup !== undefined && 'reason' in backup ? backup : undefined;
     const creator = observed.cluster.metadata.annotations?.[RESTORE_ANNOTATION];
     const conflict = restore.uid === active?.uid ? undefined : nameConflictOf(restore, creator, stored);
-    return requestOf(restore, conflict ?? missing);
+    return requestOf(restore, conflict ?? unusable);
   });
   const facts: RestoreFacts = {
     ...{ nowMs: observed.nowMs, stored, requests, cluster: clusterFactsOf(observed) },
@@ -49,7 +50,8 @@ export async function gatherFacts(deps: RestoreDeps, scene: Scene, signal: Abort
   if (active === undefined || restore === undefined) {
     return { facts };
   }
-  const source = backups[index] ?? sourceOf(active, stored);
+  const found = backups[index] ?? sourceOf(active, stored);
+  const source = typeof found === 'object' && 'reason' in found ? found.message : found;
   const { settings } = deps;
   const blueprint =
     typeof source === 'string' ? source : restoreBlueprint({ restore, active, observed, source, settings });
@@ -64,12 +66,12 @@ export async function gatherFacts(deps: RestoreDeps, scene: Scene, signal: Abort
   };
 }
 
-/** Returns the backup of an unfinished restore, or a sentence that says why it cannot be used yet. */
+/** Returns the backup of an unfinished restore, or why it cannot be used. */
 export async function findBackup(
   { reader }: RestoreDeps,
   restore: CachedRestore,
   signal: AbortSignal,
-): Promise<ChosenBackup | string | undefined> {
+): Promise<ChosenBackup | Objection | undefined> {
   const { namespace, spec } = restore;
   if (isFinished(restore) || restore.invalid !== undefined || spec.survivor !== undefined) {
     return undefined;

@@ -8,6 +8,7 @@ import type { PodSettings } from '../../resources/backup/store-identity.ts';
 import { podSettingsOf } from '../../resources/backup/store-identity.ts';
 import type { BackupPick } from '../../resources/restore/restore-order.ts';
 import { schedulePickOf } from '../../resources/restore/restore-order.ts';
+import type { Objection } from '../../restore/checks.ts';
 
 export type ChosenBackup = {
   readonly store: BackupStore;
@@ -26,11 +27,11 @@ export type KnownBackup = {
   readonly ignoredPredecessor?: string | undefined;
 };
 
-/** What `spec` names; or why it cannot be read now, as a sentence. `backup` is the object called `backupName`. */
+/** What `spec` names; or why it cannot be used. `backup` is the object called `backupName`. */
 export function chosenBackup(
   { backupName, source, pointInTime, history }: EtcdRestoreSpec,
   backup: KnownBackup | undefined,
-): ChosenBackup | string {
+): ChosenBackup | Objection {
   const selected = history === undefined ? {} : { history };
   if (source !== undefined) {
     const { path, encryption, ...store } = source;
@@ -41,7 +42,8 @@ export function chosenBackup(
     return { store, encryption, pick: { ...pick, ...selected } };
   }
   if (backup === undefined) {
-    return `There is no EtcdBackup ${backupName} in this namespace; what it stored can be restored by spec.source.`;
+    const message = `There is no EtcdBackup ${backupName} in this namespace; what it stored can be restored by spec.source.`;
+    return { reason: 'BackupMissing', message };
   }
   const { spec, status, name, namespace } = backup;
   const { encryption } = spec;
@@ -58,10 +60,14 @@ export function chosenBackup(
       pick: { ...schedulePickOf(folder, name, status), ...until(pointInTime), ...selected, ...own },
     };
   }
+  if (pointInTime !== undefined) {
+    const message = `EtcdBackup ${name} is a single backup, so pointInTime cannot select another point. Remove pointInTime, or set backupName to a schedule.`;
+    return { reason: 'SpecInvalid', message, isFinal: true };
+  }
   const { storagePath = '', phase } = status;
   const at = storagePath.lastIndexOf(`/${folder}`);
   return phase !== 'Completed' || at < 0
-    ? `EtcdBackup ${name} is not complete.`
+    ? { reason: 'BackupMissing', message: `EtcdBackup ${name} is not complete.` }
     : { ...common, pick: { kind: 'named', name: storagePath.slice(at + 1), ...selected } };
 }
 

@@ -87,9 +87,7 @@ async function prepareCluster(
     return { reason: 'ClusterMissing', message };
   }
   const backup = await findBackup(deps, restore, signal);
-  return typeof backup === 'string'
-    ? { reason: 'BackupMissing', message: backup }
-    : createCluster(deps, restore, signal);
+  return backup !== undefined && 'reason' in backup ? backup : createCluster(deps, restore, signal);
 }
 
 /** The API server's answers to an object that it can never accept. */

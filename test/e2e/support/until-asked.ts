@@ -16,7 +16,7 @@ export async function untilEveryMemberAnswers(cluster: TestCluster): Promise<num
   return performance.now() - startedMs;
 }
 
-async function untilAnswers(
+export async function untilAnswers(
   ask: () => Promise<unknown>,
   signal: AbortSignal,
   givenUpMs: number,

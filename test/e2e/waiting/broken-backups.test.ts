@@ -15,6 +15,7 @@ import { slugOf } from '../support/slug.ts';
 import { strike } from '../support/strike.ts';
 import type { Terminal } from '../support/terminal.ts';
 import { openTerminal } from '../support/terminal.ts';
+import { untilAnswers } from '../support/until-asked.ts';
 
 type Breakage = {
   readonly title: string;
@@ -24,6 +25,7 @@ type Breakage = {
   readonly breakIt: (cluster: TestCluster) => Promise<unknown>;
 };
 
+const SCRAPING_MS_MAX = 60_000;
 const ARCHIVE = { schedule: '@yearly', continuous: { maxLag: '1s' } };
 
 const patch =
@@ -157,7 +159,8 @@ async function goThrough(
   );
   ground.note(`${title}: reported after ${seconds(performance.now() - brokenMs)}`);
   assert.match(await terminal.why(space.namespace, 'demo'), cause);
-  await assertAlert(cluster, true);
+  // Like Prometheus, scrape again: an operator exports no metrics of clusters while it acquires its Lease.
+  await untilAnswers(() => assertAlert(cluster, true), ground.signal, performance.now() + SCRAPING_MS_MAX);
   const events = await space.kubectl.must([
     'get',
     'events',

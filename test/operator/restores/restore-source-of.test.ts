@@ -16,7 +16,7 @@ const ONE: KnownBackup = {
 describe('the backup that is restored', () => {
   it('is the one that an object has stored, by its name below the path of the store', () => {
     const chosen = chosenBackup({ clusterName: 'demo', backupName: 'one' }, ONE);
-    assert.ok(typeof chosen === 'object');
+    assert.ok('pick' in chosen);
     assert.deepEqual(chosen.pick, {
       kind: 'named',
       name: 'team/demo/c1/snapshots/0000000000000000007-20260301T000000Z.db.zst',
@@ -27,7 +27,7 @@ describe('the backup that is restored', () => {
     const nightly = { ...ONE, name: 'nightly', spec: { ...ONE.spec, schedule: '@daily' }, status: {} };
     const pointInTime = { time: '2026-03-01T00:00:00Z' };
     const chosen = chosenBackup({ clusterName: 'demo', backupName: 'nightly', pointInTime }, nightly);
-    assert.ok(typeof chosen === 'object');
+    assert.ok('pick' in chosen);
     const untilMs = Date.parse(pointInTime.time);
     assert.deepEqual(chosen.pick, { kind: 'newest', folder: 'team/demo/', schedule: 'nightly', untilMs });
   });
@@ -43,11 +43,18 @@ describe('the backup that is restored', () => {
   });
 
   it('is none while it is missing or not complete', () => {
-    assert.match(
-      String(chosenBackup({ clusterName: 'demo', backupName: 'one' }, undefined)),
-      /no EtcdBackup one/,
-    );
+    const spec = { clusterName: 'demo', backupName: 'one' };
     const running = { ...ONE, status: { phase: 'Running' } as const };
-    assert.match(String(chosenBackup({ clusterName: 'demo', backupName: 'one' }, running)), /not complete/);
+    for (const backup of [undefined, running]) {
+      assert.partialDeepStrictEqual(chosenBackup(spec, backup), { reason: 'BackupMissing' });
+    }
+  });
+
+  it('is none if pointInTime is set for a single backup, instead of ignoring that field', () => {
+    const chosen = chosenBackup(
+      { clusterName: 'demo', backupName: 'one', pointInTime: { revision: 3 } },
+      ONE,
+    );
+    assert.partialDeepStrictEqual(chosen, { reason: 'SpecInvalid', isFinal: true });
   });
 });
