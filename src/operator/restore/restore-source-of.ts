@@ -4,6 +4,7 @@ import type { BackupEncryption, BackupStore } from '../../api/types/backup-store
 import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { EtcdRestoreSpec } from '../../api/types/etcd-restore.ts';
 import type { PointInTime } from '../../api/types/times.ts';
+import type { Objection } from '../../model/restore/checks.ts';
 import type { PodSettings } from '../../resources/backup/store-identity.ts';
 import { podSettingsOf } from '../../resources/backup/store-identity.ts';
 import type { BackupPick } from '../../resources/restore/restore-order.ts';
@@ -26,14 +27,11 @@ export type KnownBackup = {
   readonly ignoredPredecessor?: string | undefined;
 };
 
-/**
- * Returns the backup that `spec` selects, or a sentence that says why it cannot be used yet. `backup` is the object
- * named by `backupName`.
- */
+/** Returns the backup that `spec` selects, or why it cannot be used. `backup` is the object named by `backupName`. */
 export function chosenBackup(
   { backupName, source, pointInTime, history }: EtcdRestoreSpec,
   backup: KnownBackup | undefined,
-): ChosenBackup | string {
+): ChosenBackup | Objection {
   const selected = history === undefined ? {} : { history };
   if (source !== undefined) {
     const { path, encryption, ...store } = source;
@@ -44,7 +42,8 @@ export function chosenBackup(
     return { store, encryption, pick: { ...pick, ...selected } };
   }
   if (backup === undefined) {
-    return `EtcdBackup ${backupName} does not exist in this namespace. To restore a stored backup without its EtcdBackup, use spec.source.`;
+    const message = `EtcdBackup ${backupName} does not exist in this namespace. To restore a stored backup without its EtcdBackup, use spec.source.`;
+    return { reason: 'BackupMissing', message };
   }
   const { spec, status, name, namespace } = backup;
   const { encryption } = spec;
@@ -61,10 +60,14 @@ export function chosenBackup(
       pick: { ...schedulePickOf(folder, name, status), ...until(pointInTime), ...selected, ...own },
     };
   }
+  if (pointInTime !== undefined) {
+    const message = `EtcdBackup ${name} is a single backup, so pointInTime cannot select another point. Remove pointInTime, or set backupName to a schedule.`;
+    return { reason: 'SpecInvalid', message, isFinal: true };
+  }
   const { storagePath = '', phase } = status;
   const at = storagePath.lastIndexOf(`/${folder}`);
   return phase !== 'Completed' || at < 0
-    ? `EtcdBackup ${name} has not completed.`
+    ? { reason: 'BackupMissing', message: `EtcdBackup ${name} has not completed.` }
     : { ...common, pick: { kind: 'named', name: storagePath.slice(at + 1), ...selected } };
 }
 

@@ -88,9 +88,7 @@ async function prepareCluster(
     return { reason: 'ClusterMissing', message };
   }
   const backup = await findBackup(deps, restore, signal);
-  return typeof backup === 'string'
-    ? { reason: 'BackupMissing', message: backup }
-    : createCluster(deps, restore, signal);
+  return backup !== undefined && 'reason' in backup ? backup : createCluster(deps, restore, signal);
 }
 
 /** The status codes with which the API server rejects an object that it can never accept. */

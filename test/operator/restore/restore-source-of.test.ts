@@ -16,7 +16,7 @@ const ONE: KnownBackup = {
 describe('the backup that is restored', () => {
   it('is the backup that the EtcdBackup stored, named relative to the path of the store', () => {
     const chosen = chosenBackup({ clusterName: 'demo', backupName: 'one' }, ONE);
-    assert.ok(typeof chosen === 'object');
+    assert.ok('pick' in chosen);
     assert.deepEqual(chosen.pick, {
       kind: 'named',
       name: 'team/demo/c1/snapshots/0000000000000000007-20260301T000000Z.db.zst',
@@ -27,7 +27,7 @@ describe('the backup that is restored', () => {
     const nightly = { ...ONE, name: 'nightly', spec: { ...ONE.spec, schedule: '@daily' }, status: {} };
     const pointInTime = { time: '2026-03-01T00:00:00Z' };
     const chosen = chosenBackup({ clusterName: 'demo', backupName: 'nightly', pointInTime }, nightly);
-    assert.ok(typeof chosen === 'object');
+    assert.ok('pick' in chosen);
     const untilMs = Date.parse(pointInTime.time);
     assert.deepEqual(chosen.pick, { kind: 'newest', folder: 'team/demo/', schedule: 'nightly', untilMs });
   });
@@ -42,15 +42,19 @@ describe('the backup that is restored', () => {
     });
   });
 
-  it('is unavailable while the EtcdBackup is missing or incomplete', () => {
-    assert.match(
-      String(chosenBackup({ clusterName: 'demo', backupName: 'one' }, undefined)),
-      /EtcdBackup one .*spec\.source/,
-    );
+  it('is none while it is missing or not complete', () => {
+    const spec = { clusterName: 'demo', backupName: 'one' };
     const running = { ...ONE, status: { phase: 'Running' } as const };
-    assert.match(
-      String(chosenBackup({ clusterName: 'demo', backupName: 'one' }, running)),
-      /EtcdBackup one .*not complete/,
+    for (const backup of [undefined, running]) {
+      assert.partialDeepStrictEqual(chosenBackup(spec, backup), { reason: 'BackupMissing' });
+    }
+  });
+
+  it('is none if pointInTime is set for a single backup, instead of ignoring that field', () => {
+    const chosen = chosenBackup(
+      { clusterName: 'demo', backupName: 'one', pointInTime: { revision: 3 } },
+      ONE,
     );
+    assert.partialDeepStrictEqual(chosen, { reason: 'SpecInvalid', isFinal: true });
   });
 });

@@ -9,7 +9,7 @@ import { lastBackupName } from '../../../resources/backup/one-off-backup.ts';
 import { CLAIM } from '../../../resources/kinds.ts';
 import { readBackup } from '../../../resources/read/read-backup.ts';
 import type { LastBackup } from '../../backup/judge-last-backup.ts';
-import { LAST_BACKUP_MS_MAX, occasionOf } from '../../backup/judge-last-backup.ts';
+import { judgeLastBackup, LAST_BACKUP_MS_MAX, occasionOf } from '../../backup/judge-last-backup.ts';
 import type { LastBackupDeps } from '../../backup/make-last-backup.ts';
 import { makeLastBackup } from '../../backup/make-last-backup.ts';
 import { sentenceOf } from '../../backup/workload-problems.ts';
@@ -87,13 +87,7 @@ async function finalBackup(
     return undefined;
   }
   const request = { namespace, cluster: name, occasion: occasionOf('end', uid), like, nowMs };
-  const obstacle =
-    statefulSet === undefined || statefulSet.deleting
-      ? 'the members have already stopped'
-      : statefulSet.replicas === 0
-        ? 'the cluster is hibernated, so no member is running to take a backup from'
-        : undefined;
-  if (obstacle === undefined) {
+  if (statefulSet !== undefined && !statefulSet.deleting && statefulSet.replicas !== 0) {
     return makeLastBackup(context, request, signal);
   }
   const found = await context.reader.read(
@@ -104,7 +98,15 @@ async function finalBackup(
   if (found.kind !== 'done' && found.kind !== 'not-found') {
     throw new Error(`failed to read the final backup of ${name}: ${failureText(found)}`);
   }
-  return found.kind === 'done' && readBackup(found.value).status.phase === 'Completed'
-    ? { kind: 'complete' }
-    : { kind: 'given-up', why: obstacle };
+  // Later passes of the deletion report the same cause as the first one, so that they repeat one Event.
+  const backup = found.kind === 'done' ? readBackup(found.value) : undefined;
+  const result = backup && judgeLastBackup(backup.status, backup.createdAtMs, nowMs);
+  if (result !== undefined && result.kind !== 'under-way') {
+    return result;
+  }
+  const isHibernated = cluster.spec.size === 0 || statefulSet?.replicas === 0;
+  const why = isHibernated
+    ? 'the cluster is hibernated, so no member is running to take a backup from'
+    : 'the members have already stopped';
+  return { kind: 'given-up', why };
 }
