@@ -78,7 +78,7 @@ async function archive(store: BackupStore, clientUrls: readonly string[]): Promi
       compression: 'zstd',
       maxLagMs: MAX_LAG_MS,
       clientUrls: async () => clientUrls,
-      onNews: ({ kind }) => void (kind === 'follows' ? process.stdout.write(ARCHIVE_STARTED) : 0),
+      onNotification: ({ kind }) => void (kind === 'follows' ? process.stdout.write(ARCHIVE_STARTED) : 0),
     },
     { ...MEASURED_CLUSTER, uid: null, generation: 1, schedule: 'bench' },
     stop.signal,

@@ -14,5 +14,5 @@ export type BenchGround = {
   /** Identifies child processes for orphan cleanup. Local quorate clusters set their own mark. */
   readonly supervisorMark: string;
   /** Prints one line of progress. */
-  readonly tell: (line: string) => void;
+  readonly log: (line: string) => void;
 };

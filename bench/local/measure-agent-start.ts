@@ -16,7 +16,7 @@ const REST_MS = 500;
 const TIMEOUT_MS = 20_000;
 
 /** Restarts the agent immediately every time, so that the kubelet's backoff is not part of the measurement. */
-const NO_BACKOFF = { firstMs: 0, maxMs: 0, forgivenAfterMs: 1 };
+const NO_BACKOFF = { firstMs: 0, maxMs: 0, resetAfterMs: 1 };
 
 export type AgentStart = {
   readonly ms: number;

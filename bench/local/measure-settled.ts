@@ -60,7 +60,7 @@ async function measureCosts(
   const { names } = local.template;
   await product.trace.until(() => product.trace.calls > 0, signal);
   await product.waitForMembers({ size: SIZE, without: null }, 0, signal);
-  config.tell(`settled: waiting ${SETTLE_MS / 1000} s, then measuring for ${WINDOW_MS / 1000} s`);
+  config.log(`settled: waiting ${SETTLE_MS / 1000} s, then measuring for ${WINDOW_MS / 1000} s`);
   await pause(SETTLE_MS, signal);
   const before = await Promise.all((await agentsOf(product)).map((agent) => readAgent(agent, http, signal)));
   await pause(WINDOW_MS, signal);

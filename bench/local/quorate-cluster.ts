@@ -47,7 +47,7 @@ export async function startQuorateCluster(
       agentEnv: { QUORATE_LOG_LEVEL: 'info' },
       onEvent: (event) => {
         trace.recordEvent(event);
-        watch.noteEvent(event);
+        watch.recordEvent(event);
       },
       onAgentLine: (ordinal, line) => trace.recordLine(ordinal, line),
     },

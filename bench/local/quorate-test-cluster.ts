@@ -24,7 +24,7 @@ export async function openQuorateTestCluster(
   const product = await startQuorateCluster(config, size, signal);
   product.watch.start(product.local);
   const { watch, access } = product;
-  const traffic = startTraffic(access.keys, () => endpointsOf(watch.board));
+  const traffic = startTraffic(access.keys, () => endpointsOf(watch.states));
   const cluster = toTestCluster(product, traffic);
   try {
     await cluster.untilQuiet(signal);
@@ -89,7 +89,7 @@ function rollDeps(product: QuorateCluster, traffic: Traffic): StepDeps {
     writer: traffic.writer,
     maintenance: access.maintenance,
     random: createRandom(0),
-    untilWhole: (signal) => waitUntilHealthy(product, signal),
+    waitUntilHealthy: (signal) => waitUntilHealthy(product, signal),
     onChosen: () => undefined,
   };
 }
@@ -104,7 +104,7 @@ async function waitUntilHealthy(
 ): Promise<void> {
   for (;;) {
     const desired = desiredMembersOf(local);
-    const missing = missingIn(watch.board, desired);
+    const missing = missingIn(watch.states, desired);
     if (missing.length === 0 && (await proveWhole(access.members, desired, signal)).kind === 'whole') {
       return;
     }

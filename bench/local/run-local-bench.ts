@@ -44,7 +44,7 @@ async function setUp(version: EtcdVersion, { signal, log, cleanup }: BenchContex
     etcdPath: etcd.etcd,
     agentEntry: [agentProgram()],
     environment: process.env,
-    tell: log,
+    log,
   };
 }
 

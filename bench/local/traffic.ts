@@ -54,11 +54,11 @@ export function startTraffic(keys: KeyValueApi, endpoints: () => readonly string
       const delays = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
       writer.resume();
       try {
-        await writer.acknowledgedAnew(signal);
+        await writer.waitForNewAcknowledgment(signal);
         ledger.beginStep();
         delays.enable();
         const value = await action();
-        await writer.acknowledgedAnew(signal);
+        await writer.waitForNewAcknowledgment(signal);
         const stallMs = Math.max(0, delays.max / NS_PER_MS - RESOLUTION_MS);
         return { value, gapMs: ledger.totals(nowMs()).longestGapInStepMs, stallMs };
       } finally {

@@ -25,7 +25,7 @@ export function createReadinessTracker(reader: ObjectReader): ReadinessTracker {
   const reflector = createReflector<Row>({
     reader,
     type: ETCD_CLUSTER,
-    keep: rowOf,
+    transform: rowOf,
     onChange: (change) => {
       if ('now' in change && change.now.value.isReady) {
         ready.add(change.key);

@@ -98,12 +98,12 @@ const WAS_FORMED =
  * the API server drops the status on create, and preserves it on update.
  */
 function withRule(schema: Schema, rule: KindRule): Schema {
-  if (rule.cel !== undefined && rule.ofNew === true) {
+  if (rule.cel !== undefined && rule.onCreateOnly === true) {
     const path = `self.${rule.field}`;
     const cel = `has(self.status) || !(${given(path)}) || (${rule.cel.replaceAll(/\bself\b/g, path)})`;
     return attachRule(schema, [], { ...rule, cel });
   }
-  if (rule.cel !== undefined && rule.ofFormed === true) {
+  if (rule.cel !== undefined && rule.afterFormationOnly === true) {
     const cel = rule.cel.replaceAll(/\b(self|oldSelf)\b/g, `$1.${rule.field}`);
     return attachRule(schema, [], { ...rule, cel: `!(${WAS_FORMED}) || (${cel})` });
   }

@@ -8,8 +8,8 @@ export type KindRule = {
   readonly field: string;
   readonly cel: string | undefined;
   readonly message: string;
-  readonly ofNew?: true;
-  readonly ofFormed?: true;
+  readonly onCreateOnly?: true;
+  readonly afterFormationOnly?: true;
 };
 
 export type Kind = {

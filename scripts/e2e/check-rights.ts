@@ -26,7 +26,7 @@ export function beginRightsCheck(auditLog: string): RightsCheck {
 export function endRightsCheck(
   { auditLog, fromByte }: RightsCheck,
   deployment: DeploymentPlace | undefined,
-  isWhole: boolean,
+  isFullRun: boolean,
 ): RightsVerdict {
   if (!existsSync(auditLog)) {
     throw new Error(
@@ -39,7 +39,7 @@ export function endRightsCheck(
   if (copy !== undefined) {
     appendFileSync(copy, log.slice(0, log.lastIndexOf('\n') + 1));
   }
-  return judgeAuditLog([log], deployment, isWhole);
+  return judgeAuditLog([log], deployment, isFullRun);
 }
 
 /**
@@ -49,13 +49,13 @@ export function endRightsCheck(
 export function judgeAuditLog(
   logs: readonly string[],
   deployment: DeploymentPlace | undefined,
-  isWhole: boolean,
+  isFullRun: boolean,
 ): RightsVerdict {
   return judgeRun({
     calls: logs.flatMap((log) => callsInAuditLog(log)),
-    isTests: (namespace) => namespace.startsWith(TEST_PREFIX),
+    isTestNamespace: (namespace) => namespace.startsWith(TEST_PREFIX),
     operator: deployment === undefined ? undefined : operatorPermissionsOf(deployment),
-    isWhole,
+    isFullRun,
   });
 }
 

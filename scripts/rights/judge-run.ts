@@ -12,11 +12,11 @@ export type RunOfCalls = {
   /** The calls of all accounts, in order. */
   readonly calls: readonly AuditedCall[];
   /** Returns whether a namespace belongs to the tests. The agents run in these namespaces. */
-  readonly isTests: (namespace: string) => boolean;
+  readonly isTestNamespace: (namespace: string) => boolean;
   /** Undefined if the operator does not run as a ServiceAccount, in which case it is not checked. */
   readonly operator: OperatorRights | undefined;
   /** Whether all tests ran. Only then is an unused permission reported. */
-  readonly isWhole: boolean;
+  readonly isFullRun: boolean;
 };
 
 export type OperatorRights = {
@@ -46,20 +46,22 @@ const EXPECTED_DENIALS: Exceptions = {
 const CLUSTER = 'demo';
 
 export function judgeRun(run: RunOfCalls): RightsVerdict {
-  const { calls, isTests, operator, isWhole } = run;
-  const agentCalls = calls.flatMap((call) => asAgentCall(call, isTests) ?? []);
+  const { calls, isTestNamespace, operator, isFullRun } = run;
+  const agentCalls = calls.flatMap((call) => asAgentCall(call, isTestNamespace) ?? []);
   const reports = [
-    checkAccount('the agents', agentPermissions(), agentCalls, {}, isWhole),
-    ...(operator === undefined ? [] : [checkOperator(operator, calls, isWhole)]),
+    checkAccount('the agents', agentPermissions(), agentCalls, {}, isFullRun),
+    ...(operator === undefined ? [] : [checkOperator(operator, calls, isFullRun)]),
     ...JOB_KINDS.flatMap((kind) => checkJobs(kind, run)),
   ];
   const known = (call: AuditedCall): boolean =>
     call.account === operator?.account ||
-    asAgentCall(call, isTests) !== undefined ||
-    ofJob(call, isTests) !== undefined;
+    asAgentCall(call, isTestNamespace) !== undefined ||
+    ofJob(call, isTestNamespace) !== undefined;
   const unknownCalls = calls.filter(
     (call) =>
-      !known(call) && call.account.startsWith('system:serviceaccount:') && isTests(call.namespace ?? ''),
+      !known(call) &&
+      call.account.startsWith('system:serviceaccount:') &&
+      isTestNamespace(call.namespace ?? ''),
   );
   return {
     summary: reports.flatMap(({ summary }) => summary),
@@ -74,19 +76,19 @@ export function judgeRun(run: RunOfCalls): RightsVerdict {
 /** Checks the Jobs of one kind. Returns nothing if no test ran such a Job. */
 function checkJobs(
   kind: (typeof JOB_KINDS)[number],
-  { calls, isTests, isWhole }: RunOfCalls,
+  { calls, isTestNamespace, isFullRun }: RunOfCalls,
 ): readonly RightsVerdict[] {
   const own = calls.flatMap((call) => {
-    const found = ofJob(call, isTests);
+    const found = ofJob(call, isTestNamespace);
     return found?.kind === kind ? [found.call] : [];
   });
-  return own.length === 0 ? [] : [checkAccount(`the ${kind} Jobs`, jobRights(kind), own, {}, isWhole)];
+  return own.length === 0 ? [] : [checkAccount(`the ${kind} Jobs`, jobRights(kind), own, {}, isFullRun)];
 }
 
 function checkOperator(
   { account, granted, optional }: OperatorRights,
   calls: readonly AuditedCall[],
-  isWhole: boolean,
+  isFullRun: boolean,
 ): RightsVerdict {
   const own = calls.filter((call) => call.account === account);
   const hasOptionalAccess = own.some((call) => call.isAllowed && optional.some((each) => allows(each, call)));
@@ -95,7 +97,7 @@ function checkOperator(
     hasOptionalAccess ? [...granted, ...optional] : granted,
     own,
     OPERATOR_EXCEPTIONS,
-    isWhole,
+    isFullRun,
   );
 }
 
@@ -104,7 +106,7 @@ function checkAccount(
   granted: readonly Permission[],
   calls: readonly AuditedCall[],
   exceptions: Exceptions,
-  isWhole: boolean,
+  isFullRun: boolean,
 ): RightsVerdict {
   const allowed = calls.filter(({ isAllowed }) => isAllowed);
   const { surplus, unexpected, idle }: RightsFindings = compareRights(granted, allowed, exceptions);
@@ -114,8 +116,8 @@ function checkAccount(
     ],
     problems: [
       ...unexpected.map((text) => `${who} used a permission that the manifests do not grant: ${text}`),
-      ...(isWhole ? surplus.map((text) => `${who} never used a granted permission: ${text}`) : []),
-      ...(isWhole ? idle.map((text) => `unnecessary exception for ${who}: ${text}`) : []),
+      ...(isFullRun ? surplus.map((text) => `${who} never used a granted permission: ${text}`) : []),
+      ...(isFullRun ? idle.map((text) => `unnecessary exception for ${who}: ${text}`) : []),
     ],
   };
 }
@@ -124,7 +126,7 @@ function checkAccount(
  * Returns the calls that RBAC denied. Ignores denials that tests trigger on purpose, and denials in a namespace that is
  * being deleted, where accounts lose their permissions one by one.
  */
-function findDenials({ calls, operator, isTests }: RunOfCalls): readonly string[] {
+function findDenials({ calls, operator, isTestNamespace }: RunOfCalls): readonly string[] {
   const deletedNamespaces = new Set<string>();
   const found = new Set<string>();
   for (const call of calls) {
@@ -135,7 +137,7 @@ function findDenials({ calls, operator, isTests }: RunOfCalls): readonly string[
     const isOperatorCall = account === operator?.account;
     const isExpected =
       isOperatorCall && Object.hasOwn(EXPECTED_DENIALS, callText({ ...call, name: undefined }));
-    const isOurs = isOperatorCall || asAgentCall(call, isTests) !== undefined;
+    const isOurs = isOperatorCall || asAgentCall(call, isTestNamespace) !== undefined;
     if (isOurs && !call.isAllowed && !isExpected && !deletedNamespaces.has(namespace)) {
       found.add(`${account} was denied: ${callText(call)}`);
     }
@@ -144,10 +146,13 @@ function findDenials({ calls, operator, isTests }: RunOfCalls): readonly string[
 }
 
 /** Returns an agent's call with its cluster name normalized to `demo`, or undefined if the caller is not an agent. */
-function asAgentCall(call: AuditedCall, isTests: (namespace: string) => boolean): AuditedCall | undefined {
+function asAgentCall(
+  call: AuditedCall,
+  isTestNamespace: (namespace: string) => boolean,
+): AuditedCall | undefined {
   const [, namespace = '', cluster = ''] =
     /^system:serviceaccount:([^:]+):(.+)-agent$/.exec(call.account) ?? [];
-  if (cluster === '' || !isTests(namespace)) {
+  if (cluster === '' || !isTestNamespace(namespace)) {
     return undefined;
   }
   const { name } = call;

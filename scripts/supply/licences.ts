@@ -22,12 +22,12 @@ export const LICENCE_EXCEPTIONS: Readonly<Record<string, string>> = {
 
 /** Returns the packages whose license is not approved, and the unused exceptions. */
 export function licenceFindings(packages: readonly LockedPackage[]): readonly string[] {
-  const other = packages.filter(({ licence }) => !LICENCES_ALLOWED.has(licence));
-  const used = new Set(other.map(({ name, licence }) => `${name} ${licence}`));
+  const other = packages.filter(({ license }) => !LICENCES_ALLOWED.has(license));
+  const used = new Set(other.map(({ name, license }) => `${name} ${license}`));
   return [
     ...other
-      .filter(({ name, licence }) => !Object.hasOwn(LICENCE_EXCEPTIONS, `${name} ${licence}`))
-      .map(({ name, version, licence }) => `${name}@${version} has the unapproved license "${licence}"`),
+      .filter(({ name, license }) => !Object.hasOwn(LICENCE_EXCEPTIONS, `${name} ${license}`))
+      .map(({ name, version, license }) => `${name}@${version} has the unapproved license "${license}"`),
     ...Object.keys(LICENCE_EXCEPTIONS)
       .filter((exception) => !used.has(exception))
       .map((exception) => `the exception for ${exception} is unused`),
@@ -36,6 +36,6 @@ export function licenceFindings(packages: readonly LockedPackage[]): readonly st
 
 /** Returns one line for each package, with its name, version and license. */
 export function licenceList(packages: readonly LockedPackage[]): string {
-  const lines = packages.map(({ name, version, licence }) => `${name} ${version} ${licence}\n`);
+  const lines = packages.map(({ name, version, license }) => `${name} ${version} ${license}\n`);
   return [...new Set(lines)].toSorted().join('');
 }

@@ -9,7 +9,7 @@ export type LockedPackage = {
   /** The package's directory in the checkout, which exists only if the package is installed on this machine. */
   readonly folder: string;
   /** The SPDX expression from the package's package.json, or empty if it has none. */
-  readonly licence: string;
+  readonly license: string;
   readonly integrity: string;
   /** The source URL. The lock file records it only for packages that do not come from the configured registry. */
   readonly from: string;
@@ -57,7 +57,7 @@ export function parseLockFile(text: string): readonly LockedPackage[] {
       name: entry.name ?? folder.slice(at === -1 ? 0 : at + NODE_MODULES.length),
       version: entry.version,
       folder,
-      licence: entry.license,
+      license: entry.license,
       integrity: entry.integrity,
       from: entry.resolved,
       isDevelopment: entry.dev,

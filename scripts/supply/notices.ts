@@ -19,7 +19,7 @@ export function noticesOf(
   const used = new Set(inputs.filter((path) => path.includes('node_modules/')).map(ownerOf(packages)));
   return [...used]
     .toSorted((a, b) => (a.folder < b.folder ? -1 : 1))
-    .map((each) => `${each.name} ${each.version} (${each.licence})\n\n${textsOf(root, each, [...used])}`)
+    .map((each) => `${each.name} ${each.version} (${each.license})\n\n${textsOf(root, each, [...used])}`)
     .join(`\n${'-'.repeat(80)}\n\n`);
 }
 
@@ -45,13 +45,13 @@ function textsOf(root: string, own: LockedPackage, packages: readonly LockedPack
   }
   const { author, place } = originOf(root, own);
   const siblings = packages.filter(
-    (each) => each.licence === own.licence && place !== undefined && originOf(root, each).place === place,
+    (each) => each.license === own.license && place !== undefined && originOf(root, each).place === place,
   );
   const texts = siblings.map((each) => ownTextsOf(root, each)).find((each) => each !== '');
   if (texts !== undefined) {
     return texts;
   }
-  if (own.licence !== 'MIT') {
+  if (own.license !== 'MIT') {
     throw new Error(`${own.name} is in the bundle, but has no license text`);
   }
   return mitText(author ?? `the authors of ${own.name}`);

@@ -15,12 +15,12 @@ export type AgentMetrics = {
   readonly membershipCalls: Counter<'call' | 'outcome'>;
   readonly apiCalls: Counter<'method' | 'answered'>;
   /** Records the latency of the local etcd. `durationMs` is undefined if the request failed or timed out. */
-  noteRequest(request: ClientRequest, durationMs: number | undefined): void;
-  noteChange(timed: TimedChange): void;
+  recordRequest(request: ClientRequest, durationMs: number | undefined): void;
+  recordChange(timed: TimedChange): void;
   /** Counts a change of decision, and sets the stage gauge to 1 for its stage and 0 for all others. */
-  noteDecision(decision: Decision): void;
+  recordDecision(decision: Decision): void;
   /** Exports the time until each certificate in the Pod expires. `certificates` is called on every scrape. */
-  showCertificates(certificates: () => readonly CertificateStatus[]): void;
+  registerCertificateExpiry(certificates: () => readonly CertificateStatus[]): void;
 };
 
 const REQUESTS: readonly ClientRequest[] = ['read', 'write'];
@@ -72,7 +72,7 @@ export function createAgentMetrics(nowMs: () => number = Date.now): AgentMetrics
       labelNames: ['method', 'answered'],
       registers,
     }),
-    showCertificates: (certificates) => {
+    registerCertificateExpiry: (certificates) => {
       new Gauge({
         name: 'quorate_certificate_expiry_seconds',
         help: 'Seconds until a certificate in the Pod expires. Negative if it has expired.',
@@ -86,7 +86,7 @@ export function createAgentMetrics(nowMs: () => number = Date.now): AgentMetrics
         },
       });
     },
-    noteDecision: (decision) => {
+    recordDecision: (decision) => {
       decisions.inc({ decision: decision.kind, reason: decision.reason });
       for (const candidate of STAGES) {
         stage.set({ stage: candidate }, candidate === decision.stage ? 1 : 0);
@@ -95,7 +95,7 @@ export function createAgentMetrics(nowMs: () => number = Date.now): AgentMetrics
   };
 }
 
-function createTimingMetrics(registers: Registry[]): Pick<AgentMetrics, 'noteRequest' | 'noteChange'> {
+function createTimingMetrics(registers: Registry[]): Pick<AgentMetrics, 'recordRequest' | 'recordChange'> {
   const requests = new Histogram({
     name: 'quorate_agent_request_duration_seconds',
     help: 'Latency of linearizable reads and of writes on the local etcd, as a client sees it.',
@@ -124,13 +124,13 @@ function createTimingMetrics(registers: Registry[]): Pick<AgentMetrics, 'noteReq
     changes.zero({ change });
   }
   return {
-    noteRequest: (request, durationMs) => {
+    recordRequest: (request, durationMs) => {
       if (durationMs === undefined) {
         unanswered.inc({ request });
       } else {
         requests.observe({ request }, durationMs / 1_000);
       }
     },
-    noteChange: ({ change, durationMs }) => changes.observe({ change }, durationMs / 1_000),
+    recordChange: ({ change, durationMs }) => changes.observe({ change }, durationMs / 1_000),
   };
 }

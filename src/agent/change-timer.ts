@@ -15,7 +15,7 @@ export class ChangeTimer {
    * Must be called with every decision; `nowMs` is monotonic time. Returns the measurement when the member serves
    * again.
    */
-  note(decision: Decision, nowMs: number): TimedChange | undefined {
+  recordDecision(decision: Decision, nowMs: number): TimedChange | undefined {
     if (decision.stage !== 'serving' && decision.stage !== 'out') {
       this.#sinceMs ??= nowMs;
       this.#change = changeAfter(this.#change, decision);

@@ -30,11 +30,11 @@ import type { Waker } from './waker.ts';
 export type LoopPorts = Omit<Ports, 'close'> & {
   readonly clock: Clock;
   readonly logger: Log;
-  readonly metrics: Pick<AgentMetrics, 'noteDecision' | 'noteChange'> & {
+  readonly metrics: Pick<AgentMetrics, 'recordDecision' | 'recordChange'> & {
     readonly membershipCalls: Pick<AgentMetrics['membershipCalls'], 'inc'>;
   };
   readonly gate: EtcdGate;
-  readonly certificates: Pick<MemberCertificates, 'look' | 'noteStarted'>;
+  readonly certificates: Pick<MemberCertificates, 'refresh' | 'recordLoadedCas'>;
   readonly waker: Waker;
   /** Returns the first of etcd's ports that another process is using, or undefined if all are free. */
   readonly takenPort: () => Promise<string | undefined>;
@@ -103,13 +103,13 @@ export function createLoop(
     self: selfOf(config),
   };
   const observer = new Observer(parts);
-  const noteRemoved = removalNote(volume, () => observer.noteVolumeTouched(), signal);
+  const recordRemoval = removalNote(volume, () => observer.invalidateVolume(), signal);
   const graceMs = config.graceSeconds * 1_000;
   const hook = singleFlight(async () => {
     const calledAtMs = clock.nowMs();
-    const verdict = await leave({ ...parts, noteRemoved, graceMs }, signal);
+    const verdict = await leave({ ...parts, recordRemoval, graceMs }, signal);
     if (verdict.kind === 'leave') {
-      metrics.noteChange({ change: 'leave', durationMs: clock.nowMs() - calledAtMs });
+      metrics.recordChange({ change: 'leave', durationMs: clock.nowMs() - calledAtMs });
     }
     return waitForEnd(parts, verdict, signal);
   });
@@ -120,13 +120,13 @@ export function createLoop(
     perform: (view, decision, iterationSignal) => perform(parts, view, decision, iterationSignal),
     onDecision: (view, decision, sinceMs) => {
       gate.expectSoon(view.etcd.kind !== 'running');
-      const timed = timer.note(decision, view.nowMs);
+      const timed = timer.recordDecision(decision, view.nowMs);
       if (timed !== undefined) {
-        metrics.noteChange(timed);
+        metrics.recordChange(timed);
       }
       onDecision(view, decision, sinceMs);
     },
-    onGateAnswered: () => etcd.noteAnswered(),
+    onGateAnswered: () => etcd.recordGateAnswered(),
     isLeaving: hook.isRunning,
   });
   const hasStarted = async (requestSignal: AbortSignal): Promise<boolean> =>

@@ -15,10 +15,10 @@ import { paceOf, pauseAfterRefusal } from './pace.ts';
 import type { Waker } from './waker.ts';
 
 type CycleDeps = {
-  readonly rules: Pick<Rules, 'decide' | 'remember' | 'courseOf'>;
+  readonly rules: Pick<Rules, 'decide' | 'remember' | 'handlingOf'>;
   readonly clock: Clock;
   readonly logger: Log;
-  readonly metrics: Pick<AgentMetrics, 'noteDecision'>;
+  readonly metrics: Pick<AgentMetrics, 'recordDecision'>;
   readonly observer: Observer;
   readonly waker: Waker;
   readonly hashes: Pick<HashComparison, 'check' | 'abandon'>;
@@ -92,7 +92,7 @@ export class Cycle {
     }
     const decision = rules.decide(view);
     this.#history = rules.remember(view, decision);
-    const course = rules.courseOf(decision, this.#toConfirm);
+    const course = rules.handlingOf(decision, this.#toConfirm);
     this.#toConfirm = course.kind === 'confirm' ? decision : undefined;
     this.#publishDecision(view, tellFailure(decision, this.#failing, view.nowMs));
     if (isLeaving() || !isComparisonOfUse(view)) {
@@ -113,7 +113,7 @@ export class Cycle {
     const { logger, observer, clock, perform } = this.#deps;
     const startedMs = clock.nowMs();
     const result = await perform(view, decision, signal);
-    observer.noteVolumeTouched();
+    observer.invalidateVolume();
     this.#failing = failureAfter(this.#failing, decision, result, clock.nowMs());
     switch (result.kind) {
       case 'done':
@@ -146,7 +146,7 @@ export class Cycle {
     const before = this.#current?.decision;
     if (before === undefined || !isSameDecision(before, decision)) {
       this.#current = { decision, sinceMs: view.nowMs };
-      metrics.noteDecision(decision);
+      metrics.recordDecision(decision);
       logger.info(
         { decision: decision.kind, reason: decision.reason, stage: decision.stage },
         decision.message,

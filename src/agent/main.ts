@@ -36,7 +36,7 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
   const metrics = createAgentMetrics(() => Date.parse(clock.timestamp()));
   const waker = new Waker(clock);
   const certificates = createCertificates(config, logger, () => waker.wake());
-  metrics.showCertificates(() => certificates.status());
+  metrics.registerCertificateExpiry(() => certificates.status());
   const ports = await openPorts(config, clock, metrics, certificates, signal);
   const gate = await openGate(config, () => waker.wake(), logger, signal);
   const board = new StatusBoard(selfOf(config), clock, () => certificates.status());
@@ -45,7 +45,7 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
     ...ports,
     clock,
     clientUrl: clientUrlOf(names, ordinal),
-    onWritten: (durationMs) => metrics.noteRequest('write', durationMs),
+    onWritten: (durationMs) => metrics.recordRequest('write', durationMs),
   });
   const heldData = new HeldData();
   const loop = createLoop(
@@ -60,10 +60,10 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
       gate,
       takenPort: () => takenPort(listenAddress, etcdPorts),
       onDecision: (view, decision, sinceMs) => {
-        board.show(view, decision, sinceMs);
+        board.publish(view, decision, sinceMs);
         const place = placeForRecovery(view, decision);
         heldData.offer(place && join(config.volume, place));
-        void writes.note(view, decision, signal);
+        void writes.onDecision(view, decision, signal);
         void listeners.refresh();
       },
     },
@@ -130,7 +130,7 @@ function createListeners(parts: ListenerDeps): Pages {
 function createCertificates(config: AgentConfig, logger: Logger, onChange: () => void): MemberCertificates {
   return new MemberCertificates({
     settings: config.tls,
-    notePath: join(dirname(config.gate), 'started.json'),
+    loadedCasPath: join(dirname(config.gate), 'started.json'),
     clock: systemClock,
     logger,
     onChange,

@@ -25,7 +25,7 @@ import type { PerformDeps } from './act/perform.ts';
 import { stopEtcd } from './act/stop-etcd.ts';
 import type { AgentMetrics } from './agent-metrics.ts';
 import type { AgentConfig } from './config.ts';
-import { whyNoRoom } from './decide/restore/room-to-restore.ts';
+import { checkFreeSpace } from './decide/restore/room-to-restore.ts';
 import type { ClusterApi } from './kubernetes/cluster-api.ts';
 import { createHttpClusterApi } from './kubernetes/http-cluster-api.ts';
 import { type AddressBook, createAddressBook, type KnownName } from './observe/address-book.ts';
@@ -78,7 +78,7 @@ export async function openPorts(
   const ownUrl = clientUrlOf(config.names, config.ordinal);
   const clients = createEtcd3Clients(
     createUrlResolver(resolver, own, ownUrl),
-    () => certificates.towardsEtcd,
+    () => certificates.etcdClientMaterial,
   );
   const peers = createPeerHttp(peerHttp);
   const metricsUrl = `http://${urlHostOf(ownAddress)}:${config.metricsPort}`;
@@ -100,7 +100,7 @@ export async function openPorts(
         {
           volume: config.volume,
           identity: certificates.materialOf('agent'),
-          whyNoRoom: async (bytes) => whyNoRoom(await volume.measure(), bytes, config),
+          checkFreeSpace: async (bytes) => checkFreeSpace(await volume.measure(), bytes, config),
         },
         fetchSignal,
       ),
@@ -161,7 +161,7 @@ function withReadLatency(members: MemberApi, ownUrl: string, clock: Clock, metri
       const startedMs = clock.nowMs();
       const answer = await members.listMembers(clientUrl, linearizable, signal);
       if (linearizable && clientUrl === ownUrl && !signal.aborted) {
-        metrics.noteRequest('read', answer.kind === 'answered' ? clock.nowMs() - startedMs : undefined);
+        metrics.recordRequest('read', answer.kind === 'answered' ? clock.nowMs() - startedMs : undefined);
       }
       return answer;
     },

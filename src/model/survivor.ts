@@ -5,7 +5,7 @@ export type Survivor = {
   readonly name: string;
   readonly ordinal: number;
   /** Whether etcd is stopped for a recovery, so that the data does not change. */
-  readonly isHeld: boolean;
+  readonly isFenced: boolean;
   /** Undefined if the agent has not reported it. */
   readonly last: LogEnd | undefined;
   /** The index that the member had applied, if its volume was rolled back to an earlier one. */

@@ -10,7 +10,7 @@ import { type Pages, plain, servePages } from '../adapters/controller-runtime/pa
 import type { WorkQueue } from '../adapters/controller-runtime/queue/work-queue.ts';
 import { dnsPacketResolver } from '../adapters/dns/dns-packet-resolver.ts';
 import { parseResolvConf } from '../adapters/dns/resolv-conf.ts';
-import { openAuthDoor } from '../adapters/etcd/lazy-auth-door.ts';
+import { openAuthClient } from '../adapters/etcd/lazy-auth-door.ts';
 import type { ApiTransport } from '../adapters/kube/api-transport.ts';
 import { createHttpObjectApi } from '../adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../adapters/kube/http-transport.ts';
@@ -131,7 +131,7 @@ async function runAsLeader(config: OperatorConfig, parts: Parts, signal: AbortSi
           agentPort: PORTS.agent,
           agentTlsPort: PORTS.agentTls,
           issuer: lazyIssuer,
-          openAuthDoor,
+          openAuthClient,
           settings,
           advice,
           secretsAccess: config.secretsAccess,
@@ -169,7 +169,7 @@ async function runAsLeader(config: OperatorConfig, parts: Parts, signal: AbortSi
         clock: systemClock,
         random: Math.random,
         pause,
-        onNews: (notification) => logger.info(notification, `leader election: ${notification.kind}`),
+        onNotification: (notification) => logger.info(notification, `leader election: ${notification.kind}`),
       },
       (term) => work(term.signal),
       signal,

@@ -60,7 +60,7 @@ type OperateDeps = {
   readonly agentTlsPort: number;
   readonly issuer: Issuer;
   /** Connects to a cluster's etcd. */
-  readonly openAuthDoor: OpenAuthDoor;
+  readonly openAuthClient: OpenAuthDoor;
 };
 
 const COMPONENT = 'quorate-operator';
@@ -73,20 +73,28 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
     workers: deps.workers,
     clock,
     random,
-    onNews: (notification) => reportQueue(deps, notification),
+    onNotification: (notification) => reportQueue(deps, notification),
   });
   const onChange = (cluster: string): void => {
     queue.add(cluster);
     restores.enqueue(cluster);
     backups.enqueue(cluster);
   };
-  const onNews = (type: ResourceType, notification: FollowNews): void =>
+  const onNotification = (type: ResourceType, notification: FollowNews): void =>
     logWatchFailure(deps.logger, type, notification);
-  const views = createClusterViews({ reader: api, namespaces, clock, random, onChange, onNews });
+  const views = createClusterViews({ reader: api, namespaces, clock, random, onChange, onNotification });
   const source = { component: COMPONENT, instance: deps.instance };
   const events = createEventRecorder({ events: api, source, clock, random });
   const reconcile = reconcileDepsOf(deps, { views, events, onChange }, signal);
-  const common = { reader: api, writer: api, namespaces, clock, random, onNews, settings: deps.settings };
+  const common = {
+    reader: api,
+    writer: api,
+    namespaces,
+    clock,
+    random,
+    onNotification,
+    settings: deps.settings,
+  };
   // Until the caches are synced, an object that is missing from them may still exist.
   const onceSynced = async (work: () => Promise<void>): Promise<void> => {
     await views.whenSynced(signal);
@@ -99,7 +107,7 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
   const restores = createRestoreController({
     ...{ ...common, records: api, observe },
     signalAgent: (cluster, podUid, scope) => reconcile.agents.signal(cluster, podUid, scope),
-    onQueueNews: (notification) => logQueue(deps.logger, notification),
+    onQueueNotification: (notification) => logQueue(deps.logger, notification),
   });
   const backups = createBackupController({
     ...{
@@ -110,7 +118,7 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
       schedules: reconcile.schedules,
       logger: deps.logger,
     },
-    onQueueNews: (notification) => logQueue(deps.logger, notification),
+    onQueueNotification: (notification) => logQueue(deps.logger, notification),
   });
   await Promise.all([
     views.run(signal),
@@ -158,7 +166,7 @@ function reconcileDepsOf(
     own,
     incarnations: new Incarnations(),
     encryption,
-    auth: { keeper: new AuthKeeper({ secrets, open: deps.openAuthDoor, nowMs }), encryption },
+    auth: { reconciler: new AuthKeeper({ secrets, open: deps.openAuthClient, nowMs }), encryption },
     warnings: new Warnings(api, clock),
     schedules: new KnownSchedules(onChange),
     report: { writer: api, events, metrics, own, clusterDomain },
@@ -166,7 +174,7 @@ function reconcileDepsOf(
 }
 
 function reportQueue({ logger, metrics }: OperateDeps, notification: QueueNews): void {
-  metrics.noteQueue(notification);
+  metrics.observeQueue(notification);
   logQueue(logger, notification);
 }
 

@@ -9,7 +9,7 @@ export type OperatorMetrics = MetricsOfClusters & {
   readonly apiCalls: Counter<'resource' | 'verb' | 'outcome'>;
   readonly leading: Gauge;
   readonly reviews: Counter<'outcome'>;
-  noteQueue(notification: QueueNews): void;
+  observeQueue(notification: QueueNews): void;
 };
 
 /** The buckets range from a no-op reconcile to one that waits for a slow API server. */
@@ -64,7 +64,7 @@ export function createOperatorMetrics(
       labelNames: ['outcome'],
       registers,
     }),
-    noteQueue: (notification) => {
+    observeQueue: (notification) => {
       if (notification.kind === 'finished') {
         reconciles.inc({ result: notification.result });
         durations.observe(notification.durationMs / 1_000);

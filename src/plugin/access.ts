@@ -27,7 +27,7 @@ export type Access = {
   /** The URL of the API server, for messages. */
   readonly server: string;
   /** The flags from the command line, to pass on to `kubectl`. */
-  readonly given: ConnectOptions;
+  readonly connectOptions: ConnectOptions;
   close(): Promise<void>;
 };
 
@@ -35,12 +35,12 @@ export type Access = {
 const FIELD_MANAGER = 'kubectl-etcd';
 
 /** @throws CtlError KUBECONFIG_UNUSABLE */
-export async function connect(given: ConnectOptions): Promise<Access> {
-  const context = given.context === undefined ? {} : { context: given.context };
+export async function connect(connectOptions: ConnectOptions): Promise<Access> {
+  const context = connectOptions.context === undefined ? {} : { context: connectOptions.context };
   const source =
-    given.kubeconfig === undefined
+    connectOptions.kubeconfig === undefined
       ? ({ kind: 'usual', ...context } as const)
-      : ({ kind: 'file', path: given.kubeconfig, ...context } as const);
+      : ({ kind: 'file', path: connectOptions.kubeconfig, ...context } as const);
   const found = await findCredentials(source, () => systemClock.nowMs());
   if (found.kind === 'unusable') {
     throw new CtlError('KUBECONFIG_UNUSABLE', `${found.why}.`);
@@ -49,9 +49,9 @@ export async function connect(given: ConnectOptions): Promise<Access> {
   return {
     api: createHttpObjectApi({ transport, fieldManager: FIELD_MANAGER }),
     transport,
-    namespace: given.namespace ?? found.credentials.namespace ?? 'default',
+    namespace: connectOptions.namespace ?? found.credentials.namespace ?? 'default',
     server: found.credentials.server,
-    given,
+    connectOptions,
     close: () => transport.close(),
   };
 }

@@ -68,7 +68,7 @@ export function pipeMaker(settings: ResourceSettings, configured: StatedResource
 
 /** Returns the resource settings in the spec that apply to the agent and pipe containers. */
 export function statedForAgent({ spec: { agent, resources } }: Pick<ResolvedSpec, 'spec'>): StatedResources {
-  return { own: agent?.resources, ofEtcd: resources };
+  return { own: agent?.resources, etcd: resources };
 }
 
 function agent(

@@ -48,7 +48,7 @@ export type StatedResources = {
   /** The resources set for the container. */
   readonly own: ResourceRequirements | undefined;
   /** The resources set for the etcd container. */
-  readonly ofEtcd: ResourceRequirements | undefined;
+  readonly etcd: ResourceRequirements | undefined;
 };
 
 /**
@@ -68,9 +68,9 @@ export function etcdResourcesOf(configured: ResourceRequirements | undefined): R
  * include a CPU limit, which only slows the container down, only if etcd has one. The user might have set that limit
  * because of a ResourceQuota on limits, which makes Kubernetes reject a Pod if any container has no limit.
  */
-export function resourcesBesideEtcd(defaults: Resources, { own, ofEtcd }: StatedResources): Resources {
+export function resourcesBesideEtcd(defaults: Resources, { own, etcd }: StatedResources): Resources {
   const limited = { ...defaults, limits: { cpu: CPU_LIMIT, ...defaults.limits } };
-  return resourcesIn(own) ?? (ofEtcd?.limits?.['cpu'] === undefined ? defaults : limited);
+  return resourcesIn(own) ?? (etcd?.limits?.['cpu'] === undefined ? defaults : limited);
 }
 
 /** Returns the configured resources, or undefined if there are none. Helm charts render an unset value as `{}`. */

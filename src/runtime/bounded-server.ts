@@ -22,13 +22,18 @@ export type Patience = {
   /** The time from the connection, or from the previous response, to the last byte of a request. */
   readonly requestMs: number;
   /** The time for which a client may stop reading a response, or stay idle after a response. */
-  readonly answerMs: number;
+  readonly responseMs: number;
   readonly handshakeMs: number;
   /** The interval between checks for slow clients. Node's default of 30 s would let them far exceed their timeout. */
   readonly checkMs: number;
 };
 
-const DEFAULT_TIMEOUTS: Patience = { requestMs: 10_000, answerMs: 5_000, handshakeMs: 5_000, checkMs: 1_000 };
+const DEFAULT_TIMEOUTS: Patience = {
+  requestMs: 10_000,
+  responseMs: 5_000,
+  handshakeMs: 5_000,
+  checkMs: 1_000,
+};
 
 /** Creates an HTTP server that is protected against slow clients, large headers and too many connections. */
 export function createBoundedServer(
@@ -85,12 +90,12 @@ export function showTo(server: SecureServer, material: TlsMaterial): void {
   server.setSecureContext(contextOf(material));
 }
 
-function serverOptionsOf({ requestMs, answerMs, checkMs }: Patience): ServerOptions {
+function serverOptionsOf({ requestMs, responseMs, checkMs }: Patience): ServerOptions {
   return {
     maxHeaderSize: HEADER_BYTES_MAX,
     requestTimeout: requestMs,
     headersTimeout: requestMs,
-    keepAliveTimeout: answerMs,
+    keepAliveTimeout: responseMs,
     connectionsCheckingInterval: checkMs,
   };
 }
@@ -98,7 +103,7 @@ function serverOptionsOf({ requestMs, answerMs, checkMs }: Patience): ServerOpti
 function applyLimits<S extends Server | SecureServer>(
   server: S,
   limits: ConnectionLimits,
-  { answerMs }: Patience,
+  { responseMs }: Patience,
 ): S {
   server.maxConnections = limits.connections;
   if (limits.perAddress !== undefined) {
@@ -108,7 +113,7 @@ function applyLimits<S extends Server | SecureServer>(
   // the response is complete, because a status request may be a long poll.
   server.prependListener('request', (_: IncomingMessage, response: ServerResponse) => {
     // The client may have disconnected. The socket is then null, regardless of its declared type.
-    response.once('prefinish', () => response.socket?.setTimeout(answerMs));
+    response.once('prefinish', () => response.socket?.setTimeout(responseMs));
   });
   return server;
 }

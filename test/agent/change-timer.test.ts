@@ -8,7 +8,9 @@ function timedOf(...decisions: readonly `${Decision['kind']} ${Stage}`[]): reado
   const timer = new ChangeTimer();
   return decisions.flatMap((text, second) => {
     const [kind, stage] = text.split(' ');
-    return timer.note({ kind, stage, reason: 'Serving', message: '' } as Decision, second * 1_000) ?? [];
+    return (
+      timer.recordDecision({ kind, stage, reason: 'Serving', message: '' } as Decision, second * 1_000) ?? []
+    );
   });
 }
 

@@ -47,7 +47,7 @@ async function untilItActs(t: TestContext, agent: Agent, volume: VolumeStore = a
     ...deps,
     waker: new Waker(systemClock),
     isLeaving: () => false,
-    onGateAnswered: () => agent.probe.noteAnswered(),
+    onGateAnswered: () => agent.probe.recordGateAnswered(),
     onDecision: (_view, decision) => void decided.push(decision.kind),
     perform: (view, decision, signal) =>
       perform(deps, view, decision, signal).finally(() => {

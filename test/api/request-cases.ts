@@ -16,7 +16,7 @@ export type RequestCase = {
   readonly breaks: string | undefined;
   /** Whether the request sets only the size, as `kubectl scale` does. */
   readonly isScale?: boolean;
-  readonly asked: Asked<EtcdClusterSpec | EtcdBackupSpec | EtcdRestoreSpec>;
+  readonly request: Asked<EtcdClusterSpec | EtcdBackupSpec | EtcdRestoreSpec>;
 };
 
 const inNamespace = (name: string): string => `${NAMESPACE}.${name}`;
@@ -172,7 +172,7 @@ function requests(
     title: `a cluster that is ${title}`,
     kind: 'EtcdCluster',
     breaks: isInvalid ? rule : undefined,
-    asked: { next, before, limits },
+    request: { next, before, limits },
   }));
 }
 
@@ -191,13 +191,13 @@ function patchCases(
         ...of,
         title: `a cluster ${title}`,
         kind: 'EtcdCluster',
-        asked: { next: cluster(spec), before: undefined, limits: {} },
+        request: { next: cluster(spec), before: undefined, limits: {} },
       },
       {
         ...of,
         title: `a restore ${title}`,
         kind: 'EtcdRestore',
-        asked: { next: { ...cluster({}), spec: restore }, before: undefined, limits: {} },
+        request: { next: { ...cluster({}), spec: restore }, before: undefined, limits: {} },
       },
     ];
   });
@@ -211,7 +211,11 @@ function scales(
     kind: 'EtcdCluster',
     breaks,
     isScale: true,
-    asked: { next: cluster({ size: next }), before: cluster({ size: before }), limits: { 'max-size': '5' } },
+    request: {
+      next: cluster({ size: next }),
+      before: cluster({ size: before }),
+      limits: { 'max-size': '5' },
+    },
   }));
 }
 
@@ -226,13 +230,13 @@ function namespaceCases(
       title: `an ${kind} that refers to another namespace`,
       kind,
       breaks: 'same-namespace',
-      asked: { next: next('elsewhere'), before: undefined, limits: {} },
+      request: { next: next('elsewhere'), before: undefined, limits: {} },
     },
     {
       title: `an ${kind} that refers to its own namespace`,
       kind,
       breaks: undefined,
-      asked: { next: next(NAMESPACE), before: undefined, limits: {} },
+      request: { next: next(NAMESPACE), before: undefined, limits: {} },
     },
   ];
 }

@@ -76,10 +76,10 @@ function describeRules<Spec>(
 }
 
 describe('the admission request rules', () => {
-  for (const { title, kind, breaks, isScale, asked } of REQUEST_CASES) {
+  for (const { title, kind, breaks, isScale, request } of REQUEST_CASES) {
     it(`${breaks === undefined ? 'accept' : `reject with ${breaks}:`} ${title}`, () => {
       const rules = KIND_RULES[kind] as KindRules<unknown>;
-      const refusal = isScale ? refusalOfScale(rules, asked) : refusalOf(rules, asked);
+      const refusal = isScale ? refusalOfScale(rules, request) : refusalOf(rules, request);
       assert.equal(refusal?.name, breaks);
     });
   }

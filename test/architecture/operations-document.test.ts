@@ -37,7 +37,7 @@ function unionOf(pattern: RegExp): readonly string[] {
 
 function agentMetrics() {
   const metrics = createAgentMetrics();
-  metrics.showCertificates(() => []);
+  metrics.registerCertificateExpiry(() => []);
   return metrics;
 }
 

@@ -90,7 +90,7 @@ export async function issuedSecrets(
   });
   const { names } = aResolvedSpec({}, {}, { namespace: NAMESPACE });
   const labels = { ...selectorLabelsOf(names.cluster), 'app.kubernetes.io/managed-by': 'quorate' };
-  const kept = await keeper.keep(
+  const kept = await keeper.reconcile(
     {
       names,
       namespace: NAMESPACE,
@@ -101,7 +101,7 @@ export async function issuedSecrets(
       request: '',
       statuses: [],
       isInUse: false,
-      isHeld: false,
+      isRenewOnly: false,
       metadataOf: (name) => ({ name, namespace: NAMESPACE, labels }),
     },
     signal,

@@ -85,7 +85,7 @@ export function archiveOf(clients: Clients, url: string, packing: Packing, signa
       ...packing,
       maxLagMs: MAX_LAG_MS,
       clientUrls: async () => [url],
-      onNews: (news) => {
+      onNotification: (news) => {
         if (news.kind === 'follows') {
           follows.resolve();
         } else if (news.kind === 'stored') {

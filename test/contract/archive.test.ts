@@ -90,7 +90,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       etcdutl,
       hasher: await installedHasher(t.signal),
       etcd: spawnedEtcd(await installedEtcd(version, t.signal)),
-      pieceBytes: PIECE_BYTES,
+      batchBytes: PIECE_BYTES,
     };
     const wishes = [
       [{ untilRevision: Number(middle.revision) }, middle],
@@ -154,7 +154,7 @@ function record(t: TestContext, { url, clients, maintenance, store, key }: Recor
       compression: 'zstd',
       maxLagMs: MAX_LAG_MS,
       clientUrls: async () => [url],
-      onNews: (news) => {
+      onNotification: (news) => {
         last = news.kind === 'stored' ? news.segment : last;
         for (const hear of waiting) {
           hear(news);

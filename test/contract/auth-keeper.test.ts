@@ -4,7 +4,7 @@ import { describe, it } from 'node:test';
 import { inspect } from 'node:util';
 import { createEtcd3AuthApi } from '../../src/adapters/etcd/etcd3-auth-api.ts';
 import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
-import { openAuthDoor } from '../../src/adapters/etcd/lazy-auth-door.ts';
+import { openAuthClient } from '../../src/adapters/etcd/lazy-auth-door.ts';
 import { type AuthChange, ROOT } from '../../src/model/etcd-auth.ts';
 import { clientUrlOf } from '../../src/model/naming.ts';
 import { AuthKeeper, type AuthOf } from '../../src/operator/auth/auth-keeper.ts';
@@ -26,7 +26,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       const dialUrl = clientUrlOf(cluster.names, 0);
       const root = await cluster.client({ commonName: ROOT, ipAddresses: [] });
       const member = { clientUrl: `https://${HOST}:2379`, dialUrl };
-      const door = await openAuthDoor([member], root);
+      const door = await openAuthClient([member], root);
       t.after(() => door.close());
       const status = await door.api.status(member.clientUrl, t.signal);
       assert.ok(status.kind === 'answered', inspect(status));
@@ -38,7 +38,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
         });
       putPassword('secret');
       let nowMs = Date.now();
-      const keeper = new AuthKeeper({ secrets: records, open: openAuthDoor, nowMs: () => nowMs });
+      const keeper = new AuthKeeper({ secrets: records, open: openAuthClient, nowMs: () => nowMs });
       const declared: AuthOf = {
         key: 'shop/demo',
         namespace: 'shop',
@@ -67,8 +67,8 @@ for (const version of TRIED_ETCD_VERSIONS) {
       };
       const keep = async (cluster = declared) => {
         nowMs += 60_000;
-        const { end, changes } = await keeper.keep(cluster, t.signal);
-        return [end.kind, changes.map(textOf)];
+        const { outcome, changes } = await keeper.reconcile(cluster, t.signal);
+        return [outcome.kind, changes.map(textOf)];
       };
       const made = await keep();
       assert.equal(made[0], 'on');

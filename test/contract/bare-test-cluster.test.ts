@@ -36,7 +36,7 @@ async function aGround(t: TestContext, maxLearners = 8): Promise<BenchGround> {
     agentEntry: [],
     environment: { PATH: process.env['PATH'], ETCD_NAME: 'not-this' },
     supervisorMark: `${process.pid}:0:${folder}`,
-    tell: () => undefined,
+    log: () => undefined,
   };
 }
 

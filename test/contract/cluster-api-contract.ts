@@ -29,19 +29,19 @@ export function clusterApiContract(
   describe(`${label} keeps the contract of ClusterApi: it`, () => {
     it('reads what the StatefulSet wants, as it is now', async (t) => {
       const { api, scale, deleteSet } = await start(t);
-      assert.deepEqual(answerOf(await api.readWantedSet(t.signal)), {
+      assert.deepEqual(answerOf(await api.readStatefulSet(t.signal)), {
         uid: UID,
         replicas: 3,
         deleting: false,
       });
       scale(0);
-      assert.deepEqual(answerOf(await api.readWantedSet(t.signal)), {
+      assert.deepEqual(answerOf(await api.readStatefulSet(t.signal)), {
         uid: UID,
         replicas: 0,
         deleting: false,
       });
       deleteSet();
-      assert.deepEqual(answerOf(await api.readWantedSet(t.signal)), {
+      assert.deepEqual(answerOf(await api.readStatefulSet(t.signal)), {
         uid: UID,
         replicas: 0,
         deleting: true,
@@ -126,7 +126,7 @@ export function clusterApiContract(
         const version = await versionOf(t, api);
         fail(how);
         const answers = await Promise.all([
-          api.readWantedSet(t.signal),
+          api.readStatefulSet(t.signal),
           api.readRecord(t.signal),
           api.readPod('demo-0', t.signal),
         ]);
@@ -142,7 +142,7 @@ export function clusterApiContract(
     it('knows nothing when the question was given up', async (t) => {
       const { api } = await start(t);
       const version = await versionOf(t, api);
-      assert.equal((await api.readWantedSet(AbortSignal.abort())).known, false);
+      assert.equal((await api.readStatefulSet(AbortSignal.abort())).known, false);
       assert.equal((await api.swapRecord(forming(), version, AbortSignal.abort())).kind, 'unknown');
     });
   });

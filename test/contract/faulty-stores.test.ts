@@ -104,7 +104,7 @@ async function tried(stage: FaultyStage, what: Work, faultOf: FaultOf, idleMsMax
   }
   // The server may still be at work on a request that nobody awaits any more.
   do {
-    await straight.tidy({ prefix: '', isOwn: isBackupObject, olderThanMs: 0 }, SIGNAL);
+    await straight.removeIncompleteWrites({ prefix: '', isOwn: isBackupObject, olderThanMs: 0 }, SIGNAL);
   } while ((await uploadsIn(place.straight)) > 0);
   await straight.close();
   return failure;

@@ -142,7 +142,7 @@ describe('MinIO with exactly the documented policy', () => {
     const wrong = open({ encryption: { algorithm: 'aws:kms', kmsKeyId: 'other' } });
     await assert.rejects(wrong.write('a', inChunks(Buffer.of(1)), NEVER), {
       message: /s3\.kmsKeyID/,
-      isPassing: false,
+      isTransient: false,
     });
   });
 

@@ -49,7 +49,7 @@ async function take({ volume, source }: TakeOrder): Promise<void> {
   if (existsSync(join(volume, 'data'))) {
     return;
   }
-  const options = { volume, identity: undefined, whyNoRoom: async () => undefined };
+  const options = { volume, identity: undefined, checkFreeSpace: async () => undefined };
   const fetched = await fetchRestored(source, options, NEVER);
   if (fetched.kind === 'fetched') {
     await takeIn(volume, fetched.place);

@@ -41,7 +41,10 @@ describe('a bucket of S3', () => {
       await client.send(new CreateMultipartUploadCommand({ Bucket, Key }));
     }
     const remainingAfter = async (olderThanMs: number) => {
-      await store.tidy({ prefix: 'team/demo/', isOwn: (name) => name.endsWith('.db'), olderThanMs }, NEVER);
+      await store.removeIncompleteWrites(
+        { prefix: 'team/demo/', isOwn: (name) => name.endsWith('.db'), olderThanMs },
+        NEVER,
+      );
       const { Uploads = [] } = await client.send(new ListMultipartUploadsCommand({ Bucket }));
       return Uploads.map(({ Key }) => Key).toSorted();
     };
@@ -68,7 +71,7 @@ describe('a conflict reported by S3', () => {
       t.after(() => store.close());
       await assert.rejects(store.write('a', inChunks(Buffer.of(1)), NEVER), {
         code: 'STORE_BUSY',
-        isPassing: true,
+        isTransient: true,
       });
     });
   }

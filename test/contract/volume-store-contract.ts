@@ -81,7 +81,7 @@ export function volumeStoreContract(
       const { store, putData } = await start(t);
       const marker = await store.writeMarker(FIELDS);
       putData(CLUSTER, memberId(1));
-      assert.notEqual(await store.setDataAside('RemovedData', 'It was removed.'), '');
+      assert.notEqual(await store.quarantineData('RemovedData', 'It was removed.'), '');
       assert.partialDeepStrictEqual(await store.read(t.signal), {
         kind: 'readable',
         marker: { kind: 'present', marker },
@@ -102,7 +102,7 @@ export function volumeStoreContract(
       ] as const) {
         clock.advance(1_000);
         putData(CLUSTER, memberId(1));
-        await store.setDataAside(reason, 'It had to go.');
+        await store.quarantineData(reason, 'It had to go.');
       }
       const before = await store.read(t.signal);
       assert.equal(before.kind === 'readable' && before.prunable, 3);
@@ -119,7 +119,7 @@ export function volumeStoreContract(
       for (const clusterId of [EARLIER, EARLIER, CLUSTER]) {
         clock.advance(1_000);
         putData(clusterId, memberId(1));
-        await store.setDataAside('RemovedData', 'It was removed.');
+        await store.quarantineData('RemovedData', 'It was removed.');
       }
       await store.writeMarker(FIELDS);
       const volume = await store.read(t.signal);
@@ -137,7 +137,7 @@ export function volumeStoreContract(
         const whose = { kind: 'present', clusterId: CLUSTER, memberId: memberId(1) } as const;
         const before = await store.read(t.signal);
         assert.deepEqual(before.kind === 'readable' && before.wal, { ...whose, place });
-        await store.takeInData(place);
+        await store.adoptData(place);
         const after = await store.read(t.signal);
         assert.deepEqual(after.kind === 'readable' && after.wal, whose);
       });
@@ -145,7 +145,7 @@ export function volumeStoreContract(
       it(`sets aside what a plain etcd left at ${place}`, async (t) => {
         const { store, putData } = await start(t);
         putData(CLUSTER, memberId(1), place);
-        assert.notEqual(await store.setDataAside('ForeignData', 'It is somebody else’s.', place), '');
+        assert.notEqual(await store.quarantineData('ForeignData', 'It is somebody else’s.', place), '');
         assert.partialDeepStrictEqual(await store.read(t.signal), {
           kind: 'readable',
           marker: { kind: 'none' },
@@ -163,7 +163,7 @@ export function volumeStoreContract(
       const found = await store.read(t.signal);
       assert.deepEqual(found.kind === 'readable' && found.wal, whose);
       await store.writeMarker(FIELDS);
-      await store.setDataAside('RemovedData', 'It was removed.');
+      await store.quarantineData('RemovedData', 'It was removed.');
       const left = await store.read(t.signal);
       assert.deepEqual(left.kind === 'readable' && left.wal, { kind: 'none' });
     });
@@ -181,7 +181,7 @@ export function volumeStoreContract(
       const { store, putData } = await start(t);
       await store.writeMarker(FIELDS);
       putData(CLUSTER, memberId(1));
-      await store.setDataAside('DataDiscarded', 'A human has discarded it.');
+      await store.quarantineData('DataDiscarded', 'A human has discarded it.');
       const volume = await store.read(t.signal);
       assert.equal(volume.kind === 'readable' && volume.prunable, 0);
       assert.equal(await store.pruneQuarantine(0), 0);
@@ -191,11 +191,11 @@ export function volumeStoreContract(
       const { store, clock, putData } = await start(t);
       const marker = await store.writeMarker({ ...FIELDS, released: true, removedMember: memberId(7) });
       putData(CLUSTER, memberId(1));
-      await store.setDataAside('DataDiscarded', 'A backup is restored.', undefined, 2);
+      await store.quarantineData('DataDiscarded', 'A backup is restored.', undefined, 2);
       clock.advance(1_000);
       await store.writeMarker({ ...FIELDS, clusterId: EARLIER, generation: 2 });
       putData(EARLIER, memberId(2));
-      await store.setDataAside('ForeignData', 'The restore was given up.');
+      await store.quarantineData('ForeignData', 'The restore was given up.');
       const volume = await store.read(t.signal);
       assert.ok(volume.kind === 'readable');
       const [copy, ...others] = volume.discarded ?? [];
@@ -203,19 +203,19 @@ export function volumeStoreContract(
       const { place, ...known } = copy;
       assert.deepEqual(known, { clusterId: CLUSTER, memberId: memberId(1), generation: 2, marker });
       assert.deepEqual(others, []);
-      await store.takeBackData(place);
+      await store.restoreDiscardedData(place);
       const after = await store.read(t.signal);
       assert.ok(after.kind === 'readable');
       assert.deepEqual(after.wal, { kind: 'present', clusterId: CLUSTER, memberId: memberId(1) });
       assert.equal(after.discarded, undefined);
-      await assert.rejects(store.takeBackData(place), VolumeUnwritableError);
+      await assert.rejects(store.restoreDiscardedData(place), VolumeUnwritableError);
     });
 
     it('finds what was set aside beside a marker that did not parse, too', async (t) => {
       const { store, putData, putMarkerText } = await start(t);
       putMarkerText('{"volumeId":');
       putData(CLUSTER, memberId(1));
-      await store.setDataAside('DataDiscarded', 'A backup is restored.', undefined, 2);
+      await store.quarantineData('DataDiscarded', 'A backup is restored.', undefined, 2);
       const volume = await store.read(t.signal);
       const [{ place: _anywhere, ...copy } = { place: '' }] =
         (volume.kind === 'readable' && volume.discarded) || [];
@@ -226,10 +226,10 @@ export function volumeStoreContract(
       const { store, putData } = await start(t);
       await store.writeMarker(FIELDS);
       putData(CLUSTER, memberId(1));
-      await store.setDataAside('DataDiscarded', 'A backup is restored.', undefined, 2);
+      await store.quarantineData('DataDiscarded', 'A backup is restored.', undefined, 2);
       const before = await store.read(t.signal);
       const place = before.kind === 'readable' ? before.discarded?.[0]?.place : undefined;
-      await store.setDataAside('RemovedData', 'It was removed.', `${place}/data`);
+      await store.quarantineData('RemovedData', 'It was removed.', `${place}/data`);
       const after = await store.read(t.signal);
       assert.ok(after.kind === 'readable');
       assert.deepEqual([after.discarded, after.prunable], [undefined, 1]);
@@ -239,7 +239,7 @@ export function volumeStoreContract(
       const { store, putData } = await start(t);
       await store.writeMarker(FIELDS);
       putData(CLUSTER, memberId(1));
-      await store.setDataAside('DataDiscarded', 'A backup is restored.', undefined, 2);
+      await store.quarantineData('DataDiscarded', 'A backup is restored.', undefined, 2);
       assert.equal(await store.pruneQuarantine(0), 0);
       const volume = await store.read(t.signal);
       assert.equal(volume.kind === 'readable' && volume.discarded?.length, 1);
@@ -278,9 +278,9 @@ export function volumeStoreContract(
       const volume = await store.read(t.signal);
       assert.ok(volume.kind === 'unreadable' && volume.why !== '');
       await assert.rejects(store.writeMarker(FIELDS), VolumeUnwritableError);
-      await assert.rejects(store.setDataAside('RemovedData', 'It was removed.'), VolumeUnwritableError);
-      await assert.rejects(store.takeInData('default.etcd'), VolumeUnwritableError);
-      await assert.rejects(store.takeBackData('quarantine/1'), VolumeUnwritableError);
+      await assert.rejects(store.quarantineData('RemovedData', 'It was removed.'), VolumeUnwritableError);
+      await assert.rejects(store.adoptData('default.etcd'), VolumeUnwritableError);
+      await assert.rejects(store.restoreDiscardedData('quarantine/1'), VolumeUnwritableError);
     });
   });
 }

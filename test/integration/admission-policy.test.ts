@@ -89,9 +89,9 @@ describe('a request is judged by a policy as by the table', () => {
   let current = '';
   for (const each of NAMED_CASES) {
     it(each.title, async () => {
-      const wanted = JSON.stringify(each.asked.limits);
+      const wanted = JSON.stringify(each.request.limits);
       if (wanted !== current) {
-        await limit(each.asked.limits);
+        await limit(each.request.limits);
         current = wanted;
       }
       await assertVerdict(api, each);

@@ -152,7 +152,7 @@ describe('a request is judged by the webhook as by the table', () => {
   let known = '';
   for (const each of NAMED_CASES) {
     it(each.title, async () => {
-      const { limits: data } = each.asked;
+      const { limits: data } = each.request;
       if (JSON.stringify(data) !== known) {
         const object = { metadata: { name: `${NAME}-limits` }, data };
         const put = await api.send('PUT', `${LIMITS}/${NAME}-limits`, object);

@@ -99,7 +99,7 @@ describe('a schedule with continuous', () => {
         childOf: () => undefined,
         events: { record: () => {} },
         logger: createLogger('silent', {}),
-        onQueueNews: () => {},
+        onQueueNotification: () => {},
       },
       reader: api,
       writer: api,
@@ -119,7 +119,7 @@ describe('a schedule with continuous', () => {
       clock: systemClock,
       random: seededRandom,
       schedules,
-      onNews: () => {},
+      onNotification: () => {},
     }).run(stop.signal);
     t.after(async () => {
       stop.abort();

@@ -28,12 +28,12 @@ function follow(t: TestContext, api: ObjectApi, namespace: string): Followed {
     reader: api,
     type: CONFIG_MAP,
     namespaces: [namespace],
-    keep: (object) => object.metadata.resourceVersion,
+    transform: (object) => object.metadata.resourceVersion,
     onChange: (change) => {
       note(change);
       wake();
     },
-    onNews: (each) => {
+    onNotification: (each) => {
       news.push(each);
       wake();
     },

@@ -216,7 +216,7 @@ describe('Events on a real API server', () => {
       source: { component: 'quorate-operator', instance: 'pod-1' },
       clock: systemClock,
       random: seededRandom,
-      onNews: (each) => {
+      onNotification: (each) => {
         news.push(each);
         wake.resolve();
         wake = Promise.withResolvers();

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, type TestContext } from 'node:test';
-import { openAuthDoor } from '../../src/adapters/etcd/lazy-auth-door.ts';
+import { openAuthClient } from '../../src/adapters/etcd/lazy-auth-door.ts';
 import type { ApiTransport } from '../../src/adapters/kube/api-transport.ts';
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
@@ -144,7 +144,7 @@ export function startOperator(
       agentPort: PORTS.agent,
       agentTlsPort: PORTS.agentTls,
       issuer: lazyIssuer,
-      openAuthDoor,
+      openAuthClient,
       settings: someSettings({ kubernetesMinor: 34 }),
       secretsAccess: undefined,
       namespaces,

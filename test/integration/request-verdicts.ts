@@ -15,9 +15,9 @@ export const NAMED_CASES: readonly NamedCase[] = REQUEST_CASES.map((each, index)
 
 /** Makes whatever is to be changed or deleted, before anything refuses it. */
 export async function prepareCases(api: RealApiClient): Promise<void> {
-  for (const { kind, name, asked } of NAMED_CASES) {
-    if (asked.before !== undefined) {
-      const made = await create(api, anObject(kind, named(asked.before, name)));
+  for (const { kind, name, request } of NAMED_CASES) {
+    if (request.before !== undefined) {
+      const made = await create(api, anObject(kind, named(request.before, name)));
       assert.equal(made.status, 201, messageOf(made));
     }
   }
@@ -47,8 +47,8 @@ export function messageIn(kind: KindName, breaks: string): string {
   return found.message;
 }
 
-async function ask(api: RealApiClient, { kind, name, asked, isScale }: NamedCase): Promise<RealApiAnswer> {
-  const { next, before } = asked;
+async function ask(api: RealApiClient, { kind, name, request, isScale }: NamedCase): Promise<RealApiAnswer> {
+  const { next, before } = request;
   if (before === undefined) {
     assert.ok(next !== undefined);
     return create(api, anObject(kind, named(next, name)), '?dryRun=All');

@@ -142,7 +142,7 @@ describe('the agent’s permissions', () => {
 
     const { signal } = new AbortController();
     const [set, found, pod, absent] = await Promise.all([
-      agent.readWantedSet(signal),
+      agent.readStatefulSet(signal),
       agent.readRecord(signal),
       agent.readPod('asked-0', signal),
       agent.readPod('asked-8', signal),

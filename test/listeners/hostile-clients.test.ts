@@ -11,7 +11,7 @@ import type { Patience } from '../../src/runtime/bounded-server.ts';
 import { HTTP_LISTENERS, type HttpListener, type Opened } from './http-listeners.ts';
 
 /** Short timeouts that still suffice for a well-behaved client on a loaded machine. */
-const SHORT_TIMEOUTS: Patience = { requestMs: 300, answerMs: 300, handshakeMs: 1_000, checkMs: 20 };
+const SHORT_TIMEOUTS: Patience = { requestMs: 300, responseMs: 300, handshakeMs: 1_000, checkMs: 20 };
 const DRIP_MS = 20;
 const OTHER_ADDRESS = '127.0.0.2';
 const THIRD_ADDRESS = '127.0.0.3';

@@ -164,7 +164,7 @@ async function openFakeApiServer(t: TestContext, timeouts?: Patience): Promise<O
     store: createApiStore(state, () => undefined),
     address: HOST,
     port: 0,
-    ...(timeouts === undefined ? {} : { patience: timeouts }),
+    ...(timeouts === undefined ? {} : { timeouts }),
   });
   t.after(() => api.close());
   return connectorFor({ host: HOST, port: Number(new URL(api.url).port) });

@@ -126,7 +126,7 @@ async function recordRequests(situation: Situation, asked: Asked[]): Promise<voi
           podUid: uid,
           members: [aRow(0), aRow(1), aRow(2)],
         };
-        return { kind: 'heard', status, heardAtMs: NOW_MS, reachable: true } as const;
+        return { kind: 'heard', status, reportedAtMs: NOW_MS, reachable: true } as const;
       },
     },
     clock,
@@ -137,8 +137,8 @@ async function recordRequests(situation: Situation, asked: Asked[]): Promise<voi
   const backupRequest = {
     namespace: NAMESPACE,
     cluster: 'demo',
-    occasion: 'end-1',
-    like: undefined,
+    operationId: 'end-1',
+    templateName: undefined,
     nowMs: NOW_MS,
   };
   const observe = (key: string) => observeCluster(deps, key);
@@ -155,8 +155,8 @@ async function recordRequests(situation: Situation, asked: Asked[]): Promise<voi
     clusterOf: (key: string) => clusterToBackUp(observe(key), settings),
     clock,
     random: () => 0.5,
-    onNews: () => {},
-    onQueueNews: () => {},
+    onNotification: () => {},
+    onQueueNotification: () => {},
     signalAgent: async () => {},
   };
   const ended = Promise.all([

@@ -15,8 +15,8 @@ async function seriesOf(
 describe('the metrics of the operator', () => {
   it('include two gauges per cluster, under the names that existing dashboards use', async () => {
     const metrics = createOperatorMetrics(() => 0);
-    metrics.showCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: true });
-    metrics.showCluster({ namespace: 'b', cluster: 'demo', members: 1, isHealthy: false });
+    metrics.setCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: true });
+    metrics.setCluster({ namespace: 'b', cluster: 'demo', members: 1, isHealthy: false });
     assert.deepEqual(await seriesOf(metrics, 'etcd_cluster_size'), [
       'etcd_cluster_size{namespace="a",cluster="demo"} 3',
       'etcd_cluster_size{namespace="b",cluster="demo"} 1',
@@ -30,7 +30,7 @@ describe('the metrics of the operator', () => {
   it('drop only the cluster that was deleted', async () => {
     const metrics = createOperatorMetrics(() => 0);
     for (const namespace of ['a', 'b']) {
-      metrics.showCluster({ namespace, cluster: 'demo', members: 3, isHealthy: true });
+      metrics.setCluster({ namespace, cluster: 'demo', members: 3, isHealthy: true });
     }
     metrics.forgetCluster('a', 'demo');
     assert.deepEqual(await seriesOf(metrics, 'etcd_cluster_size'), [
@@ -42,9 +42,9 @@ describe('the metrics of the operator', () => {
     const metrics = createOperatorMetrics(() => 0);
     const expiry = { certificate: 'peer', secret: 'demo-peer-tls', notAfterMs: 90_000 } as const;
     const nightly = { name: 'nightly', lastSuccessMs: 90_000, lastVerifiedMs: 90_000, late: undefined };
-    metrics.showCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: false });
-    metrics.showCertificates('a', 'demo', [expiry]);
-    metrics.showSchedules('a', 'demo', [nightly]);
+    metrics.setCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: false });
+    metrics.setCertificates('a', 'demo', [expiry]);
+    metrics.setSchedules('a', 'demo', [nightly]);
     const countSeries = async (): Promise<number> =>
       [...(await metrics.registry.metrics()).matchAll(/cluster="demo"/g)].length;
     assert.ok((await countSeries()) >= 5);
@@ -59,7 +59,7 @@ describe('the metrics of the operator', () => {
       () => nowMs,
     );
     const expiry = { certificate: 'peer', secret: 'demo-peer-tls', notAfterMs: 90_000 } as const;
-    metrics.showCertificates('a', 'demo', [expiry]);
+    metrics.setCertificates('a', 'demo', [expiry]);
     const series = 'quorate_certificate_expiry_seconds{cluster="demo",namespace="a",certificate="peer"}';
     assert.deepEqual(await seriesOf(metrics, 'quorate_certificate_expiry_seconds'), [`${series} 90`]);
     nowMs = 100_000;
@@ -71,7 +71,7 @@ describe('the metrics of the operator', () => {
   it('show the last successful backup and restore test of each schedule', async () => {
     const metrics = createOperatorMetrics(() => 0);
     const nightly = { name: 'nightly', lastSuccessMs: 90_000, lastVerifiedMs: undefined, late: undefined };
-    metrics.showSchedules('a', 'demo', [nightly]);
+    metrics.setSchedules('a', 'demo', [nightly]);
     assert.deepEqual(await seriesOf(metrics, 'quorate_backup_last_success_timestamp_seconds'), [
       'quorate_backup_last_success_timestamp_seconds{cluster="demo",namespace="a",backup="nightly"} 90',
     ]);
@@ -84,12 +84,12 @@ describe('the metrics of the operator', () => {
     const metrics = createOperatorMetrics(() => 0);
     const member = { name: 'demo-0', isLearner: false, serves: true, agentAnswers: undefined };
     const stats = (observedAtMs: number, isLearner: boolean): ClusterFigures => ({
-      ...{ observedAtMs, wanted: 2, listed: 2, voting: 1, serving: 1, spareVoters: 0 },
+      ...{ observedAtMs, desiredSize: 2, listed: 2, voting: 1, serving: 1, spareVoters: 0 },
       ...{ needsHuman: false, hasKnownBugs: false, database: undefined },
       members: [member, { ...member, name: 'demo-1', isLearner, serves: !isLearner, agentAnswers: true }],
     });
-    metrics.showFigures('a', 'demo', stats(60_000, true));
-    metrics.showFigures('a', 'demo', stats(90_000, true));
+    metrics.setStats('a', 'demo', stats(60_000, true));
+    metrics.setStats('a', 'demo', stats(90_000, true));
     const labels = '{cluster="demo",namespace="a"';
     const since = 'quorate_member_learner_since_timestamp_seconds';
     assert.deepEqual(await seriesOf(metrics, since), [`${since}${labels},member="demo-1"} 60`]);
@@ -100,14 +100,14 @@ describe('the metrics of the operator', () => {
       `quorate_cluster_needs_human${labels}} 0`,
     ]);
     assert.deepEqual(await seriesOf(metrics, 'quorate_cluster_database_size_bytes'), []);
-    metrics.showFigures('a', 'demo', stats(95_000, false));
+    metrics.setStats('a', 'demo', stats(95_000, false));
     assert.deepEqual(await seriesOf(metrics, since), []);
   });
 
   it('omit the health of a cluster that is not expected to serve', async () => {
     const metrics = createOperatorMetrics(() => 0);
-    metrics.showCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: false });
-    metrics.showCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: undefined });
+    metrics.setCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: false });
+    metrics.setCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: undefined });
     assert.deepEqual(await seriesOf(metrics, 'etcd_cluster_health'), []);
     assert.equal((await seriesOf(metrics, 'etcd_cluster_size')).length, 1);
   });
@@ -115,9 +115,9 @@ describe('the metrics of the operator', () => {
   it('count reconciles by result, and show the queue depth', async () => {
     const metrics = createOperatorMetrics(() => 7);
     for (const result of ['again', 'again', 'failed', 'thrown'] as const) {
-      metrics.noteQueue({ kind: 'finished', key: 'a/demo', result, durationMs: 30 });
+      metrics.observeQueue({ kind: 'finished', key: 'a/demo', result, durationMs: 30 });
     }
-    metrics.noteQueue({ kind: 'started', key: 'a/demo', waitedMs: 1 });
+    metrics.observeQueue({ kind: 'started', key: 'a/demo', waitedMs: 1 });
     assert.deepEqual(await seriesOf(metrics, 'quorate_operator_reconciles_total'), [
       'quorate_operator_reconciles_total{result="again"} 2',
       'quorate_operator_reconciles_total{result="failed"} 1',
@@ -133,7 +133,7 @@ describe('the metrics of the operator', () => {
 
   it('are not shared between two operator instances', async () => {
     const [one, other] = [createOperatorMetrics(() => 0), createOperatorMetrics(() => 0)];
-    one.showCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: true });
+    one.setCluster({ namespace: 'a', cluster: 'demo', members: 3, isHealthy: true });
     assert.deepEqual(await seriesOf(other, 'etcd_cluster_size'), []);
   });
 });

@@ -129,7 +129,7 @@ async function startupRequests(): Promise<readonly Asked[]> {
     clock: aManualClock(NOW_MS),
     random: () => 0.5,
     onChange: () => {},
-    onNews: () => {},
+    onNotification: () => {},
   };
   const ended = createClusterViews(options).run(stop.signal);
   // All fakes respond immediately, so after one tick all lists are read and all watches are open.
@@ -182,7 +182,7 @@ function depsOf(
     incarnations: new Incarnations(),
     warnings: new Warnings(api, clock),
     encryption,
-    auth: { keeper: new AuthKeeper({ secrets: api, open: refuseConnection, nowMs }), encryption },
+    auth: { reconciler: new AuthKeeper({ secrets: api, open: refuseConnection, nowMs }), encryption },
     report: { writer: api, events, metrics, own, clusterDomain: CLUSTER_DOMAIN },
   };
 }

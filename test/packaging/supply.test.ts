@@ -27,10 +27,10 @@ describe('the licenses of shipped packages', () => {
 
   it('are reported if they are not approved, and unused exceptions are also reported', () => {
     const exempt = ['argparse PSF-2.0', 'stream-buffers Unlicense'].map((each) => {
-      const [name = '', licence = ''] = each.split(' ');
-      return aLockedPackage({ name, licence });
+      const [name = '', license = ''] = each.split(' ');
+      return aLockedPackage({ name, license });
     });
-    for (const licence of [
+    for (const license of [
       'GPL-3.0-only',
       'MIT OR GPL-3.0',
       'SEE LICENSE IN x',
@@ -38,10 +38,10 @@ describe('the licenses of shipped packages', () => {
       'PSF-2.0',
       '',
     ]) {
-      const findings = licenceFindings([aLockedPackage({ licence }), ...exempt]);
-      assert.equal(findings.length, 1, licence);
+      const findings = licenceFindings([aLockedPackage({ license }), ...exempt]);
+      assert.equal(findings.length, 1, license);
       assert.match(findings.join(), /^a@1\.0\.0 /);
-      assert.ok(findings.join().includes(`"${licence}"`), licence);
+      assert.ok(findings.join().includes(`"${license}"`), license);
     }
     const unused = licenceFindings(exempt.slice(1));
     assert.equal(unused.length, 1);
@@ -51,7 +51,7 @@ describe('the licenses of shipped packages', () => {
   it('are listed once for each version, in order', () => {
     const packages = [
       aLockedPackage({ name: 'b' }),
-      aLockedPackage({ version: '2.0.0', licence: 'ISC' }),
+      aLockedPackage({ version: '2.0.0', license: 'ISC' }),
       aLockedPackage(),
       aLockedPackage({ folder: 'node_modules/b/node_modules/a' }),
     ];
@@ -103,7 +103,7 @@ describe('the third-party notices of a bundle', () => {
   const inner = aLockedPackage({
     name: 'inner',
     folder: 'node_modules/a/node_modules/inner',
-    licence: 'ISC',
+    license: 'ISC',
   });
   const packages = [aLockedPackage(), inner, aLockedPackage({ name: 'unused' })];
 
@@ -147,7 +147,7 @@ describe('the third-party notices of a bundle', () => {
     const root = await installed(t, { 'node_modules/a/package.json': '{"author":"Ann"}' });
     assert.match(noticesOf(root, ['node_modules/a/x.js'], packages), /Copyright .*Ann/);
     assert.throws(
-      () => noticesOf(root, ['node_modules/a/x.js'], [aLockedPackage({ licence: 'ISC' })]),
+      () => noticesOf(root, ['node_modules/a/x.js'], [aLockedPackage({ license: 'ISC' })]),
       /^Error: a is in the bundle.* no license text/,
     );
   });

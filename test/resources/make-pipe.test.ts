@@ -10,7 +10,7 @@ import { GATE_PATH } from '../../src/resources/paths.ts';
 import { aGate } from '../support/a-gate.ts';
 import { aResolvedSpec, someSettings } from './a-blueprint.ts';
 
-const PIPE_CONTAINER = pipeMaker(someSettings(), { own: undefined, ofEtcd: undefined });
+const PIPE_CONTAINER = pipeMaker(someSettings(), { own: undefined, etcd: undefined });
 
 /** Runs the Pod's pipe command with the pipe at `path`. */
 async function makePipe(path: string): Promise<void> {

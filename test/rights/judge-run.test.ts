@@ -31,9 +31,9 @@ const AGENTS = [
 function problems(calls: readonly AuditedCall[], run: Partial<RunOfCalls> = {}): readonly string[] {
   return judgeRun({
     calls,
-    isTests: (namespace) => namespace.startsWith('e2e-'),
+    isTestNamespace: (namespace) => namespace.startsWith('e2e-'),
     operator: { account: OPERATOR, granted: permissionsOf(RULES), optional: permissionsOf(SECRETS) },
-    isWhole: true,
+    isFullRun: true,
     ...run,
   }).problems;
 }
@@ -50,7 +50,7 @@ describe('a run of tests', () => {
       problems([anAuditedCall()])[0] ?? '',
       /^the agents never used .*: get statefulsets\.apps called demo$/,
     );
-    assert.deepEqual(problems([], { isWhole: false }), []);
+    assert.deepEqual(problems([], { isFullRun: false }), []);
   });
 
   it('holds the Jobs of backups and restores against what they may do', () => {

@@ -10,7 +10,7 @@ import { it, type TestContext } from 'node:test';
 import { createBoundedServer } from '../../src/runtime/bounded-server.ts';
 
 async function connected(t: TestContext, listener: RequestListener): Promise<() => Socket> {
-  const timeouts = { requestMs: 1_000, answerMs: 50, handshakeMs: 1_000, checkMs: 20 };
+  const timeouts = { requestMs: 1_000, responseMs: 50, handshakeMs: 1_000, checkMs: 20 };
   const server = createBoundedServer({ connections: 8 }, listener, timeouts).listen(0, '127.0.0.1');
   await once(server, 'listening');
   t.after(() => {

@@ -132,7 +132,7 @@ test('F7: nobody asks for the name of a Pod that does not exist yet, so no absen
 test('F8: a seed killed at each of its steps forms one cluster all the same', async (t) => {
   const scenario = await aCluster(t, {
     size: 3,
-    backOff: { firstMs: 50, maxMs: 200, forgivenAfterMs: 600_000 },
+    backOff: { firstMs: 50, maxMs: 200, resetAfterMs: 600_000 },
   });
   const done = new Set<string>();
   const stop = scenario.journal.onLine(({ ordinal, line }) => {

@@ -8,7 +8,7 @@ import { assertSound } from './support/universal-oracle.ts';
 import { untilWhole } from './support/until-whole.ts';
 
 /** Dozens of deaths in a row: the back-off would only make them slow. */
-const NO_BACK_OFF = { firstMs: 20, maxMs: 50, forgivenAfterMs: 600_000 };
+const NO_BACK_OFF = { firstMs: 20, maxMs: 50, resetAfterMs: 600_000 };
 /** Restarts of Node.js, one after another, on a machine that does other things too. */
 const PATIENCE_MS = 180_000;
 /** Ends of etcd: with each agent that dies at the gate, and by our own hand. */

@@ -40,13 +40,13 @@ async function operatorPage(t: TestContext, scenario: Scenario): Promise<string>
   const learner = { name: 'demo-3', isLearner: true, serves: false, agentAnswers: true };
   const lastRun = { sizeBytes: 1, durationMs: 1 };
   const times = { createdAtMs: 0, lastSuccessMs: 0, lastVerifiedMs: 0 };
-  metrics.showCluster({ namespace: 'default', cluster: 'demo', members: SIZE, isHealthy: true });
-  metrics.showFigures('default', 'demo', { ...figures, members: [...figures.members, learner] });
-  metrics.showCertificates('default', 'demo', [{ certificate: 'peer', secret: 'x', notAfterMs: 1 }]);
-  metrics.showSchedules('default', 'demo', [
+  metrics.setCluster({ namespace: 'default', cluster: 'demo', members: SIZE, isHealthy: true });
+  metrics.setStats('default', 'demo', { ...figures, members: [...figures.members, learner] });
+  metrics.setCertificates('default', 'demo', [{ certificate: 'peer', secret: 'x', notAfterMs: 1 }]);
+  metrics.setSchedules('default', 'demo', [
     { name: 'nightly', late: undefined, isContinuous: true, lastRun, ...times },
   ]);
-  metrics.noteQueue({ kind: 'finished', key: 'default/demo', result: 'again', durationMs: 1 });
+  metrics.observeQueue({ kind: 'finished', key: 'default/demo', result: 'again', durationMs: 1 });
   return metrics.registry.metrics();
 }
 

@@ -164,7 +164,7 @@ export const HISTORIC_BUGS: readonly HistoricBug[] = [
     },
   },
   ruling('destroys on a single look (F66)', ['noLastCopyLost'], themes.SCALING, {
-    courseOf: (decision) => RULES.courseOf(decision, decision),
+    handlingOf: (decision) => RULES.handlingOf(decision, decision),
   }),
   ...BUGS_OF_LEAVING,
   ...BUGS_OF_RESTORES,

@@ -39,7 +39,7 @@ export function createClusterApi(world: World, agent: Agent): ClusterApi {
       API_TIMEOUT_MS,
     );
   return {
-    readWantedSet: (signal) => read(signal, wantedSetOf),
+    readStatefulSet: (signal) => read(signal, wantedSetOf),
     readRecord: (signal) => read(signal, recordOf),
     readPod: (name, signal) => {
       const ordinal = ordinalOfPodName(NAMES.cluster, name) ?? -1;

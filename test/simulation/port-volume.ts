@@ -42,7 +42,7 @@ export function createVolumeStore(world: World, agent: Agent): VolumeStore {
       volume.isMarkerDamaged = false;
       return written(volume.marker);
     },
-    setDataAside: async (_reason, _message, place, generation) => {
+    quarantineData: async (_reason, _message, place, generation) => {
       demand();
       const copy = volume.discarded.find((each) => place === `${each.copy.place}/data`);
       if (copy !== undefined) {
@@ -62,7 +62,7 @@ export function createVolumeStore(world: World, agent: Agent): VolumeStore {
       }
       return written('quarantine');
     },
-    takeInData: async () => {
+    adoptData: async () => {
       demand();
       actOf(world, agent);
       if (volume.fetched !== null && pod.etcd.kind === 'at-gate') {
@@ -75,7 +75,7 @@ export function createVolumeStore(world: World, agent: Agent): VolumeStore {
       }
       return written(undefined);
     },
-    takeBackData: async (place) => {
+    restoreDiscardedData: async (place) => {
       demand();
       actOf(world, agent);
       const kept = volume.discarded.find(({ copy }) => copy.place === place);

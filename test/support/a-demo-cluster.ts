@@ -97,10 +97,10 @@ export function aServingWatch(size: number): MemberWatch {
 
 /** A Pod of `ordinal` appears, replacing the one that was, and serves. */
 export function bringUp(watch: MemberWatch, ordinal: number): void {
-  const pod = { ordinal, podUid: `uid-${ordinal}-${watch.board.size}` };
+  const pod = { ordinal, podUid: `uid-${ordinal}-${watch.states.size}` };
   const atMs = 0;
-  watch.noteEvent({ ...pod, kind: 'pod-created', atMs });
-  watch.noteEvent({
+  watch.recordEvent({ ...pod, kind: 'pod-created', atMs });
+  watch.recordEvent({
     ...pod,
     kind: 'container-started',
     container: 'agent',
@@ -108,7 +108,7 @@ export function bringUp(watch: MemberWatch, ordinal: number): void {
     restarts: 0,
     atMs,
   });
-  watch.noteEvent({
+  watch.recordEvent({
     ...pod,
     kind: 'container-started',
     container: 'etcd',
@@ -116,7 +116,7 @@ export function bringUp(watch: MemberWatch, ordinal: number): void {
     restarts: 0,
     atMs,
   });
-  watch.noteStatus(pod, servingStatus(ordinal));
+  watch.recordStatus(pod, servingStatus(ordinal));
 }
 
 export function servingStatus(ordinal: number): AgentStatus {
@@ -197,7 +197,7 @@ export function aHappyWriter(watch: MemberWatch): { readonly writer: Writer; rea
     api,
     ledger,
     nowMs: () => performance.now(),
-    endpoints: () => (watch.board.size === 0 ? [] : ['http://any']),
+    endpoints: () => (watch.states.size === 0 ? [] : ['http://any']),
     onGap: () => undefined,
     onUnanswered: () => undefined,
   });

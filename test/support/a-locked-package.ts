@@ -7,7 +7,7 @@ export function aLockedPackage(overrides: Partial<LockedPackage> = {}): LockedPa
     name,
     version: '1.0.0',
     folder: `node_modules/${name}`,
-    licence: 'MIT',
+    license: 'MIT',
     integrity: `sha512-${'A'.repeat(86)}==`,
     from: '',
     isDevelopment: false,

@@ -106,7 +106,7 @@ export function anExamination({ spec, status, ...parts }: Parts = {}): Examinati
     pods: [0, 1, 2].map((ordinal) => aSeenPod(ordinal)),
     replicas: 3,
     claims: [],
-    happenings: [],
+    recentEvents: [],
     backups: [],
     restores: [],
     operators: undefined,

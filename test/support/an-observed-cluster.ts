@@ -91,8 +91,8 @@ export function aPod(ordinal: number): ObservedPod {
 }
 
 /** Just now, by an agent that answers. */
-export function heard(status: AgentStatus, heardAtMs = NOW_MS - 1_000): AgentReport {
-  return { kind: 'heard', status, heardAtMs, reachable: true };
+export function heard(status: AgentStatus, reportedAtMs = NOW_MS - 1_000): AgentReport {
+  return { kind: 'heard', status, reportedAtMs, reachable: true };
 }
 
 function aStatefulSet(replicas: number): ObservedStatefulSet {
@@ -213,7 +213,7 @@ export class AnObservedCluster {
       claims: this.observed.claims.map((claim) => {
         const { capacityBytes: _, ...unbound } = claim;
         return ordinals.includes(claim.ordinal)
-          ? { ...unbound, capacityBytes: undefined, hasVolume: false, asked: ASKED }
+          ? { ...unbound, capacityBytes: undefined, hasVolume: false, pendingSpec: ASKED }
           : claim;
       }),
     });
@@ -280,7 +280,7 @@ export class AnObservedCluster {
   heardNow(ordinal: number): AnObservedCluster {
     const agent = this.observed.pods.find((pod) => pod.ordinal === ordinal)?.agent;
     return agent?.kind === 'heard'
-      ? this.pod(ordinal, { agent: { ...agent, heardAtMs: this.observed.nowMs } })
+      ? this.pod(ordinal, { agent: { ...agent, reportedAtMs: this.observed.nowMs } })
       : this;
   }
 
@@ -300,7 +300,7 @@ export class AnObservedCluster {
     for (const ordinal of ordinals) {
       const agent = this.observed.pods.find((pod) => pod.ordinal === ordinal)?.agent;
       next = next.pod(ordinal, {
-        agent: agent?.kind === 'heard' ? { ...agent, reachable: false } : { kind: 'never', askedSinceMs: 0 },
+        agent: agent?.kind === 'heard' ? { ...agent, reachable: false } : { kind: 'never', polledSinceMs: 0 },
       });
     }
     return next;

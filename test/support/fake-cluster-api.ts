@@ -53,8 +53,8 @@ export function aFakeClusterApi(): FakeClusterApi {
     }
   };
   const api: ClusterApi = {
-    readWantedSet: async (signal) => {
-      calls.push('readWantedSet');
+    readStatefulSet: async (signal) => {
+      calls.push('readStatefulSet');
       return trouble(signal) ?? known({ ...set }, 0);
     },
     readRecord: async (signal) => {

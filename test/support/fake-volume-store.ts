@@ -101,7 +101,7 @@ export function aFakeVolume(): FakeVolume {
       story.push(fields.released ? 'marker released' : 'marker');
       return marker.marker;
     },
-    setDataAside: async (reason, _message, place, generation) => {
+    quarantineData: async (reason, _message, place, generation) => {
       demand();
       const copy = aside.find(({ discarded }) => place === `${discarded?.place}/data`);
       const moved = copy?.data ?? data.find((each) => each.place === place);
@@ -124,7 +124,7 @@ export function aFakeVolume(): FakeVolume {
       story.push(`aside ${reason}`);
       return where;
     },
-    takeInData: async (place) => {
+    adoptData: async (place) => {
       demand();
       data = data.map((each) => {
         const { place: at, ...rest } = each;
@@ -132,7 +132,7 @@ export function aFakeVolume(): FakeVolume {
       });
       story.push(`taken in ${place}`);
     },
-    takeBackData: async (place) => {
+    restoreDiscardedData: async (place) => {
       demand();
       const copy = aside.find(({ discarded }) => discarded?.place === place);
       if (copy?.data === undefined) {

@@ -7,7 +7,7 @@ import { captureLog } from './captured-log.ts';
 export function noCertificates(): MemberCertificates {
   return new MemberCertificates({
     settings: anAgentConfig().tls,
-    notePath: '/nowhere/started.json',
+    loadedCasPath: '/nowhere/started.json',
     clock: aManualClock(),
     logger: captureLog().logger,
     onChange: () => undefined,

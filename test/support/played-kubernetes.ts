@@ -91,7 +91,7 @@ export async function playKubernetes(options: PlayedOptions): Promise<PlayedKube
       sets.set(key, set);
       return (await set.pass()) ? { kind: 'again', afterMs: 0 } : { kind: 'done' };
     },
-    onNews: (news) => {
+    onNotification: (news) => {
       if (news.kind === 'finished' && news.error !== undefined) {
         onTrouble(news.key, news.error);
       }

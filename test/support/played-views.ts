@@ -115,7 +115,7 @@ export function createPlayedViews({ reader, onChange, onOwnerGone }: PlayedViews
       reader,
       type,
       labelSelector: CLUSTER_LABEL,
-      keep: (object) => {
+      transform: (object) => {
         const name = object.metadata.labels?.[CLUSTER_LABEL] ?? '';
         return { cluster: `${object.metadata.namespace}/${name}`, value: read(object, name) };
       },
@@ -130,7 +130,7 @@ export function createPlayedViews({ reader, onChange, onOwnerGone }: PlayedViews
   const owners = createReflector({
     reader,
     type: ETCD_CLUSTER,
-    keep: () => null,
+    transform: () => null,
     onChange: (change: Change<null>) => {
       if (change.kind === 'removed') {
         onOwnerGone(change.old);

@@ -97,7 +97,7 @@ async function reportOn(
     plan,
     AbortSignal.timeout(MINUTE_MS),
   );
-  metrics.showCertificates(namespace, name, expiries);
+  metrics.setCertificates(namespace, name, expiries);
 }
 
 const SCHEDULE: ObservedSchedule = {

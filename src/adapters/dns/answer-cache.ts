@@ -12,7 +12,7 @@ export const CACHE_ENTRIES_MAX = 64;
 /** Caches answers by canonical name. Negative answers are never cached (F7). */
 type AnswerCache = {
   find(name: string): Found | undefined;
-  keep(name: string, answer: Found): void;
+  store(name: string, answer: Found): void;
 };
 
 type Found = Extract<Lookup, { kind: 'found' }>;
@@ -25,7 +25,7 @@ export function answerCache(nowMs: () => number): AnswerCache {
       const entry = entries.get(name);
       return entry !== undefined && nowMs() < entry.usableUntilMs ? entry.answer : undefined;
     },
-    keep(name, answer) {
+    store(name, answer) {
       const usableMs = Math.min(answer.ttlSeconds * 1000, CACHE_TTL_MS_MAX);
       entries.delete(name);
       if (usableMs > 0) {

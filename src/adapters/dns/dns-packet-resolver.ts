@@ -61,7 +61,7 @@ export function dnsPacketResolver(deps: DnsPacketResolverDeps): Resolver {
       }
       const answer = await lookUp(name, signal);
       if (answer.kind === 'found') {
-        cache.keep(name, answer);
+        cache.store(name, answer);
       }
       return answer;
     },

@@ -12,7 +12,7 @@ type MemberEndpoint = {
  * Opens connections to `members`, with `identity` as the client certificate. The caller must close them. The etcd
  * client is imported on first use, because most operators never need it.
  */
-export async function openAuthDoor(
+export async function openAuthClient(
   members: readonly MemberEndpoint[],
   identity: TlsMaterial,
 ): Promise<{ readonly api: AuthApi; readonly close: () => void }> {

@@ -108,7 +108,7 @@ async function scanSegments(
     return { kind: 'unknown', why };
   }
   const replay = new ReplayScan();
-  const decoder = new WalDecoder((record, previousCrc) => replay.take(record, previousCrc));
+  const decoder = new WalDecoder((record, previousCrc) => replay.addRecord(record, previousCrc));
   for (const [position, { name, path, sizeBytes }] of segments.entries()) {
     decoder.begin({ name, sizeBytes, isLast: position === segments.length - 1 });
     const damage = await decodeSegment(decoder, path, signal);

@@ -21,7 +21,7 @@ export class ReplayScan {
   /**
    * Processes the next record. Returns a clause that describes the problem if etcd could not parse the record either.
    */
-  take(record: WalRecord, previousCrc: number): string | undefined {
+  addRecord(record: WalRecord, previousCrc: number): string | undefined {
     switch (record.type) {
       case RECORD_TYPE.metadata:
       case RECORD_TYPE.crc:

@@ -76,7 +76,7 @@ function isBlank([only, ...others]: readonly Segment[]): boolean {
     return false;
   }
   const found = new ReplayScan();
-  const decoder = new WalDecoder((record, previousCrc) => found.take(record, previousCrc));
+  const decoder = new WalDecoder((record, previousCrc) => found.addRecord(record, previousCrc));
   decoder.begin({ name: only.name, sizeBytes: Number.POSITIVE_INFINITY, isLast: true });
   return decoder.push(only.head) === 'over' && found.isBlank;
 }

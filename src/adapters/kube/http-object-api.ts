@@ -91,7 +91,7 @@ export function createHttpObjectApi(
       return outcomeOf(await transport.exchange(request, signal), () => 'accepted');
     },
     create: (type, object, signal) => send(creation(type, object, {}), signal),
-    rehearse: async (type, object, signal) => {
+    dryRunCreate: async (type, object, signal) => {
       const request = requestOf(creation(type, object, { dryRun: 'All' }));
       return outcomeOf(await transport.exchange(request, signal), () => 'accepted');
     },

@@ -119,7 +119,7 @@ export type PodEvictor = {
 
 export type ObjectRehearser = {
   /** Checks whether `create` would succeed. Schema validation, quotas and admission run, but nothing is stored. */
-  rehearse(type: ResourceType, object: KubeObject, signal: AbortSignal): Promise<Outcome<'accepted'>>;
+  dryRunCreate(type: ResourceType, object: KubeObject, signal: AbortSignal): Promise<Outcome<'accepted'>>;
 };
 
 /** A client for small objects that are replaced entirely on each write, such as Leases and Events. */

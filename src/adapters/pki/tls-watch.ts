@@ -1,7 +1,7 @@
 import { type MountedTls, readTlsFolder, type TlsReading } from './tls-folder.ts';
 
 type TlsWatchOptions = {
-  readonly folder: string;
+  readonly directory: string;
   readonly nowMs: () => number;
   /** Called when the files have changed. */
   readonly onChange: (material: MountedTls) => void;
@@ -28,8 +28,8 @@ export class TlsWatch {
   }
 
   /** Reads the files, unless they were read very recently, and returns the files in use. */
-  async look(signal: AbortSignal): Promise<MountedTls | undefined> {
-    const { folder, nowMs } = this.#options;
+  async refresh(signal: AbortSignal): Promise<MountedTls | undefined> {
+    const { directory: folder, nowMs } = this.#options;
     if (this.#last === undefined || nowMs() - this.#last.atMs >= REFRESH_MS) {
       this.#take(await readTlsFolder(folder, signal), nowMs());
     }

@@ -62,7 +62,7 @@ export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX):
       await mapped(name, () => container.getBlobClient(names.keyOf(name)).deleteIfExists({ abortSignal }));
     },
     // Azure discards uncommitted blocks after a week.
-    tidy: async () => {},
+    removeIncompleteWrites: async () => {},
     close: async () => {},
   };
   return stallGuardedStore(store, idleMs);

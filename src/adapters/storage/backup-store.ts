@@ -33,6 +33,6 @@ export type BackupStore = {
   /** Deletes an object. A missing object is not an error. @throws StoreError */
   remove(name: string, signal: AbortSignal): Promise<void>;
   /** Deletes the data that interrupted writes left behind, which `list` does not show. @throws StoreError */
-  tidy(scope: TidyScope, signal: AbortSignal): Promise<void>;
+  removeIncompleteWrites(scope: TidyScope, signal: AbortSignal): Promise<void>;
   close(): Promise<void>;
 };

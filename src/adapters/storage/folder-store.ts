@@ -25,7 +25,8 @@ export function createFolderStore(folder: string, hardLink: typeof link = link):
     read: (name, signal) => mapped(name, () => openToRead(pathOf(name), name, signal)),
     list: (prefix, signal) => listObjects(folder, prefix, signal),
     remove: (name) => mapped(name, () => removeFile(pathOf(name))),
-    tidy: (scope, signal) => mapped(scope.prefix, () => removePartialFiles(folder, scope, signal)),
+    removeIncompleteWrites: (scope, signal) =>
+      mapped(scope.prefix, () => removePartialFiles(folder, scope, signal)),
     close: async () => {},
   };
 }

@@ -55,7 +55,7 @@ export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): Bac
       await mapped(name, () => bucket.file(names.keyOf(name)).delete({ ignoreNotFound: true }));
     },
     // GCS discards unfinished uploads after a week, and does not charge for them.
-    tidy: async () => {},
+    removeIncompleteWrites: async () => {},
     close: async () => {},
   };
   return stallGuardedStore(store, idleMs);

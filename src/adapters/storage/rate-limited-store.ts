@@ -10,7 +10,7 @@ export function rateLimitedStore(store: BackupStore, bytesPerSecond: number): Ba
     read: async (name, signal) => throttle(await store.read(name, signal), bytesPerSecond, signal),
     list: (prefix, signal) => store.list(prefix, signal),
     remove: (name, signal) => store.remove(name, signal),
-    tidy: (scope, signal) => store.tidy(scope, signal),
+    removeIncompleteWrites: (scope, signal) => store.removeIncompleteWrites(scope, signal),
     close: () => store.close(),
   };
 }

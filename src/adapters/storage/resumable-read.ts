@@ -43,7 +43,7 @@ export async function* resumableRead(
       const mapped = errorOf(
         isClosedEarly(error) ? connectionError('the connection was closed', 'ECONNRESET') : error,
       );
-      if (!(mapped instanceof StoreError && mapped.isPassing) || connections === CONNECTIONS_MAX) {
+      if (!(mapped instanceof StoreError && mapped.isTransient) || connections === CONNECTIONS_MAX) {
         throw mapped;
       }
     }

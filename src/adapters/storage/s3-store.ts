@@ -55,7 +55,7 @@ export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): Ba
     list: (prefix, signal) => listObjects(client, { ...settings, prefix }, names, signal),
     remove: (name, signal) =>
       mapped(name, () => removeUnlessLocked(client, { Bucket, Key: names.keyOf(name) }, signal)),
-    tidy: ({ prefix, isOwn, olderThanMs }, abortSignal) =>
+    removeIncompleteWrites: ({ prefix, isOwn, olderThanMs }, abortSignal) =>
       mapped(prefix, async () => {
         for await (const { Key, UploadId, startedAtMs } of multipartUploads(
           client,

@@ -1,17 +1,17 @@
 /** The error codes of a store. Two failures have different codes only if they need different handling. */
 const STORE_ERRORS = {
-  STORE_UNREACHABLE: { isPassing: true },
-  STORE_BUSY: { isPassing: true },
-  STORE_OBJECT_MISSING: { isPassing: false },
-  STORE_OBJECT_EXISTS: { isPassing: false },
-  STORE_OBJECT_LOCKED: { isPassing: false },
-  STORE_OBJECT_ARCHIVED: { isPassing: false },
-  STORE_FORBIDDEN: { isPassing: false },
-  STORE_PLACE_MISSING: { isPassing: false },
-  STORE_FULL: { isPassing: false },
-  STORE_CLOCK_SKEWED: { isPassing: false },
-  STORE_REFUSED: { isPassing: false },
-} as const satisfies Record<string, { readonly isPassing: boolean }>;
+  STORE_UNREACHABLE: { isTransient: true },
+  STORE_BUSY: { isTransient: true },
+  STORE_OBJECT_MISSING: { isTransient: false },
+  STORE_OBJECT_EXISTS: { isTransient: false },
+  STORE_OBJECT_LOCKED: { isTransient: false },
+  STORE_OBJECT_ARCHIVED: { isTransient: false },
+  STORE_FORBIDDEN: { isTransient: false },
+  STORE_PLACE_MISSING: { isTransient: false },
+  STORE_FULL: { isTransient: false },
+  STORE_CLOCK_SKEWED: { isTransient: false },
+  STORE_REFUSED: { isTransient: false },
+} as const satisfies Record<string, { readonly isTransient: boolean }>;
 
 export type StoreErrorCode = keyof typeof STORE_ERRORS;
 
@@ -25,7 +25,7 @@ export class StoreError extends Error {
   }
 
   /** Returns whether a retry can succeed. */
-  get isPassing(): boolean {
-    return STORE_ERRORS[this.code].isPassing;
+  get isTransient(): boolean {
+    return STORE_ERRORS[this.code].isTransient;
   }
 }

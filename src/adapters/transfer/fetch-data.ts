@@ -32,8 +32,8 @@ type DataSource = {
 export type FetchDataOptions = {
   readonly identity: TlsMaterial | undefined;
   /** Returns a sentence with a remedy if there is not enough free disk space for `bytes`, and otherwise undefined. */
-  readonly whyNoRoom: (bytes: number) => Promise<string | undefined>;
-  readonly silentMsMax?: number;
+  readonly checkFreeSpace: (bytes: number) => Promise<string | undefined>;
+  readonly idleMsMax?: number;
 };
 
 /**
@@ -57,7 +57,7 @@ export async function fetchData(
     );
   }
   const files = parseRestoredFiles(list);
-  const why = await options.whyNoRoom(files.reduce((sum, { bytes }) => sum + bytes, 0));
+  const why = await options.checkFreeSpace(files.reduce((sum, { bytes }) => sum + bytes, 0));
   if (why !== undefined) {
     return why;
   }
@@ -82,17 +82,17 @@ export async function fetchData(
 async function sendRequest(
   { url }: DataSource,
   path: string,
-  { identity, silentMsMax = IDLE_MS_MAX }: FetchDataOptions,
+  { identity, idleMsMax: idleMsMax = IDLE_MS_MAX }: FetchDataOptions,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   const tls = identity === undefined ? {} : tlsOf(identity);
   const target = `${url}/${path}`;
   const open = url.startsWith('https:') ? openSecure : openPlain;
-  const request = open(target, { signal, agent: false, timeout: silentMsMax, ...tls });
+  const request = open(target, { signal, agent: false, timeout: idleMsMax, ...tls });
   let response: IncomingMessage | undefined;
   request.on('timeout', () => {
     // Destroy the response if it has started. Otherwise its error would only say "aborted".
-    (response ?? request).destroy(new Error(`${target} sent no data for ${silentMsMax / 1_000} s`));
+    (response ?? request).destroy(new Error(`${target} sent no data for ${idleMsMax / 1_000} s`));
   });
   response = await answerTo(request, undefined, signal);
   if (response.statusCode !== 200) {

@@ -44,18 +44,19 @@ export function createFileVolumeStore(root: string, clock: Clock, requestedBytes
     readLog: (minor, signal) => readLogTail(dataDirectoryOf(root), minor, signal),
     readLastEntry: (signal) => readLastEntry(dataDirectoryOf(root), signal),
     writeMarker: (fields) => wrapWriteErrors(root, () => replaceMarker(root, markerPath, clock, fields)),
-    setDataAside: (reason, message, place, generation) =>
+    quarantineData: (reason, message, place, generation) =>
       wrapWriteErrors(root, () =>
         quarantineData(root, clock, place, {
           reason,
           message,
           ...(generation === undefined ? {} : { generation }),
         }),
-      ).finally(copies.forget),
-    takeInData: (place) => wrapWriteErrors(root, () => takeIn(root, place)),
-    takeBackData: (place) => wrapWriteErrors(root, () => takeBack(root, clock, place)).finally(copies.forget),
+      ).finally(copies.clearCache),
+    adoptData: (place) => wrapWriteErrors(root, () => takeIn(root, place)),
+    restoreDiscardedData: (place) =>
+      wrapWriteErrors(root, () => takeBack(root, clock, place)).finally(copies.clearCache),
     pruneQuarantine: (keep) =>
-      wrapWriteErrors(root, () => prune(root, markerPath, copies, keep)).finally(copies.forget),
+      wrapWriteErrors(root, () => prune(root, markerPath, copies, keep)).finally(copies.clearCache),
   };
 }
 

@@ -24,7 +24,7 @@ export type CopyReader = {
   /** Lists all copies whose WAL identifies their cluster and member, oldest first. */
   readonly list: (signal: AbortSignal) => Promise<readonly QuarantinedCopy[]>;
   /** Clears the cache. Must be called after a copy is moved or deleted. */
-  readonly forget: () => void;
+  readonly clearCache: () => void;
 };
 
 /** Creates a reader that caches each copy by name. A quarantined copy never changes. */
@@ -42,7 +42,7 @@ export function createCopyReader(quarantine: string): CopyReader {
       }
       return copies;
     },
-    forget: () => cache.clear(),
+    clearCache: () => cache.clear(),
   };
 }
 

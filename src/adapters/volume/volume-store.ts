@@ -26,19 +26,19 @@ export type VolumeStore = {
    * @returns the new location of the data
    * @throws {VolumeUnwritableError}
    */
-  setDataAside(reason: Reason, message: string, place?: string, generation?: number): Promise<string>;
+  quarantineData(reason: Reason, message: string, place?: string, generation?: number): Promise<string>;
   /**
    * Renames the data at `place`, such as that of an unmanaged etcd, to `data/`. After a crash, the data is at one of
    * the two paths. Call it only while etcd waits at the gate.
    * @throws {VolumeUnwritableError}
    */
-  takeInData(place: string): Promise<void>;
+  adoptData(place: string): Promise<void>;
   /**
    * Renames the discarded copy at `place` back to `data/`. First quarantines anything that an etcd without a WAL left
    * there. Call it only while etcd waits at the gate.
    * @throws {VolumeUnwritableError}
    */
-  takeBackData(place: string): Promise<void>;
+  restoreDiscardedData(place: string): Promise<void>;
   /**
    * Deletes the quarantined copies of this cluster's data, except the newest `keep`. Data of other clusters is kept.
    * @returns the number of deleted copies

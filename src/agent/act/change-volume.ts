@@ -39,17 +39,17 @@ export async function changeVolume(
     case 'set-data-aside': {
       const { reason, message, place, generation } = decision;
       logger.warn(
-        { place: await volume.setDataAside(reason, message, place, generation) },
+        { place: await volume.quarantineData(reason, message, place, generation) },
         'moved the data to quarantine',
       );
       return { kind: 'done' };
     }
     case 'take-in-data':
-      await volume.takeInData(decision.place);
+      await volume.adoptData(decision.place);
       logger.warn({ place: decision.place }, 'adopted the data of an unmanaged etcd by moving it to data/');
       return { kind: 'done' };
     case 'take-back-data':
-      await volume.takeBackData(decision.place);
+      await volume.restoreDiscardedData(decision.place);
       logger.warn({ place: decision.place }, 'moved the pre-restore data back to data/');
       return { kind: 'done' };
     case 'take-restored-data':
@@ -74,7 +74,7 @@ async function installRestoredData(
   if (fetched.kind === 'no-room') {
     return { kind: 'failed', reason: 'RestoreLacksRoom', why: fetched.why };
   }
-  await volume.takeInData(fetched.place);
+  await volume.adoptData(fetched.place);
   logger.warn({ generation: source.generation }, 'installed the restored data');
   return { kind: 'done' };
 }

@@ -35,7 +35,7 @@ export type PerformDeps = ChangeVolumeDeps & {
   readonly maintenance: MaintenanceApi;
   readonly hashes: Pick<HashComparison, 'start'>;
   readonly api: ClusterApi;
-  readonly certificates: Pick<MemberCertificates, 'noteStarted'>;
+  readonly certificates: Pick<MemberCertificates, 'recordLoadedCas'>;
 };
 
 /**
@@ -179,7 +179,7 @@ async function answerGate(deps: PerformDeps, view: MemberView, decision: StartDe
     options,
     tls: etcdTlsOf(config.tls),
   });
-  await deps.certificates.noteStarted();
+  await deps.certificates.recordLoadedCas();
   // A full or slow disk may have delayed the writes above for a long time.
   const tooLate = checkOutdated(deps, view);
   if (tooLate !== undefined) {

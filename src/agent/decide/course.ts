@@ -16,7 +16,7 @@ type Handling =
  * it was taken (F66). An action that needs confirmation therefore runs only if a second, fresh view leads to the same
  * decision.
  */
-export function courseOf(decision: Decision, toConfirm: Decision | undefined): Handling {
+export function handlingOf(decision: Decision, toConfirm: Decision | undefined): Handling {
   switch (decision.kind) {
     case 'wait':
     case 'stay-out':

@@ -47,7 +47,7 @@ export const PATIENCE_MS = {
    * etcd rejects new members for 5 s after the first promotion, so a learner that has caught up lets its siblings
    * register first.
    */
-  door: 3_000,
+  promotionDelay: 3_000,
   /** A learner with a lower ordinal is promoted first. Raft drops a change that follows another too closely. */
   promotionTurn: 1_000,
   /** The time that a registered learner's Pod may take to pull images and wait for volumes. */

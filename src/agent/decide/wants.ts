@@ -56,7 +56,7 @@ const NOTHING: Wants = {
  * Returns what to query, based on the local facts in `view` (volume, etcd, WAL, history) and its last query results. If
  * `confirming` is set, everything that a destructive decision depends on is queried again.
  */
-export function wantsOf(view: MemberView, confirming: boolean): Wants {
+export function planObservation(view: MemberView, confirming: boolean): Wants {
   switch (view.etcd.kind) {
     case 'absent':
     case 'unresponsive':

@@ -40,7 +40,7 @@ export class StatusBoard {
   }
 
   /** Publishes the decision made for `view`. `sinceMs` is when the decision was first made. */
-  show(view: MemberView, decision: Decision, sinceMs: number): void {
+  publish(view: MemberView, decision: Decision, sinceMs: number): void {
     const etag = this.#waiters.size === 0 ? undefined : this.status.etag;
     const before = { ...this.#content, certificates: this.#certificates() };
     this.#content = statusOf(view, decision, sinceMs, before, this.#clock);
@@ -54,7 +54,7 @@ export class StatusBoard {
   }
 
   /** Returns the status as soon as its ETag differs from `etag`, or the current status after `waitMs`. */
-  async after(etag: string, waitMs: number, signal: AbortSignal): Promise<AgentStatus> {
+  async waitForChange(etag: string, waitMs: number, signal: AbortSignal): Promise<AgentStatus> {
     if (this.status.etag !== etag || this.#waiters.size >= WAITERS_MAX) {
       return this.status;
     }

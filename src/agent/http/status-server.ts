@@ -215,7 +215,10 @@ async function status(deps: StatusServerDeps, url: URL, signal: AbortSignal): Pr
       `wait is "${url.searchParams.get('wait')}"; it must be a number of seconds, such as 30s\n`,
     );
   }
-  return json(200, since === null ? deps.board.status : await deps.board.after(since, waitMs, signal));
+  return json(
+    200,
+    since === null ? deps.board.status : await deps.board.waitForChange(since, waitMs, signal),
+  );
 }
 
 async function reach(deps: StatusServerDeps, url: URL, signal: AbortSignal): Promise<Reply> {

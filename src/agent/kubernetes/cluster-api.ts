@@ -22,7 +22,7 @@ export type SwapOutcome =
 
 /** Any result may be unknown. An unknown result never means that the object does not exist. */
 export type ClusterApi = {
-  readWantedSet(signal: AbortSignal): Promise<Known<WantedSet>>;
+  readStatefulSet(signal: AbortSignal): Promise<Known<WantedSet>>;
   readRecord(signal: AbortSignal): Promise<Known<VersionedRecord | 'absent'>>;
   swapRecord(record: FormationRecord, resourceVersion: string, signal: AbortSignal): Promise<SwapOutcome>;
   readPod(podName: string, signal: AbortSignal): Promise<Known<SiblingPod>>;

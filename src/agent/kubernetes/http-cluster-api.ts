@@ -101,7 +101,7 @@ export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi
   const call = apiCalls(options);
   const now = (): number => options.clock.nowMs();
   return {
-    readWantedSet: async (signal) => parseStatefulSet(await call('GET', setUrl, signal), now()),
+    readStatefulSet: async (signal) => parseStatefulSet(await call('GET', setUrl, signal), now()),
     readRecord: async (signal) => parseRecord(await call('GET', recordUrl, signal), now()),
     readPod: async (podName, signal) => parsePod(await call('GET', `${base}/pods/${podName}`, signal), now()),
     swapRecord: async (record, resourceVersion, signal) => {

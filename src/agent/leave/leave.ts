@@ -32,7 +32,7 @@ export type LeaveDeps = VotersSurveyDeps & {
   readonly membershipCalls: MembershipCalls;
   readonly volume: Pick<VolumeStore, 'read'>;
   /** Called once a quorum has confirmed that the member is permanently removed. */
-  readonly noteRemoved: (memberId: EtcdId) => Promise<void>;
+  readonly recordRemoval: (memberId: EtcdId) => Promise<void>;
   /** The Pod's termination grace period. */
   readonly graceMs: number;
 };
@@ -126,7 +126,7 @@ const NOT_QUERIED = unknown('the Kubernetes API was not queried');
  */
 async function tryRecordRemoval(deps: LeaveDeps, memberId: EtcdId): Promise<void> {
   try {
-    await deps.noteRemoved(memberId);
+    await deps.recordRemoval(memberId);
   } catch (error) {
     deps.logger.warn(
       { err: error, memberId },

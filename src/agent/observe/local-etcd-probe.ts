@@ -46,7 +46,7 @@ export class LocalEtcdProbe {
   }
 
   /** Must be called after the gate is answered. From then on, an etcd that does not respond counts as starting. */
-  noteAnswered(): void {
+  recordGateAnswered(): void {
     this.#answeredAtMs = this.#deps.clock.nowMs();
     this.#runningSinceMs = undefined;
     this.#boot = undefined;

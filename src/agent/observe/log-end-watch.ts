@@ -21,7 +21,7 @@ export class LogEndWatch {
     this.#deps = deps;
   }
 
-  async look(view: MemberView, signal: AbortSignal): Promise<Pick<MemberView, 'logEnd'>> {
+  async observe(view: MemberView, signal: AbortSignal): Promise<Pick<MemberView, 'logEnd'>> {
     if (!isLogEndWanted(view)) {
       this.#cached = undefined;
       return {};

@@ -34,7 +34,7 @@ export class LogWatch {
   }
 
   /** Returns the facts about the WAL that `decide` needs, based on the local facts in `view`. */
-  async look(view: MemberView, confirming: boolean, signal: AbortSignal): Promise<WalFacts> {
+  async observe(view: MemberView, confirming: boolean, signal: AbortSignal): Promise<WalFacts> {
     if (isLogInQuestion(view)) {
       return this.#observeAtGate(view, confirming, signal);
     }

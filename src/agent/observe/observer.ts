@@ -31,13 +31,13 @@ import { surveyVoters, type VotersSurveyDeps } from './voters-survey.ts';
 
 export type ObserverDeps = VotersSurveyDeps &
   SiblingSurveyDeps & {
-    readonly rules: Pick<Rules, 'wantsOf'>;
+    readonly rules: Pick<Rules, 'planObservation'>;
     readonly clock: Clock;
     readonly self: Self;
     readonly config: Pick<AgentConfig, 'clusterUid' | 'formCommand'>;
     readonly podAddresses: PodAddresses;
     readonly volume: VolumeStore;
-    readonly certificates: Pick<MemberCertificates, 'look'>;
+    readonly certificates: Pick<MemberCertificates, 'refresh'>;
     readonly etcd: LocalEtcdProbe;
     readonly api: ClusterApi;
     readonly resolver: Resolver;
@@ -89,7 +89,7 @@ export class Observer {
     const { rules, clock } = this.#deps;
     const local = await this.#observeLocal(history, confirming, signal);
     const { voters, logEnd } = this.#last ?? local;
-    const needed = rules.wantsOf(
+    const needed = rules.planObservation(
       { ...local, voters, ...(logEnd === undefined ? {} : { logEnd }) },
       confirming,
     );
@@ -100,7 +100,7 @@ export class Observer {
     );
     // On a slow disk, this read can exceed the query timeout. The remote results are then outdated, and are queried
     // again.
-    const view = { ...remote, ...(await this.#logEnds.look(remote, signal)) };
+    const view = { ...remote, ...(await this.#logEnds.observe(remote, signal)) };
     this.#last = view;
     return view;
   }
@@ -114,10 +114,10 @@ export class Observer {
   async #observeLocal(history: History, confirming: boolean, signal: AbortSignal): Promise<MemberView> {
     const etcd = await this.#deps.etcd.observe(signal);
     const volume = await this.#readVolume(etcd, signal);
-    const certificates = await this.#deps.certificates.look(signal);
+    const certificates = await this.#deps.certificates.refresh(signal);
     const bare = this.#localView(history, certificates, volume, etcd);
-    const log = await this.#logs.look(bare, confirming, signal);
-    const pace = await this.#pace.look(bare, signal);
+    const log = await this.#logs.observe(bare, confirming, signal);
+    const pace = await this.#pace.observe(bare, signal);
     return { ...bare, ...log, ...pace, askedAtMs: this.#deps.clock.nowMs() };
   }
 
@@ -196,7 +196,7 @@ export class Observer {
   #volumeTouched = false;
 
   /** Must be called after every write to the volume. */
-  noteVolumeTouched(): void {
+  invalidateVolume(): void {
     this.#volumeTouched = true;
   }
 

@@ -21,7 +21,7 @@ export class PaceWatch {
     this.#deps = deps;
   }
 
-  async look(
+  async observe(
     { etcd }: MemberView,
     signal: AbortSignal,
   ): Promise<Pick<MemberView, 'diskPace' | 'lateHeartbeats'>> {

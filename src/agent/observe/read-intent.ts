@@ -6,7 +6,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { ClusterApi } from '../kubernetes/cluster-api.ts';
 
 type ReadIntentDeps = {
-  readonly api: Pick<ClusterApi, 'readWantedSet' | 'readPod'>;
+  readonly api: Pick<ClusterApi, 'readStatefulSet' | 'readPod'>;
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly self: Self;
 };
@@ -19,7 +19,7 @@ export async function readIntent(
   signal: AbortSignal,
 ): Promise<Known<Intent>> {
   const [set, pod] = await Promise.all([
-    api.readWantedSet(signal),
+    api.readStatefulSet(signal),
     api.readPod(memberNameOf(self.names, self.ordinal), signal),
   ]);
   if (!set.known || !pod.known) {

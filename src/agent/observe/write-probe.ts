@@ -31,7 +31,7 @@ export class WriteProbe {
   }
 
   /** Must be called with every decision. Resolves when any due probe has finished; callers do not need to wait. */
-  async note(view: MemberView, decision: Decision, signal: AbortSignal): Promise<void> {
+  async onDecision(view: MemberView, decision: Decision, signal: AbortSignal): Promise<void> {
     if (!shouldProbe(decision) || !isBesideLeader(view)) {
       this.#nextMs = undefined;
       return;

@@ -12,7 +12,7 @@ import type { TlsSettings } from './tls-settings.ts';
 type MemberCertificatesOptions = {
   readonly settings: TlsSettings;
   /** The file that records which CAs etcd was started with. */
-  readonly notePath: string;
+  readonly loadedCasPath: string;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Called when the certificate files have changed. */
@@ -39,7 +39,7 @@ export class MemberCertificates {
       sidesOf(settings.folders).map(([side, folder]) => [
         side,
         new TlsWatch({
-          folder,
+          directory: folder,
           nowMs: () => clock.nowMs(),
           onChange: () => {
             this.#unreadable.delete(side);
@@ -63,7 +63,7 @@ export class MemberCertificates {
   /**
    * The agent's client certificate for etcd, and the CAs that it trusts there. The same object until either changes.
    */
-  get towardsEtcd(): TlsMaterial | undefined {
+  get etcdClientMaterial(): TlsMaterial | undefined {
     const agentMaterial = this.materialOf('agent');
     const members = this.materialOf('client');
     if (agentMaterial === undefined || members === undefined) {
@@ -78,14 +78,14 @@ export class MemberCertificates {
   }
 
   /** Rereads the files that were not checked recently, and returns whether etcd can start with them. */
-  async look(signal: AbortSignal): Promise<CertificatesFinding> {
+  async refresh(signal: AbortSignal): Promise<CertificatesFinding> {
     if (this.#watches.size === 0) {
       return { kind: 'unused' };
     }
     this.#firstCheckMs ??= this.#options.clock.nowMs();
-    await Promise.all([...this.#watches.values()].map((watch) => watch.look(signal)));
+    await Promise.all([...this.#watches.values()].map((watch) => watch.refresh(signal)));
     if (!this.#isRecordRead) {
-      this.#started = await readStartedNote(this.#options.notePath, signal);
+      this.#started = await readStartedNote(this.#options.loadedCasPath, signal);
       this.#isRecordRead = true;
     }
     const missing = [...this.#watches.keys()].filter((side) => this.materialOf(side) === undefined);
@@ -99,14 +99,14 @@ export class MemberCertificates {
   }
 
   /** Must be called when etcd starts. Records the current CAs, which etcd trusts from then on. */
-  async noteStarted(): Promise<void> {
+  async recordLoadedCas(): Promise<void> {
     if (this.#watches.size === 0) {
       return;
     }
     const client = this.materialOf('client')?.caDigest;
     const peer = this.materialOf('peer')?.caDigest;
     this.#started = { ...(client === undefined ? {} : { client }), ...(peer === undefined ? {} : { peer }) };
-    await writeStartedNote(this.#options.notePath, this.#started);
+    await writeStartedNote(this.#options.loadedCasPath, this.#started);
   }
 
   /** Returns the mounted certificates, their expiry times, and the CAs that etcd loaded at startup. */

@@ -51,13 +51,14 @@ export function refusalOf<Spec>(kind: KindRules<Spec>, request: Asked<Spec>): Re
   const violated = kind.rules.find(
     (rule) =>
       !rule.isSatisfied(next) &&
-      !(before !== undefined && (rule.ofNew === true || isUnchanged(rule.field, next, before))),
+      !(before !== undefined && (rule.onCreateOnly === true || isUnchanged(rule.field, next, before))),
   );
   const transition =
     before === undefined
       ? undefined
       : kind.transitions.find(
-          (rule) => !rule.isSatisfied(next, before) && (rule.ofFormed !== true || before.isFormed === true),
+          (rule) =>
+            !rule.isSatisfied(next, before) && (rule.afterFormationOnly !== true || before.isFormed === true),
         );
   return violated ?? transition ?? findViolatedRequestRule(kind, request);
 }

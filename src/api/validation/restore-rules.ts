@@ -29,7 +29,9 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
     message:
       'survivor restores a cluster from the current data of one of its members: set restoreType to Replace, and do not set pointInTime',
   },
-  ...storeRules<EtcdRestoreSpec>('spec.source', (spec) => spec.source).filter(({ ofNew }) => ofNew !== true),
+  ...storeRules<EtcdRestoreSpec>('spec.source', (spec) => spec.source).filter(
+    ({ onCreateOnly }) => onCreateOnly !== true,
+  ),
   ...requestsWithinLimits<EtcdRestoreSpec>('resources', ({ resources }) => resources, 'restore-'),
   {
     name: 'survivor-has-no-history',

@@ -24,7 +24,7 @@ export type Rule<Spec> = RuleText & {
 /** A rule that compares an updated object with its previous version. */
 export type Transition<Spec> = RuleText & {
   /** The rule applies only after the cluster has formed, so that earlier mistakes can be corrected. */
-  readonly ofFormed?: true;
+  readonly afterFormationOnly?: true;
   readonly isSatisfied: (next: Judged<Spec>, before: Judged<Spec>) => boolean;
 };
 
@@ -50,7 +50,7 @@ export type RuleText = {
    * The rule applies only when an object is created. An object that predates the rule might be running, and must stay
    * manageable. A transition rule prevents updates that make such an object worse.
    */
-  readonly ofNew?: true;
+  readonly onCreateOnly?: true;
 };
 
 /** Returns a factory of rules for the part of a spec at `field`. An absent part satisfies every rule. */

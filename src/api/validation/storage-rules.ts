@@ -74,7 +74,7 @@ export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'volume-holds-etcd',
     field: 'spec',
-    ofNew: true,
+    onCreateOnly: true,
     cel: `${celVolumeSize('self')} >= ${celDouble(VOLUME_BYTES_MIN)}`,
     isSatisfied: ({ spec }) => bytesOf(volumeSizeOf(spec.storage)) >= VOLUME_BYTES_MIN,
     message:
@@ -83,7 +83,7 @@ export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'quota-fits-volume',
     field: 'spec',
-    ofNew: true,
+    onCreateOnly: true,
     cel: celQuotaFits(),
     isSatisfied: ({ spec }) => quotaFits(spec),
     message: QUOTA_TOO_LARGE,
@@ -91,7 +91,7 @@ export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'ephemeral-storage-holds-volume',
     field: 'spec',
-    ofNew: true,
+    onCreateOnly: true,
     cel: `!(${given('self.storage.medium')} && self.storage.medium == 'Ephemeral' && ${celHasEphemeralLimit('self.resources')}) || ${celNumberOf("self.resources.limits['ephemeral-storage']")} >= ${celVolumeSize('self')} + ${celDouble(LOG_AHEAD_BYTES)}`,
     isSatisfied: ({ spec: { storage, resources } }) => {
       const limit = resources?.limits?.['ephemeral-storage'];
@@ -152,7 +152,7 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
   {
     name: 'volumes-only-grow',
     field: 'spec',
-    ofFormed: true,
+    afterFormationOnly: true,
     cel: `${celVolumeSize('self')} >= ${celVolumeSize('oldSelf')}`,
     isSatisfied: (next, before) =>
       bytesOf(volumeSizeOf(next.spec.storage)) >= bytesOf(volumeSizeOf(before.spec.storage)),
@@ -162,7 +162,7 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
   {
     name: 'medium-stays',
     field: 'spec',
-    ofFormed: true,
+    afterFormationOnly: true,
     cel: `${ifGiven('self.storage.medium', 'self.storage.medium', "'Persistent'")} == ${ifGiven('oldSelf.storage.medium', 'oldSelf.storage.medium', "'Persistent'")}`,
     isSatisfied: (next, before) =>
       (next.spec.storage?.medium ?? 'Persistent') === (before.spec.storage?.medium ?? 'Persistent'),
@@ -172,7 +172,7 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
   {
     name: 'storage-class-stays',
     field: 'spec',
-    ofFormed: true,
+    afterFormationOnly: true,
     cel: `${celStorageClass('self')} == ${celStorageClass('oldSelf')}`,
     isSatisfied: (next, before) => storageClassOf(next.spec.storage) === storageClassOf(before.spec.storage),
     message:
@@ -181,7 +181,7 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
   {
     name: 'claim-template-stays',
     field: 'spec',
-    ofFormed: true,
+    afterFormationOnly: true,
     cel: FIXED_CLAIM_FIELDS.map((name) => unchanged(`storage.volumeClaimTemplate.spec.${name}`)).join(' && '),
     isSatisfied: (next, before) =>
       FIXED_CLAIM_FIELDS.every((name) =>

@@ -30,7 +30,7 @@ type StoreRule = {
   readonly name: string;
   /** The field of the store that the rule is attached to. If omitted, the rule is attached to the store. */
   readonly part?: 's3' | 'gcs' | 'azure' | 'local';
-  readonly ofNew?: true;
+  readonly onCreateOnly?: true;
   readonly cel: string;
   readonly isSatisfied: (store: BackupStore) => boolean;
   readonly message: string;
@@ -71,7 +71,7 @@ const REMOTE_RULES = (['s3', 'gcs', 'azure'] as const).flatMap((part): readonly 
     name: `${part}-path-is-a-prefix`,
     part,
     // Existing backups might be stored under such a path, so only a new EtcdBackup is rejected.
-    ofNew: true,
+    onCreateOnly: true,
     cel: `!has(self.path) || !${matches('self.path', BAD_PREFIX)}`,
     isSatisfied: (store) => !BAD_PREFIX.test(store[part]?.path ?? ''),
     message: `${part}.path must be a prefix inside the bucket or container, such as etcd/production: remove any URL, "." or ".." segments, and double slashes`,

@@ -38,7 +38,7 @@ export type RecordDeps = Omit<FollowDeps, 'store' | 'onConfirmed' | 'clock'> &
       timeline: number,
       signal: AbortSignal,
     ) => Promise<BackupManifest>;
-    readonly onNews: (news: ArchiveNews) => void;
+    readonly onNotification: (news: ArchiveNews) => void;
   };
 
 type FollowedMember = { readonly clientUrl: string; readonly clusterId: EtcdId };
@@ -73,7 +73,7 @@ export async function recordChanges(
   cluster: NamedCluster,
   signal: AbortSignal,
 ): Promise<void> {
-  const { clock, random, onNews } = deps;
+  const { clock, random, onNotification } = deps;
   const cache: ManifestCache = new Map();
   let failures = 0;
   let isCompacted = false;
@@ -81,10 +81,10 @@ export async function recordChanges(
     try {
       const start = await findStart(deps, cluster, { cache, isCompacted }, signal);
       isCompacted = false;
-      onNews(start);
+      onNotification(start);
       const onConfirmed = (wallMs: number): void => {
         failures = 0;
-        onNews({ kind: 'confirmed', wallMs });
+        onNotification({ kind: 'confirmed', wallMs });
       };
       const store = (segment: OpenSegment): Promise<void> =>
         storeSegment(deps, start.history, segment, signal);
@@ -94,7 +94,7 @@ export async function recordChanges(
         return;
       }
       isCompacted ||= error instanceof CompactedError || error instanceof RevisionMissingError;
-      onNews({ kind: 'interrupted', why: errorText(error) });
+      onNotification({ kind: 'interrupted', why: errorText(error) });
       if (isPermanentStoreError(error)) {
         throw error;
       }
@@ -110,7 +110,7 @@ async function findStart(
   { cache, isCompacted }: { readonly cache: ManifestCache; readonly isCompacted: boolean },
   signal: AbortSignal,
 ): Promise<Extract<ArchiveNews, { readonly kind: 'follows' }>> {
-  const { store, onNews } = deps;
+  const { store, onNotification } = deps;
   const member = await deps.findMember(signal);
   const before = await readCatalog(store, folderOf(cluster), signal, cache);
   const {
@@ -121,7 +121,7 @@ async function findStart(
   if (continued !== undefined && resumeAfter !== undefined && !isCompacted) {
     return { kind: 'follows', member, history: continued, histories: before.histories, from: resumeAfter };
   }
-  onNews({ kind: 'needs-snapshot', why: snapshotReasonOf(continued, timeline) });
+  onNotification({ kind: 'needs-snapshot', why: snapshotReasonOf(continued, timeline) });
   const manifest = await deps.takeSnapshot(member, timeline, signal);
   const { histories } = await readCatalog(store, folderOf(cluster), signal, cache);
   const history = histories.find(({ id }) => id === historyIdOf(manifest.cluster));
@@ -133,7 +133,7 @@ async function findStart(
   const from = BigInt(manifest.etcd.revision);
   const after = continued === undefined ? from : newestRevisionOf(continued);
   if (after + 1n < from) {
-    onNews({ kind: 'gap', after, before: from });
+    onNotification({ kind: 'gap', after, before: from });
   }
   return { kind: 'follows', member, history, histories, from };
 }
@@ -151,7 +151,7 @@ function snapshotReasonOf(continued: History | undefined, timeline: number): str
 const RACE_CODES: readonly string[] = ['STORE_OBJECT_EXISTS', 'STORE_OBJECT_MISSING'];
 
 function isPermanentStoreError(error: unknown): boolean {
-  return error instanceof StoreError && !error.isPassing && !RACE_CODES.includes(error.code);
+  return error instanceof StoreError && !error.isTransient && !RACE_CODES.includes(error.code);
 }
 
 /**
@@ -164,7 +164,7 @@ async function storeSegment(
   { first, last, lastSeenAtMs, isLate, changes }: OpenSegment,
   signal: AbortSignal,
 ): Promise<void> {
-  const { key, clock, random, onNews } = deps;
+  const { key, clock, random, onNotification } = deps;
   const span = { first, last, lastSeenAtMs, isLate, keyId: key?.id ?? null };
   const segment = { ...span, name: segmentNameOf(`${folder}${id}/`, span) };
   for (let failures = 1; ; failures++) {
@@ -172,14 +172,14 @@ async function storeSegment(
       await withGracePeriod(LAST_WRITE_MS, signal, (scope) =>
         writeSegment(deps, segment, clusterId, changes, scope),
       );
-      onNews({ kind: 'stored', segment });
+      onNotification({ kind: 'stored', segment });
       return;
     } catch (error) {
       if (signal.aborted || isPermanentStoreError(error)) {
         throw error;
       }
       // Nothing is lost as long as etcd retains the revisions. After a compaction, a new snapshot starts a new chain.
-      onNews({ kind: 'interrupted', why: errorText(error) });
+      onNotification({ kind: 'interrupted', why: errorText(error) });
       await clock.pause(backOffDelayMs(RETRY, failures, random), signal);
     }
   }

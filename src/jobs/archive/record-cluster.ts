@@ -18,7 +18,7 @@ type RecordClusterDeps = Pick<
   readonly maxLagMs: number;
   /** Returns the client URLs at which members might currently be reachable. */
   readonly clientUrls: (signal: AbortSignal) => Promise<readonly string[]>;
-  readonly onNews: (news: ArchiveNews) => void;
+  readonly onNotification: (news: ArchiveNews) => void;
 };
 
 /** Archives the cluster until `signal` fires. @throws StoreError if the error is permanent */

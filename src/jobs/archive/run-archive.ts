@@ -58,7 +58,7 @@ export async function runArchive(
   ).listen(ARCHIVE_PORT);
   const stopped = new AbortController();
   const reporting = reportPeriodically(status.api, config, () => state, logger, stopped.signal);
-  const onNews = (notification: ArchiveNews, location: string): void => {
+  const onNotification = (notification: ArchiveNews, location: string): void => {
     state = afterNews(state, notification);
     logNotification(logger, notification);
     if (notification.kind === 'follows') {
@@ -69,15 +69,15 @@ export async function runArchive(
       });
       status
         .writerOf(config.backup, STATUS_OWNERS.catalog)
-        .settle({ catalog }, signal)
+        .writeResult({ catalog }, signal)
         .catch(() => undefined);
     }
   };
   while (!signal.aborted) {
     try {
-      await archiveUntilSecretsChange(config, onNews, signal);
+      await archiveUntilSecretsChange(config, onNotification, signal);
     } catch (error) {
-      onNews({ kind: 'interrupted', why: errorText(error) }, '');
+      onNotification({ kind: 'interrupted', why: errorText(error) }, '');
       await systemClock.pause(RETRY_MS, signal);
     }
   }
@@ -92,7 +92,7 @@ export async function runArchive(
  */
 async function archiveUntilSecretsChange(
   config: BackupOrder,
-  onNews: (notification: ArchiveNews, location: string) => void,
+  onNotification: (notification: ArchiveNews, location: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const secrets = readSecrets(config.secrets);
@@ -110,10 +110,10 @@ async function archiveUntilSecretsChange(
         ...{ ...cluster, store: opened.store, key: opened.key, maxLagMs: config.schedule?.maxLagMs ?? 0 },
         compression: config.compression ? 'zstd' : 'none',
         clientUrls: async () => {
-          await cluster.renew();
+          await cluster.reloadCertificates();
           return cluster.clientUrls;
         },
-        onNews: (notification) => onNews(notification, opened.store.place),
+        onNotification: (notification) => onNotification(notification, opened.store.place),
       },
       { ...config.cluster, namespace: config.backup.namespace, schedule: config.backup.name },
       AbortSignal.any([signal, changed.signal]),

@@ -44,17 +44,17 @@ export async function runBackupJob(
     const opened = cleanUps.use(await openOrderedStore(config));
     store = opened.store;
     const onProgress = (member: string, bytes: number): void =>
-      writer.soon(() => runningStatus(start, member, bytes), signal);
+      writer.writeProgress(() => runningStatus(start, member, bytes), signal);
     const manifest = await backUp(config, { ...opened, onProgress, cache }, signal);
     logger.info({ stored: manifest.stored.name, revision: manifest.etcd.revision }, 'backup stored');
-    await writer.settle(completedStatus(start, manifest, store.place, Date.now()), signal);
+    await writer.writeResult(completedStatus(start, manifest, store.place, Date.now()), signal);
   } catch (error) {
-    await writer.settle(failedStatus(start, error), signal).catch(() => undefined);
+    await writer.writeResult(failedStatus(start, error), signal).catch(() => undefined);
     throw error;
   }
   if (config.schedule !== null) {
     const success = { lastSuccessfulTime: timestampOf(Date.now()) };
-    await status.writerOf(config.backup, STATUS_OWNERS.backup).settle(success, signal);
+    await status.writerOf(config.backup, STATUS_OWNERS.backup).writeResult(success, signal);
   }
   // The backup is stored, so a failure from here on must not make Kubernetes take another one.
   try {
@@ -63,7 +63,7 @@ export async function runBackupJob(
       ...(await listStore(store, config, signal, cache)),
       retentionError,
     });
-    await status.writerOf(config.backup, STATUS_OWNERS.catalog).settle({ catalog }, signal);
+    await status.writerOf(config.backup, STATUS_OWNERS.catalog).writeResult({ catalog }, signal);
   } catch (error) {
     logger.warn({ why: errorText(error) }, 'failed to report the catalog');
   }
@@ -127,7 +127,7 @@ async function cleanUp(
     'retention applied',
   );
   await store
-    .tidy({ prefix: folder, isOwn: isBackupObject, olderThanMs: LEFTOVER_AGE_MS }, signal)
+    .removeIncompleteWrites({ prefix: folder, isOwn: isBackupObject, olderThanMs: LEFTOVER_AGE_MS }, signal)
     .catch((error: unknown) =>
       logger.warn({ why: errorText(error) }, 'failed to remove interrupted uploads'),
     );

@@ -23,7 +23,7 @@ export type ClusterAccess = Pick<TakeBackupDeps, 'snapshots'> & {
   readonly clientUrls: readonly string[];
   readonly changes: ChangesApi;
   /** Reloads the certificates if they were replaced. New connections use the new certificates. */
-  readonly renew: () => Promise<void>;
+  readonly reloadCertificates: () => Promise<void>;
   readonly close: () => void;
 };
 
@@ -46,7 +46,7 @@ export async function openCluster(config: ClusterPlace): Promise<ClusterAccess> 
   return {
     ...apis,
     clientUrls: Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => clientUrlOf(names, ordinal)),
-    renew: async () => {
+    reloadCertificates: async () => {
       const current = material === undefined ? undefined : await readTlsMaterial();
       material = isDeepStrictEqual(current, material) ? material : current;
     },

@@ -29,7 +29,7 @@ export class StatusWriter<Status> {
   }
 
   /** Writes a progress update that a later update replaces. The write is rate-limited and is not retried. */
-  soon(status: () => Status, signal: AbortSignal): void {
+  writeProgress(status: () => Status, signal: AbortSignal): void {
     const nowMs = this.#deps.nowMs();
     if (nowMs - this.#lastMs >= PROGRESS_EVERY_MS) {
       this.#lastMs = nowMs;
@@ -38,7 +38,7 @@ export class StatusWriter<Status> {
   }
 
   /** Writes a result, with retries. Rejects if the API server does not accept the status. */
-  async settle(status: Status, signal: AbortSignal): Promise<void> {
+  async writeResult(status: Status, signal: AbortSignal): Promise<void> {
     this.#lastMs = Number.POSITIVE_INFINITY;
     await this.#inFlight;
     let why = '';

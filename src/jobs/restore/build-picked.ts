@@ -12,7 +12,7 @@ import { planSource } from './plan-source.ts';
 import type { Replay } from './replay-changes.ts';
 import { resolvePick } from './resolve-pick.ts';
 
-type BuildSelectedDeps = BuildDataDeps & Pick<Replay, 'etcd' | 'pieceBytes'>;
+type BuildSelectedDeps = BuildDataDeps & Pick<Replay, 'etcd' | 'batchBytes'>;
 
 export type BuiltData = {
   /** The manifest of the snapshot that was used. */
@@ -32,7 +32,7 @@ export async function buildPicked(
   workFolder: string,
   signal: AbortSignal,
 ): Promise<BuiltData> {
-  const { store, etcd, pieceBytes } = deps;
+  const { store, etcd, batchBytes } = deps;
   const pick = await resolvePick(store, requested, signal);
   if (pick.kind === 'named') {
     const manifest = await readManifest(store, `${pick.name.replace(ENDINGS, '')}${MANIFEST_ENDING}`, signal);
@@ -49,7 +49,7 @@ export async function buildPicked(
   let firstError: unknown;
   for (const { snapshot, segments } of routes) {
     const changesAfter = (from: bigint) => readChanges(deps, history.clusterId, segments, from, signal);
-    const replay = isExact || segments.length > 0 ? { etcd, revision, changesAfter, pieceBytes } : undefined;
+    const replay = isExact || segments.length > 0 ? { etcd, revision, changesAfter, batchBytes } : undefined;
     try {
       await buildData(deps, snapshot.manifest, options, workFolder, signal, replay);
       return { manifest: snapshot.manifest, revision };

@@ -84,7 +84,7 @@ function prepareFromSurvivor(
 ): Promise<bigint> {
   const copyData = async (folder: string): Promise<void> => {
     // Skip the free space check: the volume is as large as a member's volume, and a write fails if it is too small.
-    await fetchData({ url }, folder, { identity, whyNoRoom: async () => undefined }, signal);
+    await fetchData({ url }, folder, { identity, checkFreeSpace: async () => undefined }, signal);
   };
   const deps = { etcdutl, etcd: loneEtcd(etcd, { ...version, maxLearners }) };
   return buildFromSurvivor(deps, copyData, data, join(WORK_PATH, 'fetched'), signal);

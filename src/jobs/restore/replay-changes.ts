@@ -20,7 +20,7 @@ export type Replay = {
   /** Yields every revision after `from`, at least up to `revision`. */
   readonly changesAfter: (from: bigint) => AsyncIterable<Change>;
   /** How many bytes of changes are appended to the WAL in one batch. */
-  readonly pieceBytes?: number | undefined;
+  readonly batchBytes?: number | undefined;
 };
 
 /** The changes cannot be replayed on this snapshot. An older snapshot might work. */
@@ -45,7 +45,7 @@ const RUNS_MAX = 5;
 export async function replayChanges(
   etcdutl: string,
   snapshot: string,
-  { etcd, revision, changesAfter, pieceBytes = BATCH_BYTES }: Replay,
+  { etcd, revision, changesAfter, batchBytes: batchBytes = BATCH_BYTES }: Replay,
   folder: string,
   signal: AbortSignal,
 ): Promise<{ readonly file: string; readonly skipsHashCheck: boolean }> {
@@ -74,7 +74,7 @@ export async function replayChanges(
   const changes = changesAfter(reached)[Symbol.asyncIterator]();
   try {
     while (reached < revision) {
-      reached = await appendBatch(data, changes, revision, pieceBytes);
+      reached = await appendBatch(data, changes, revision, batchBytes);
       await applyWal(etcdutl, etcd, data, reached, signal);
       if (reached < revision) {
         // Continue with an empty WAL, so that etcd does not reload the entries that it has applied.
@@ -106,12 +106,12 @@ async function appendBatch(
   dataDirectory: string,
   changes: AsyncIterator<Change>,
   revision: bigint,
-  pieceBytes: number,
+  batchBytes: number,
 ): Promise<bigint> {
   const wal = await openWalAppender(dataDirectory);
   let reached = 0n;
   try {
-    for (let bytes = 0; bytes < pieceBytes && reached < revision; ) {
+    for (let bytes = 0; bytes < batchBytes && reached < revision; ) {
       const { value: change, done } = await changes.next();
       if (done === true) {
         throw new ReplayFailedError(`the changes end before revision ${revision}`);

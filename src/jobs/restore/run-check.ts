@@ -11,6 +11,6 @@ export async function runCheck(environment: Environment, logger: Logger, signal:
   await using status = openJobStatus(environment, logger);
   await using opened = await openOrderedStore(config);
   const catalog = catalogStatusOf(config, await listStore(opened.store, config, signal));
-  await status.writerOf(config.backup, STATUS_OWNERS.catalog).settle({ catalog }, signal);
+  await status.writerOf(config.backup, STATUS_OWNERS.catalog).writeResult({ catalog }, signal);
   logger.info({ histories: catalog.histories.length }, 'store checked');
 }

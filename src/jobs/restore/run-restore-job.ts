@@ -50,7 +50,7 @@ export async function runRestoreJob(
     message: 'Downloading and verifying the data.',
   };
   try {
-    await status.settle({ job: downloading }, signal);
+    await status.writeResult({ job: downloading }, signal);
     const identity = config.isSecure ? await readIdentity(`${TLS_PATH}/agent`) : undefined;
     // Each Pod produces a different cluster ID, so the ID shows which Pod's data the seed downloaded.
     const copy = await prepareCopy(config, `${config.target.token}-${podUID}`, identity, signal);
@@ -62,7 +62,7 @@ export async function runRestoreJob(
     const member = config.pick.kind === 'survivor' ? { member: config.pick.member } : {};
     const history = copy.manifest === undefined ? {} : { history: historyIdOf(copy.manifest.cluster) };
     logger.info({ backup: copy.manifest?.stored.name, url, bytes }, 'data ready');
-    await status.settle(
+    await status.writeResult(
       {
         job: { reason: 'DataReady', message: await summaryOf(config, copy, signal) },
         data: { url, listSha256, bytes, podUID, clusterID, revision, startRevision, ...member, ...history },
@@ -73,7 +73,7 @@ export async function runRestoreJob(
     await once(signal, 'abort');
   } catch (error) {
     if (!signal.aborted) {
-      await status.settle({ job: errorReportOf(error, config) }, signal);
+      await status.writeResult({ job: errorReportOf(error, config) }, signal);
       throw error;
     }
   } finally {

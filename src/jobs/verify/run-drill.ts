@@ -40,7 +40,7 @@ export async function runDrill(environment: Environment, logger: Logger, signal:
     ];
     // Server-side apply removes a field that its owner omits, so a failure report repeats the time of the last success.
     const fields = { conditions, ...(lastVerifiedTime === undefined ? {} : { lastVerifiedTime }) };
-    return status.writerOf(config.backup, STATUS_OWNERS.drill).settle(fields, signal);
+    return status.writerOf(config.backup, STATUS_OWNERS.drill).writeResult(fields, signal);
   };
   try {
     const message = await testRestore(config, before, signal);

@@ -19,7 +19,7 @@ export function checkQuorumLoss(request: RestoreRequest, cluster: ClusterFacts):
     return { reason: 'MembersReady', message };
   }
   const usable = cluster.survivors
-    .filter(({ isHeld, rolledBackFrom, isCopy }) => isHeld && rolledBackFrom === undefined && !isCopy)
+    .filter(({ isFenced, rolledBackFrom, isCopy }) => isFenced && rolledBackFrom === undefined && !isCopy)
     .map(({ name }) => name);
   if (request.survivor === NEWEST && usable.length >= cluster.quorumSize) {
     const message = `${usable.join(', ')} have their data and can form a quorum, so they resume without any loss. To recover anyway, name one of them as the survivor.`;

@@ -17,7 +17,7 @@ function chooseWhenFenced(running: Running): RestoreAction {
     return abort(running, objection);
   }
   const requested = request?.survivor ?? NEWEST;
-  const stopped = cluster.survivors.filter(({ isHeld }) => isHeld);
+  const stopped = cluster.survivors.filter(({ isFenced }) => isFenced);
   const awaited = (active.fenced ?? []).filter(
     (name) => (requested === NEWEST || name === requested) && !stopped.some((each) => each.name === name),
   );

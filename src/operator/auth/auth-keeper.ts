@@ -51,7 +51,7 @@ export type AuthEnd =
   | Extract<SecretsFailure, { kind: 'forbidden' | 'name-taken' }>;
 
 export type AuthKept = {
-  readonly end: AuthEnd;
+  readonly outcome: AuthEnd;
   /** The changes that this reconcile applied. */
   readonly changes: readonly AuthChange[];
   readonly againAtMs: number;
@@ -71,7 +71,9 @@ const NO_PASSWORDS: Passwords = { byUser: new Map(), problems: [] };
 type ClusterState = {
   readonly cache: AuthMemory;
   /** The last result, which is reused for the same request until `againAtMs`. */
-  lastResult: { readonly requestKey: string; readonly end: AuthEnd; readonly againAtMs: number } | undefined;
+  lastResult:
+    | { readonly requestKey: string; readonly outcome: AuthEnd; readonly againAtMs: number }
+    | undefined;
   failingSinceMs: number | undefined;
 };
 
@@ -87,24 +89,24 @@ export class AuthKeeper {
    * Makes the users, roles and authentication of one cluster match the spec, using a limited number of calls. Never
    * throws. Once everything matches, etcd is checked again after a minute, or when the request changes.
    */
-  async keep(cluster: AuthOf, signal: AbortSignal): Promise<AuthKept> {
+  async reconcile(cluster: AuthOf, signal: AbortSignal): Promise<AuthKept> {
     const state = this.#stateOf(cluster);
     const { lastResult } = state;
     const requestKey = JSON.stringify([cluster.auth ?? null, cluster.mayEnable]);
     if (lastResult?.requestKey === requestKey && this.#deps.nowMs() < lastResult.againAtMs) {
-      return { end: lastResult.end, changes: [], againAtMs: lastResult.againAtMs };
+      return { outcome: lastResult.outcome, changes: [], againAtMs: lastResult.againAtMs };
     }
     state.lastResult = undefined;
     const changes: AuthChange[] = [];
-    const end = this.#applyGracePeriod(
+    const outcome = this.#applyGracePeriod(
       state,
       await this.#tryReconcile(cluster, state.cache, changes, signal),
     );
-    const againAtMs = this.#deps.nowMs() + REQUEUE_MS[end.kind];
-    if (end.kind === 'on' || end.kind === 'off') {
-      state.lastResult = { requestKey, end, againAtMs };
+    const againAtMs = this.#deps.nowMs() + REQUEUE_MS[outcome.kind];
+    if (outcome.kind === 'on' || outcome.kind === 'off') {
+      state.lastResult = { requestKey, outcome, againAtMs };
     }
-    return { end, changes, againAtMs };
+    return { outcome, changes, againAtMs };
   }
 
   /** Drops the cached state of a deleted cluster. */
@@ -160,14 +162,14 @@ export class AuthKeeper {
   }
 
   /** Hides a failure until it has lasted for `FAILURE_GRACE_MS`. */
-  #applyGracePeriod(state: ClusterState, end: AuthEnd): AuthEnd {
-    if (end.kind !== 'delayed') {
+  #applyGracePeriod(state: ClusterState, outcome: AuthEnd): AuthEnd {
+    if (outcome.kind !== 'delayed') {
       state.failingSinceMs = undefined;
-      return end;
+      return outcome;
     }
     const nowMs = this.#deps.nowMs();
     state.failingSinceMs ??= nowMs;
-    return nowMs - state.failingSinceMs < FAILURE_GRACE_MS ? { kind: 'unknown' } : end;
+    return nowMs - state.failingSinceMs < FAILURE_GRACE_MS ? { kind: 'unknown' } : outcome;
   }
 }
 
@@ -182,13 +184,13 @@ const REQUEUE_MS: Readonly<Record<AuthEnd['kind'], number>> = {
   unfinished: 0,
 };
 
-function authOutcomeOf(end: VisitEnd, { problems }: Passwords): AuthEnd {
-  switch (end.kind) {
+function authOutcomeOf(outcome: VisitEnd, { problems }: Passwords): AuthEnd {
+  switch (outcome.kind) {
     case 'on':
-      return { ...end, problems };
+      return { ...outcome, problems };
     case 'unanswered':
-      return { kind: 'delayed', why: end.why };
+      return { kind: 'delayed', why: outcome.why };
     default:
-      return end;
+      return outcome;
   }
 }

@@ -26,7 +26,7 @@ export type BackupOptions = {
   /** Returns the cached version mark of a CronJob, ServiceAccount, Role or RoleBinding. */
   readonly childOf: (type: ResourceType, namespace: string, name: string) => LiveMark | undefined;
   /** Receives the health of each schedule, for the status and the metrics of its cluster. */
-  readonly schedules: Pick<KnownSchedules, 'note' | 'forget'>;
+  readonly schedules: Pick<KnownSchedules, 'record' | 'forget'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly logger: Logger;
   readonly clock: Clock;

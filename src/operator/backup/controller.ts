@@ -28,8 +28,8 @@ type BackupControllerOptions = BackupOptions & {
   /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly random: () => number;
-  readonly onNews: (type: ResourceType, notification: FollowNews) => void;
-  readonly onQueueNews: (notification: QueueNews) => void;
+  readonly onNotification: (type: ResourceType, notification: FollowNews) => void;
+  readonly onQueueNotification: (notification: QueueNews) => void;
 };
 
 type BackupController = {
@@ -42,7 +42,7 @@ type BackupController = {
 const WORKERS = 2;
 
 export function createBackupController(options: BackupControllerOptions): BackupController {
-  const { reader, namespaces, clock, random, onNews } = options;
+  const { reader, namespaces, clock, random, onNotification } = options;
   const { deps, forget, reconcile } = createReconciler(options);
   const watch = <T extends OfCluster>(
     type: ResourceType,
@@ -57,9 +57,9 @@ export function createBackupController(options: BackupControllerOptions): Backup
         clock,
         random,
         type,
-        keep: transform,
+        transform,
         labelSelector,
-        onNews: (notification) => onNews(type, notification),
+        onNotification: (notification) => onNotification(type, notification),
       },
       onChange,
     );
@@ -98,7 +98,7 @@ export function createBackupController(options: BackupControllerOptions): Backup
     };
     return reconcile(backup, workloads, signal);
   };
-  const common = { workers: WORKERS, clock, random, onNews: options.onQueueNews };
+  const common = { workers: WORKERS, clock, random, onNotification: options.onQueueNotification };
   const queue = createWorkQueue({ ...common, work });
   const cleanupQueue = createWorkQueue({
     ...common,

@@ -24,12 +24,12 @@ type SafetyBackupRequest = {
    * The ID of the operation that waits for the backup, such as `end-1a2b3c4d`. It is part of the backup's name, so it
    * must be the same in every call.
    */
-  readonly occasion: string;
+  readonly operationId: string;
   /**
    * The EtcdBackup whose store is used. If undefined, the store of one of the cluster's schedules is used, if there is
    * any.
    */
-  readonly like: string | undefined;
+  readonly templateName: string | undefined;
   readonly nowMs: number;
 };
 
@@ -39,10 +39,10 @@ const BACKUPS_MAX = 500;
 /** Creates the backup if it does not exist, and returns its status. Returns undefined if no store is known. */
 export async function makeLastBackup(
   { reader, records }: LastBackupDeps,
-  { namespace, cluster, occasion, like, nowMs }: SafetyBackupRequest,
+  { namespace, cluster, operationId, templateName, nowMs }: SafetyBackupRequest,
   signal: AbortSignal,
 ): Promise<LastBackup | undefined> {
-  const name = lastBackupName(cluster, occasion);
+  const name = lastBackupName(cluster, operationId);
   const found = await reader.read(ETCD_BACKUP, { namespace, name }, signal);
   if (found.kind === 'done') {
     const createdAtMs = Date.parse(found.value.metadata.creationTimestamp ?? '');
@@ -51,7 +51,7 @@ export async function makeLastBackup(
   if (found.kind !== 'not-found') {
     return statusAfterFailure(found);
   }
-  const template = await findTemplate(reader, { namespace, cluster, like }, signal);
+  const template = await findTemplate(reader, { namespace, cluster, templateName }, signal);
   if (template === undefined || 'kind' in template) {
     return template;
   }
@@ -72,15 +72,15 @@ function statusAfterFailure(failure: Failure): LastBackup {
 
 async function findTemplate(
   reader: LastBackupDeps['reader'],
-  { namespace, cluster, like }: Pick<SafetyBackupRequest, 'namespace' | 'cluster' | 'like'>,
+  { namespace, cluster, templateName }: Pick<SafetyBackupRequest, 'namespace' | 'cluster' | 'templateName'>,
   signal: AbortSignal,
 ): Promise<KeptBackup | LastBackup | undefined> {
-  if (like !== undefined) {
-    const found = await reader.read(ETCD_BACKUP, { namespace, name: like }, signal);
+  if (templateName !== undefined) {
+    const found = await reader.read(ETCD_BACKUP, { namespace, name: templateName }, signal);
     return found.kind === 'not-found'
       ? {
           kind: 'given-up',
-          why: `EtcdBackup ${like}, which specifies the store, does not exist in this namespace`,
+          why: `EtcdBackup ${templateName}, which specifies the store, does not exist in this namespace`,
         }
       : templateIn(found);
   }

@@ -59,7 +59,7 @@ export async function reconcileSchedule(
     deps.schedules.forget(clusterKey, name);
   } else {
     const predecessor = predecessorText(backup, cluster);
-    deps.schedules.note(clusterKey, {
+    deps.schedules.record(clusterKey, {
       ...{ name, createdAtMs, isContinuous: spec.continuous !== undefined && cluster?.isHibernated !== true },
       lastSuccessMs: lastSuccessMsOf(backup, cluster),
       lastVerifiedMs: Date.parse(backup.status.lastVerifiedTime ?? '') || undefined,

@@ -60,7 +60,7 @@ export function clusterMetrics(nowMs: () => number, registers: Registry[]): Metr
   addCertificateGauges(addGauge, nowMs);
   addScheduleGauges(addGauge);
   return {
-    showCluster: ({ namespace, cluster, members, isHealthy }) => {
+    setCluster: ({ namespace, cluster, members, isHealthy }) => {
       size.set({ namespace, cluster }, members);
       if (isHealthy === undefined) {
         health.remove({ namespace, cluster });
@@ -68,12 +68,12 @@ export function clusterMetrics(nowMs: () => number, registers: Registry[]): Metr
         health.set({ namespace, cluster }, isHealthy ? 1 : 0);
       }
     },
-    showFigures: (namespace, cluster, figures) => {
+    setStats: (namespace, cluster, figures) => {
       const before = clusters.get(keyOf(namespace, cluster))?.learningSinceMs;
       update(namespace, cluster, { figures, learningSinceMs: learnersSince(figures, before) });
     },
-    showSchedules: (namespace, cluster, schedules) => update(namespace, cluster, { schedules }),
-    showCertificates: (namespace, cluster, expiries) => update(namespace, cluster, { expiries }),
+    setSchedules: (namespace, cluster, schedules) => update(namespace, cluster, { schedules }),
+    setCertificates: (namespace, cluster, expiries) => update(namespace, cluster, { expiries }),
     forgetCluster: (namespace, cluster) => {
       size.remove({ namespace, cluster });
       health.remove({ namespace, cluster });
@@ -125,7 +125,7 @@ function addClusterGauges(addGauge: AddGauge): void {
     addGauge(`quorate_cluster_${name}`, help, ({ figures }) =>
       figures === undefined ? [] : [[{}, of(figures)]],
     );
-  add('members_wanted', 'Desired number of members (spec.size).', ({ wanted }) => wanted);
+  add('members_wanted', 'Desired number of members (spec.size).', ({ desiredSize }) => desiredSize);
   add('members_listed', 'Number of members in the etcd member list.', ({ listed }) => listed);
   add('members_voting', 'Number of voting members.', ({ voting }) => voting);
   add('members_serving', 'Number of members that are serving clients.', ({ serving }) => serving);

@@ -50,7 +50,7 @@ export async function reconcileCluster(
     deps.incarnations.forget(key);
     return { kind: 'done' };
   }
-  if (deps.incarnations.isAnother(key, observed.uid)) {
+  if (deps.incarnations.wasRecreated(key, observed.uid)) {
     forget(deps, key);
   }
   const { clusterDomain } = deps.settings;
@@ -185,7 +185,7 @@ function forget(deps: ReconcileDeps, key: string): void {
   deps.own.forget(key);
   deps.encryption.identities.forget(key);
   deps.encryption.certificates.forget(key);
-  deps.auth.keeper.forget(key);
+  deps.auth.reconciler.forget(key);
   deps.warnings.forget(key);
   deps.report.metrics.forgetCluster(namespace, name);
 }

@@ -13,8 +13,8 @@ type RestoreControllerOptions = RestoreDeps & {
   /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly random: () => number;
-  readonly onNews: (type: ResourceType, notification: FollowNews) => void;
-  readonly onQueueNews: (notification: QueueNews) => void;
+  readonly onNotification: (type: ResourceType, notification: FollowNews) => void;
+  readonly onQueueNotification: (notification: QueueNews) => void;
 };
 
 type RestoreController = {
@@ -27,15 +27,15 @@ type RestoreController = {
 const WORKERS = 2;
 
 export function createRestoreController(options: RestoreControllerOptions): RestoreController {
-  const { reader, namespaces, clock, random, onNews } = options;
+  const { reader, namespaces, clock, random, onNotification } = options;
   const clusterOf = ({ namespace, spec }: CachedRestore): string => `${namespace}/${spec.clusterName}`;
   const restores = createReflector<CachedRestore>({
     ...{ reader, namespaces, clock, random },
     type: ETCD_RESTORE,
-    keep: readRestore,
+    transform: readRestore,
     onChange: (change) =>
       void queue.add(clusterOf((change.kind === 'removed' ? change.old : change.now).value)),
-    onNews: (notification) => onNews(ETCD_RESTORE, notification),
+    onNotification: (notification) => onNotification(ETCD_RESTORE, notification),
   });
   const restoresOf = (key: string): readonly CachedRestore[] =>
     restores
@@ -44,7 +44,7 @@ export function createRestoreController(options: RestoreControllerOptions): Rest
       .filter((restore) => clusterOf(restore) === key)
       .toSorted((a, b) => a.createdAtMs - b.createdAtMs || a.name.localeCompare(b.name));
   const queue = createWorkQueue({
-    ...{ workers: WORKERS, clock, random, onNews: options.onQueueNews },
+    ...{ workers: WORKERS, clock, random, onNotification: options.onQueueNotification },
     work: (key, signal) => reconcileRestores(options, key, restoresOf(key), signal),
   });
   return {

@@ -104,7 +104,11 @@ async function isSafetyBackupRunning(
   if (state !== 'BackingUp') {
     return false;
   }
-  const occasion = occasionOf('before-restore', uid);
-  const backup = await makeLastBackup(deps, { namespace, cluster, occasion, like: undefined, nowMs }, signal);
+  const operationId = occasionOf('before-restore', uid);
+  const backup = await makeLastBackup(
+    deps,
+    { namespace, cluster, operationId, templateName: undefined, nowMs },
+    signal,
+  );
   return backup?.kind === 'under-way';
 }

@@ -31,7 +31,7 @@ export class CertificateKeeper {
    * Updates the Secrets of one cluster, advancing a rotation by at most one step. Never throws. If nothing is left to
    * do, the result is cached until `againAtMs`, or until an agent's report or the spec changes.
    */
-  async keep(cluster: CertificatesOf, signal: AbortSignal): Promise<Keeping> {
+  async reconcile(cluster: CertificatesOf, signal: AbortSignal): Promise<Keeping> {
     const key = keyOf(cluster.namespace, cluster.names.cluster);
     const inputKey = inputKeyOf(cluster);
     const cached = this.#cachedResults.get(key);
@@ -74,9 +74,9 @@ export class CertificateKeeper {
 }
 
 /** Returns a cache key of all inputs to the result, except for the Secrets and the time. */
-function inputKeyOf({ statuses, tls, users, hosts, request, isHeld, isInUse }: CertificatesOf): string {
+function inputKeyOf({ statuses, tls, users, hosts, request, isRenewOnly, isInUse }: CertificatesOf): string {
   const reported = statuses.map((status) =>
     status === undefined ? null : [status.peerUrl, status.certificates],
   );
-  return JSON.stringify([tls, users, hosts, request, isHeld, isInUse, reported]);
+  return JSON.stringify([tls, users, hosts, request, isRenewOnly, isInUse, reported]);
 }

@@ -25,7 +25,7 @@ export type CertificatesOf = {
   /** Whether members are running with certificates. If so, they would not trust a CA that replaces a lost one. */
   readonly isInUse: boolean;
   /** Whether existing certificates are only renewed and nothing else is changed, as in a paused cluster. */
-  readonly isHeld: boolean;
+  readonly isRenewOnly: boolean;
   /** Returns the metadata for the object `name`. */
   readonly metadataOf: (name: string) => AppliedMetadata;
 };
@@ -46,6 +46,6 @@ export type Kept = {
   readonly problem: Unusable['problem'] | undefined;
   readonly expiries: readonly Expiry[];
   /** The default Secret names that another owner has taken, so that the cluster's Secrets use fallback names. */
-  readonly aside: readonly string[];
+  readonly takenNames: readonly string[];
   readonly againAtMs: number;
 };

@@ -17,7 +17,7 @@ export type ClusterCa = {
    * What members trust if their certificates are user-provided. Undefined if the cluster's own CA signs all
    * certificates.
    */
-  readonly given: ProvidedTrust | undefined;
+  readonly provided: ProvidedTrust | undefined;
 };
 
 export type ProvidedTrust = {
@@ -70,7 +70,7 @@ export function ownBundleOf({ current, next, previous }: ClusterCa): string {
  * so that etcd accepts its agent even if member certificates are user-provided.
  */
 export function trustBundleOf(ca: ClusterCa, side: Side): string {
-  const { given: provided } = ca;
+  const { provided } = ca;
   const own = certificatesIn(ownBundleOf(ca));
   const external = certificatesIn(provided?.bundle ?? '');
   switch (side) {

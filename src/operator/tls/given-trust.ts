@@ -40,7 +40,7 @@ export function advanceTrust(options: TrustWish): {
   readonly step: RotationStep;
 } {
   const { nowMs, ca, desired, stored } = options;
-  const { given: provided } = ca;
+  const { provided } = ca;
   if (desired === 'unknown' || (desired === 'own' && provided === undefined)) {
     return { ca, step: { kind: 'rest' } };
   }
@@ -58,7 +58,7 @@ export function advanceTrust(options: TrustWish): {
     isRenewOnly: options.isRenewOnly,
   });
   const next = trustAfter(step, options);
-  return { ca: next === provided ? ca : { ...ca, given: next }, step };
+  return { ca: next === provided ? ca : { ...ca, provided: next }, step };
 }
 
 /**
@@ -82,7 +82,7 @@ export function chooseLeaf(
 }
 
 function trustAfter(step: RotationStep, { nowMs, ca, desired }: TrustWish): ProvidedTrust | undefined {
-  const { given: provided } = ca;
+  const { provided } = ca;
   const external = typeof desired === 'object' ? desired.certificates.ca : '';
   switch (step.kind) {
     case 'begin':
@@ -102,7 +102,7 @@ function trustAfter(step: RotationStep, { nowMs, ca, desired }: TrustWish): Prov
   }
 }
 
-function trustedNow({ given: provided }: ClusterCa): readonly string[] {
+function trustedNow({ provided }: ClusterCa): readonly string[] {
   return provided === undefined
     ? [OWN]
     : [...fingerprintsOf(provided.bundle), ...(provided.isWithOwn ? [OWN] : [])];
@@ -130,7 +130,7 @@ function sharesCa({ ca, desired, stored }: TrustWish, side: GivenSide): boolean 
   }
   return (
     typeof desired === 'object' &&
-    certificatesIn(ca.given?.bundle ?? '').some(
+    certificatesIn(ca.provided?.bundle ?? '').some(
       (ca) => leadsTo(pair.certificate, ca) && leadsTo(desired.certificates[side].certificate, ca),
     )
   );

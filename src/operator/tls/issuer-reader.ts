@@ -63,7 +63,7 @@ async function readSide(
 ): Promise<IssuedSide> {
   const { issuer, caSecret } = source;
   const { name, secret } = await findSecret(deps, side, request, signal);
-  const rejection = request.isHeld
+  const rejection = request.isRenewOnly
     ? undefined
     : await requestCertificate(deps, source, { side, name, secret }, request, signal);
   const issued = secret === undefined ? new Map<string, string>() : dataIn(secret);

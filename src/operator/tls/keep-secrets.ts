@@ -73,7 +73,7 @@ export async function keepSecrets(
   }
   // Members without certificates wait for the user-provided ones. All other certificates are still renewed.
   const isWaiting = sourceResult.kind === 'unusable' && !hasAllSides(storedSecrets);
-  const isRenewOnly = cluster.isHeld || isWaiting;
+  const isRenewOnly = cluster.isRenewOnly || isWaiting;
   const isMissing = storedSecrets.ca !== undefined && storedSecrets.caFrom === 'leaves';
   const missingSinceMs = isMissing ? (cache.missingSinceMs ?? deps.nowMs()) : undefined;
   const advanced = await advance(deps, {
@@ -122,7 +122,7 @@ async function observeSecrets(
 
 /** Returns why a cluster without a CA cannot get one now. */
 function whyCaCannotBeCreated(
-  { isInUse, isHeld, names, namespace }: CertificatesOf,
+  { isInUse, isRenewOnly: isHeld, names, namespace }: CertificatesOf,
   { storedSecrets, sourceResult }: Observed,
 ) {
   if (storedSecrets.ca !== undefined) {
@@ -170,7 +170,7 @@ function resultOf(
     trustStep,
     problem: 'problem' in sourceResult ? sourceResult.problem : undefined,
     expiries: [authority, ...leaves.expiries],
-    aside: desiredLeaves.map(({ secret }) => secret).filter((name) => secrets.nameOf(name) !== name),
+    takenNames: desiredLeaves.map(({ secret }) => secret).filter((name) => secrets.nameOf(name) !== name),
     againAtMs: Math.min(nowMs() + pollMs, leaves.againAtMs),
   };
 }

@@ -57,7 +57,7 @@ export class OperatorIdentities {
   }
 
   /** Sets the CA of the cluster. If the CA has no signing key, the operator keeps using the certificate that it has. */
-  async take(key: string, authority: Authority): Promise<void> {
+  async setAuthority(key: string, authority: Authority): Promise<void> {
     const known = this.#known.get(key);
     const trust = trustBundleOf(authority.ca, 'agent');
     const operator = await this.#ensureIssued(known?.operator, OPERATOR_NAME, authority, trust);
@@ -105,7 +105,7 @@ export class OperatorIdentities {
       this.#known.get(key)?.authority ??
       (await this.#read(namespace, cluster, signal).catch(() => undefined));
     if (authority !== undefined) {
-      await this.take(key, authority).catch(() => undefined);
+      await this.setAuthority(key, authority).catch(() => undefined);
     }
   }
 

@@ -40,7 +40,7 @@ export async function advanceOwn(deps: OwnCaDeps, options: OwnCaOptions): Promis
   });
   if (stored === undefined) {
     const current = await nextCa(deps, provided, nowMs);
-    const unset = { next: undefined, previous: undefined, given: undefined };
+    const unset = { next: undefined, previous: undefined, provided: undefined };
     return { ca: { ...unset, current, sinceMs: nowMs, answered: request }, step };
   }
   return { ca: await applyStep(step, deps, options, stored), step };

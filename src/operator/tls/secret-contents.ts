@@ -27,7 +27,7 @@ export function readCa(secret: LiveObject): ClusterCa | undefined {
     previous: certificatesIn(data.get('previous.crt') ?? '').join('') || undefined,
     sinceMs: timeIn(annotations[SINCE_ANNOTATION]),
     answered: annotations[ANSWERED_ANNOTATION] ?? '',
-    given:
+    provided:
       ca === ''
         ? undefined
         : {
@@ -61,7 +61,7 @@ export function withoutKey(leaves: ReadonlyMap<LeafName, LiveObject>): ClusterCa
     previous: trusted.find((each) => each !== signer),
     sinceMs: 0,
     answered: '',
-    given:
+    provided:
       external.length === 0
         ? undefined
         : { bundle: external.join(''), isWithOwn: byPeers.length > external.length, sinceMs: 0 },
@@ -81,7 +81,7 @@ export function withoutKeyOf(ca: ClusterCa, providedCertificate: string | undefi
 
 /** Builds the Secret that stores the CAs. */
 export function caSecretOf(metadata: AppliedMetadata, ca: ClusterCa): KubeObject {
-  const { current, next, previous, sinceMs, answered, given: provided } = ca;
+  const { current, next, previous, sinceMs, answered, provided } = ca;
   return secretOf(
     {
       ...metadata,

@@ -12,7 +12,7 @@ export type SourceAsker = {
   readonly hosts: readonly string[];
   readonly metadataOf: (name: string) => AppliedMetadata;
   /** Whether new requests to cert-manager are suspended. Certificates that it renews automatically are still used. */
-  readonly isHeld: boolean;
+  readonly isRenewOnly: boolean;
 };
 
 export type SourceReaderDeps = {

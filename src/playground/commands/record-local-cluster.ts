@@ -11,7 +11,7 @@ type ArchiveOptions = {
   readonly name: string;
   readonly store: BackupStore;
   readonly maxLagMs: number;
-  readonly onNews: (news: ArchiveNews) => void;
+  readonly onNotification: (news: ArchiveNews) => void;
 };
 
 /**
@@ -19,7 +19,7 @@ type ArchiveOptions = {
  * @throws StoreError if a retry cannot fix the error
  */
 export async function recordLocalCluster(
-  { folder, name, store, maxLagMs, onNews }: ArchiveOptions,
+  { folder, name, store, maxLagMs, onNotification }: ArchiveOptions,
   signal: AbortSignal,
 ): Promise<void> {
   const apis = openBackupApis();
@@ -33,7 +33,7 @@ export async function recordLocalCluster(
         maxLagMs,
         // Fetch the endpoints each time, because the members can change.
         clientUrls: async (callSignal) => statusReportOf(await fetchSnapshot(folder, callSignal)).endpoints,
-        onNews,
+        onNotification,
       },
       { name, namespace: null, uid: null, generation: 1, schedule: null },
       signal,

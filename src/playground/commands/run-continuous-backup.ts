@@ -42,14 +42,14 @@ export function runContinuousBackup(
     const store = await openStore(settings);
     let state = NO_ARCHIVE;
     try {
-      const onNews = (notification: ArchiveNews): void => {
+      const onNotification = (notification: ArchiveNews): void => {
         state = afterNews(state, notification);
         const line = lineOf(notification);
         if (line !== undefined) {
           process.stderr.write(`${line}\n`);
         }
       };
-      await recordLocalCluster({ folder, name, store, maxLagMs: MAX_LAG_MS, onNews }, signal);
+      await recordLocalCluster({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal);
     } finally {
       await store.close();
     }

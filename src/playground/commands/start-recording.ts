@@ -28,7 +28,7 @@ export function startRecording(folder: string, version: EtcdVersion, etcd: EtcdB
   const begun = Promise.withResolvers<bigint>();
   let state = NO_ARCHIVE;
   let nextNotification = Promise.withResolvers<void>();
-  const onNews = (each: ArchiveNews): void => {
+  const onNotification = (each: ArchiveNews): void => {
     state = afterNews(state, each);
     if (each.kind === 'follows') {
       begun.resolve(state.newestRevision ?? 0n);
@@ -39,7 +39,7 @@ export function startRecording(folder: string, version: EtcdVersion, etcd: EtcdB
   const opened = openStore({ kind: 'folder', folder: join(folder, BACKUPS) });
   const named = fetchSnapshot(folder, signal).then(({ name }) => name);
   const running = Promise.all([opened, named]).then(([store, name]) =>
-    recordLocalCluster({ folder, name, store, maxLagMs: MAX_LAG_MS, onNews }, signal),
+    recordLocalCluster({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal),
   );
   running.catch(begun.reject);
   return {

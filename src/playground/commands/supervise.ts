@@ -22,7 +22,7 @@ export async function supervise(options: SuperviseOptions, etcd: EtcdBinaries): 
   const view = plainView((line) => process.stdout.write(line), Date.now());
   const print = (entry: TimelineEntry | undefined): void => {
     if (entry !== undefined) {
-      view.noteEntry(entry);
+      view.addEntry(entry);
     }
   };
   const stopping = new AbortController();

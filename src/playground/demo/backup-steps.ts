@@ -82,7 +82,7 @@ export class BackupSteps {
     const last = ledger.acknowledged.largest;
     const range = [KEY_PREFIX, keyOf(last + 1)] as const;
     const { deleted, revision } = await history.deleteKeys(this.#endpoint(), range, signal);
-    ledger.discarded.noteDeleted(last, revision);
+    ledger.discarded.recordDeleted(last, revision);
     this.#beforeDeletion = revision - 1n;
     return `deleted ${deleted} keys at revision ${revision} (all that the client had written)`;
   }
@@ -103,7 +103,7 @@ export class BackupSteps {
     const { before, after } = await this.#replaceData({ backup, revision, last }, waitUntilHealthy, signal);
     this.#backup = undefined;
     this.#beforeDeletion = undefined;
-    const read = await readBack(api, endpointsOf(watch.board), after, signal);
+    const read = await readBack(api, endpointsOf(watch.states), after, signal);
     if (read.kind === 'unreadable' || read.lost > 0) {
       const why = read.kind === 'unreadable' ? read.why : `${read.lost} of ${after.total} keys are missing`;
       throw new Error(`failed to verify the restore of revision ${revision}: ${why}`);
@@ -148,7 +148,7 @@ export class BackupSteps {
       backup.dataAt(revision, target, signal).then(() => revision);
     await this.#restartWithNewData('Replace', build, waitUntilHealthy, signal, () => {
       const before = ledger.expected();
-      ledger.discarded.noteRestored(revision, last, ledger.acknowledged.largest);
+      ledger.discarded.recordRestored(revision, last, ledger.acknowledged.largest);
       expected = { before, after: ledger.expected() };
     });
     return expected;
@@ -180,7 +180,7 @@ export class BackupSteps {
   /** Wipes all followers and recovers from the leader. The leader has every acknowledged write, so none may be lost. */
   async #recover(waitUntilHealthy: WaitUntilHealthy, signal: AbortSignal): Promise<string> {
     const { cluster, watch, recover } = this.#deps;
-    const members = membersOf(watch.board);
+    const members = membersOf(watch.states);
     const leader = members.find((member) => roleOf(member) === 'leader');
     if (leader === undefined) {
       throw new Error('no member currently reports being the leader');
@@ -199,7 +199,7 @@ export class BackupSteps {
     const { cluster, watch, writer } = this.#deps;
     await this.#backup?.stop();
     cluster.scale(0);
-    while (watch.board.size > 0) {
+    while (watch.states.size > 0) {
       signal.throwIfAborted();
       // Their data will be quarantined, so kill them. Skip Pods that are not being deleted yet, because the kubelet
       // would restart their etcd.
@@ -211,7 +211,7 @@ export class BackupSteps {
   }
 
   #endpoint(): string {
-    const [endpoint] = endpointsOf(this.#deps.watch.board);
+    const [endpoint] = endpointsOf(this.#deps.watch.states);
     if (endpoint === undefined) {
       throw new Error('no member is serving');
     }
@@ -219,6 +219,6 @@ export class BackupSteps {
   }
 }
 
-function terminatingOrdinals({ board }: MemberWatch): readonly number[] {
+function terminatingOrdinals({ states: board }: MemberWatch): readonly number[] {
   return membersOf(board).flatMap(({ ordinal, isDeleting }) => (isDeleting ? [ordinal] : []));
 }

@@ -34,39 +34,39 @@ export class DemoNews {
     this.state = new TourState(steps, start);
   }
 
-  noteEvent(event: ClusterEvent): void {
-    this.watch.noteEvent(event);
+  recordEvent(event: ClusterEvent): void {
+    this.watch.recordEvent(event);
     if (event.kind === 'container-waiting') {
       this.#deadline?.extend(event.delayMs);
     }
     this.#addEntry(entryOfEvent(event, this.#cluster));
   }
 
-  noteLine(ordinal: number, line: AgentLine): void {
-    this.calls.noteLine(line);
+  recordLogLine(ordinal: number, line: AgentLine): void {
+    this.calls.recordLogLine(line);
     const entry = entryOfLine(`${this.#cluster}-${ordinal}`, line, Date.now());
     if (entry !== undefined) {
       this.#addEntry(entry);
     }
   }
 
-  noteGap(gapMs: number): void {
+  recordGap(gapMs: number): void {
     if (gapMs >= GAP_MS_MIN) {
       this.#addMessage('client', `no write was acknowledged for ${Math.round(gapMs)} ms`, 'bad');
     }
   }
 
-  noteUnanswered(endpoint: string, why: string): void {
+  recordUnanswered(endpoint: string, why: string): void {
     // After the first comma, grpc-js lists timing details.
     this.#addMessage('client', `no response from ${endpoint}: ${why.replace(/,.*$/s, '')}`, 'plain');
   }
 
-  noteDeadline(deadline: StepDeadline): void {
+  setDeadline(deadline: StepDeadline): void {
     this.#deadline = deadline;
   }
 
-  noteProgress(index: number, progress: StepProgress): void {
-    this.state.noteProgress(index, progress);
+  recordProgress(index: number, progress: StepProgress): void {
+    this.state.recordProgress(index, progress);
     const step = this.#steps[index]?.text ?? '';
     switch (progress.kind) {
       case 'settling':
@@ -95,7 +95,7 @@ export class DemoNews {
   }
 
   #addEntry(entry: TimelineEntry): void {
-    this.state.noteEntry(entry);
-    this.#view.noteEntry(entry);
+    this.state.addEntry(entry);
+    this.#view.addEntry(entry);
   }
 }

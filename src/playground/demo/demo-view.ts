@@ -6,7 +6,7 @@ import type { PictureState } from './picture-state.ts';
 import type { TimelineEntry } from './timeline.ts';
 
 export type DemoView = {
-  readonly noteEntry: (entry: TimelineEntry) => void;
+  readonly addEntry: (entry: TimelineEntry) => void;
   /** Displays the state that `dashboard` returns, until `stop` is called. */
   readonly start: (dashboard: () => PictureState) => void;
   /** Restores the terminal. It is safe to call twice. */
@@ -21,7 +21,7 @@ export function liveView(stream: ScreenStream, paint: Paint): DemoView {
   const restore = (): void => screen.close();
   let timer: NodeJS.Timeout | undefined;
   return {
-    noteEntry: () => undefined,
+    addEntry: () => undefined,
     start: (dashboard) => {
       screen.open();
       // Restore the terminal regardless of how this process exits.
@@ -44,7 +44,7 @@ const SOURCE_COLUMNS = 8;
 /** Returns a view that prints one line for each entry as it arrives. */
 export function plainView(write: (line: string) => void, startedAtMs: number): DemoView {
   return {
-    noteEntry: ({ atMs, who, text }) => {
+    addEntry: ({ atMs, who, text }) => {
       const seconds = ((atMs - startedAtMs) / 1000).toFixed(1).padStart(SECONDS_COLUMNS);
       write(`${seconds}  ${who.padEnd(SOURCE_COLUMNS)}  ${text}\n`);
     },

@@ -50,12 +50,12 @@ export async function checkInTheEnd(deps: FinalDeps, size: number, signal: Abort
   }
   writer.pause();
   await writer.idle();
-  const endpoints = endpointsOf(watch.board);
+  const endpoints = endpointsOf(watch.states);
   const expected = ledger.expected();
   const undone = ledger.acknowledged.filter((number) => !expected.has(number));
   const read = await readBack(deps.api, endpoints, expected, signal);
   signal.throwIfAborted();
-  const agentRssBytes = membersOf(watch.board).flatMap(({ agentPid }) =>
+  const agentRssBytes = membersOf(watch.states).flatMap(({ agentPid }) =>
     agentPid === null ? [] : [residentBytesOf(agentPid) ?? []].flat(),
   );
   if (read.kind === 'unreadable') {
@@ -96,7 +96,7 @@ export async function clusterIdsSeen(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { names } = cluster.template;
-  const members = membersOf(watch.board);
+  const members = membersOf(watch.states);
   const lists = await Promise.all(
     members.map(({ ordinal }) => peers.localMembers(peerUrlOf(names, ordinal), signal)),
   );

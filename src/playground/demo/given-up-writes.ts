@@ -3,12 +3,12 @@ export class GivenUpWrites {
   #spans: readonly Span[] = [];
 
   /** Records that all writes up to `last` were deleted at `revision`. */
-  noteDeleted(last: number, revision: bigint): void {
+  recordDeleted(last: number, revision: bigint): void {
     this.#spans = [...this.#spans, { first: 1, last, deletedAt: revision }];
   }
 
   /** Records a restore to `revision`, at which `last` was the last write. Later writes up to `newest` are discarded. */
-  noteRestored(revision: bigint, last: number, newest: number): void {
+  recordRestored(revision: bigint, last: number, newest: number): void {
     const remaining = this.#spans.filter(({ deletedAt }) => deletedAt === undefined || deletedAt <= revision);
     this.#spans = [...remaining, { first: last + 1, last: newest, deletedAt: undefined }];
   }

@@ -18,18 +18,18 @@ export class MemberWatch {
   readonly #polls = new Map<string, AbortController>();
   readonly #listeners = new Set<() => void>();
 
-  get board(): MemberBoard {
+  get states(): MemberBoard {
     return this.#states;
   }
 
   /** Records an event. It must be called for every event of the cluster, starting with the first. */
-  noteEvent(event: ClusterEvent): void {
+  recordEvent(event: ClusterEvent): void {
     this.#publish(boardAfter(this.#states, event));
     this.#syncPolls();
   }
 
   /** Records the status of a Pod's agent. Null means that the agent did not respond. */
-  noteStatus(pod: { readonly ordinal: number; readonly podUid: string }, status: AgentStatus | null): void {
+  recordStatus(pod: { readonly ordinal: number; readonly podUid: string }, status: AgentStatus | null): void {
     this.#publish(boardWithStatus(this.#states, pod, status, Date.now()));
   }
 
@@ -112,7 +112,7 @@ export class MemberWatch {
       // Pods with the same ordinal share an address, so the response can still be from the previous Pod.
       const status = result.kind === 'answers' && result.status.podUid === pod.podUid ? result.status : null;
       since = status?.etag;
-      this.noteStatus(pod, status);
+      this.recordStatus(pod, status);
       if (status === null) {
         await pause(RETRY_PAUSE_MS, signal);
       }

@@ -41,7 +41,7 @@ export class MembershipCallCount {
     this.#nowMs = nowMs;
   }
 
-  noteLine(line: AgentLine): void {
+  recordLogLine(line: AgentLine): void {
     const call = membershipCallIn(line)?.call;
     if (call !== undefined) {
       this.#counts = { ...this.#counts, [call]: (this.#counts[call] ?? 0) + 1 };

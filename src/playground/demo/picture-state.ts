@@ -30,7 +30,7 @@ export type PictureState = {
   readonly clusterId: string | null;
   readonly elapsedMs: number;
   /** When the demo started, in milliseconds since the epoch. Timeline times are relative to this. */
-  readonly bornAtMs: number;
+  readonly startedAtMs: number;
   readonly members: readonly PictureMember[];
   readonly steps: readonly PictureStep[];
   readonly writes: WriteTotals & { readonly isPaused: boolean };

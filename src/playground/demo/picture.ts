@@ -84,7 +84,7 @@ const TONE_STYLES: Readonly<Record<Tone, Style | undefined>> = {
 
 function entryLine({ atMs, who, text, tone }: TimelineEntry, state: PictureState): Line {
   const style = TONE_STYLES[tone];
-  const seconds = ((atMs - state.bornAtMs) / 1000).toFixed(1);
+  const seconds = ((atMs - state.startedAtMs) / 1000).toFixed(1);
   return [
     { text: `${fitRight(seconds, TIME_COLUMNS - 2)}  `, style: 'dim' },
     { text: fit(who, nameColumns(state)), style: 'dim' },

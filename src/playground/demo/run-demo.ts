@@ -83,8 +83,8 @@ export async function runDemo(
       agentEntry: deps.agentEntry,
       // Membership calls are counted from the agents' logs.
       agentEnv: { QUORATE_LOG_LEVEL: 'info' },
-      onEvent: (event) => router.noteEvent(event),
-      onAgentLine: (ordinal, line) => router.noteLine(ordinal, line),
+      onEvent: (event) => router.recordEvent(event),
+      onAgentLine: (ordinal, line) => router.recordLogLine(ordinal, line),
     },
     { findEtcd: () => Promise.resolve(deps.etcdPath), environment: deps.environment },
     signal,
@@ -128,9 +128,9 @@ function partsOf(router: DemoNews, opened: AsyncDisposableStack): Parts {
     api,
     ledger,
     nowMs: () => performance.now(),
-    endpoints: () => endpointsOf(router.watch.board),
-    onGap: (gapMs) => router.noteGap(gapMs),
-    onUnanswered: (endpoint, why) => router.noteUnanswered(endpoint, why),
+    endpoints: () => endpointsOf(router.watch.states),
+    onGap: (gapMs) => router.recordGap(gapMs),
+    onUnanswered: (endpoint, why) => router.recordUnanswered(endpoint, why),
   });
   return {
     ledger,
@@ -147,7 +147,7 @@ function partsOf(router: DemoNews, opened: AsyncDisposableStack): Parts {
 function dashboardStateOf(cluster: LocalCluster, router: DemoNews, { ledger, writer }: Parts): PictureState {
   const nowMs = performance.now();
   const writes = { ...ledger.totals(nowMs), isPaused: writer.isPaused };
-  return router.state.picture(cluster, router.watch.board, writes, nowMs);
+  return router.state.toDashboardState(cluster, router.watch.states, writes, nowMs);
 }
 
 async function runStepsAndCheck(
@@ -170,12 +170,12 @@ async function runStepsAndCheck(
     cluster,
     watch,
     calls,
-    bornMs: startedMs,
+    demoStartedMs: startedMs,
     random: createRandom(options.seed),
     nowMs: () => performance.now(),
     settle: options.settle,
-    onProgress: (index, progress) => router.noteProgress(index, progress),
-    onDeadline: (deadline) => router.noteDeadline(deadline),
+    onProgress: (index, progress) => router.recordProgress(index, progress),
+    onDeadline: (deadline) => router.setDeadline(deadline),
     afterStep: recordClusterIds,
   };
   const steps = await runTour(options.steps, deps, signal);
@@ -239,6 +239,6 @@ function reportOf(
 /** Stops the cluster. Unless the data is kept, it kills etcd instead of waiting for a graceful stop. */
 async function stopCluster(cluster: LocalCluster, { watch }: DemoNews, keep: boolean): Promise<void> {
   const stopped = cluster.stop();
-  killEtcds(cluster, keep ? [] : watch.board.keys());
+  killEtcds(cluster, keep ? [] : watch.states.keys());
   await stopped;
 }

@@ -18,7 +18,7 @@ export type StepDeps = {
   readonly maintenance: MaintenanceApi;
   readonly random: Random;
   /** Resolves when the cluster is fully healthy. It is used for waits within a step. */
-  readonly untilWhole: (signal: AbortSignal) => Promise<void>;
+  readonly waitUntilHealthy: (signal: AbortSignal) => Promise<void>;
   /** Called with the ordinal of the member that the step selected. */
   readonly onChosen: (ordinal: number) => void;
 };
@@ -89,7 +89,7 @@ async function disruptMember(step: MemberStep, deps: StepDeps, signal: AbortSign
 }
 
 async function roll(deps: StepDeps, signal: AbortSignal): Promise<void> {
-  const waiting = new Set(deps.watch.board.keys());
+  const waiting = new Set(deps.watch.states.keys());
   while (waiting.size > 0) {
     const leader = await findLeader(addresses(deps), deps.maintenance, signal);
     const others = [...waiting].filter((ordinal) => ordinal !== leader);
@@ -97,13 +97,13 @@ async function roll(deps: StepDeps, signal: AbortSignal): Promise<void> {
     waiting.delete(next);
     deps.onChosen(next);
     await unlessAborted(deps.cluster.deletePod(next), signal);
-    await deps.untilWhole(signal);
+    await deps.waitUntilHealthy(signal);
   }
 }
 
 function addresses({ watch, cluster }: StepDeps): readonly MemberAddress[] {
   const { names } = cluster.template;
-  return membersOf(watch.board).map(({ ordinal }) => ({ ordinal, clientUrl: clientUrlOf(names, ordinal) }));
+  return membersOf(watch.states).map(({ ordinal }) => ({ ordinal, clientUrl: clientUrlOf(names, ordinal) }));
 }
 
 async function waitForMember(
@@ -112,7 +112,7 @@ async function waitForMember(
   condition: (member: SeenMember | undefined) => boolean,
   signal: AbortSignal,
 ): Promise<void> {
-  while (!condition(watch.board.get(ordinal))) {
+  while (!condition(watch.states.get(ordinal))) {
     signal.throwIfAborted();
     await watch.changed(signal);
   }

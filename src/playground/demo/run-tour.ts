@@ -21,7 +21,7 @@ export type TourDeps = Pick<StepDeps, 'cluster' | 'watch' | 'writer' | 'maintena
   readonly calls: MembershipCallCount;
   readonly nowMs: () => number;
   /** When the cluster was requested, which is the start of the `form` step. */
-  readonly bornMs: number;
+  readonly demoStartedMs: number;
   /** Whether to wait before a step until etcd accepts membership changes. */
   readonly settle: boolean;
   readonly onProgress: (index: number, progress: StepProgress) => void;
@@ -78,7 +78,7 @@ async function settle(step: Step, index: number, deps: TourDeps, signal: AbortSi
   if (!deps.settle || step.kind === 'form' || step.kind === 'wait' || isBackupStep(step)) {
     return 0;
   }
-  const youngestMs = Math.max(0, ...membersOf(deps.watch.board).map((each) => each.etcdServesSinceMs ?? 0));
+  const youngestMs = Math.max(0, ...membersOf(deps.watch.states).map((each) => each.etcdServesSinceMs ?? 0));
   const leftMs = youngestMs + SETTLE_MS - Date.now();
   if (leftMs <= 0) {
     return 0;
@@ -99,7 +99,7 @@ async function measureStep(
   const { ledger, calls, cluster, nowMs } = deps;
   ledger.beginStep();
   calls.take();
-  const startedMs = step.kind === 'form' ? deps.bornMs : nowMs();
+  const startedMs = step.kind === 'form' ? deps.demoStartedMs : nowMs();
   const limitMs = limitOf(step, cluster.replicas());
   using deadline = new StepDeadline(limitMs);
   deps.onDeadline(deadline);
@@ -135,13 +135,13 @@ async function runToCompletion(
   deadline: StepDeadline,
   signal: AbortSignal,
 ): Promise<StepOutcome> {
-  const untilWhole = async (limited: AbortSignal): Promise<void> => {
+  const waitUntilHealthy = async (limited: AbortSignal): Promise<void> => {
     await whole(deps, limited);
   };
   try {
     const result = isBackupStep(step)
-      ? await deps.backups.run(step, untilWhole, signal)
-      : await runStep(step, { ...deps, untilWhole, onChosen }, signal).then(() => null);
+      ? await deps.backups.run(step, waitUntilHealthy, signal)
+      : await runStep(step, { ...deps, waitUntilHealthy, onChosen }, signal).then(() => null);
     return { ...(await whole(deps, signal)), result, problem: null };
   } catch (error) {
     const why = deadline.signal.aborted
@@ -166,7 +166,7 @@ export async function whole(
     if (signal.aborted) {
       throw new Error(why);
     }
-    const missing = missingIn(watch.board, desired);
+    const missing = missingIn(watch.states, desired);
     why = missing.join('; ');
     if (missing.length === 0 && desired.length === 0) {
       return { voters: 0, clusterId: null };
@@ -174,7 +174,7 @@ export async function whole(
     if (missing.length === 0) {
       const verification = await proveWhole(members, desired, signal);
       if (verification.kind === 'whole') {
-        await writer.acknowledgedAnew(signal);
+        await writer.waitForNewAcknowledgment(signal);
         return verification;
       }
       why = verification.why;
@@ -194,7 +194,7 @@ function desiredMembers(cluster: LocalCluster): readonly WantedMember[] {
 }
 
 function currentProblems({ cluster, watch }: TourDeps): readonly string[] {
-  return missingIn(watch.board, desiredMembers(cluster));
+  return missingIn(watch.states, desiredMembers(cluster));
 }
 
 function limitOf(step: Step, replicas: number): number {

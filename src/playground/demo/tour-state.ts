@@ -24,12 +24,12 @@ export class TourState {
     this.#startedMs = start.monotonicMs;
   }
 
-  noteEntry(entry: TimelineEntry): void {
+  addEntry(entry: TimelineEntry): void {
     this.#timeline.push(entry);
     this.#timeline.splice(0, this.#timeline.length - TIMELINE_MAX);
   }
 
-  noteProgress(index: number, progress: StepProgress): void {
+  recordProgress(index: number, progress: StepProgress): void {
     const step = this.#steps[index];
     if (step !== undefined) {
       step.progress = progress;
@@ -40,7 +40,7 @@ export class TourState {
   }
 
   /** Returns the dashboard state at `nowMs` on the monotonic clock. */
-  picture(
+  toDashboardState(
     cluster: Pick<LocalCluster, 'template' | 'replicas'>,
     states: MemberBoard,
     writes: PictureState['writes'],
@@ -56,7 +56,7 @@ export class TourState {
         members.find(({ status }) => status?.etcd.clusterId)?.status?.etcd.clusterId ??
         null,
       elapsedMs: nowMs - this.#startedMs,
-      bornAtMs: this.#startedAtMs,
+      startedAtMs: this.#startedAtMs,
       members: members.map((member) => pictureMemberOf(memberNameOf(names, member.ordinal), member)),
       steps: this.#steps.map(({ text, progress }) => dashboardStepOf(text, progress, nowMs)),
       writes,

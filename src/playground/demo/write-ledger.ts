@@ -65,7 +65,7 @@ export class WriteLedger {
   }
 
   /** Records that write `number` was acknowledged, and returns the length of the gap that it ended. */
-  noteAcknowledged(number: number, clusterId: string, nowMs: number): number {
+  recordAcknowledged(number: number, clusterId: string, nowMs: number): number {
     this.#acknowledged.add(number);
     this.#clusterIds.add(clusterId);
     this.#advanceBuckets(nowMs);
@@ -82,18 +82,18 @@ export class WriteLedger {
     return gapMs;
   }
 
-  noteUnanswered(): void {
+  recordUnanswered(): void {
     this.#unanswered += 1;
   }
 
   /** Records that the writer was paused on purpose, so that the pause does not count as a gap. */
-  notePaused(): void {
+  recordPaused(): void {
     this.#isWaking = false;
     this.#gapSinceMs = undefined;
   }
 
   /** Records that the writer was resumed. The gap counts from now, even if no member is running yet. */
-  noteResumed(nowMs: number): void {
+  recordResumed(nowMs: number): void {
     this.#isWaking = true;
     this.#gapSinceMs = nowMs;
   }

@@ -64,7 +64,7 @@ export class Writer {
     if (!this.#isPaused) {
       this.#isPaused = true;
       this.#resumed = Promise.withResolvers();
-      this.#deps.ledger.notePaused();
+      this.#deps.ledger.recordPaused();
     }
   }
 
@@ -79,14 +79,14 @@ export class Writer {
       this.#isPaused = false;
       const { ledger, nowMs } = this.#deps;
       if (ledger.acknowledged.total > 0) {
-        ledger.noteResumed(nowMs());
+        ledger.recordResumed(nowMs());
       }
       this.#resumed.resolve();
     }
   }
 
   /** Resolves when a put that starts after this call is acknowledged. */
-  async acknowledgedAnew(signal: AbortSignal): Promise<void> {
+  async waitForNewAcknowledgment(signal: AbortSignal): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const from = this.#nextNumber;
     const check = (): void => {
@@ -134,7 +134,7 @@ export class Writer {
     const number = this.#nextNumber++;
     const answer = await api.put(endpoint, keyOf(number), textOf(number), signal);
     if (answer.kind === 'unknown') {
-      ledger.noteUnanswered();
+      ledger.recordUnanswered();
       this.#failedInARow += 1;
       this.#reportUnanswered(endpoint, answer.why);
       this.#failOver(endpoint);
@@ -142,10 +142,10 @@ export class Writer {
     }
     this.#failedInARow = 0;
     this.#reported.clear();
-    onGap(ledger.noteAcknowledged(number, answer.clusterId, nowMs()));
+    onGap(ledger.recordAcknowledged(number, answer.clusterId, nowMs()));
     if (this.#isPaused) {
       // The writer was paused while this put was in flight, so the time after it is not a gap.
-      ledger.notePaused();
+      ledger.recordPaused();
     }
     for (const check of this.#waiting) {
       check();

@@ -36,7 +36,7 @@ export async function startApiStandIn(options: {
   readonly port: number;
   readonly fault?: ApiFault;
   readonly now?: () => number;
-  readonly patience?: Patience;
+  readonly timeouts?: Patience;
 }): Promise<ApiStandIn> {
   const { store, now = Date.now } = options;
   const stopping = new AbortController();
@@ -46,7 +46,7 @@ export async function startApiStandIn(options: {
     // The client disconnected or the server is stopping, so no response can be sent.
     serve(request, response, context).catch(() => response.destroy());
   };
-  const server = createBoundedServer(LIMITS, listener, options.patience);
+  const server = createBoundedServer(LIMITS, listener, options.timeouts);
   const port = await listenOn(server, { host: options.address, port: options.port });
   return {
     url: `http://${urlHostOf(options.address)}:${port}`,

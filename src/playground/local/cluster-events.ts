@@ -7,7 +7,7 @@ type Listener = (event: ClusterEvent) => void;
 
 export type ClusterEvents = {
   readonly emit: (data: ClusterHappening) => void;
-  readonly emitTrouble: (error: unknown) => void;
+  readonly emitError: (error: unknown) => void;
   /** Returns a function that unsubscribes. */
   readonly subscribe: (listener: Listener) => () => void;
 };
@@ -28,7 +28,7 @@ export function publishEvents(store: ApiStore, first?: Listener): ClusterEvents 
   });
   return {
     emit,
-    emitTrouble: (error) => emit({ kind: 'trouble', message: errorText(error) }),
+    emitError: (error) => emit({ kind: 'trouble', message: errorText(error) }),
     subscribe: (listener) => {
       listeners.add(listener);
       return () => {

@@ -23,7 +23,7 @@ export type ContainerLog = {
   /** Returns the current size in bytes. */
   readonly size: () => number;
   /** Returns at most the last `bytesMax` bytes that were written since the log had `size` bytes. */
-  readonly wordsSince: (size: number, bytesMax: number) => string;
+  readonly tailSince: (size: number, bytesMax: number) => string;
 };
 
 /** The kubelet's `containerLogMaxSize`. One rotated file is kept, as `PATH.1`. */
@@ -48,7 +48,7 @@ export function openContainerLog(path: string, bytesMax: number = LOG_BYTES_MAX)
     open: () => attempt(() => openSync(path, 'a')),
     trim,
     size: () => attempt(() => sizeOf(path)) ?? 0,
-    wordsSince: (size, bytesMax) =>
+    tailSince: (size, bytesMax) =>
       attempt(() => {
         const log = readFileSync(path);
         // If the log was rotated in the meantime, all of its content is new.

@@ -150,7 +150,7 @@ export class Container {
       onStdout?.(chunk);
     });
     child.once('close', (code, signal) =>
-      onClosed?.({ code, signal }, log.wordsSince(before, TERMINATION_MESSAGE_BYTES_MAX)),
+      onClosed?.({ code, signal }, log.tailSince(before, TERMINATION_MESSAGE_BYTES_MAX)),
     );
     child.once('exit', (code, signal) => this.#onExit(child.pid, { code, signal }));
     child.on('error', (error) => {

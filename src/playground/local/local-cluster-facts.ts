@@ -95,10 +95,10 @@ async function readVolumes(folder: string): Promise<readonly MemberVolume[]> {
   return volumes;
 }
 
-function survivorsOn(volumes: readonly MemberVolume[], isHeld: boolean): Promise<readonly Survivor[]> {
+function survivorsOn(volumes: readonly MemberVolume[], isFenced: boolean): Promise<readonly Survivor[]> {
   return Promise.all(
     volumes.map(async ({ name, ordinal, directory }) => ({
-      ...{ name, ordinal, isHeld },
+      ...{ name, ordinal, isFenced },
       last: await readLastEntry(directory, AbortSignal.timeout(READ_MS_MAX)),
     })),
   );

@@ -119,7 +119,7 @@ export async function startLocalCluster(
       newUid: randomUUID,
       now: Date.now,
       graceSeconds: parts.template.graceSeconds,
-      onError: parts.events.emitTrouble,
+      onError: parts.events.emitError,
     });
     opened.defer(() => controller.stop());
     return cluster;
@@ -162,14 +162,14 @@ async function assemble(
     onAgentLine: options.onAgentLine ?? (() => undefined),
     onEvent: events.emit,
     onVolumeEmptied: (ordinal) => events.emit({ kind: 'volume-emptied', ordinal }),
-    onError: events.emitTrouble,
+    onError: events.emitError,
   });
   opened.defer(() => kubelet.stop());
   const sizes = new SizeKeeper({
     ...base,
     names: template.names,
-    askAgent: (ordinal, asked) => askAgentStatus(http, podAddressOf(template.block, ordinal), asked),
-    onError: events.emitTrouble,
+    fetchAgentStatus: (ordinal, asked) => askAgentStatus(http, podAddressOf(template.block, ordinal), asked),
+    onError: events.emitError,
   });
   opened.defer(() => sizes.stop());
   return { base, template, http, events, kubelet, sizes };
@@ -231,7 +231,7 @@ function createFacade(parts: Parts, deps: LocalClusterDeps, opened: AsyncDisposa
     setEtcdVersion: async (etcdVersion, signal) => {
       checkEtcdVersion(etcdVersion);
       const etcdPath = await deps.findEtcd(etcdVersion, signal);
-      base.noteEtcdVersion(etcdVersion);
+      base.saveEtcdVersion(etcdVersion);
       kubelet.template = { ...kubelet.template, etcdVersion, etcdPath };
     },
     restoreData: (how, signal) => restoreData(template.paths.folder, how, signal),

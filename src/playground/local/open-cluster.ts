@@ -33,7 +33,7 @@ export type OpenedCluster = {
   /** The value of `SUPERVISOR_MARK` for the environment of every child process. */
   readonly supervisorMark: string;
   /** Saves a new etcd version for the next time the cluster is opened. */
-  readonly noteEtcdVersion: (etcdVersion: string) => void;
+  readonly saveEtcdVersion: (etcdVersion: string) => void;
   /** The number of orphaned processes of a previous supervisor that were killed. */
   readonly orphansEnded: number;
   /** Releases the addresses and the lock. */
@@ -67,7 +67,7 @@ export async function openCluster(options: OpenOptions, signal: AbortSignal): Pr
     store,
     services,
     supervisorMark: supervisorMarkOf(supervisor, paths.folder),
-    noteEtcdVersion: (etcdVersion) => save(paths.clusterFile, formatClusterFile({ ...file, etcdVersion })),
+    saveEtcdVersion: (etcdVersion) => save(paths.clusterFile, formatClusterFile({ ...file, etcdVersion })),
     orphansEnded,
     close: () => running.disposeAsync(),
   };

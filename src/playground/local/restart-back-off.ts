@@ -10,13 +10,13 @@
 export type BackOffRule = {
   readonly firstMs: number;
   readonly maxMs: number;
-  readonly forgivenAfterMs: number;
+  readonly resetAfterMs: number;
 };
 
 export const KUBELET_BACK_OFF: BackOffRule = {
   firstMs: 10_000,
   maxMs: 300_000,
-  forgivenAfterMs: 600_000,
+  resetAfterMs: 600_000,
 };
 
 /** The backoff state of a container. It is undefined before the first restart. */
@@ -36,7 +36,7 @@ export function restartDelayMs(
   if (backOff === undefined) {
     return 0;
   }
-  const untilResetMs = backOff.restartedAtMs + rule.forgivenAfterMs - exitedAtMs;
+  const untilResetMs = backOff.restartedAtMs + rule.resetAfterMs - exitedAtMs;
   return Math.max(0, Math.min(backOff.waitMs, untilResetMs));
 }
 
@@ -46,7 +46,7 @@ export function afterRestart(
   nowMs: number,
   rule: BackOffRule = KUBELET_BACK_OFF,
 ): BackOff {
-  const isReset = backOff === undefined || nowMs - backOff.restartedAtMs >= rule.forgivenAfterMs;
+  const isReset = backOff === undefined || nowMs - backOff.restartedAtMs >= rule.resetAfterMs;
   const waitMs = isReset ? rule.firstMs : Math.min(backOff.waitMs * 2, rule.maxMs);
   return { waitMs, restartedAtMs: nowMs };
 }

@@ -13,7 +13,7 @@ type SizeReconcilerDeps = {
   readonly store: ApiStore;
   readonly names: ClusterNames;
   readonly paths: ClusterPaths;
-  readonly askAgent: (ordinal: number, signal: AbortSignal) => Promise<AgentWord>;
+  readonly fetchAgentStatus: (ordinal: number, signal: AbortSignal) => Promise<AgentWord>;
   /** Called when a step fails. The step is retried. */
   readonly onError: (error: unknown) => void;
 };
@@ -80,10 +80,10 @@ export class SizeKeeper {
   }
 
   async #takeStep(signal: AbortSignal): Promise<void> {
-    const { store, names, paths, askAgent } = this.#deps;
+    const { store, names, paths, fetchAgentStatus } = this.#deps;
     const { statefulSet, pods } = store.read();
     const results = await Promise.all(
-      pods.map(async ({ ordinal }) => ({ ordinal, word: await askAgent(ordinal, signal) })),
+      pods.map(async ({ ordinal }) => ({ ordinal, word: await fetchAgentStatus(ordinal, signal) })),
     );
     const onVolumes = statefulSet.replicas === 0 ? await sizeOnVolumes(paths, signal) : 0;
     const now = store.read();

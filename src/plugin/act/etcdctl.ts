@@ -69,10 +69,10 @@ export async function openEtcdctl(
 }
 
 /** Returns flags that point kubectl to the same server and namespace, even if its default namespace has changed. */
-function kubectlFlags({ given, namespace }: Access): readonly string[] {
+function kubectlFlags({ connectOptions, namespace }: Access): readonly string[] {
   return [
-    ...(given.kubeconfig === undefined ? [] : [`--kubeconfig=${given.kubeconfig}`]),
-    ...(given.context === undefined ? [] : [`--context=${given.context}`]),
+    ...(connectOptions.kubeconfig === undefined ? [] : [`--kubeconfig=${connectOptions.kubeconfig}`]),
+    ...(connectOptions.context === undefined ? [] : [`--context=${connectOptions.context}`]),
     `--namespace=${namespace}`,
   ];
 }

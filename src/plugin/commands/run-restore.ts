@@ -34,7 +34,7 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
     const { manifest, effects } = await planOf(access, name, options, kubectl, signal);
     const request = { verb: 'create', type: ETCD_RESTORE } as const;
     await requireRight(access, { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdrestores' }, signal);
-    const dryRun = await access.api.rehearse(ETCD_RESTORE, { ...manifest }, signal);
+    const dryRun = await access.api.dryRunCreate(ETCD_RESTORE, { ...manifest }, signal);
     if (dryRun.kind !== 'done') {
       throw await explainFailure(access, request, dryRun, signal);
     }

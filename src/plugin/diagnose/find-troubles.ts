@@ -91,7 +91,7 @@ function findStuckPods({ pods = [], atMs }: Observation): readonly Trouble[] {
   });
 }
 
-function findUnboundPvcs({ claims, happenings: events, cluster }: Observation): readonly Trouble[] {
+function findUnboundPvcs({ claims, recentEvents: events, cluster }: Observation): readonly Trouble[] {
   return claims
     .filter(({ hasVolume, deleting }) => !hasVolume && !deleting)
     .flatMap(({ name, ordinal }): readonly Trouble[] => {
@@ -109,7 +109,7 @@ function findUnboundPvcs({ claims, happenings: events, cluster }: Observation): 
 }
 
 /** Pods are briefly missing while a cluster is created or scaled. In those phases, only a FailedCreate Event counts. */
-function findMissingPods({ cluster, pods, replicas, happenings: events }: Observation): readonly Trouble[] {
+function findMissingPods({ cluster, pods, replicas, recentEvents: events }: Observation): readonly Trouble[] {
   const { name } = cluster.metadata;
   const { size = 0 } = cluster.status ?? {};
   const expected = Array.from({ length: replicas ?? size }, (_, ordinal) => podNameOf(name, ordinal));

@@ -9,7 +9,7 @@ export type CountedEntry = Happening & { readonly count: number };
 
 /** Returns the timeline of the cluster or of one member, oldest first, with repeated entries collapsed. */
 export function timelineOf(observation: Observation, member?: string): readonly CountedEntry[] {
-  const { pods = [], happenings: events } = observation;
+  const { pods = [], recentEvents: events } = observation;
   const entries = [
     ...events,
     ...pods.flatMap(podEntries),

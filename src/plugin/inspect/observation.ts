@@ -62,7 +62,7 @@ export type Observation = SeenCluster & {
   readonly replicas: number | undefined;
   readonly claims: readonly ObservedClaim[];
   /** Events and agent decisions, oldest first. */
-  readonly happenings: readonly Happening[];
+  readonly recentEvents: readonly Happening[];
   readonly backups: readonly KeptBackup[];
   readonly restores: readonly CachedRestore[];
   /** Undefined if the user cannot list Deployments. Empty if no operator is installed as a Deployment. */

@@ -66,7 +66,7 @@ export async function observeCluster(
     atMs: Date.now(),
     replicas: set.kind === 'done' ? readStatefulSet(set.value)?.replicas : undefined,
     claims: claims.flatMap((claim) => readClaim(claim, parts) ?? []),
-    happenings: [...decisions, ...events.flatMap((event) => timelineEntryOf(event, subjects))].toSorted(
+    recentEvents: [...decisions, ...events.flatMap((event) => timelineEntryOf(event, subjects))].toSorted(
       (a, b) => a.atMs - b.atMs,
     ),
     operators,

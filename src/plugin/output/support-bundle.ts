@@ -35,7 +35,7 @@ export function supportBundle(observation: Examination, programs: Programs): obj
     doctor: diagnose(observation, programs),
     cluster: { metadata, spec: withoutSecrets(cluster.spec), status: cluster.status },
     pods,
-    claims: claims.map(({ asked: _, ...claim }) => claim),
+    claims: claims.map(({ pendingSpec: _, ...claim }) => claim),
     backups: backups.map((each) => ({ ...each, spec: withoutSecrets(each.spec) })),
     restores: restores.map((each) => ({ ...each, spec: withoutSecrets(each.spec) })),
     operators,

@@ -87,8 +87,8 @@ export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
     environment: [jsonVariable(ORDER_VARIABLE, jobConfigOf(resolved))],
     // No work volume is needed, because the snapshot is streamed to the store.
     volumes: [...storeVolumes(spec, spec.encryption), ...tlsVolumes(cluster.name, cluster.tls)],
-    needs: BACKUP_RESOURCES,
-    stated: { own: spec.resources, ofEtcd: cluster.resources },
+    defaultResources: BACKUP_RESOURCES,
+    configuredResources: { own: spec.resources, etcd: cluster.resources },
     podTemplate: cluster.podTemplate,
     templates: [identityTemplateOf(spec), cluster.jobPodTemplate, spec.podTemplate],
     settings: resolved.settings,

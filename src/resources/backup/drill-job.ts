@@ -25,7 +25,7 @@ export function drillCronJob(resolved: ResolvedBackup, schedule: string): CronJo
     ...jobSpecOf({
       ...pod,
       volumes: [...pod.volumes, workVolume(cluster)],
-      needs: RESTORE_RESOURCES,
+      defaultResources: RESTORE_RESOURCES,
       etcdImage: cluster.image,
     }),
     ttlSecondsAfterFinished: TTL_SECONDS,

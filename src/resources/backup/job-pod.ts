@@ -33,8 +33,8 @@ export type JobPod = {
   readonly environment: readonly EnvironmentVariable[];
   readonly volumes: readonly MountedVolume[];
   /** The default resources of the main container. */
-  readonly needs: Resources;
-  readonly stated: StatedResources;
+  readonly defaultResources: Resources;
+  readonly configuredResources: StatedResources;
   readonly ports?: NonNullable<Container['ports']>;
   /** The etcd image. Set only if the task needs the etcd binaries. */
   readonly etcdImage?: string;
@@ -118,7 +118,16 @@ function containersOf(pod: JobPod): PassThrough {
 }
 
 function containerOf(pod: JobPod): Container {
-  const { task, environment, volumes, needs, stated, ports, livenessProbe, settings } = pod;
+  const {
+    task,
+    environment,
+    volumes,
+    defaultResources,
+    configuredResources,
+    ports,
+    livenessProbe,
+    settings,
+  } = pod;
   return {
     name: task,
     image: settings.agent.image,
@@ -126,7 +135,7 @@ function containerOf(pod: JobPod): Container {
     command: [IMAGE_NODE, ...JOB_NODE_FLAGS, BACKUP_PROGRAM, task],
     env: [...environment, ...Object.entries(settings.proxy ?? {}).map(([name, value]) => ({ name, value }))],
     ...(ports === undefined ? {} : { ports }),
-    resources: resourcesBesideEtcd(needs, stated),
+    resources: resourcesBesideEtcd(defaultResources, configuredResources),
     volumeMounts: mountsOf(volumes),
     ...(livenessProbe === undefined ? {} : { livenessProbe }),
     terminationMessagePolicy: 'FallbackToLogsOnError',

@@ -14,7 +14,7 @@ import { BACKUPS_PATH, SECRETS_PATH, secretPathOf, secretSourcesOf } from './sec
 export type MountedVolume = {
   readonly volume: PassThrough & { readonly name: string };
   readonly mountPath: string;
-  readonly isWritten?: true;
+  readonly isWritable?: true;
 };
 
 /** Readable only by the file's owner and the Pod's group. */
@@ -48,7 +48,7 @@ export function storeVolumes(
           {
             volume: { name: 'backups', persistentVolumeClaim: { claimName: store.local.claimName } },
             mountPath: BACKUPS_PATH,
-            isWritten: true as const,
+            isWritable: true as const,
           },
         ]),
   ];
@@ -87,14 +87,14 @@ export function workVolume({
     ...(storageClassName === undefined ? {} : { storageClassName }),
   };
   const volume = { name: 'work', ephemeral: { volumeClaimTemplate: { spec } } };
-  return { volume, mountPath: WORK_PATH, isWritten: true };
+  return { volume, mountPath: WORK_PATH, isWritable: true };
 }
 
 export function mountsOf(volumes: readonly MountedVolume[]): readonly VolumeMount[] {
-  return volumes.map(({ volume: { name }, mountPath, isWritten }) => ({
+  return volumes.map(({ volume: { name }, mountPath, isWritable }) => ({
     name,
     mountPath,
-    ...(isWritten === undefined ? { readOnly: true } : {}),
+    ...(isWritable === undefined ? { readOnly: true } : {}),
   }));
 }
 

@@ -15,6 +15,6 @@ export function onceLike(model: Pick<KeptBackup, 'name' | 'spec'>, clusterName: 
 }
 
 /** Returns the name of a safety backup or final backup, such as `demo-before-3-7-g4`. */
-export function lastBackupName(cluster: string, occasion: string): string {
-  return nameEndingWith(cluster, `-${occasion}`);
+export function lastBackupName(cluster: string, operationId: string): string {
+  return nameEndingWith(cluster, `-${operationId}`);
 }

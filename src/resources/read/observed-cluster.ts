@@ -106,14 +106,14 @@ export type AgentReport =
       readonly kind: 'heard';
       readonly status: AgentStatus;
       /** When the status was last received or confirmed. */
-      readonly heardAtMs: number;
+      readonly reportedAtMs: number;
       readonly reachable: boolean;
     }
   /**
    * The agent has not responded yet. `polledSinceMs` is when the operator started polling, and is undefined before
    * that.
    */
-  | { readonly kind: 'never'; readonly askedSinceMs?: number };
+  | { readonly kind: 'never'; readonly polledSinceMs?: number };
 
 export type ObservedClaim = {
   readonly name: string;
@@ -126,7 +126,7 @@ export type ObservedClaim = {
   /** Whether the PVC was ever bound to a volume. A PVC that was never bound holds no data. */
   readonly hasVolume: boolean;
   /** The spec of the PVC. Set only while the PVC is unbound. */
-  readonly asked?: PassThrough;
+  readonly pendingSpec?: PassThrough;
   /** Why the PVC is not bound, such as a StorageClass that does not exist, from a recent Event. */
   readonly problem?: PodProblem;
   /** Set if the PVC lacks the annotations that stop Argo CD from deleting it. */

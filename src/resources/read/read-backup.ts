@@ -41,7 +41,7 @@ export function readBackup({ metadata, spec = {}, status }: LiveObject): KeptBac
   const violated =
     fault === undefined
       ? brokenRule(
-          BACKUP_RULES.filter(({ ofNew }) => ofNew !== true),
+          BACKUP_RULES.filter(({ onCreateOnly }) => onCreateOnly !== true),
           { metadata, spec } as Judged<EtcdBackupSpec>,
         )
       : undefined;

@@ -175,7 +175,7 @@ export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim |
           spec?.dataSourceRef == null &&
           (spec?.volumeName == null || PROVISIONED.some((name) => metadata.annotations?.[name] != null)),
         hasVolume,
-        ...(hasVolume || spec == null ? {} : { asked: spec }),
+        ...(hasVolume || spec == null ? {} : { pendingSpec: spec }),
         ...(Object.keys(KEPT_BY_ARGO_CD).every((name) => metadata.annotations?.[name] !== undefined)
           ? {}
           : { isPrunable: true }),

@@ -16,7 +16,10 @@ import { GATE_VOLUME, gateVolume } from '../volumes.ts';
 export function withEtcdPrograms(
   image: string,
   task: Container,
-  { settings, stated }: { readonly settings: ResourceSettings; readonly stated: StatedResources },
+  {
+    settings,
+    configuredResources,
+  }: { readonly settings: ResourceSettings; readonly configuredResources: StatedResources },
 ): Readonly<Record<'initContainers' | 'containers', readonly Container[]>> & PassThrough {
   const provider: Container = {
     name: ETCD_CONTAINER,
@@ -24,7 +27,7 @@ export function withEtcdPrograms(
     imagePullPolicy: 'IfNotPresent',
     command: ['etcd', `--config-file=${GATE_PATH}`],
     workingDir: '/',
-    resources: resourcesBesideEtcd(LENT_RESOURCES, stated),
+    resources: resourcesBesideEtcd(LENT_RESOURCES, configuredResources),
     volumeMounts: [{ name: GATE_VOLUME, mountPath: GATE_FOLDER, readOnly: true }],
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: CONTAINER_SECURITY,
@@ -33,10 +36,10 @@ export function withEtcdPrograms(
   return settings.sidecarMode === 'native'
     ? {
         ...shared,
-        initContainers: [pipeMaker(settings, stated), { ...provider, restartPolicy: 'Always' }],
+        initContainers: [pipeMaker(settings, configuredResources), { ...provider, restartPolicy: 'Always' }],
         containers: [task],
       }
-    : { ...shared, initContainers: [pipeMaker(settings, stated)], containers: [task, provider] };
+    : { ...shared, initContainers: [pipeMaker(settings, configuredResources)], containers: [task, provider] };
 }
 
 export const LENT_VOLUMES = [gateVolume];

@@ -6,9 +6,9 @@ it('caches an answer no longer than its TTL', () => {
   const clock = { nowMs: 0 };
   const cache = answerCache(() => clock.nowMs);
   const [brief, none, long] = [answerWithTtl(0.5), answerWithTtl(0), answerWithTtl(86_400)];
-  cache.keep('brief', brief);
-  cache.keep('none', none);
-  cache.keep('long', long);
+  cache.store('brief', brief);
+  cache.store('none', none);
+  cache.store('long', long);
   assert.equal(cache.find('none'), undefined);
   clock.nowMs = 500;
   assert.equal(cache.find('brief'), undefined);
@@ -19,15 +19,15 @@ it('caches an answer no longer than its TTL', () => {
 
 it('drops a cached answer when a newer answer has a TTL of zero', () => {
   const cache = answerCache(() => 0);
-  cache.keep('name', answerWithTtl(5));
-  cache.keep('name', answerWithTtl(0));
+  cache.store('name', answerWithTtl(5));
+  cache.store('name', answerWithTtl(0));
   assert.equal(cache.find('name'), undefined);
 });
 
 it('evicts the oldest entry when it is full', () => {
   const cache = answerCache(() => 0);
   for (let count = 0; count <= CACHE_ENTRIES_MAX; count++) {
-    cache.keep(`name-${count}`, answerWithTtl(1));
+    cache.store(`name-${count}`, answerWithTtl(1));
   }
   assert.equal(cache.find('name-0'), undefined);
   assert.notEqual(cache.find('name-1'), undefined);

@@ -21,7 +21,7 @@ function tailOf(
 ): LogTail | undefined {
   const { bytes } = encodeSegment(records);
   const scan = new ReplayScan();
-  const decoder = new WalDecoder((record, previousCrc) => scan.take(record, previousCrc));
+  const decoder = new WalDecoder((record, previousCrc) => scan.addRecord(record, previousCrc));
   decoder.begin({ name: 'a.wal', sizeBytes: bytes.length, isLast: true });
   decoder.push(bytes);
   const end = decoder.finish();
@@ -156,7 +156,7 @@ describe('a record is invalid if it', () => {
   };
   for (const [title, [type, data, why]] of Object.entries(invalid)) {
     it(title, () => {
-      assert.match(new ReplayScan().take({ type, crc: 1, data }, 0) ?? '', why);
+      assert.match(new ReplayScan().addRecord({ type, crc: 1, data }, 0) ?? '', why);
     });
   }
 });

@@ -9,8 +9,8 @@ const SECTOR_BYTES = 512;
 
 type Read = { readonly types: readonly number[]; readonly end: Decoding };
 
-/** Decodes the segments in order, each in chunks of `pieceBytes`. */
-function readAll(segments: readonly Uint8Array[], pieceBytes = 4096, sizeBytes?: number): Read {
+/** Decodes the segments in order, each in chunks of `batchBytes`. */
+function readAll(segments: readonly Uint8Array[], batchBytes = 4096, sizeBytes?: number): Read {
   const types: number[] = [];
   const decoder = new WalDecoder((record) => {
     types.push(record.type);
@@ -19,7 +19,7 @@ function readAll(segments: readonly Uint8Array[], pieceBytes = 4096, sizeBytes?:
   for (const [position, bytes] of segments.entries()) {
     const isLast = position === segments.length - 1;
     decoder.begin({ name: `${position}.wal`, sizeBytes: sizeBytes ?? bytes.length, isLast });
-    const end = feed(decoder, bytes, pieceBytes);
+    const end = feed(decoder, bytes, batchBytes);
     if (end !== 'over' || isLast) {
       return { types, end };
     }
@@ -32,9 +32,9 @@ function damageOf({ end }: Read): string {
   return end.damaged;
 }
 
-function feed(decoder: WalDecoder, bytes: Uint8Array, pieceBytes: number): Decoding {
-  for (let offset = 0; offset < bytes.length; offset += pieceBytes) {
-    const decoding = decoder.push(bytes.subarray(offset, offset + pieceBytes));
+function feed(decoder: WalDecoder, bytes: Uint8Array, batchBytes: number): Decoding {
+  for (let offset = 0; offset < bytes.length; offset += batchBytes) {
+    const decoding = decoder.push(bytes.subarray(offset, offset + batchBytes));
     if (decoding !== 'more') {
       return decoding;
     }
@@ -54,8 +54,8 @@ describe('the WAL decoder', () => {
   it('yields the same records for any chunk size', () => {
     const { bytes } = encodeSegment(RECORDS);
     fc.assert(
-      fc.property(fc.integer({ min: 1, max: bytes.length }), (pieceBytes) => {
-        assert.deepEqual(readAll([bytes], pieceBytes), { types: TYPES, end: 'over' });
+      fc.property(fc.integer({ min: 1, max: bytes.length }), (batchBytes) => {
+        assert.deepEqual(readAll([bytes], batchBytes), { types: TYPES, end: 'over' });
       }),
     );
   });
@@ -142,9 +142,9 @@ describe('the WAL decoder', () => {
         fc.uint8Array({ maxLength: 200 }),
         fc.integer({ min: 1, max: 64 }),
         fc.boolean(),
-        (noise, pieceBytes, behindHead) => {
+        (noise, batchBytes, behindHead) => {
           const bytes = behindHead ? Buffer.concat([encodeSegment(RECORDS).bytes, noise]) : noise;
-          assert.notEqual(readAll([bytes], pieceBytes).end, 'more');
+          assert.notEqual(readAll([bytes], batchBytes).end, 'more');
         },
       ),
       { numRuns: 1000 },
@@ -160,14 +160,14 @@ describe('the WAL decoder', () => {
         fc.array(change, { minLength: 1, maxLength: 4 }),
         place,
         fc.integer({ min: 1, max: 64 }),
-        (changes, lost, pieceBytes) => {
+        (changes, lost, batchBytes) => {
           const damaged = Uint8Array.from(bytes.subarray(0, bytes.length - lost));
           for (const [at, byte] of changes) {
             damaged[at] = byte; // has no effect beyond the truncation
           }
           const inOneChunk = readAll([damaged], Math.max(damaged.length, 1));
           assert.notEqual(inOneChunk.end, 'more');
-          assert.deepEqual(readAll([damaged], pieceBytes), inOneChunk);
+          assert.deepEqual(readAll([damaged], batchBytes), inOneChunk);
         },
       ),
       { numRuns: 2_000 },

@@ -26,18 +26,18 @@ before(async () => {
 });
 
 async function aWatch(t: TestContext) {
-  const { folder, put } = await aMountedSecret(t);
+  const { folder: directory, put } = await aMountedSecret(t);
   let nowMs = 0;
   const reports: string[] = [];
   const watch = new TlsWatch({
-    folder,
+    directory,
     nowMs: () => nowMs,
     onChange: ({ certificateDigest }) => reports.push(certificateDigest.slice(0, 8)),
     onUnreadable: (why) => reports.push(why),
   });
   return {
     reports,
-    look: () => watch.look(t.signal),
+    look: () => watch.refresh(t.signal),
     put: async (files: Readonly<Record<string, string>>) => {
       nowMs += 10_000;
       await put(files);

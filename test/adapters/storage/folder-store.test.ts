@@ -33,7 +33,7 @@ describe('a directory store', () => {
       writeFileSync(join(folder, file), '');
     }
     const remainingAfter = async (olderThanMs: number) => {
-      await createFolderStore(folder).tidy(
+      await createFolderStore(folder).removeIncompleteWrites(
         { prefix: 'team/', isOwn: (name) => name.endsWith('.db'), olderThanMs },
         NEVER,
       );

@@ -17,7 +17,7 @@ describe('an error without a response from the store', () => {
     it(`is transient if the system error code is ${code}`, () => {
       const error = remoteErrorOf(Object.assign(new Error('network error'), { code }), REQUEST);
       assert.ok(error instanceof StoreError);
-      assert.deepEqual([error.code, error.isPassing], ['STORE_UNREACHABLE', true]);
+      assert.deepEqual([error.code, error.isTransient], ['STORE_UNREACHABLE', true]);
     });
   }
 

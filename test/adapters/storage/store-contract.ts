@@ -58,7 +58,7 @@ export function itIsAStore(open: (t: TestContext) => Promise<BackupStore>): void
     }
     await assert.rejects(store.write('part.db', broken(), NEVER), /the member is gone/);
     assert.deepEqual(await names(store), []);
-    await store.tidy({ prefix: '', isOwn: () => true, olderThanMs: 0 }, NEVER);
+    await store.removeIncompleteWrites({ prefix: '', isOwn: () => true, olderThanMs: 0 }, NEVER);
     await store.close();
   });
 

@@ -48,7 +48,7 @@ async function servedBy(t: TestContext, commonName: string): Promise<RestoreSour
 
 async function fetchedBy(t: TestContext, commonName: string, source: RestoreSource): Promise<string> {
   const volume = createTempDirectory(t);
-  const options = { volume, identity: await identityOf(commonName), whyNoRoom: async () => undefined };
+  const options = { volume, identity: await identityOf(commonName), checkFreeSpace: async () => undefined };
   const fetched = await fetchRestored(source, options, t.signal);
   assert.ok(fetched.kind === 'fetched');
   return readFileSync(join(volume, fetched.place, 'member', 'snap', 'db'), 'utf8');

@@ -85,7 +85,7 @@ describe('a volume in a directory', () => {
     const store = createFileVolumeStore(root, aManualClock(Date.UTC(2026, 0, 2, 3, 4, 5, 678)));
     mkdirSync(join(dataDirectoryOf(root), 'member', 'wal'), { recursive: true });
     writeFileSync(join(dataDirectoryOf(root), 'member', 'wal', '0.tmp'), 'kept');
-    const place = await store.setDataAside('ForeignData', 'It belongs to another cluster.');
+    const place = await store.quarantineData('ForeignData', 'It belongs to another cluster.');
     assert.equal(place, join(root, 'quarantine', '2026-01-02T030405-678Z-ForeignData'));
     assert.equal(readFileSync(join(place, 'data', 'member', 'wal', '0.tmp'), 'utf8'), 'kept');
     assert.deepEqual(JSON.parse(readFileSync(join(place, 'note.json'), 'utf8')), {
@@ -99,7 +99,7 @@ describe('a volume in a directory', () => {
   it('does not re-create a missing volume as an empty volume', async (t) => {
     const root = join(aRoot(t), 'vanished');
     const store = createFileVolumeStore(root, aManualClock());
-    await assert.rejects(store.setDataAside('RemovedData', 'It was removed.'), VolumeUnwritableError);
+    await assert.rejects(store.quarantineData('RemovedData', 'It was removed.'), VolumeUnwritableError);
     await assert.rejects(store.writeMarker(FIELDS), VolumeUnwritableError);
     assert.equal(existsSync(root), false);
     assert.equal((await store.read(t.signal)).kind, 'unreadable');
@@ -143,7 +143,7 @@ describe('a volume in a directory', () => {
     putWal(root);
     mkdirSync(join(root, 'lost+found'));
     writeFileSync(join(root, 'notes.txt'), 'mine');
-    await store.takeInData('.');
+    await store.adoptData('.');
     assert.deepEqual(readdirSync(root).toSorted(), ['data', 'lost+found', 'notes.txt']);
     assert.deepEqual(readdirSync(dataDirectoryOf(root)), ['member']);
     assert.equal(statSync(dataDirectoryOf(root)).mode & 0o777, 0o700);
@@ -154,7 +154,7 @@ describe('a volume in a directory', () => {
     const store = createFileVolumeStore(root, aManualClock());
     putWal(join(root, 'default.etcd'));
     writeFileSync(join(root, 'default.etcd', 'notes.txt'), 'mine');
-    await store.takeInData('default.etcd');
+    await store.adoptData('default.etcd');
     assert.deepEqual(readdirSync(root), ['data']);
     assert.deepEqual(readdirSync(dataDirectoryOf(root)).toSorted(), ['member', 'notes.txt']);
   });
@@ -166,7 +166,7 @@ describe('a volume in a directory', () => {
     // Simulate a crash after the step before the rename.
     mkdirSync(dataDirectoryOf(root));
     assert.equal(placeOf(await store.read(t.signal)), '.');
-    await store.takeInData('.');
+    await store.adoptData('.');
     const volume = await store.read(t.signal);
     assert.equal(volume.kind === 'readable' && volume.wal.kind, 'present');
     assert.equal(placeOf(volume), undefined);
@@ -177,9 +177,9 @@ describe('a volume in a directory', () => {
     const store = createFileVolumeStore(root, aManualClock());
     putWal(root);
     putWal(dataDirectoryOf(root));
-    await assert.rejects(store.takeInData('.'), VolumeUnwritableError);
+    await assert.rejects(store.adoptData('.'), VolumeUnwritableError);
     putWal(join(root, 'default.etcd'));
-    await assert.rejects(store.takeInData('default.etcd'), VolumeUnwritableError);
+    await assert.rejects(store.adoptData('default.etcd'), VolumeUnwritableError);
     assert.ok(existsSync(join(root, 'default.etcd', 'member', 'wal', SEGMENT)));
   });
 
@@ -188,7 +188,7 @@ describe('a volume in a directory', () => {
     const store = createFileVolumeStore(root, aManualClock());
     putWal(root);
     writeFileSync(join(root, 'notes.txt'), 'mine');
-    const place = await store.setDataAside('ForeignData', 'It belongs to another cluster.', '.');
+    const place = await store.quarantineData('ForeignData', 'It belongs to another cluster.', '.');
     assert.deepEqual(readdirSync(place).toSorted(), ['data', 'note.json']);
     assert.ok(existsSync(join(place, 'data', 'member', 'wal', SEGMENT)));
     assert.deepEqual(readdirSync(root).toSorted(), ['notes.txt', 'quarantine']);
@@ -218,7 +218,7 @@ describe('data that a restore has quarantined', () => {
     const { root, store, place } = await aDiscardedCopy(t);
     mkdirSync(join(dataDirectoryOf(root), 'member', 'snap'), { recursive: true });
     writeFileSync(join(dataDirectoryOf(root), 'member', 'snap', 'db'), 'restored');
-    await store.takeBackData(relative(root, place));
+    await store.restoreDiscardedData(relative(root, place));
     assert.ok(existsSync(join(dataDirectoryOf(root), 'member', 'wal', SEGMENT)));
     const [kept = '', ...others] = readdirSync(join(root, 'quarantine'));
     assert.match(kept, /-ForeignData$/);
@@ -232,7 +232,7 @@ describe('data that a restore has quarantined', () => {
   it('is moved back without leaving an unused download behind', async (t) => {
     const { root, store, place } = await aDiscardedCopy(t);
     mkdirSync(join(root, 'restored', 'member'), { recursive: true });
-    await store.takeBackData(relative(root, place));
+    await store.restoreDiscardedData(relative(root, place));
     assert.deepEqual(readdirSync(root).toSorted(), ['data', 'quarantine', 'quorate.json']);
   });
 
@@ -244,7 +244,7 @@ describe('data that a restore has quarantined', () => {
     const volume = await another.read(t.signal);
     assert.equal(volume.kind === 'readable' && volume.wal.kind, 'present');
     assert.deepEqual(discardedIn(volume), []);
-    await assert.rejects(store.takeBackData(relative(root, place)), VolumeUnwritableError);
+    await assert.rejects(store.restoreDiscardedData(relative(root, place)), VolumeUnwritableError);
     assert.ok(existsSync(join(dataDirectoryOf(root), 'member', 'wal', SEGMENT)), 'the data stays in place');
   });
 });
@@ -255,7 +255,7 @@ async function aDiscardedCopy(t: TestContext) {
   const store = createFileVolumeStore(root, aManualClock());
   await store.writeMarker(FIELDS);
   putWal(dataDirectoryOf(root));
-  const place = await store.setDataAside('DataDiscarded', 'A backup is restored.', undefined, 2);
+  const place = await store.quarantineData('DataDiscarded', 'A backup is restored.', undefined, 2);
   return { root, store, place };
 }
 

@@ -9,6 +9,6 @@ if (root === undefined) {
 const store = createFileVolumeStore(root, systemClock);
 const volume = await store.read(new AbortController().signal);
 const refusal = await store
-  .setDataAside('RemovedData', 'It was removed.')
+  .quarantineData('RemovedData', 'It was removed.')
   .catch((error: Error) => error.message);
 process.stdout.write(JSON.stringify({ volume, refusal }));

@@ -49,7 +49,7 @@ function aVolume(t: TestContext): string {
 
 /** Returns options for a download without TLS and with enough free space. */
 function into(volume: string) {
-  return { volume, identity: undefined, whyNoRoom: async () => undefined };
+  return { volume, identity: undefined, checkFreeSpace: async () => undefined };
 }
 
 describe('fetching the data of a backup', () => {
@@ -70,18 +70,18 @@ describe('fetching the data of a backup', () => {
     const volume = aVolume(t);
     mkdirSync(join(volume, 'restored'));
     const checks: [number, readonly string[]][] = [];
-    const whyNoRoom = async (bytes: number): Promise<string> => {
+    const checkFreeSpace = async (bytes: number): Promise<string> => {
       checks.push([bytes, readdirSync(volume)]);
       return 'It is full.';
     };
-    const fetched = await fetchRestored(await aSource(t), { ...into(volume), whyNoRoom }, t.signal);
+    const fetched = await fetchRestored(await aSource(t), { ...into(volume), checkFreeSpace }, t.signal);
     assert.deepEqual(fetched, { kind: 'no-room', why: 'It is full.' });
     assert.deepEqual(checks, [[Object.values(FILES).join('').length, []]]);
     assert.deepEqual(readdirSync(volume), []);
   });
 
   it('times out if the server stops sending, so that the source is read again', async (t) => {
-    const options = { ...into(aVolume(t)), silentMsMax: 50 };
+    const options = { ...into(aVolume(t)), idleMsMax: 50 };
     const mute = { ...(await aSource(t)), url: await serveTcp(t) };
     await assert.rejects(fetchRestored(mute, options, t.signal), /no data for 0\.05 s/);
     const stuck = await aSource(t, (_request, response) => {

@@ -43,8 +43,8 @@ describe('a membership call', () => {
 describe('the metrics of an agent', () => {
   it('show one stage at a time', async () => {
     const metrics = createAgentMetrics();
-    metrics.noteDecision({ kind: 'wait', stage: 'joining', reason: 'JoinTurn', message: 'Wait.' });
-    metrics.noteDecision({ kind: 'settled', stage: 'serving', reason: 'Serving', message: 'Serving.' });
+    metrics.recordDecision({ kind: 'wait', stage: 'joining', reason: 'JoinTurn', message: 'Wait.' });
+    metrics.recordDecision({ kind: 'settled', stage: 'serving', reason: 'Serving', message: 'Serving.' });
     const exposition = await metrics.registry.metrics();
     assert.match(exposition, /quorate_agent_stage\{stage="serving"\} 1/);
     assert.match(exposition, /quorate_agent_stage\{stage="joining"\} 0/);

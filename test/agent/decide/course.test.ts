@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { courseOf } from '../../../src/agent/decide/course.ts';
+import { handlingOf } from '../../../src/agent/decide/course.ts';
 import type { Decision, DecisionKind } from '../../../src/model/decision.ts';
 import { aMarker, memberId, RESTORE, unformed } from '../../support/a-member-view.ts';
 import { keysOf } from '../../support/keys-of.ts';
@@ -129,41 +129,41 @@ describe('the handling of a decision', () => {
   for (const kind of keysOf(HANDLINGS)) {
     const { decision, first, again } = HANDLINGS[kind];
     it(`of kind ${kind} is ${first} the first time, and ${again} the second time`, () => {
-      assert.equal(courseOf(decision, undefined).kind, first);
-      assert.equal(courseOf(decision, decision).kind, again);
+      assert.equal(handlingOf(decision, undefined).kind, first);
+      assert.equal(handlingOf(decision, decision).kind, again);
     });
   }
 
   const removal: Decision = { ...CHANGE, kind: 'remove-orphan' };
 
   it('is to confirm again if the second decision names another member', () => {
-    assert.equal(courseOf(removal, { ...removal, memberId: memberId(2) }).kind, 'confirm');
+    assert.equal(handlingOf(removal, { ...removal, memberId: memberId(2) }).kind, 'confirm');
   });
 
   it('is to confirm again if the second decision has another reason', () => {
-    assert.equal(courseOf(removal, { ...removal, reason: 'LearnerNeverStarted' }).kind, 'confirm');
+    assert.equal(handlingOf(removal, { ...removal, reason: 'LearnerNeverStarted' }).kind, 'confirm');
   });
 
   it('is to confirm again if the second decision has another kind', () => {
-    assert.equal(courseOf(removal, { ...removal, kind: 'remove-lost-identity' }).kind, 'confirm');
+    assert.equal(handlingOf(removal, { ...removal, kind: 'remove-lost-identity' }).kind, 'confirm');
   });
 
   it('is to confirm again if the second decision names another data directory', () => {
     const aside: Decision = { ...BASE, kind: 'set-data-aside', place: 'default.etcd' };
-    assert.equal(courseOf(aside, { ...BASE, kind: 'set-data-aside' }).kind, 'confirm');
-    assert.equal(courseOf(aside, aside).kind, 'perform');
+    assert.equal(handlingOf(aside, { ...BASE, kind: 'set-data-aside' }).kind, 'confirm');
+    assert.equal(handlingOf(aside, aside).kind, 'perform');
   });
 
   for (const decision of [HANDLINGS['start-joined'].decision, HANDLINGS['join-as-learner'].decision]) {
     it(`of kind ${decision.kind} is to confirm first if it has not been announced to other agents`, () => {
       const unannounced = { ...decision, unannounced: true } as const;
-      assert.equal(courseOf(unannounced, undefined).kind, 'confirm');
-      assert.equal(courseOf(unannounced, unannounced).kind, 'perform');
-      assert.equal(courseOf(decision, unannounced).kind, 'perform');
+      assert.equal(handlingOf(unannounced, undefined).kind, 'confirm');
+      assert.equal(handlingOf(unannounced, unannounced).kind, 'perform');
+      assert.equal(handlingOf(decision, unannounced).kind, 'perform');
     });
   }
 
   it('does not depend on the message', () => {
-    assert.equal(courseOf(removal, { ...removal, message: 'In other words.' }).kind, 'perform');
+    assert.equal(handlingOf(removal, { ...removal, message: 'In other words.' }).kind, 'perform');
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { wantsOf } from '../../../src/agent/decide/wants.ts';
+import { planObservation } from '../../../src/agent/decide/wants.ts';
 import type { MemberView } from '../../../src/model/member-view.ts';
 import type { ContactedMember } from '../../../src/model/voters-report.ts';
 import {
@@ -41,12 +41,12 @@ function aLeader(members: readonly ContactedMember[], fields: Partial<MemberView
 describe('the observation plan', () => {
   it('is empty while etcd is absent, starting or unresponsive', () => {
     for (const etcd of [{ kind: 'absent' } as const, { kind: 'unresponsive' } as const, STARTING]) {
-      assert.deepEqual(wantsOf(aMemberView({ etcd }), false), NOTHING);
+      assert.deepEqual(planObservation(aMemberView({ etcd }), false), NOTHING);
     }
   });
 
   it('has everything except reachability at the gate with an empty volume', () => {
-    const wants = wantsOf(aMemberView({ volume: emptyVolume() }), false);
+    const wants = planObservation(aMemberView({ volume: emptyVolume() }), false);
     assert.deepEqual(wants, {
       api: true,
       voters: 'peers',
@@ -61,24 +61,24 @@ describe('the observation plan', () => {
   });
 
   it('is brief at the gate with own data, which starts without waiting', () => {
-    const wants = wantsOf(aMemberView({ volume: dataVolume() }), false);
+    const wants = planObservation(aMemberView({ volume: dataVolume() }), false);
     assert.deepEqual(wants, { ...NOTHING, api: true, voters: 'peers', brief: true });
   });
 
   it('is not brief while a destructive decision is being confirmed', () => {
-    const wants = wantsOf(aMemberView({ volume: dataVolume() }), true);
+    const wants = planObservation(aMemberView({ volume: dataVolume() }), true);
     assert.equal(wants.brief, false);
     assert.equal(wants.contacts, true);
   });
 
   it('is not brief after a failed start, because the member may have been removed (F17)', () => {
     const etcd = { kind: 'at-gate', sinceMs: 0, failedStarts: 1 } as const;
-    assert.equal(wantsOf(aMemberView({ volume: dataVolume(), etcd }), false).brief, false);
+    assert.equal(planObservation(aMemberView({ volume: dataVolume(), etcd }), false).brief, false);
   });
 
   it('is not brief if the marker records that the member was removed (F17)', () => {
     const brief = (removedMember: typeof FOREIGN_CLUSTER): boolean =>
-      wantsOf(aMemberView({ volume: dataVolume({ removedMember }) }), false).brief;
+      planObservation(aMemberView({ volume: dataVolume({ removedMember }) }), false).brief;
     assert.equal(brief(memberId(1)), false);
     assert.equal(brief(memberId(7)), true, 'the removal of another member does not matter');
   });
@@ -90,13 +90,13 @@ describe('the observation plan', () => {
       { kind: 'unreadable', why: 'EIO' } as const,
     ];
     for (const volume of volumes) {
-      assert.equal(wantsOf(aMemberView({ volume }), false).brief, false);
+      assert.equal(planObservation(aMemberView({ volume }), false).brief, false);
     }
   });
 
   it('has the peers, the siblings and reachability for a learner', () => {
     const view = aVoter({ etcd: running({ isLearner: true }) });
-    assert.deepEqual(wantsOf(view, false), {
+    assert.deepEqual(planObservation(view, false), {
       ...NOTHING,
       api: true,
       voters: 'peers',
@@ -107,16 +107,16 @@ describe('the observation plan', () => {
   });
 
   it('has only the local member list for a settled voter', () => {
-    assert.deepEqual(wantsOf(aVoter(), false), { ...NOTHING, voters: 'own' });
+    assert.deepEqual(planObservation(aVoter(), false), { ...NOTHING, voters: 'own' });
   });
 
   it('has the members’ peer ports, but not the API, for a settled leader', () => {
-    assert.deepEqual(wantsOf(aLeader(ALL), false), { ...NOTHING, voters: 'own', contacts: true });
+    assert.deepEqual(planObservation(aLeader(ALL), false), { ...NOTHING, voters: 'own', contacts: true });
   });
 
   it('has the API for a voter whose marker does not record the formed cluster yet', () => {
     for (const marker of [{ released: false }, { clusterId: null }, { clusterUid: null }]) {
-      assert.equal(wantsOf(aVoter({ volume: dataVolume(marker) }), false).api, true);
+      assert.equal(planObservation(aVoter({ volume: dataVolume(marker) }), false).api, true);
     }
   });
 
@@ -131,22 +131,22 @@ describe('the observation plan', () => {
       [aMember(0), aMember(1), aMember(2, { isLearner: true })],
     ];
     for (const members of lists) {
-      const wants = wantsOf(aLeader(members), false);
+      const wants = planObservation(aLeader(members), false);
       assert.deepEqual([wants.api, wants.siblingPods], [true, true]);
     }
   });
 
   it('does not have the API for a leader that cannot connect to its own peer port', () => {
     const members = [aMember(0), aMember(1, { contact: { kind: 'silent' } }), aMember(2)];
-    assert.equal(wantsOf(aLeader(members), false).api, false);
+    assert.equal(planObservation(aLeader(members), false).api, false);
   });
 
   it('does not have the API for a leader without a member list', () => {
-    assert.equal(wantsOf(aLeader([], { voters: { kind: 'unasked' } }), false).api, false);
+    assert.equal(planObservation(aLeader([], { voters: { kind: 'unasked' } }), false).api, false);
   });
 
   it('has the API whenever a voter confirms a decision', () => {
-    assert.equal(wantsOf(aVoter(), true).api, true);
-    assert.equal(wantsOf(aLeader(ALL), true).siblingPods, true);
+    assert.equal(planObservation(aVoter(), true).api, true);
+    assert.equal(planObservation(aLeader(ALL), true).siblingPods, true);
   });
 });

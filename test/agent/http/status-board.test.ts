@@ -49,7 +49,7 @@ describe('the status of an agent', () => {
 
   it('reports the observation, the decision and the time', () => {
     const { board } = aBoard();
-    board.show(servingView(), SERVING, 0);
+    board.publish(servingView(), SERVING, 0);
     const { status } = board;
     assert.deepEqual(parseAgentStatus(JSON.parse(JSON.stringify(status))), status);
     assert.equal(status.observedAt, '2026-01-02T03:04:05.000Z');
@@ -75,7 +75,7 @@ describe('the status of an agent', () => {
   it('reports whether the WAL is old or recorded as clean, and omits the field while that is unknown', () => {
     const { board } = aBoard();
     const logOf = (fields: Partial<MemberView>): AgentStatus['log'] => {
-      board.show(servingView(fields), SERVING, 0);
+      board.publish(servingView(fields), SERVING, 0);
       assert.deepEqual(parseAgentStatus(JSON.parse(JSON.stringify(board.status))), board.status);
       return board.status.log;
     };
@@ -91,7 +91,7 @@ describe('the status of an agent', () => {
   it('reports the identity of the data, and the fields of its marker', () => {
     const { board } = aBoard();
     const dataOn = (volume: Volume): AgentStatus['data'] => {
-      board.show(aMemberView({ volume }), SERVING, 0);
+      board.publish(aMemberView({ volume }), SERVING, 0);
       return board.status.data;
     };
     const identity = { clusterId: CLUSTER, memberId: memberId(1) };
@@ -110,7 +110,7 @@ describe('the status of an agent', () => {
   it('distinguishes unreadable data from no data', () => {
     const { board } = aBoard();
     const seen = (volume: Volume): readonly unknown[] => {
-      board.show(aMemberView({ volume }), SERVING, 0);
+      board.publish(aMemberView({ volume }), SERVING, 0);
       return [board.status.hasData, board.status.isEmpty, board.status.data];
     };
     const torn = { ...dataVolume(), wal: { kind: 'unreadable', why: 'torn' } } as const;
@@ -122,9 +122,9 @@ describe('the status of an agent', () => {
 
   it('keeps the last known values of fields that are now unknown', () => {
     const { board } = aBoard();
-    board.show(servingView(), SERVING, 0);
+    board.publish(servingView(), SERVING, 0);
     const unavailable = unknown('connection refused');
-    board.show(
+    board.publish(
       servingView({ intent: unavailable, record: unavailable, voters: { kind: 'unasked' } }),
       SERVING,
       0,
@@ -136,7 +136,7 @@ describe('the status of an agent', () => {
   it('names no leader for a list that no quorum confirmed', () => {
     const { board } = aBoard();
     const report = { kind: 'local-list', clusterId: CLUSTER, members: [aMember(0)], why: 'slow' } as const;
-    board.show(servingView({ voters: report }), SERVING, 0);
+    board.publish(servingView({ voters: report }), SERVING, 0);
     assert.deepEqual(
       board.status.members.map(({ role }) => role),
       ['Voter'],
@@ -145,12 +145,12 @@ describe('the status of an agent', () => {
 
   it('keeps the start time of a decision until the decision changes', () => {
     const { board, clock } = aBoard();
-    board.show(servingView(), SERVING, clock.nowMs());
+    board.publish(servingView(), SERVING, clock.nowMs());
     const since = board.status.decision.since;
     clock.advance(5_000);
-    board.show(servingView(), SERVING, 0);
+    board.publish(servingView(), SERVING, 0);
     assert.equal(board.status.decision.since, since);
-    board.show(servingView(), { ...SERVING, reason: 'QuorumLost', kind: 'wait' }, clock.nowMs() - 60_000);
+    board.publish(servingView(), { ...SERVING, reason: 'QuorumLost', kind: 'wait' }, clock.nowMs() - 60_000);
     assert.ok(Date.parse(board.status.decision.since) < Date.parse(since));
   });
 
@@ -158,7 +158,7 @@ describe('the status of an agent', () => {
     const { board, clock } = aBoard();
     const etagAfter = (view: MemberView, decision = SERVING): string => {
       clock.advance(1_000);
-      board.show(view, decision, 0);
+      board.publish(view, decision, 0);
       return board.status.etag;
     };
     const first = etagAfter(servingView());
@@ -172,14 +172,14 @@ describe('the status of an agent', () => {
 describe('a long poll', () => {
   it('returns immediately if the client’s ETag is outdated', async (t) => {
     const { board } = aBoard();
-    assert.equal(await board.after('old', LONG_WAIT_MS, t.signal), board.status);
+    assert.equal(await board.waitForChange('old', LONG_WAIT_MS, t.signal), board.status);
   });
 
   it('returns for all clients as soon as anything changes', async (t) => {
     const { board } = aBoard();
     const { etag } = board.status;
-    const waiting = [1, 2, 3].map(() => board.after(etag, LONG_WAIT_MS, t.signal));
-    board.show(servingView(), SERVING, 0);
+    const waiting = [1, 2, 3].map(() => board.waitForChange(etag, LONG_WAIT_MS, t.signal));
+    board.publish(servingView(), SERVING, 0);
     for (const status of await Promise.all(waiting)) {
       assert.equal(status.decision.kind, 'settled');
     }
@@ -187,40 +187,40 @@ describe('a long poll', () => {
 
   it('keeps waiting while only raft indexes change', async (t) => {
     const { board } = aBoard();
-    board.show(servingView(), SERVING, 0);
+    board.publish(servingView(), SERVING, 0);
     let isOver = false;
-    const waiting = board.after(board.status.etag, LONG_WAIT_MS, t.signal).then((status) => {
+    const waiting = board.waitForChange(board.status.etag, LONG_WAIT_MS, t.signal).then((status) => {
       isOver = true;
       return status;
     });
-    board.show(servingView({ etcd: running({ raftIndex: 101n }) }), SERVING, 0);
+    board.publish(servingView({ etcd: running({ raftIndex: 101n }) }), SERVING, 0);
     await new Promise(setImmediate);
     assert.equal(isOver, false);
-    board.show(servingView(), { ...SERVING, message: 'Now.' }, 0);
+    board.publish(servingView(), { ...SERVING, message: 'Now.' }, 0);
     assert.equal((await waiting).decision.message, 'Now.');
   });
 
   it('returns the unchanged status on timeout or abort', async (t) => {
     const { board } = aBoard();
-    assert.equal(await board.after('0', 1, t.signal), board.status);
-    assert.equal(await board.after('0', LONG_WAIT_MS, AbortSignal.abort()), board.status);
+    assert.equal(await board.waitForChange('0', 1, t.signal), board.status);
+    assert.equal(await board.waitForChange('0', LONG_WAIT_MS, AbortSignal.abort()), board.status);
   });
 
   it('returns immediately if the maximum number of clients is waiting', async (t) => {
     const { board } = aBoard();
     const stop = new AbortController();
     const signal = AbortSignal.any([stop.signal, t.signal]);
-    const held = Array.from({ length: 32 }, () => board.after('0', LONG_WAIT_MS, signal));
-    assert.equal(await board.after('0', LONG_WAIT_MS, t.signal), board.status);
+    const held = Array.from({ length: 32 }, () => board.waitForChange('0', LONG_WAIT_MS, signal));
+    assert.equal(await board.waitForChange('0', LONG_WAIT_MS, t.signal), board.status);
     stop.abort();
     await Promise.all(held);
     let isOver = false;
-    const again = board.after('0', LONG_WAIT_MS, t.signal).then(() => {
+    const again = board.waitForChange('0', LONG_WAIT_MS, t.signal).then(() => {
       isOver = true;
     });
     await new Promise(setImmediate);
     assert.equal(isOver, false, 'a client that disconnects frees its slot');
-    board.show(servingView(), SERVING, 0);
+    board.publish(servingView(), SERVING, 0);
     await again;
   });
 });

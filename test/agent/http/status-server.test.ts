@@ -53,7 +53,7 @@ async function ask(served: Served, path: string, method = 'GET'): Promise<Reply>
 
 function publishServing(board: StatusBoard): void {
   const view = aMemberView({ volume: dataVolume(), etcd: running() });
-  board.show(view, { kind: 'settled', stage: 'serving', reason: 'Serving', message: 'Serving.' }, 0);
+  board.publish(view, { kind: 'settled', stage: 'serving', reason: 'Serving', message: 'Serving.' }, 0);
 }
 
 describe('the agent’s HTTP server', () => {

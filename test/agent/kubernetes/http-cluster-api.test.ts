@@ -55,7 +55,7 @@ describe('the agent’s calls to the API', () => {
     });
     let token = 'first';
     const api = apiOver(overHttp(t), url, async () => ({ token }));
-    await api.readWantedSet(t.signal);
+    await api.readStatefulSet(t.signal);
     await api.readRecord(t.signal);
     token = 'second';
     await api.readPod('demo-2', t.signal);
@@ -69,20 +69,20 @@ describe('the agent’s calls to the API', () => {
   it('are unknown and not sent if the token or the CA cannot be read', async (t) => {
     const http: HttpClient = { send: () => assert.fail('a request was sent'), close: async () => undefined };
     const api = apiOver(http, 'http://api', () => Promise.reject(new Error('ENOENT: no such file')));
-    const set = await api.readWantedSet(t.signal);
+    const set = await api.readStatefulSet(t.signal);
     assert.ok(!set.known);
     assert.match(set.why, /token or CA.*ENOENT/);
     assert.equal((await api.swapRecord(forming(), '7', t.signal)).kind, 'unknown');
   });
 
   it('never treat a missing StatefulSet as having size 0', async (t) => {
-    const set = await apiOver(always(answered(404, {}))).readWantedSet(t.signal);
+    const set = await apiOver(always(answered(404, {}))).readStatefulSet(t.signal);
     assert.ok(!set.known);
     assert.match(set.why, / 404$/);
   });
 
   it('default an omitted replica count to 1, as Kubernetes does', async (t) => {
-    const set = await apiOver(always(answered(200, { metadata: { uid: 'u' }, spec: {} }))).readWantedSet(
+    const set = await apiOver(always(answered(200, { metadata: { uid: 'u' }, spec: {} }))).readStatefulSet(
       t.signal,
     );
     assert.deepEqual(set, {
@@ -98,7 +98,7 @@ describe('the agent’s calls to the API', () => {
       const annotations = { 'etcd.etcd.io/defragment-at-start': text };
       const status = { readyReplicas: 2 };
       const answer = answered(200, { metadata: { uid: 'u', annotations }, spec: {}, status });
-      const set = await apiOver(always(answer)).readWantedSet(t.signal);
+      const set = await apiOver(always(answer)).readStatefulSet(t.signal);
       assert.ok(set.known);
       assert.deepEqual(set.value.defrag, freeRatio && { freeRatio, readyPods: 2 }, text);
     }
@@ -223,7 +223,7 @@ describe('the agent’s calls to the API', () => {
       [answered(200, { metadata: {} }), /unexpected format.*metadata\.uid/],
     ];
     for (const [answer, why] of cases) {
-      const set = await apiOver(always(answer)).readWantedSet(t.signal);
+      const set = await apiOver(always(answer)).readStatefulSet(t.signal);
       assert.ok(!set.known);
       assert.match(set.why, why);
     }
@@ -251,7 +251,7 @@ describe('the agent’s calls to the API', () => {
         const api = apiOver(always(each));
         assert.equal((await api.readPod('demo-0', t.signal)).known, false);
         assert.equal((await api.readRecord(t.signal)).known, false);
-        assert.equal((await api.readWantedSet(t.signal)).known, false);
+        assert.equal((await api.readStatefulSet(t.signal)).known, false);
         assert.equal((await api.swapRecord(formed(), '7', t.signal)).kind, 'unknown');
       }),
     );

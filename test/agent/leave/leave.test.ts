@@ -47,9 +47,9 @@ function createLeavingMember(
   );
   const api: ClusterApi = {
     ...cluster.api,
-    readWantedSet: (signal) => {
+    readStatefulSet: (signal) => {
       clock.advance(OBSERVATION_MS);
-      return cluster.api.readWantedSet(signal);
+      return cluster.api.readStatefulSet(signal);
     },
   };
   const deps: LeaveDeps = {
@@ -75,7 +75,7 @@ function createLeavingMember(
     }),
     graceMs,
     volume: volume.store,
-    noteRemoved: async (memberId) => {
+    recordRemoval: async (memberId) => {
       if (fields.isVolumeFull === true) {
         throw new Error('ENOSPC');
       }
@@ -231,11 +231,11 @@ describe('the preStop hook', () => {
     const backMs = clock.nowMs() + 8 * OBSERVATION_MS;
     const api: ClusterApi = {
       ...deps.api,
-      readWantedSet: (signal) => {
+      readStatefulSet: (signal) => {
         if (clock.nowMs() >= backMs) {
           cluster.fail('not-at-all');
         }
-        return deps.api.readWantedSet(signal);
+        return deps.api.readStatefulSet(signal);
       },
     };
     assert.equal((await leave({ ...deps, api }, t.signal)).kind, 'leave');

@@ -58,7 +58,7 @@ describe('the state of the local etcd', () => {
 
   it('is starting once the gate is answered', async (t) => {
     const { probe, clock } = aProbe();
-    probe.noteAnswered();
+    probe.recordGateAnswered();
     clock.advance(100);
     assert.deepEqual(await probe.observe(t.signal), {
       kind: 'starting',
@@ -70,7 +70,7 @@ describe('the state of the local etcd', () => {
 
   it('is running once etcd responds, with the time of the first response', async (t) => {
     const { probe, etcd, clock } = aProbe();
-    probe.noteAnswered();
+    probe.recordGateAnswered();
     etcd.thaw(0);
     const first = await probe.observe(t.signal);
     clock.advance(100);
@@ -82,7 +82,7 @@ describe('the state of the local etcd', () => {
 
   it('is absent only if a starting etcd is unresponsive for longer than defragmentation can take', async (t) => {
     const { probe, clock } = aProbe();
-    probe.noteAnswered();
+    probe.recordGateAnswered();
     clock.advance(10 * MINUTE_MS - 1);
     assert.equal((await probe.observe(t.signal)).kind, 'starting');
     clock.advance(1);
@@ -91,7 +91,7 @@ describe('the state of the local etcd', () => {
 
   it('is starting for as long as only the metrics respond, as happens without a quorum', async (t) => {
     const { probe, clock, setBoot } = aProbe();
-    probe.noteAnswered();
+    probe.recordGateAnswered();
     setBoot({ kind: 'alive', hasLeader: false });
     clock.advance(60 * MINUTE_MS);
     assert.deepEqual(await probe.observe(t.signal), {
@@ -117,7 +117,7 @@ describe('the state of the local etcd', () => {
     const { probe, clock, setBoot } = aProbe();
     const etcd = running({ isLearner: true });
     assert.ok(etcd.kind === 'running');
-    probe.noteAnswered();
+    probe.recordGateAnswered();
     clock.advance(500);
     setBoot({ kind: 'learner', status: etcd.status });
     const seen = await probe.observe(t.signal);
@@ -131,7 +131,7 @@ describe('the state of the local etcd', () => {
     const probe = new LocalEtcdProbe({ ...probeDeps, gate, maintenance: neverAnswers });
     const learner = running({ isLearner: true });
     assert.ok(learner.kind === 'running');
-    probe.noteAnswered();
+    probe.recordGateAnswered();
     setBoot({ kind: 'learner', status: learner.status });
     assert.equal((await probe.observe(t.signal)).kind, 'running');
     clock.advance(100);
@@ -174,7 +174,7 @@ describe('the state of the local etcd', () => {
 
   it('is observed without reading the metrics of a serving etcd, and with a rate limit otherwise', async (t) => {
     const { probe, clock, etcd, bootReads } = aProbe();
-    probe.noteAnswered();
+    probe.recordGateAnswered();
     await probe.observe(t.signal);
     assert.equal(bootReads(), 1);
     clock.advance(49);
@@ -213,12 +213,12 @@ describe('the state of the local etcd', () => {
       return seen.kind === 'at-gate' ? seen.failedStarts : undefined;
     };
     assert.equal(await failedStarts(), 0);
-    probe.noteAnswered();
+    probe.recordGateAnswered();
     assert.equal(await failedStarts(), 1);
     assert.equal(await failedStarts(), 1, 'one start is counted once');
-    probe.noteAnswered();
+    probe.recordGateAnswered();
     assert.equal(await failedStarts(), 2);
-    probe.noteAnswered();
+    probe.recordGateAnswered();
     etcd.thaw(0);
     assert.equal((await probe.observe(t.signal)).kind, 'running');
     etcd.kill(0);
@@ -229,7 +229,7 @@ describe('the state of the local etcd', () => {
     const { probe, gate } = aProbe();
     gate.ask(17);
     assert.deepEqual(await probe.observe(t.signal), { kind: 'at-gate', sinceMs: 17, failedStarts: 0 });
-    probe.noteAnswered();
+    probe.recordGateAnswered();
     gate.ask(29);
     const takenPort = '127.80.0.10:2380';
     assert.deepEqual(await probe.observe(t.signal), {

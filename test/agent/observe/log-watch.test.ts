@@ -56,7 +56,7 @@ describe('the WAL monitor', () => {
   it('scans once while etcd waits at the gate, and again for the next etcd process', async (t) => {
     const { watch: monitor, volume, cluster } = createMonitor();
     for (const sinceMs of [1, 1, 1, 2]) {
-      assert.deepEqual(await monitor.look(atGate(sinceMs), false, t.signal), {
+      assert.deepEqual(await monitor.observe(atGate(sinceMs), false, t.signal), {
         log: OLD,
         clusterMinor: null,
       });
@@ -67,49 +67,49 @@ describe('the WAL monitor', () => {
 
   it('scans again at the gate to confirm a decision', async (t) => {
     const { watch: monitor, volume } = createMonitor();
-    await monitor.look(atGate(), false, t.signal);
+    await monitor.observe(atGate(), false, t.signal);
     volume.putLog(CLEAN);
-    assert.deepEqual((await monitor.look(atGate(), true, t.signal)).log, CLEAN);
-    assert.deepEqual((await monitor.look(atGate(), false, t.signal)).log, CLEAN);
+    assert.deepEqual((await monitor.observe(atGate(), true, t.signal)).log, CLEAN);
+    assert.deepEqual((await monitor.observe(atGate(), false, t.signal)).log, CLEAN);
     assert.equal(volume.story.length, 2);
   });
 
   it('neither scans nor queries etcd if the marker records a clean WAL', async (t) => {
     const { watch: monitor, volume, cluster } = createMonitor();
     const recorded = { volume: dataVolume({ logCleanFor: 6 }) };
-    assert.deepEqual(await monitor.look(atGate(1, recorded), false, t.signal), NOTHING);
-    assert.deepEqual(await monitor.look(serving(1, recorded), false, t.signal), NOTHING);
+    assert.deepEqual(await monitor.observe(atGate(1, recorded), false, t.signal), NOTHING);
+    assert.deepEqual(await monitor.observe(serving(1, recorded), false, t.signal), NOTHING);
     assert.deepEqual([volume.story, cluster.asked], [[], []]);
   });
 
   it('scans again while etcd runs, because entries may have been added since the start', async (t) => {
     const { watch: monitor, volume, cluster } = createMonitor();
-    await monitor.look(atGate(1), false, t.signal);
+    await monitor.observe(atGate(1), false, t.signal);
     volume.putLog(CLEAN);
-    assert.deepEqual(await monitor.look(serving(7), false, t.signal), { log: CLEAN, clusterMinor: 6 });
+    assert.deepEqual(await monitor.observe(serving(7), false, t.signal), { log: CLEAN, clusterMinor: 6 });
     assert.deepEqual(cluster.asked, [peerUrlOf(NAMES, 1)], 'only the local etcd is queried');
   });
 
   it('polls the cluster version while etcd runs, and scans only once it is high enough', async (t) => {
     const { watch: monitor, volume, cluster } = createMonitor();
     cluster.minor = undefined;
-    assert.deepEqual(await monitor.look(serving(), false, t.signal), NOTHING);
+    assert.deepEqual(await monitor.observe(serving(), false, t.signal), NOTHING);
     cluster.minor = 5;
-    assert.deepEqual(await monitor.look(serving(), false, t.signal), { ...NOTHING, clusterMinor: 5 });
+    assert.deepEqual(await monitor.observe(serving(), false, t.signal), { ...NOTHING, clusterMinor: 5 });
     assert.deepEqual(volume.story, []);
     cluster.minor = 6;
-    assert.deepEqual(await monitor.look(serving(), false, t.signal), { log: OLD, clusterMinor: 6 });
+    assert.deepEqual(await monitor.observe(serving(), false, t.signal), { log: OLD, clusterMinor: 6 });
     assert.equal(cluster.asked.length, 3);
   });
 
   it('rescans a WAL that was not clean after one minute', async (t) => {
     const { watch: monitor, volume, clock } = createMonitor();
-    await monitor.look(serving(), false, t.signal);
+    await monitor.observe(serving(), false, t.signal);
     volume.putLog(CLEAN);
     clock.advance(A_MINUTE_MS - 1);
-    assert.deepEqual((await monitor.look(serving(), false, t.signal)).log, OLD);
+    assert.deepEqual((await monitor.observe(serving(), false, t.signal)).log, OLD);
     clock.advance(1);
-    assert.deepEqual((await monitor.look(serving(), false, t.signal)).log, CLEAN);
+    assert.deepEqual((await monitor.observe(serving(), false, t.signal)).log, CLEAN);
     assert.equal(volume.story.length, 2);
   });
 });

@@ -43,7 +43,7 @@ function untilAborted(signal: AbortSignal): Promise<{ known: false; why: string 
 
 /** An API that hangs until the caller aborts. */
 const HANGING_API: ClusterApi = {
-  readWantedSet: untilAborted,
+  readStatefulSet: untilAborted,
   readRecord: untilAborted,
   readPod: (_name, signal) => untilAborted(signal),
   swapRecord: async () => ({ kind: 'unknown', why: 'not used in this test' }),
@@ -90,7 +90,7 @@ describe('an observation', () => {
     await observer.observe(HISTORY, false, t.signal);
     await observer.observe(HISTORY, false, t.signal);
     assert.deepEqual(volume.story, ['read']);
-    observer.noteVolumeTouched();
+    observer.invalidateVolume();
     await observer.observe(HISTORY, false, t.signal);
     assert.deepEqual(volume.story, ['read', 'read']);
   });
@@ -134,7 +134,7 @@ describe('an observation', () => {
   it('treats the intent as unknown if either the StatefulSet or its own Pod is unknown', async (t) => {
     const cluster = aFakeClusterApi();
     const silent = async () => ({ known: false, why: 'the API server answered 500' }) as const;
-    for (const broken of [{ readPod: silent }, { readWantedSet: silent }] as Partial<ClusterApi>[]) {
+    for (const broken of [{ readPod: silent }, { readStatefulSet: silent }] as Partial<ClusterApi>[]) {
       const { observer, gate } = aFollower(1, 3, { api: { ...cluster.api, ...broken } });
       gate.ask();
       const view = await observer.observe(HISTORY, false, t.signal);
@@ -159,7 +159,7 @@ describe('an observation', () => {
     const view = await observer.observe(HISTORY, false, t.signal);
     assert.equal(view.voters.kind, 'linearizable');
     assert.deepEqual([view.siblings, view.ownName, askedNames], [[], 'unasked', []]);
-    assert.deepEqual(cluster.calls, ['readWantedSet', 'readPod demo-1', 'readRecord']);
+    assert.deepEqual(cluster.calls, ['readStatefulSet', 'readPod demo-1', 'readRecord']);
     assert.ok(!etcd.calls.some((call) => call.startsWith('contact')));
   });
 

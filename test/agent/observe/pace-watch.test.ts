@@ -25,7 +25,7 @@ function anEtcd() {
       next === undefined
         ? undefined
         : { syncs: next.count, syncSeconds: next.seconds, lateHeartbeats: next.late ?? 0 };
-    const seen = await monitor.look(view, new AbortController().signal);
+    const seen = await monitor.observe(view, new AbortController().signal);
     clock.advance(thenMs);
     return seen;
   };

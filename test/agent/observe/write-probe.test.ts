@@ -28,7 +28,7 @@ describe('the write probe', () => {
   it('writes once a minute on the leader of a settled cluster', async (t) => {
     const { probe, clock, written } = aProbe();
     for (let second = 0; second <= 150; second += 1) {
-      await probe.note(LEADER, SETTLED, t.signal);
+      await probe.onDecision(LEADER, SETTLED, t.signal);
       clock.advance(1_000);
     }
     assert.deepEqual(written, [4, 4]);
@@ -37,7 +37,7 @@ describe('the write probe', () => {
   it('continues while a member is down', async (t) => {
     const { probe, clock, written } = aProbe();
     for (const decision of [SETTLED, WITH_ONE_DOWN, WITH_ONE_DOWN, SETTLED]) {
-      await probe.note(LEADER, decision, t.signal);
+      await probe.onDecision(LEADER, decision, t.signal);
       clock.advance(MINUTE_MS);
     }
     assert.deepEqual(written, [4, 4, 4]);
@@ -50,7 +50,7 @@ describe('the write probe', () => {
       [LEADER, BUSY],
       [LEADER, SETTLED],
     ] as const) {
-      await probe.note(view, decision, t.signal);
+      await probe.onDecision(view, decision, t.signal);
       clock.advance(2 * MINUTE_MS);
     }
     assert.deepEqual(written, []);
@@ -58,12 +58,12 @@ describe('the write probe', () => {
 
   it('reports an unanswered write, but nothing after the agent shuts down', async (t) => {
     const { probe, clock, written } = aProbe(false);
-    await probe.note(LEADER, SETTLED, t.signal);
+    await probe.onDecision(LEADER, SETTLED, t.signal);
     clock.advance(MINUTE_MS);
-    await probe.note(LEADER, SETTLED, t.signal);
+    await probe.onDecision(LEADER, SETTLED, t.signal);
     assert.deepEqual(written, [undefined]);
     clock.advance(MINUTE_MS);
-    await probe.note(LEADER, SETTLED, AbortSignal.abort());
+    await probe.onDecision(LEADER, SETTLED, AbortSignal.abort());
     assert.deepEqual(written, [undefined]);
   });
 });

@@ -46,7 +46,7 @@ async function aMember(t: TestContext, fields: Partial<TlsSettings> = {}) {
   const start = () =>
     new MemberCertificates({
       settings,
-      notePath: join(folder, 'started.json'),
+      loadedCasPath: join(folder, 'started.json'),
       clock,
       logger: log.logger,
       onChange: () => {
@@ -59,18 +59,18 @@ async function aMember(t: TestContext, fields: Partial<TlsSettings> = {}) {
 describe('the certificates of a member', () => {
   it('are unused if TLS is disabled', async (t) => {
     const { start } = await aMember(t, { folders: {} });
-    assert.deepEqual(await start().look(t.signal), { kind: 'unused' });
+    assert.deepEqual(await start().refresh(t.signal), { kind: 'unused' });
     assert.deepEqual(start().status(), []);
   });
 
   it('are unusable until every side has its files, with one warning per side', async (t) => {
     const { secret, clock, start, log } = await aMember(t);
     const certificates = start();
-    const found = await certificates.look(t.signal);
+    const found = await certificates.refresh(t.signal);
     assert.ok(found.kind === 'unusable' && found.why.includes('tls.crt'), JSON.stringify(found));
     await secret.put(tlsFilesOf(leaf, old.certificate));
     clock.advance(5_000);
-    assert.deepEqual(await certificates.look(t.signal), { kind: 'usable' });
+    assert.deepEqual(await certificates.refresh(t.signal), { kind: 'usable' });
     const warned = log.lines.filter(({ level, msg }) => level === 'warn' && String(msg).includes('tls.crt'));
     assert.deepEqual(warned.map(({ side }) => side).toSorted(), ['agent', 'client', 'peer']);
   });
@@ -79,13 +79,13 @@ describe('the certificates of a member', () => {
     const { secret, clock, start, changes } = await aMember(t);
     const certificates = start();
     await secret.put(tlsFilesOf(leaf, old.certificate));
-    await certificates.look(t.signal);
-    const shown = certificates.towardsEtcd;
-    assert.equal(certificates.towardsEtcd, shown, 'the same object keeps existing connections open');
+    await certificates.refresh(t.signal);
+    const shown = certificates.etcdClientMaterial;
+    assert.equal(certificates.etcdClientMaterial, shown, 'the same object keeps existing connections open');
     await secret.put(tlsFilesOf(renewed, old.certificate));
     clock.advance(5_000);
-    await certificates.look(t.signal);
-    assert.equal(certificates.towardsEtcd?.certificate, renewed.certificate);
+    await certificates.refresh(t.signal);
+    assert.equal(certificates.etcdClientMaterial?.certificate, renewed.certificate);
     assert.equal(changes(), 6);
   });
 
@@ -94,40 +94,40 @@ describe('the certificates of a member', () => {
     const { secret, clock, start } = await aMember(t, { trust: { peer: digestOf(bundle) } });
     const certificates = start();
     await secret.put(tlsFilesOf(leaf, old.certificate));
-    assert.equal((await certificates.look(t.signal)).kind, 'unusable');
+    assert.equal((await certificates.refresh(t.signal)).kind, 'unusable');
     await secret.put(tlsFilesOf(leaf, bundle));
     clock.advance(5_000);
-    assert.equal((await certificates.look(t.signal)).kind, 'usable');
-    await certificates.noteStarted();
+    assert.equal((await certificates.refresh(t.signal)).kind, 'usable');
+    await certificates.recordLoadedCas();
     await secret.put(tlsFilesOf(leaf, old.certificate));
     clock.advance(5_000);
-    assert.equal((await certificates.look(t.signal)).kind, 'usable', 'a later start uses the mounted CAs');
+    assert.equal((await certificates.refresh(t.signal)).kind, 'usable', 'a later start uses the mounted CAs');
   });
 
   it('are usable after three minutes without the expected CAs, to avoid causing an outage', async (t) => {
     const { secret, clock, start } = await aMember(t, { trust: { client: digestOf('nothing') } });
     const certificates = start();
     await secret.put(tlsFilesOf(leaf, old.certificate));
-    await certificates.look(t.signal);
+    await certificates.refresh(t.signal);
     clock.advance(180_000);
-    assert.equal((await certificates.look(t.signal)).kind, 'usable');
+    assert.equal((await certificates.refresh(t.signal)).kind, 'usable');
   });
 
   it('report the CAs that etcd loaded at startup, even after an agent restart (F80)', async (t) => {
     const { secret, clock, start } = await aMember(t);
     const first = start();
     await secret.put(tlsFilesOf(leaf, old.certificate));
-    await first.look(t.signal);
+    await first.refresh(t.signal);
     assert.deepEqual(
       first.status().map(({ loadedAuthorities }) => loadedAuthorities),
       [null, null, digestOf(old.certificate)],
     );
-    await first.noteStarted();
+    await first.recordLoadedCas();
     const bundle = old.certificate + next.certificate;
     await secret.put(tlsFilesOf(leaf, bundle));
     clock.advance(5_000);
     const second = start();
-    await second.look(t.signal);
+    await second.refresh(t.signal);
     const [client] = second.status();
     assert.deepEqual(client, {
       side: 'client',
@@ -145,8 +145,8 @@ describe('the certificates of a member', () => {
     await agents.put(tlsFilesOf(leaf, next.certificate));
     const folders = { client: members.folder, agent: agents.folder };
     const certificates = (await aMember(t, { folders })).start();
-    await certificates.look(t.signal);
-    const { certificate, ca: authorities } = certificates.towardsEtcd ?? {};
+    await certificates.refresh(t.signal);
+    const { certificate, ca: authorities } = certificates.etcdClientMaterial ?? {};
     assert.deepEqual([certificate, authorities], [leaf.certificate, old.certificate]);
   });
 });

@@ -134,7 +134,7 @@ function followType(
     reader,
     type,
     namespaces: [namespace],
-    keep: (object) => object,
+    transform: (object) => object,
     onChange: (change) => {
       const { value: object } = change.kind === 'removed' ? change.old : change.now;
       const { name } = object.metadata;

@@ -37,9 +37,9 @@ async function stored(world: BackupWorld): Promise<readonly (string | number)[]>
 
 /** Advances the clock past the archive's backoff, and waits until the archive has reconnected. */
 async function reconnected(world: BackupWorld, from: number): Promise<void> {
-  await world.heard('interrupted', from);
+  await world.waitForNotification('interrupted', from);
   await world.pass(1);
-  await world.heard('follows', from);
+  await world.waitForNotification('follows', from);
   await world.synced();
 }
 
@@ -54,7 +54,7 @@ describe('the archive', () => {
   it('resumes at the last stored revision after a connection breaks', async (t) => {
     const world = await aRunningArchive(t);
     await world.put('a');
-    const from = world.news.length;
+    const from = world.notifications.length;
     world.etcd.breakConnections();
     world.etcd.put('b', 'x');
     await reconnected(world, from);
@@ -94,7 +94,7 @@ describe('the archive', () => {
       await world.put('base');
       await world.put('undone');
       await world.put('heartbeat');
-      const [old, from] = [world.etcd, world.news.length];
+      const [old, from] = [world.etcd, world.notifications.length];
       world.etcd = old.rolledBackTo(2n);
       // Revision 4 is the same change in both histories.
       for (const key of ['new', 'heartbeat', 'later', 'last'].slice(0, writes)) {
@@ -162,7 +162,7 @@ describe('the archive', () => {
     const world = await aRunningArchive(t);
     t.mock.method(world.apis.changes, 'revisionOf', () => Promise.reject(new Error('no quorum')));
     await world.pass(1);
-    await world.heard('interrupted');
+    await world.waitForNotification('interrupted');
     assert.equal(world.state.problem, 'no quorum');
   });
 
@@ -194,9 +194,9 @@ describe('the archive', () => {
         before.store = { ...before.memory, write };
       });
       world.etcd.put('a', 'x');
-      await world.heard('interrupted');
+      await world.waitForNotification('interrupted');
       await world.pass(1);
-      await assert.rejects(world.heard('stored'), { code: 'STORE_FORBIDDEN' });
+      await assert.rejects(world.waitForNotification('stored'), { code: 'STORE_FORBIDDEN' });
     });
   }
 });

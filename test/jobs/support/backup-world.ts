@@ -52,7 +52,7 @@ export class BackupWorld {
   readonly memory = aMemoryStore(() => this.nowMs);
   store: BackupStore = this.memory;
   readonly apis = modelApis(() => this.etcd);
-  readonly news: ArchiveNews[] = [];
+  readonly notifications: ArchiveNews[] = [];
   state = NO_ARCHIVE;
   #archive: { readonly stop: AbortController; readonly over: Promise<void> } | undefined;
   #changed = Promise.withResolvers<void>();
@@ -121,9 +121,9 @@ export class BackupWorld {
 
   async startArchive(): Promise<void> {
     await this.pass(1);
-    const [stop, notificationCount] = [new AbortController(), this.news.length];
-    const onNews = (news: ArchiveNews): void => {
-      this.news.push(news);
+    const [stop, notificationCount] = [new AbortController(), this.notifications.length];
+    const onNotification = (news: ArchiveNews): void => {
+      this.notifications.push(news);
       this.state = afterNews(this.state, news);
       this.#changed.resolve();
       this.#changed = Promise.withResolvers();
@@ -134,7 +134,7 @@ export class BackupWorld {
       store,
       key,
       maxLagMs,
-      onNews,
+      onNotification,
       compression: 'none' as const,
       clientUrls: async () => ['http://m0'],
     };
@@ -146,7 +146,7 @@ export class BackupWorld {
     });
     over.catch(() => undefined);
     this.#archive = { stop, over };
-    await this.heard('follows', notificationCount);
+    await this.waitForNotification('follows', notificationCount);
     await this.synced();
     await this.pass(1);
   }
@@ -159,8 +159,8 @@ export class BackupWorld {
   }
 
   /** Waits for a notification of this kind at index `from` or later. Rejects if the archive stops first. */
-  heard(kind: ArchiveNews['kind'], from = 0): Promise<void> {
-    return this.#until(() => this.news.slice(from).some((each) => each.kind === kind));
+  waitForNotification(kind: ArchiveNews['kind'], from = 0): Promise<void> {
+    return this.#until(() => this.notifications.slice(from).some((each) => each.kind === kind));
   }
 
   /** Waits until a running archive has stored the current revision. */

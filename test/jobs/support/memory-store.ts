@@ -34,7 +34,7 @@ export function aMemoryStore(nowMs: () => number = Date.now): MemoryStore {
       }
     },
     remove: async (name) => void objects.delete(name),
-    tidy: async () => {},
+    removeIncompleteWrites: async () => {},
     close: async () => {},
   };
 }

@@ -5,8 +5,8 @@ import type { Survivor } from '../../../src/model/survivor.ts';
 import { formed } from '../../support/a-member-view.ts';
 import { aRequest, RestoreRun } from './a-restore-run.ts';
 
-function aSurvivor(ordinal: number, index: bigint, isHeld = true): Survivor {
-  return { name: `demo-${ordinal}`, ordinal, isHeld, last: { term: 2n, index } };
+function aSurvivor(ordinal: number, index: bigint, isFenced = true): Survivor {
+  return { name: `demo-${ordinal}`, ordinal, isFenced, last: { term: 2n, index } };
 }
 
 /** A cluster of five, so that two survivors are no quorum. */

@@ -69,7 +69,7 @@ export function aCluster(t: TestContext) {
     /** Returns and clears the calls to etcd. */
     takeCalls: () => etcd.calls.splice(0),
     reconcile: (overrides: Overrides = {}): Promise<AuthKept> =>
-      reconciler.keep(
+      reconciler.reconcile(
         {
           key: 'shop/demo',
           namespace: 'shop',
@@ -90,7 +90,11 @@ export function aCluster(t: TestContext) {
 /** Creates a cluster that already matches the spec. */
 export async function aSettledCluster(t: TestContext) {
   const cluster = aCluster(t);
-  assert.deepEqual((await cluster.reconcile()).end, { kind: 'on', rootHasNoPassword: false, problems: [] });
+  assert.deepEqual((await cluster.reconcile()).outcome, {
+    kind: 'on',
+    rootHasNoPassword: false,
+    problems: [],
+  });
   cluster.takeCalls();
   cluster.advance(MINUTE_MS);
   return cluster;

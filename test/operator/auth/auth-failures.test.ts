@@ -9,7 +9,7 @@ describe('the auth reconciler when calls to etcd fail', () => {
   it('tries at most three members, and ignores responses from another cluster', async (t) => {
     const { reconcile, etcd, takeCalls } = aCluster(t);
     etcd.clusterId = etcdIdOfHex('cf') ?? CLUSTER;
-    assert.equal((await reconcile()).end.kind, 'unknown');
+    assert.equal((await reconcile()).outcome.kind, 'unknown');
     assert.deepEqual(takeCalls(), ['status', 'status', 'status']);
     assert.equal(etcd.store.users.size, 0);
   });
@@ -24,14 +24,14 @@ describe('the auth reconciler when calls to etcd fail', () => {
   it('reports that etcd does not respond only after 30 seconds', async (t) => {
     const { reconcile, etcd, advance } = await aSettledCluster(t);
     etcd.silence = 'no leader';
-    assert.deepEqual((await reconcile()).end, { kind: 'unknown' });
+    assert.deepEqual((await reconcile()).outcome, { kind: 'unknown' });
     advance(30_000);
-    assert.deepEqual((await reconcile()).end, { kind: 'delayed', why: 'no leader' });
+    assert.deepEqual((await reconcile()).outcome, { kind: 'delayed', why: 'no leader' });
     etcd.silence = undefined;
-    assert.equal((await reconcile()).end.kind, 'on');
+    assert.equal((await reconcile()).outcome.kind, 'on');
     etcd.silence = 'no leader';
     advance(MINUTE_MS);
-    assert.deepEqual((await reconcile()).end, { kind: 'unknown' }, 'the grace period restarts');
+    assert.deepEqual((await reconcile()).outcome, { kind: 'unknown' }, 'the grace period restarts');
   });
 
   it('resumes after an interruption at any change, whether or not that change was applied', async (t) => {
@@ -47,9 +47,9 @@ describe('the auth reconciler when calls to etcd fail', () => {
         const answer = isCut && !isApplied ? undefined : await change(...args);
         return isCut || answer === undefined ? { kind: 'unknown', why: 'connection reset' } : answer;
       };
-      assert.equal((await reconcile()).end.kind, 'unknown', `cut at ${cut}`);
-      const { end, changes } = await reconcile();
-      assert.deepEqual([end.kind, changes.at(-1)], ['on', { kind: 'enable' }], `cut at ${cut}`);
+      assert.equal((await reconcile()).outcome.kind, 'unknown', `cut at ${cut}`);
+      const { outcome, changes } = await reconcile();
+      assert.deepEqual([outcome.kind, changes.at(-1)], ['on', { kind: 'enable' }], `cut at ${cut}`);
       assert.deepEqual([...store.users.keys()].toSorted(), ['app', 'machine', 'root']);
       assert.equal(store.verdictOn('app', 'secret'), 'right');
     }

@@ -18,8 +18,8 @@ import {
 describe('the auth reconciler', () => {
   it('creates roles, users and root, enables authentication, and closes its client', async (t) => {
     const { reconcile, store, connections, takeCalls } = aCluster(t);
-    const { end, changes, againAtMs } = await reconcile();
-    assert.deepEqual(end, { kind: 'on', rootHasNoPassword: false, problems: [] });
+    const { outcome, changes, againAtMs } = await reconcile();
+    assert.deepEqual(outcome, { kind: 'on', rootHasNoPassword: false, problems: [] });
     assert.deepEqual(changes.map(textOf), [
       'add-role reader',
       'grant-permission reader',
@@ -67,14 +67,14 @@ describe('the auth reconciler', () => {
     assert.deepEqual(takeCalls(), []);
     advance(1);
     records.calls.length = 0;
-    assert.equal((await reconcile()).end.kind, 'on');
+    assert.equal((await reconcile()).outcome.kind, 'on');
     assert.deepEqual(takeCalls(), ['status']);
     assert.deepEqual(records.calls.toSorted(), ['read app-password', 'read demo-root']);
   });
 
   it('only polls the status until it may enable authentication, but reverts drift once it is enabled', async (t) => {
     const { reconcile, takeCalls, store, advance } = aCluster(t);
-    assert.equal((await reconcile({ mayEnable: false })).end.kind, 'held');
+    assert.equal((await reconcile({ mayEnable: false })).outcome.kind, 'held');
     assert.deepEqual(takeCalls(), ['status']);
     assert.equal(store.users.size, 0);
     await reconcile();
@@ -88,8 +88,8 @@ describe('the auth reconciler', () => {
     store.apply({ kind: 'add-user', user: 'mallory' }, 'x');
     store.apply({ kind: 'grant-role', user: 'mallory', role: ROOT }, undefined);
     store.apply({ kind: 'change-password', user: 'app' }, 'x');
-    const { end, changes } = await reconcile();
-    assert.equal(end.kind, 'on');
+    const { outcome, changes } = await reconcile();
+    assert.equal(outcome.kind, 'on');
     assert.deepEqual(changes.map(textOf), ['delete-user mallory', 'change-password app']);
     assert.equal(store.verdictOn('app', 'secret'), 'right');
     const checks = takeCalls().filter((call) => call.startsWith('check '));
@@ -109,7 +109,7 @@ describe('the auth reconciler', () => {
     const { reconcile, store } = await aSettledCluster(t);
     store.apply({ kind: 'disable' }, undefined);
     store.apply({ kind: 'change-password', user: 'app' }, 'x');
-    assert.equal((await reconcile()).end.kind, 'on');
+    assert.equal((await reconcile()).outcome.kind, 'on');
     assert.equal(store.enabled, true);
     assert.equal(store.verdictOn('app', 'secret'), 'right');
   });
@@ -146,20 +146,24 @@ describe('the auth reconciler', () => {
     records.put('app-password', undefined);
     putPassword('more-password', 'x', 'other');
     store.apply({ kind: 'revoke-role', user: 'app', role: 'reader' }, undefined);
-    const { end } = await reconcile({ auth });
-    assert.ok(end.kind === 'on');
+    const { outcome } = await reconcile({ auth });
+    assert.ok(outcome.kind === 'on');
     assert.deepEqual(
-      end.problems.map(({ reason, user }) => `${reason} ${user}`),
+      outcome.problems.map(({ reason, user }) => `${reason} ${user}`),
       ['SecretMissing app', 'SecretMissing more'],
     );
-    assert.match(end.problems[0]?.message ?? '', /app-password.*user app.*not exist/);
-    assert.match(end.problems[1]?.message ?? '', /more-password.*user more.*key "password"/);
+    assert.match(outcome.problems[0]?.message ?? '', /app-password.*user app.*not exist/);
+    assert.match(outcome.problems[1]?.message ?? '', /more-password.*user more.*key "password"/);
     assert.deepEqual(store.users.get('app'), { roles: ['reader'], password: 'secret' });
     assert.equal(store.users.has('more'), false);
     putPassword('more-password', 'y');
     putPassword('app-password', 'z');
     advance(MINUTE_MS);
-    assert.deepEqual((await reconcile({ auth })).end, { kind: 'on', rootHasNoPassword: false, problems: [] });
+    assert.deepEqual((await reconcile({ auth })).outcome, {
+      kind: 'on',
+      rootHasNoPassword: false,
+      problems: [],
+    });
     assert.deepEqual([store.verdictOn('more', 'y'), store.verdictOn('app', 'z')], ['right', 'right']);
   });
 
@@ -171,12 +175,12 @@ describe('the auth reconciler', () => {
       [Buffer.from('fffe', 'hex'), 'UTF-8'],
     ] as const) {
       putPassword('app-password', password);
-      const { end } = await reconcile({
+      const { outcome } = await reconcile({
         auth: { ...DECLARED, users: [app], roles: [reader, { name: why }] },
       });
-      assert.ok(end.kind === 'on' && end.problems.length === 1);
-      assert.partialDeepStrictEqual(end.problems[0], { reason: 'PasswordUnusable', user: 'app' });
-      assert.match(end.problems[0]?.message ?? '', new RegExp(`app-password.*user app.*${why}`));
+      assert.ok(outcome.kind === 'on' && outcome.problems.length === 1);
+      assert.partialDeepStrictEqual(outcome.problems[0], { reason: 'PasswordUnusable', user: 'app' });
+      assert.match(outcome.problems[0]?.message ?? '', new RegExp(`app-password.*user app.*${why}`));
     }
     assert.equal(store.users.has('app'), false);
     putPassword('app-password', 'secret\n');
@@ -187,8 +191,8 @@ describe('the auth reconciler', () => {
   it('gives root a random password while its Secret is missing', async (t) => {
     const { reconcile, store, putPassword, advance } = aCluster(t);
     const auth = { ...DECLARED, rootPasswordSecret: { name: 'given' } };
-    const { end } = await reconcile({ auth });
-    assert.deepEqual(end.kind === 'on' && end.problems.map(({ user }) => user), [ROOT]);
+    const { outcome } = await reconcile({ auth });
+    assert.deepEqual(outcome.kind === 'on' && outcome.problems.map(({ user }) => user), [ROOT]);
     assert.equal(store.enabled, true);
     assert.match(store.users.get(ROOT)?.password ?? '', /^[\w-]{32}$/);
     putPassword('given', 'mine');
@@ -202,15 +206,15 @@ describe('the auth reconciler', () => {
     store.apply({ kind: 'add-user', user: ROOT }, undefined);
     store.apply({ kind: 'grant-role', user: ROOT, role: ROOT }, undefined);
     store.apply({ kind: 'enable' }, undefined);
-    assert.deepEqual((await reconcile()).end, { kind: 'on', rootHasNoPassword: true, problems: [] });
+    assert.deepEqual((await reconcile()).outcome, { kind: 'on', rootHasNoPassword: true, problems: [] });
   });
 
   it('disables authentication without changing users and roles or reading Secrets', async (t) => {
     const { reconcile, store, records, advance } = await aSettledCluster(t);
     const users = new Map(store.users);
     records.calls.length = 0;
-    const { end, changes } = await reconcile({ auth: undefined });
-    assert.deepEqual([end, changes], [{ kind: 'off' }, [{ kind: 'disable' }]]);
+    const { outcome, changes } = await reconcile({ auth: undefined });
+    assert.deepEqual([outcome, changes], [{ kind: 'off' }, [{ kind: 'disable' }]]);
     assert.equal(store.enabled, false);
     assert.deepEqual(store.users, users);
     assert.deepEqual(records.calls, []);
@@ -226,9 +230,9 @@ describe('the auth reconciler', () => {
     );
     const roles = Array.from({ length: 16 }, (_, index) => ({ name: `r${index}`, permissions }));
     let reconciles = 0;
-    for (let end = ''; end !== 'on'; reconciles++) {
-      ({ kind: end } = (await reconcile({ auth: { enabled: true, roles } })).end);
-      assert.ok(end === 'on' || end === 'unfinished');
+    for (let outcome = ''; outcome !== 'on'; reconciles++) {
+      ({ kind: outcome } = (await reconcile({ auth: { enabled: true, roles } })).outcome);
+      assert.ok(outcome === 'on' || outcome === 'unfinished');
       assert.ok(takeCalls().length <= 410);
     }
     assert.equal(reconciles, 4, 'the last reconcile finds nothing to change');
@@ -240,11 +244,11 @@ describe('the auth reconciler', () => {
     for (const name of ['demo-root', 'demo-root-quorate']) {
       records.put(name, { metadata: { name, uid: 'u', resourceVersion: '1' }, data: {} });
     }
-    assert.deepEqual((await reconcile()).end, { kind: 'name-taken', secret: 'demo-root-quorate' });
+    assert.deepEqual((await reconcile()).outcome, { kind: 'name-taken', secret: 'demo-root-quorate' });
     records.mode = { kind: 'refused', status: 403, reason: 'Forbidden', message: 'secrets is forbidden' };
-    assert.equal((await reconcile()).end.kind, 'forbidden');
+    assert.equal((await reconcile()).outcome.kind, 'forbidden');
     records.mode = { kind: 'unknown', why: 'no answer in time' };
-    assert.equal((await reconcile()).end.kind, 'unknown');
+    assert.equal((await reconcile()).outcome.kind, 'unknown');
     assert.deepEqual(takeCalls(), []);
   });
 
@@ -252,7 +256,7 @@ describe('the auth reconciler', () => {
     const { reconcile, records, store } = aCluster(t);
     const theirs = { metadata: { name: 'demo-root', uid: 'u', resourceVersion: '1' }, data: {} };
     records.put('demo-root', theirs);
-    assert.equal((await reconcile()).end.kind, 'on');
+    assert.equal((await reconcile()).outcome.kind, 'on');
     assert.deepEqual(records.get('demo-root')?.['data'], {});
     const secret = records.get('demo-root-quorate');
     assert.ok(secret !== undefined);

@@ -50,7 +50,7 @@ export function aCertifiedCluster(
   let desired = tls;
   let users: readonly string[] = [];
   const members: CertifiedMember[] = [];
-  let isHeld = false;
+  let isRenewOnly = false;
   let uid: string | undefined;
   let clusterDomain = 'cluster.local';
   const issuer = { ca: issueCa, leaf: issueLeaf };
@@ -100,7 +100,7 @@ export function aCertifiedCluster(
     },
     /** Simulates `spec.pause`. */
     setRenewOnly: (isPaused: boolean) => {
-      isHeld = isPaused;
+      isRenewOnly = isPaused;
     },
     /** Simulates the operator's `--cluster-domain`. */
     setDomain: (domain: string) => {
@@ -119,7 +119,7 @@ export function aCertifiedCluster(
       records.put(name, aSecret(name, texts));
     },
     reconcile: (statuses: readonly (AgentStatus | undefined)[] = members.map(statusOf)): Promise<Keeping> =>
-      reconciler.keep(
+      reconciler.reconcile(
         {
           names: NAMES,
           namespace: 'shop',
@@ -128,9 +128,9 @@ export function aCertifiedCluster(
           users,
           hosts: HOSTS,
           request,
-          statuses: statuses,
+          statuses,
           isInUse: members.length > 0,
-          isHeld,
+          isRenewOnly,
           metadataOf: (name) => ({
             ...{ name, namespace: 'shop', labels: LABELS },
             ...(uid === undefined ? {} : { ownerReferences: [ownerReferenceOf('demo', uid)] }),

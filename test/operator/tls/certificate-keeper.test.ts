@@ -183,7 +183,7 @@ describe('the certificate reconciler', () => {
     putSecret('demo-server-tls', theirs);
     const result = await reconcile();
     assert.ok(result.kind === 'kept', JSON.stringify(result));
-    assert.deepEqual(result.aside, ['demo-server-tls']);
+    assert.deepEqual(result.takenNames, ['demo-server-tls']);
     const secrets = result.expiries.map(({ secret }) => secret);
     assert.deepEqual(secrets.slice(0, 3), [fallback, 'demo-server-tls-quorate', 'demo-peer-tls']);
     const ca = textOf(fallback, 'tls.crt');

@@ -27,7 +27,7 @@ async function someCa(): Promise<ClusterCa> {
     previous: undefined,
     sinceMs: START_MS,
     answered: '',
-    given: undefined,
+    provided: undefined,
   };
 }
 
@@ -59,7 +59,7 @@ describe('the operator’s client certificate for etcd', () => {
   it('is for root, is signed by the cluster’s own CA, and is issued only on first use', async (t) => {
     const { identities, issued } = anOperator(t);
     const ca = await someCa();
-    await identities.take(KEY, { ca, agent: undefined });
+    await identities.setAuthority(KEY, { ca, agent: undefined });
     assert.deepEqual(issued, ['quorate-operator']);
     const { certificate, ca: trusted } = await identities.asRoot(KEY);
     assert.equal(readCertificate(certificate)?.commonName, 'root');
@@ -70,7 +70,7 @@ describe('the operator’s client certificate for etcd', () => {
 
   it('is reused until it is due for renewal or the CA changes', async (t) => {
     const { identities, issued, later } = anOperator(t);
-    await identities.take(KEY, { ca: await someCa(), agent: undefined });
+    await identities.setAuthority(KEY, { ca: await someCa(), agent: undefined });
     await identities.asRoot(KEY);
     issued.length = 0;
     later(4 * DAY_MS);
@@ -79,7 +79,7 @@ describe('the operator’s client certificate for etcd', () => {
     later(DAY_MS);
     await identities.asRoot(KEY);
     assert.deepEqual(issued, ['root']);
-    await identities.take(KEY, { ca: await someCa(), agent: undefined });
+    await identities.setAuthority(KEY, { ca: await someCa(), agent: undefined });
     await identities.asRoot(KEY);
     assert.deepEqual(issued, ['root', 'quorate-operator', 'root']);
   });
@@ -88,7 +88,7 @@ describe('the operator’s client certificate for etcd', () => {
     const { identities } = anOperator(t);
     const { certificate } = await issueCa('given', START_MS, DAY_MS);
     const provided = { bundle: certificate, isWithOwn: false, sinceMs: START_MS };
-    await identities.take(KEY, { ca: { ...(await someCa()), given: provided }, agent: undefined });
+    await identities.setAuthority(KEY, { ca: { ...(await someCa()), provided }, agent: undefined });
     const { ca } = await identities.asRoot(KEY);
     assert.equal(certificatesIn(ca).length, 2);
     assert.ok(ca.includes(certificate));
@@ -96,7 +96,7 @@ describe('the operator’s client certificate for etcd', () => {
 
   it('is renewed independently of other work on the cluster', async (t) => {
     const { identities, issued, later } = anOperator(t);
-    await identities.take(KEY, { ca: await someCa(), agent: undefined });
+    await identities.setAuthority(KEY, { ca: await someCa(), agent: undefined });
     for (const _ of [1, 2, 3]) {
       later(5 * DAY_MS);
       await identities.ensure(KEY, 'shop', 'demo', t.signal);
@@ -109,12 +109,12 @@ describe('the operator’s client certificate for etcd', () => {
     const ca = await someCa();
     const agent = await issueLeaf(ca.current, AGENT, START_MS);
     const without = { ...ca, current: { ...ca.current, key: '' } };
-    await identities.take(KEY, { ca: without, agent });
+    await identities.setAuthority(KEY, { ca: without, agent });
     const { certificate } = await identities.asRoot(KEY);
     assert.equal(certificate, agent.certificate);
     assert.deepEqual(issued, []);
     assert.ok(identities.httpOf(KEY) !== undefined);
-    await identities.take(KEY, { ca, agent });
+    await identities.setAuthority(KEY, { ca, agent });
     assert.deepEqual(issued, ['quorate-operator'], 'a certificate is issued once the key is back');
   });
 

@@ -35,13 +35,13 @@ function asLive(object: KubeObject): LiveObject {
 
 describe('the CA Secret', () => {
   it('round-trips every phase of a rotation', () => {
-    const rest = { sinceMs: NOW_MS, given: undefined };
+    const rest = { sinceMs: NOW_MS, provided: undefined };
     const provided = { bundle: other.certificate, isWithOwn: true, sinceMs: NOW_MS };
     const phases: readonly ClusterCa[] = [
       { ...rest, current: one, next: undefined, previous: undefined, answered: '' },
       { ...rest, current: one, next: other, previous: undefined, answered: 'may' },
       { ...rest, current: other, next: undefined, previous: one.certificate, answered: 'may' },
-      { ...rest, current: one, next: undefined, previous: undefined, answered: '', given: provided },
+      { ...rest, current: one, next: undefined, previous: undefined, answered: '', provided },
     ];
     for (const phase of phases) {
       assert.deepEqual(readCa(asLive(caSecretOf(METADATA, phase))), phase);
@@ -49,7 +49,7 @@ describe('the CA Secret', () => {
   });
 
   it('has the same bundle before and after the next CA starts to sign, so that members need not restart', () => {
-    const base = { sinceMs: NOW_MS, answered: '', given: undefined };
+    const base = { sinceMs: NOW_MS, answered: '', provided: undefined };
     const before: ClusterCa = { ...base, current: one, next: other, previous: undefined };
     const after: ClusterCa = { ...base, current: other, next: undefined, previous: one.certificate };
     assert.equal(trustBundleOf(before, 'peer'), trustBundleOf(after, 'peer'));
@@ -63,13 +63,13 @@ describe('the CA Secret', () => {
       previous: undefined,
       sinceMs: 0,
       answered: '',
-      given: provided,
+      provided,
     };
     assert.equal(trustBundleOf(ca, 'peer'), other.certificate);
     assert.equal(trustBundleOf(ca, 'agent'), one.certificate);
     const both = [one.certificate, other.certificate].toSorted().join('');
     assert.equal(trustBundleOf(ca, 'client'), both);
-    const switching = { ...ca, given: { ...provided, isWithOwn: true } };
+    const switching = { ...ca, provided: { ...provided, isWithOwn: true } };
     assert.equal(trustBundleOf(switching, 'peer'), both);
   });
 
@@ -80,7 +80,7 @@ describe('the CA Secret', () => {
       previous: undefined,
       sinceMs: 0,
       answered: '',
-      given: undefined,
+      provided: undefined,
     };
     const secret = asLive(caSecretOf(METADATA, withoutKeyOf(ca, one.certificate)));
     assert.ok(!JSON.stringify(secret).includes(Buffer.from(one.key).toString('base64')));
@@ -88,7 +88,7 @@ describe('the CA Secret', () => {
   });
 
   it('cannot sign with a missing or mismatched key', () => {
-    const ca = { next: undefined, previous: undefined, sinceMs: 0, answered: '', given: undefined };
+    const ca = { next: undefined, previous: undefined, sinceMs: 0, answered: '', provided: undefined };
     for (const key of ['', other.key, 'nonsense']) {
       assert.equal(factsOf({ ...ca, current: { ...one, key } }).current.canSign, false);
     }
@@ -109,7 +109,7 @@ describe('a leaf Secret', () => {
       previous: undefined,
       sinceMs: 0,
       answered: '',
-      given: undefined,
+      provided: undefined,
     };
     const [desired] = LEAVES;
     assert.ok(desired !== undefined);

@@ -60,7 +60,7 @@ function describeReviews<Spec>(
 }
 
 describe('a review', () => {
-  for (const { title, kind, breaks, isScale, asked } of REQUEST_CASES) {
+  for (const { title, kind, breaks, isScale, request: asked } of REQUEST_CASES) {
     it(`is ${breaks === undefined ? 'allowed' : `denied by ${breaks}`}: ${title}`, () => {
       assertVerdict(responseTo(aReview(kind, { ...asked, isScale }), asked.limits), kind, breaks);
     });

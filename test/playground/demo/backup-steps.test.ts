@@ -26,9 +26,9 @@ function createFixture(
   const watch = aServingWatch(1);
   const cluster = aDemoCluster(1, {
     on: (action) => {
-      const podUid = watch.board.get(0)?.podUid ?? '';
+      const podUid = watch.states.get(0)?.podUid ?? '';
       if (action === 'scale 0') {
-        watch.noteEvent({ ordinal: 0, podUid, kind: 'pod-gone', atMs: 0 });
+        watch.recordEvent({ ordinal: 0, podUid, kind: 'pod-gone', atMs: 0 });
       }
       if (action === 'scale 1') {
         bringUp(watch, 0);
@@ -37,7 +37,7 @@ function createFixture(
   });
   const { writer, ledger } = aHappyWriter(watch);
   for (let number = 1; number <= 10; number++) {
-    ledger.noteAcknowledged(number, 'c1', number);
+    ledger.recordAcknowledged(number, 'c1', number);
   }
   const built: bigint[] = [];
   const stored = restored ?? [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];

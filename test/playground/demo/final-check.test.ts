@@ -15,9 +15,9 @@ function checkOf(t: TestContext, stored: readonly number[]): Promise<FinalCheck>
   const watch = aServingWatch(1);
   const { writer, ledger } = aHappyWriter(watch);
   for (let number = 1; number <= 5; number++) {
-    ledger.noteAcknowledged(number, 'c1', number);
+    ledger.recordAcknowledged(number, 'c1', number);
   }
-  ledger.discarded.noteRestored(4n, 3, 5);
+  ledger.discarded.recordRestored(4n, 3, 5);
   const entries = stored.map((number) => ({ key: keyOf(number), value: textOf(number) }));
   const hash = { hash: 1, revision: 9n, compactRevision: 0n };
   return checkInTheEnd(

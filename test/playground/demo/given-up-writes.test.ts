@@ -8,24 +8,24 @@ function discardedOf(writes: GivenUpWrites, last: number): readonly number[] {
 
 test('a restore to before a deletion brings back the deleted writes and discards later writes', () => {
   const writes = new GivenUpWrites();
-  writes.noteDeleted(3, 10n);
+  writes.recordDeleted(3, 10n);
   assert.deepEqual(discardedOf(writes, 6), [1, 2, 3]);
-  writes.noteRestored(9n, 3, 5);
+  writes.recordRestored(9n, 3, 5);
   assert.deepEqual(discardedOf(writes, 6), [4, 5]);
 });
 
 test('writes that were deleted before the restored revision stay deleted', () => {
   const writes = new GivenUpWrites();
-  writes.noteDeleted(2, 10n);
-  writes.noteDeleted(4, 20n);
-  writes.noteRestored(19n, 4, 6);
+  writes.recordDeleted(2, 10n);
+  writes.recordDeleted(4, 20n);
+  writes.recordRestored(19n, 4, 6);
   assert.deepEqual(discardedOf(writes, 7), [1, 2, 5, 6]);
 });
 
 test('writes that a restore discarded do not come back with the next restore', () => {
   const writes = new GivenUpWrites();
-  writes.noteRestored(9n, 2, 4);
-  writes.noteDeleted(6, 1_000n);
-  writes.noteRestored(999n, 6, 7);
+  writes.recordRestored(9n, 2, 4);
+  writes.recordDeleted(6, 1_000n);
+  writes.recordRestored(999n, 6, 7);
   assert.deepEqual(discardedOf(writes, 8), [3, 4, 7]);
 });

@@ -26,7 +26,7 @@ function state(change: Partial<PictureState> = {}): PictureState {
     replicas: 3,
     clusterId: 'c1d2',
     elapsedMs: 83_400,
-    bornAtMs: 1_000_000,
+    startedAtMs: 1_000_000,
     members: [
       member(0, { role: 'leader', message: 'Serving as leader.' }),
       member(1),

@@ -71,7 +71,7 @@ test('the writer fails over when its member dies, and the checks detect the writ
   });
 
   writer.resume();
-  await writer.acknowledgedAnew(t.signal);
+  await writer.waitForNewAcknowledgment(t.signal);
   const alone = await compareHashes(maintenance, [first.clientUrl, first.clientUrl], 2n, t.signal);
   assert.equal(alone.kind, 'equal');
   const members = [
@@ -85,7 +85,7 @@ test('the writer fails over when its member dies, and the checks detect the writ
 
   await first.stop('SIGKILL');
   serving.push(second.clientUrl);
-  await writer.acknowledgedAnew(t.signal);
+  await writer.waitForNewAcknowledgment(t.signal);
   const totals = ledger.totals(performance.now());
   assert.ok(totals.unanswered >= 1, 'the put in flight, or the next put, got no response');
   assert.equal(totals.longestGapMs, Math.max(...gaps));

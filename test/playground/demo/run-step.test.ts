@@ -31,7 +31,7 @@ function createFixture(
     writer: aHappyWriter(watch).writer,
     maintenance: ledBy(() => leader),
     random: createRandom(1),
-    untilWhole: async () => undefined,
+    waitUntilHealthy: async () => undefined,
     onChosen: (ordinal) => chosen.push(ordinal),
   };
   const fixture: Fixture = { deps, cluster, chosen };
@@ -43,9 +43,9 @@ const KILLED = { code: null, signal: 'SIGKILL' } as const;
 test('a kill step waits until the process has exited', async (t) => {
   const fixture = createFixture(1, (action, { deps }) => {
     assert.equal(action, 'kill 1 etcd SIGKILL');
-    const podUid = deps.watch.board.get(1)?.podUid ?? '';
+    const podUid = deps.watch.states.get(1)?.podUid ?? '';
     setImmediate(() =>
-      deps.watch.noteEvent({
+      deps.watch.recordEvent({
         ordinal: 1,
         podUid,
         kind: 'container-exited',
@@ -57,7 +57,7 @@ test('a kill step waits until the process has exited', async (t) => {
     );
   });
   await runStep({ kind: 'kill', container: 'etcd', who: 'leader', text: '' }, fixture.deps, t.signal);
-  assert.equal(fixture.deps.watch.board.get(1)?.etcdPid, null);
+  assert.equal(fixture.deps.watch.states.get(1)?.etcdPid, null);
   assert.deepEqual(fixture.chosen, [1]);
 });
 
@@ -88,7 +88,7 @@ test('a rolling restart goes from the highest ordinal down, the leader last, one
   const waitUntilHealthy = async (): Promise<void> => {
     order.push('healthy');
   };
-  await runStep({ kind: 'roll', text: 'roll' }, { ...fixture.deps, untilWhole: waitUntilHealthy }, t.signal);
+  await runStep({ kind: 'roll', text: 'roll' }, { ...fixture.deps, waitUntilHealthy }, t.signal);
   assert.deepEqual(order, ['delete 1', 'healthy', 'delete 0', 'healthy', 'delete 2', 'healthy']);
 });
 

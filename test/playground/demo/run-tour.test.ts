@@ -46,7 +46,7 @@ function createFixture(t: TestContext, serving: number, desired: number): Fixtur
     backups: { run: async ({ text }) => `${text} is done` },
     calls: new MembershipCallCount(() => performance.now()),
     nowMs: () => performance.now(),
-    bornMs: performance.now() - 1_000,
+    demoStartedMs: performance.now() - 1_000,
     settle: false,
     afterStep: async () => undefined,
     onProgress: (_, each) => progress.push(each),
@@ -74,7 +74,7 @@ test('a step ends when the cluster is fully healthy and has acknowledged a new w
 test('a step counts the membership calls that agents log while it runs', async (t) => {
   const { deps } = createFixture(t, 1, 1);
   const call = (name: string): void =>
-    deps.calls.noteLine({ membershipCall: name, outcome: { kind: 'done' }, durationMs: 1 });
+    deps.calls.recordLogLine({ membershipCall: name, outcome: { kind: 'done' }, durationMs: 1 });
   call('MemberAdd');
   const counting: TourDeps = {
     ...deps,
@@ -97,9 +97,9 @@ test('a hibernated cluster counts as healthy without members, and keeps its clus
   const hibernating: TourDeps = {
     ...deps,
     onProgress: (index, { kind }) => {
-      const member = watch.board.get(0);
+      const member = watch.states.get(0);
       if (index === 1 && kind === 'running' && member !== undefined) {
-        watch.noteEvent({ ordinal: 0, podUid: member.podUid, kind: 'pod-gone', atMs: 0 });
+        watch.recordEvent({ ordinal: 0, podUid: member.podUid, kind: 'pod-gone', atMs: 0 });
       }
     },
   };

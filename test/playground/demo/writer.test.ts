@@ -58,8 +58,8 @@ test('writes nothing until it is resumed, and stays with a member that responds'
   );
   assert.equal(puts.length, 0);
   writer.resume();
-  await writer.acknowledgedAnew(t.signal);
-  await writer.acknowledgedAnew(t.signal);
+  await writer.waitForNewAcknowledgment(t.signal);
+  await writer.waitForNewAcknowledgment(t.signal);
   assert.deepEqual(new Set(puts.map((put) => put.clientUrl)), new Set(['a']));
 });
 
@@ -75,7 +75,7 @@ test('fails over after a put without a response, and never reuses a key', async 
     ({ clientUrl }) => (clientUrl === 'c' ? ACKNOWLEDGED : UNKNOWN),
   );
   writer.resume();
-  await writer.acknowledgedAnew(t.signal);
+  await writer.waitForNewAcknowledgment(t.signal);
   assert.deepEqual(
     puts.slice(0, 3).map((put) => put.clientUrl),
     ['a', 'b', 'c'],
@@ -95,10 +95,10 @@ test('leaves a member that is no longer an endpoint, without waiting for a failu
     () => ACKNOWLEDGED,
   );
   writer.resume();
-  await writer.acknowledgedAnew(t.signal);
+  await writer.waitForNewAcknowledgment(t.signal);
   endpoints = ['b'];
   const before = puts.length;
-  await writer.acknowledgedAnew(t.signal);
+  await writer.waitForNewAcknowledgment(t.signal);
   assert.ok(puts.slice(before + 1).every((put) => put.clientUrl === 'b'));
   assert.equal(ledger.totals(performance.now()).unanswered, 0);
 });
@@ -115,7 +115,7 @@ test('waits for members if there are none', async (t) => {
     () => ACKNOWLEDGED,
   );
   writer.resume();
-  await writer.acknowledgedAnew(t.signal);
+  await writer.waitForNewAcknowledgment(t.signal);
   assert.equal(puts[0]?.clientUrl, 'a');
 });
 
@@ -132,7 +132,7 @@ test('accepts only a put that started later as a new acknowledgment', async (t) 
   );
   writer.resume();
   await begun.promise;
-  const acknowledged = writer.acknowledgedAnew(t.signal);
+  const acknowledged = writer.waitForNewAcknowledgment(t.signal);
   first.resolve(ACKNOWLEDGED);
   await acknowledged;
   assert.ok(puts.length >= 2);
@@ -145,7 +145,7 @@ test('a wait for an acknowledgment can be aborted', async (t) => {
     () => ACKNOWLEDGED,
   );
   await assert.rejects(
-    writer.acknowledgedAnew(AbortSignal.abort(new Error('aborted by the test'))),
+    writer.waitForNewAcknowledgment(AbortSignal.abort(new Error('aborted by the test'))),
     /aborted by the test/,
   );
 });

@@ -33,12 +33,12 @@ describe('the log of a container', () => {
     const log = openContainerLog(join(temporaryFolder(t), 'etcd.log'), 20);
     log.write('of the first\n');
     const size = log.size();
-    assert.equal(log.wordsSince(size, 100), '');
+    assert.equal(log.tailSince(size, 100), '');
     log.write('of the second\n');
-    assert.equal(log.wordsSince(size, 100), 'of the second\n');
-    assert.equal(log.wordsSince(size, 7), 'second\n');
+    assert.equal(log.tailSince(size, 100), 'of the second\n');
+    assert.equal(log.tailSince(size, 7), 'second\n');
     log.write('new\n');
-    assert.equal(log.wordsSince(size, 100), 'new\n');
+    assert.equal(log.tailSince(size, 100), 'new\n');
   });
 
   it('appends to existing content', (t) => {

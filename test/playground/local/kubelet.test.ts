@@ -113,7 +113,7 @@ describe('restarting containers', () => {
   it('also restarts a program that exits with 0, first immediately and then with growing delays', async (t) => {
     const { journal } = await aLocalCluster(t, {
       etcdPath: script(t, '#!/bin/sh\nexit 0\n'),
-      backOff: { firstMs: 10, maxMs: 40, forgivenAfterMs: 600_000 },
+      backOff: { firstMs: 10, maxMs: 40, resetAfterMs: 600_000 },
     });
     const delays = (): readonly number[] =>
       journal.events.flatMap((event) => (event.kind === 'container-waiting' ? [event.delayMs] : []));
@@ -158,7 +158,7 @@ describe('deleting a Pod', () => {
 
   it('terminates the Pod even if the agent is down, and does not retry the hook', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, {
-      backOff: { firstMs: 60_000, maxMs: 60_000, forgivenAfterMs: 600_000 },
+      backOff: { firstMs: 60_000, maxMs: 60_000, resetAfterMs: 600_000 },
     });
     await journal.until(() => isUp(journal));
     for (const times of [1, 2]) {

@@ -72,7 +72,7 @@ describe('the first line names the cause and the next command', () => {
     'a missing StorageClass': [
       {
         claims: [claim],
-        happenings: [
+        recentEvents: [
           aHappening('data-demo-2', 'ProvisioningFailed', {
             message: 'storageclass.storage.k8s.io "fsat" not found',
           }),
@@ -83,7 +83,7 @@ describe('the first line names the cause and the next command', () => {
     'an exceeded ResourceQuota': [
       {
         pods: [aSeenPod(0)],
-        happenings: [
+        recentEvents: [
           aHappening('demo', 'FailedCreate', {
             message: 'pods "demo-1" is forbidden: exceeded quota: small, used: 1',
           }),

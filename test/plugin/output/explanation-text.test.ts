@@ -30,7 +30,7 @@ describe('why, if several members have the same problem', () => {
   const message = `${CAUSE}. ${ADVICE}.`;
   const parts: Parts = {
     pods: [0, 1, 2].map((ordinal) => aSeenPod(ordinal, { ready: false })),
-    happenings: NAMES.map((name) => aHappening(name, 'VolumeFull', { by: 'agent', message })),
+    recentEvents: NAMES.map((name) => aHappening(name, 'VolumeFull', { by: 'agent', message })),
     status: {
       members: NAMES.map((name) => ({ name, reason: 'VolumeFull', message })),
       conditions: [aCondition('Available', 'False', 'NoMemberServes', `demo-0: VolumeFull: ${message}`)],
@@ -78,7 +78,7 @@ describe('the timeline', () => {
     const events = [50, 40, 30, 20, 10].map((seconds, index) =>
       anEntry('demo-0', index % 2 === 0 ? 'EtcdFails' : 'EtcdStarting', seconds),
     );
-    const entries = explanationOf({ happenings: events }).timeline.filter(({ by }) => by === 'agent');
+    const entries = explanationOf({ recentEvents: events }).timeline.filter(({ by }) => by === 'agent');
     assert.deepEqual(
       entries.map(({ reason, count, atMs }) => [reason, count, NOW_MS - atMs]),
       [
@@ -86,7 +86,7 @@ describe('the timeline', () => {
         ['EtcdFails', 3, 10_000],
       ],
     );
-    assert.match(textOf({ happenings: events }), /demo-0 +EtcdFails \(x3\) EtcdFails\.$/m);
+    assert.match(textOf({ recentEvents: events }), /demo-0 +EtcdFails \(x3\) EtcdFails\.$/m);
   });
 
   it("does not move a member's entry past a later change of that member", () => {
@@ -96,7 +96,7 @@ describe('the timeline', () => {
       anEntry('demo-1', 'Serving', 10, false),
     ];
     assert.match(
-      textOf({ happenings: events }),
+      textOf({ recentEvents: events }),
       /demo-0 +Serving .*\n.*demo-0 +EtcdFails .*\n.*demo-1 +Serving /,
     );
   });

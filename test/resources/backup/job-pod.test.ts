@@ -14,15 +14,15 @@ const podSchema = v.object({
   }),
 });
 
-function aPod(podTemplate: PodTemplateSpec = {}, stated: Partial<JobPod['stated']> = {}) {
+function aPod(podTemplate: PodTemplateSpec = {}, stated: Partial<JobPod['configuredResources']> = {}) {
   const pod: JobPod = {
     task: 'restore',
     labels: {},
     serviceAccount: 'demo',
     environment: [],
     volumes: [],
-    needs: RESTORE_RESOURCES,
-    stated: { own: undefined, ofEtcd: undefined, ...stated },
+    defaultResources: RESTORE_RESOURCES,
+    configuredResources: { own: undefined, etcd: undefined, ...stated },
     etcdImage: 'quay.io/coreos/etcd:v3.6.16',
     podTemplate,
     templates: [],
@@ -64,7 +64,7 @@ describe('the Pod of a Job', () => {
   });
 
   it('has CPU limits only if etcd has a CPU limit', () => {
-    const limited = resourcesIn(aPod({}, { ofEtcd: { limits: { cpu: 2 } } }));
+    const limited = resourcesIn(aPod({}, { etcd: { limits: { cpu: 2 } } }));
     assert.equal(limited.length, 3);
     assert.ok(limited.every((resources) => JSON.stringify(resources).includes('"limits":{"cpu":"500m"')));
     assert.ok(!JSON.stringify(resourcesIn(aPod())).includes('500m'));

@@ -102,7 +102,7 @@ describe('readClaim', () => {
     assert.partialDeepStrictEqual(read(asked, { phase: 'Pending' }), { hasVolume: false, asked });
     assert.equal(read({ ...asked, volumeName: 'pv-1' })?.hasVolume, true);
     assert.equal(read(asked, { capacity: { storage: '1Gi' } })?.hasVolume, true);
-    assert.equal(read({ ...asked, volumeName: 'pv-1' })?.asked, undefined);
+    assert.equal(read({ ...asked, volumeName: 'pv-1' })?.pendingSpec, undefined);
   });
 
   it('does not guess sizes', () => {

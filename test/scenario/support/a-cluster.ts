@@ -21,7 +21,7 @@ import { Journal } from './journal.ts';
 import { watchStatuses } from './watch-statuses.ts';
 
 /** The kubelet's rule, with its 10 s to 5 min made short: nobody learns anything from waiting. */
-const SHORT_BACK_OFF = { firstMs: 200, maxMs: 1_000, forgivenAfterMs: 600_000 };
+const SHORT_BACK_OFF = { firstMs: 200, maxMs: 1_000, resetAfterMs: 600_000 };
 
 /** A preStop hook may take all of it but 2 s. */
 const GRACE_SECONDS = 20;

@@ -25,7 +25,7 @@ export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): Age
   stage.boards.set(agent, board);
   return {
     ...ports,
-    onDecision: (view, decision, sinceMs) => board.show(view, decision, sinceMs),
+    onDecision: (view, decision, sinceMs) => board.publish(view, decision, sinceMs),
     maintenance: {
       ...ports.maintenance,
       status: async (url, signal) => {

@@ -45,7 +45,7 @@ export function startOperator(stage: Stage): void {
     api: objectApiOf(stage.store, connectionOf(stage, stop.signal)),
     http: agentClientOf(stage, stop.signal),
     ...{ agentPort: 2382, agentTlsPort: 2383, workers: 2, instance: 'sim', onReady: () => undefined },
-    ...{ namespaces: undefined, secretsAccess: undefined, issuer: unused, openAuthDoor: unused },
+    ...{ namespaces: undefined, secretsAccess: undefined, issuer: unused, openAuthClient: unused },
   };
   operate(deps, stop.signal).catch((error: unknown) => {
     world.failure ??= error;
@@ -101,7 +101,7 @@ async function ask(
     pod.agent.loop?.recheck();
   }
   const since = searchParams.get('since');
-  const status = since === null ? board.status : await board.after(since, 20_000, signal);
+  const status = since === null ? board.status : await board.waitForChange(since, 20_000, signal);
   const leftBytes = stage.trouble.areVolumesSmall ? 4e9 : 1e15;
   const room = { leftBytes, neededBytes: 1e8, quotaBytes: 2 ** 31 };
   const version =

@@ -13,10 +13,10 @@ type ReflectorOptions<T> = {
   readonly namespaces?: readonly string[] | undefined;
   readonly labelSelector?: string | undefined;
   /** Reduces an object to the fields that are worth caching. */
-  readonly keep: (object: LiveObject) => T;
+  readonly transform: (object: LiveObject) => T;
   /** Called after the store has changed. The changes within a namespace are reported in order. */
   readonly onChange: (change: Change<T>) => void;
-  readonly onNews?: (notification: FollowNews) => void;
+  readonly onNotification?: (notification: FollowNews) => void;
   readonly clock: Clock;
   readonly random: () => number;
   readonly timing?: FollowPace;
@@ -84,8 +84,13 @@ type Partition<T> = {
 };
 
 function createPartition<T>(options: ReflectorOptions<T>, namespace: string | undefined): Partition<T> {
-  const { clock, timing = DEFAULT_TIMING, onNews = () => {}, labelSelector } = options;
-  const store = new ObjectStore(options.keep);
+  const {
+    clock,
+    timing = DEFAULT_TIMING,
+    onNotification: onNotification = () => {},
+    labelSelector,
+  } = options;
+  const store = new ObjectStore(options.transform);
   const synced = Promise.withResolvers<void>();
   let isSynced = false;
   let lastResponseMs: number | undefined;
@@ -104,7 +109,7 @@ function createPartition<T>(options: ReflectorOptions<T>, namespace: string | un
           store,
           timing,
           onChange: options.onChange,
-          onNotification: onNews,
+          onNotification,
           onResponse: () => {
             lastResponseMs = clock.nowMs();
           },

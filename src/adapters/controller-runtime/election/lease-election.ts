@@ -39,7 +39,7 @@ export type LeaseElectionOptions = Omit<LeaseLockOptions, 'durationMs' | 'clock'
   /** Resolves after `ms` have passed on `clock`, or when the signal fires. */
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly times?: ElectionTimes;
-  readonly onNews?: (notification: ElectionNews) => void;
+  readonly onNotification?: (notification: ElectionNews) => void;
 };
 
 /** The period during which this process is the leader. */
@@ -84,7 +84,7 @@ class Election {
     this.#options = options;
     this.#times = options.times ?? ELECTION_TIMES;
     this.#lock = new LeaseLock({ ...options, durationMs: this.#times.leaseDurationMs });
-    this.#notify = options.onNews ?? (() => {});
+    this.#notify = options.onNotification ?? (() => {});
   }
 
   /**

@@ -18,7 +18,7 @@ type EventRecorderOptions = {
   readonly source: EventSource;
   readonly clock: Clock;
   readonly random: () => number;
-  readonly onNews?: (notification: RecorderNews) => void;
+  readonly onNotification?: (notification: RecorderNews) => void;
   readonly rules?: RecorderRules;
 };
 
@@ -216,7 +216,7 @@ class TallyingRecorder implements EventRecorder {
   }
 
   #notify(notification: RecorderNews): void {
-    this.#options.onNews?.(notification);
+    this.#options.onNotification?.(notification);
   }
 }
 

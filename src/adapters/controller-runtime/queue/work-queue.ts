@@ -34,7 +34,7 @@ export type WorkQueueOptions = {
   readonly workers: number;
   readonly clock: Clock;
   readonly random: () => number;
-  readonly onNews?: (notification: QueueNews) => void;
+  readonly onNotification?: (notification: QueueNews) => void;
   readonly backOff?: BackOffRule;
   /** After this time, the work is canceled and its worker takes other keys. */
   readonly workMsMax?: number;
@@ -86,7 +86,7 @@ class KeyedQueue implements WorkQueue {
 
   constructor(options: WorkQueueOptions) {
     this.#options = options;
-    this.#notify = options.onNews ?? (() => {});
+    this.#notify = options.onNotification ?? (() => {});
   }
 
   add(key: string): boolean {

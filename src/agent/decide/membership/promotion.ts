@@ -144,7 +144,7 @@ function waitForSiblingsToRegister(view: MemberView, quorum: Quorum): Decision |
       sibling.pod.value.kind === 'present' &&
       !sibling.pod.value.deleting,
   );
-  return missing.length > 0 && waitedMs(view, 'promoting') < PATIENCE_MS.door
+  return missing.length > 0 && waitedMs(view, 'promoting') < PATIENCE_MS.promotionDelay
     ? wait(
         'promoting',
         'HoldingDoor',

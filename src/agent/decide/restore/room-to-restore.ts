@@ -18,12 +18,12 @@ export function waitForRoomToRestore(view: MemberView): Decision | undefined {
   const { restore, record } = versionedRecordOf(view) ?? {};
   const space = view.volume.kind === 'readable' ? view.volume.space : undefined;
   const isRestoring = restore !== undefined && restore.generation === record?.generation;
-  const why = isRestoring ? whyNoRoom(space, restore.bytes ?? 0, view.self) : undefined;
+  const why = isRestoring ? checkFreeSpace(space, restore.bytes ?? 0, view.self) : undefined;
   return why === undefined ? undefined : wait('forming', 'RestoreLacksRoom', why);
 }
 
 /** Returns a message if `bytes` of restored data and etcd's working space do not fit on the volume. */
-export function whyNoRoom(
+export function checkFreeSpace(
   space: VolumeSpace | undefined,
   bytes: number,
   { names, ordinal }: Pick<Self, 'names' | 'ordinal'>,

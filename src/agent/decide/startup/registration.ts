@@ -39,8 +39,8 @@ export function decideRegistration(view: MemberView, record: FormedRecord, quoru
 }
 
 function register(view: MemberView, quorum: Quorum): Decision {
-  const askedSinceMs = view.history.registeringSinceMs ?? view.nowMs;
-  const { id, clientUrl, isPastLeader } = voterToAsk(quorum, view.nowMs - askedSinceMs, () => true);
+  const polledSinceMs = view.history.registeringSinceMs ?? view.nowMs;
+  const { id, clientUrl, isPastLeader } = voterToAsk(quorum, view.nowMs - polledSinceMs, () => true);
   return {
     kind: 'join-as-learner',
     stage: 'joining',

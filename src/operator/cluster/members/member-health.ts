@@ -18,7 +18,7 @@ type At = Pick<ObservedCluster, 'nowMs'>;
 /** Returns the agent's status if it is recent enough to rely on. */
 export function freshStatus({ nowMs }: At, pod: ObservedPod): AgentStatus | undefined {
   const { agent } = pod;
-  return agent.kind === 'heard' && agent.reachable && nowMs - agent.heardAtMs <= REPORT_MS_MAX
+  return agent.kind === 'heard' && agent.reachable && nowMs - agent.reportedAtMs <= REPORT_MS_MAX
     ? statusIfFromPod(pod, agent)
     : undefined;
 }
@@ -41,8 +41,8 @@ export function isSilent(observed: At, pod: ObservedPod): boolean {
   if (pod.agent.kind === 'heard') {
     return freshStatus(observed, pod) === undefined;
   }
-  const { askedSinceMs } = pod.agent;
-  return askedSinceMs !== undefined && observed.nowMs - askedSinceMs > FIRST_ANSWER_MS_MAX;
+  const { polledSinceMs } = pod.agent;
+  return polledSinceMs !== undefined && observed.nowMs - polledSinceMs > FIRST_ANSWER_MS_MAX;
 }
 
 /** Returns whether the agent reports that its etcd is a voter of this cluster and has a leader. */
@@ -98,7 +98,7 @@ export function servesClients(observed: ObservedCluster, pod: ObservedPod): bool
  * that do respond have no quorum.
  */
 export function readinessDoubtedUntilMs(observed: ObservedCluster, pod: ObservedPod): number | undefined {
-  const unresponsiveSinceMs = pod.agent.kind === 'heard' ? pod.agent.heardAtMs : pod.agent.askedSinceMs;
+  const unresponsiveSinceMs = pod.agent.kind === 'heard' ? pod.agent.reportedAtMs : pod.agent.polledSinceMs;
   if (!pod.ready || !isSilent(observed, pod) || unresponsiveSinceMs === undefined) {
     return undefined;
   }

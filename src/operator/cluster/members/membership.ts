@@ -73,7 +73,7 @@ type Report = {
   readonly serves: boolean;
   /** The applied raft index if the member is serving, otherwise 0. */
   readonly applied: bigint;
-  readonly heardAtMs: number;
+  readonly reportedAtMs: number;
 };
 
 /**
@@ -93,13 +93,13 @@ function bestReport(observed: ObservedCluster): Report | undefined {
     }
     const serves = freshStatus(observed, pod) !== undefined && saysItServes(observed, status);
     const applied = serves ? (raftNumber(status.etcd.raftAppliedIndex) ?? 0n) : 0n;
-    return [{ status, serves, applied, heardAtMs: pod.agent.heardAtMs }];
+    return [{ status, serves, applied, reportedAtMs: pod.agent.reportedAtMs }];
   });
   return reports.toSorted(
     (a, b) =>
       Number(b.serves) - Number(a.serves) ||
       Number(b.applied > a.applied) - Number(b.applied < a.applied) ||
-      b.heardAtMs - a.heardAtMs,
+      b.reportedAtMs - a.reportedAtMs,
   )[0];
 }
 

@@ -21,7 +21,7 @@ export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
     return {
       name: pod.name,
       ordinal: pod.ordinal,
-      isHeld: status.decision.reason === 'HeldForRecovery',
+      isFenced: status.decision.reason === 'HeldForRecovery',
       last,
       ...(status.isCopy === true ? { isCopy: true as const } : {}),
       ...(from === undefined ? {} : { rolledBackFrom: from }),

@@ -108,7 +108,7 @@ export class AgentWatch {
       return undefined;
     }
     const { report, sinceMs } = followed;
-    return report ?? { kind: 'never', askedSinceMs: sinceMs };
+    return report ?? { kind: 'never', polledSinceMs: sinceMs };
   }
 
   /**
@@ -212,14 +212,14 @@ export class AgentWatch {
     podUid: string,
     before: ReceivedReport | undefined,
   ): ReceivedReport | undefined {
-    const heardAtMs = this.#deps.clock.nowMs();
+    const reportedAtMs = this.#deps.clock.nowMs();
     if (answer.kind === 'answered' && answer.status === 304 && before !== undefined) {
-      return { ...before, heardAtMs, reachable: true };
+      return { ...before, reportedAtMs, reachable: true };
     }
     const isOk = answer.kind === 'answered' && answer.status === 200;
     const status = isOk ? parseAgentStatus(parseJson(answer.body)) : undefined;
     if (status !== undefined && !('invalid' in status) && status.podUid === podUid) {
-      return { kind: 'heard', status, heardAtMs, reachable: true };
+      return { kind: 'heard', status, reportedAtMs, reachable: true };
     }
     return before === undefined ? undefined : { ...before, reachable: false };
   }

@@ -29,7 +29,7 @@ type ClusterViewsOptions = {
   readonly random: () => number;
   /** Called with the key of a cluster whenever one of the cluster's objects changes. */
   readonly onChange: (cluster: string) => void;
-  readonly onNews: (type: ResourceType, news: FollowNews) => void;
+  readonly onNotification: (type: ResourceType, news: FollowNews) => void;
 };
 
 export type ClusterViews = {
@@ -45,9 +45,9 @@ export function createClusterViews(options: ClusterViewsOptions): ClusterViews {
   const clusters = createReflector({
     ...options,
     type: ETCD_CLUSTER,
-    keep: readCluster,
+    transform: readCluster,
     onChange: ({ key }) => options.onChange(key),
-    onNews: (news) => options.onNews(ETCD_CLUSTER, news),
+    onNotification: (news) => options.onNotification(ETCD_CLUSTER, news),
   });
   const children = new Map(
     [POD, CLAIM, ...APPLIED_KINDS].map((type) => [type.plural, followChildren(options, type)]),
@@ -73,7 +73,7 @@ function followChildren(options: ClusterViewsOptions, type: ResourceType): Refle
     ...options,
     type,
     labelSelector: type.kind === 'NetworkPolicy' ? OWN_POLICIES : CLUSTER_LABEL,
-    keep: (object) => {
+    transform: (object) => {
       const name = object.metadata.labels?.[CLUSTER_LABEL] ?? '';
       const cluster = keyOf(object.metadata.namespace, name);
       return { ...markOf(object), cluster, part: keepPart(type, name, object) };
@@ -83,7 +83,7 @@ function followChildren(options: ClusterViewsOptions, type: ResourceType): Refle
         options.onChange(cluster);
       }
     },
-    onNews: (news) => options.onNews(type, news),
+    onNotification: (news) => options.onNotification(type, news),
   });
 }
 

@@ -6,7 +6,7 @@ export class Incarnations {
   readonly #uids = new Map<string, string>();
 
   /** Returns whether the cluster with this `key` had a different UID at the previous call. */
-  isAnother(key: string, uid: string): boolean {
+  wasRecreated(key: string, uid: string): boolean {
     const last = this.#uids.get(key);
     this.#uids.set(key, uid);
     return last !== undefined && last !== uid;

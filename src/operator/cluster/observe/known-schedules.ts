@@ -19,7 +19,7 @@ export class KnownSchedules {
     return [...this.#byCluster.keys()].map((cluster) => [cluster, this.of(cluster)] as const);
   }
 
-  note(cluster: string, schedule: ObservedSchedule): void {
+  record(cluster: string, schedule: ObservedSchedule): void {
     const known = this.#byCluster.get(cluster);
     if (JSON.stringify(known?.get(schedule.name)) !== JSON.stringify(schedule)) {
       this.#byCluster.set(cluster, new Map([...(known ?? []), [schedule.name, schedule]]));

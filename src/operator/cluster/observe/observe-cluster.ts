@@ -156,8 +156,8 @@ function agentReport(
   const report = agents.reportOf(key, podUid);
   const onWallClock = (ms: number): number => nowMs - (clock.nowMs() - ms);
   if (report?.kind === 'heard') {
-    return { ...report, heardAtMs: onWallClock(report.heardAtMs) };
+    return { ...report, reportedAtMs: onWallClock(report.reportedAtMs) };
   }
-  const sinceMs = report?.askedSinceMs;
-  return { kind: 'never', ...(sinceMs === undefined ? {} : { askedSinceMs: onWallClock(sinceMs) }) };
+  const sinceMs = report?.polledSinceMs;
+  return { kind: 'never', ...(sinceMs === undefined ? {} : { polledSinceMs: onWallClock(sinceMs) }) };
 }

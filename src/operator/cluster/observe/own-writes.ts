@@ -22,7 +22,7 @@ export class OwnWrites {
   readonly #removedPods = new Map<string, Set<string>>();
 
   /** Records that `status` was written at wall-clock time `atMs`. The second argument is the API server's response. */
-  noteStatus(cluster: string, { metadata }: LiveObject, status: EtcdClusterStatus, atMs: number): void {
+  recordStatus(cluster: string, { metadata }: LiveObject, status: EtcdClusterStatus, atMs: number): void {
     const { uid, resourceVersion } = metadata;
     this.#statuses.set(cluster, { uid, resourceVersion, status, atMs });
   }
@@ -33,7 +33,7 @@ export class OwnWrites {
   }
 
   /** Records that the API server accepted the deletion of this Pod. */
-  noteRemoval(cluster: string, podUid: string): void {
+  recordRemoval(cluster: string, podUid: string): void {
     const uids = this.#removedPods.get(cluster) ?? new Set<string>();
     this.#removedPods.set(cluster, uids.add(podUid));
   }

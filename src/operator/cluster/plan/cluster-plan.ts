@@ -49,7 +49,7 @@ function withoutReplacing(rollout: RolloutPlan, message: string): RolloutPlan {
 
 function unchangedVersion(
   { statefulSet }: ObservedCluster,
-  { version, wanted: desired, running }: VersionPlan,
+  { version, desiredVersion: desired, running }: VersionPlan,
 ): VersionPlan {
-  return { version: statefulSet?.templateVersion ?? running ?? version, wanted: desired, running };
+  return { version: statefulSet?.templateVersion ?? running ?? version, desiredVersion: desired, running };
 }

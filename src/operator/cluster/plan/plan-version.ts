@@ -18,7 +18,7 @@ import { wantedSize } from './plan-size.ts';
 /** The etcd version for the Pod template, and the reason if it differs from the spec. */
 export type VersionPlan = {
   readonly version: EtcdVersion;
-  readonly wanted: EtcdVersion;
+  readonly desiredVersion: EtcdVersion;
   /** The lowest version that any member runs or last ran. Undefined until a member has reported a version. */
   readonly running: EtcdVersion | undefined;
   /** `StepNotSupported` requires a change to the spec. The other reasons resolve on their own. */
@@ -48,15 +48,15 @@ export function planVersion(observed: ObservedCluster): VersionPlan {
   const step = from === undefined ? { kind: 'none' as const } : versionStep(from, desired);
   if (step.kind === 'blocked') {
     const blocked = { reason: 'StepNotSupported' as const, message: step.message };
-    return { version: current, wanted: desired, running, blocked };
+    return { version: current, desiredVersion: desired, running, blocked };
   }
   if (from === undefined || isSameVersion(current, desired)) {
-    return { version: desired, wanted: desired, running };
+    return { version: desired, desiredVersion: desired, running };
   }
   const blocked = whyNotNow(observed, desired, running !== undefined);
   return blocked === undefined
-    ? convertWalsFirst(observed, { version: current, wanted: desired, running })
-    : { version: current, wanted: desired, running, blocked };
+    ? convertWalsFirst(observed, { version: current, desiredVersion: desired, running })
+    : { version: current, desiredVersion: desired, running, blocked };
 }
 
 /**
@@ -64,7 +64,7 @@ export function planVersion(observed: ObservedCluster): VersionPlan {
  * `findOldWalEntries`).
  */
 function convertWalsFirst(observed: ObservedCluster, plan: VersionPlan): VersionPlan {
-  const { version, wanted: desired } = plan;
+  const { version, desiredVersion: desired } = plan;
   const { old, unknown } = oldLogs(observed, version, desired);
   const to = formatEtcdVersion(desired);
   const names = (pods: readonly ObservedPod[]): string => pods.map(({ name }) => name).join(', ');

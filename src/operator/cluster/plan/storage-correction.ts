@@ -74,19 +74,19 @@ function isMismatched(
   desired: ClaimTemplate | undefined,
   missing: readonly unknown[],
 ): boolean {
-  const { asked, isNew } = claim;
-  if (asked === undefined || !isNew) {
+  const { pendingSpec, isNew } = claim;
+  if (pendingSpec === undefined || !isNew) {
     return false;
   }
   // The API server fills in the default StorageClass, so if the spec names none, a PVC of any existing class may be
   // correct.
   const isOfDefault = desired?.spec.storageClassName === undefined && !missing.includes(classOf(claim));
-  const spec = isOfDefault ? { ...asked, storageClassName: undefined } : asked;
+  const spec = isOfDefault ? { ...pendingSpec, storageClassName: undefined } : pendingSpec;
   return desired === undefined || !isSameSpec(spec, desired);
 }
 
-function classOf({ asked }: ObservedClaim): unknown {
-  return asked?.['storageClassName'];
+function classOf({ pendingSpec }: ObservedClaim): unknown {
+  return pendingSpec?.['storageClassName'];
 }
 
 function isSameTemplate(live: PassThrough | undefined, desired: ClaimTemplate | undefined): boolean {

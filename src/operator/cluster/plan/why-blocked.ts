@@ -22,7 +22,9 @@ export function whyBlocked(
     return invalid(`${fault.field} ${fault.message}`);
   }
   // A running cluster is not blocked by a validation rule that was added after its creation.
-  const rules = CLUSTER_RULES.filter(({ ofNew }) => ofNew !== true || statefulSet === undefined);
+  const rules = CLUSTER_RULES.filter(
+    ({ onCreateOnly }) => onCreateOnly !== true || statefulSet === undefined,
+  );
   const broken = brokenRule(rules, cluster);
   if (broken !== undefined) {
     return invalid(`${broken.field}: ${broken.message}`);

@@ -20,8 +20,8 @@ export const backUpBeforeUpgrade: ReconcileStep = {
     if (!isMinorUpgrade || formationOf(observed) !== 'Formed') {
       return CONTINUE;
     }
-    const occasion = `before-3-${to.minor}-g${cluster.metadata.generation ?? 1}`;
-    const request = { namespace, cluster: name, occasion, like: undefined, nowMs };
+    const operationId = `before-3-${to.minor}-g${cluster.metadata.generation ?? 1}`;
+    const request = { namespace, cluster: name, operationId, templateName: undefined, nowMs };
     const backup = await makeLastBackup(context, request, signal);
     if (backup?.kind === 'under-way') {
       const message = `Waiting for a safety backup of ${name} to complete before upgrading to 3.${to.minor}.`;

@@ -79,20 +79,20 @@ async function finalBackup(
   signal: AbortSignal,
 ): Promise<LastBackup | undefined> {
   const { statefulSet, cluster, namespace, name, uid, nowMs } = context.observed;
-  const like = cluster.spec.backupBeforeDelete?.backupName;
+  const templateName = cluster.spec.backupBeforeDelete?.backupName;
   if (
-    like === undefined ||
+    templateName === undefined ||
     (formationOf(context.observed) !== 'Formed' && cluster.status?.clusterID === undefined)
   ) {
     return undefined;
   }
-  const request = { namespace, cluster: name, occasion: occasionOf('end', uid), like, nowMs };
+  const request = { namespace, cluster: name, operationId: occasionOf('end', uid), templateName, nowMs };
   if (statefulSet !== undefined && !statefulSet.deleting && statefulSet.replicas !== 0) {
     return makeLastBackup(context, request, signal);
   }
   const found = await context.reader.read(
     ETCD_BACKUP,
-    { namespace, name: lastBackupName(name, request.occasion) },
+    { namespace, name: lastBackupName(name, request.operationId) },
     signal,
   );
   if (found.kind !== 'done' && found.kind !== 'not-found') {

@@ -17,7 +17,7 @@ import { certificateProblem } from './certificate-problem.ts';
 import { isSettled, type KeepCertificatesDeps } from './keep-certificates.ts';
 
 export type KeepAuthDeps = {
-  readonly keeper: AuthKeeper;
+  readonly reconciler: AuthKeeper;
   readonly encryption: Pick<KeepCertificatesDeps, 'identities' | 'clusterDomain' | 'secretsAccess'>;
 };
 
@@ -49,11 +49,11 @@ export async function keepAuth(
     // the next operator then knows that authentication may be on.
     return { result: { kind: 'held' }, changes: [], againAtMs: observed.nowMs };
   }
-  const { end, changes, againAtMs } = await deps.keeper.keep(
+  const { outcome, changes, againAtMs } = await deps.reconciler.reconcile(
     authOf(deps, observed, version, clusterId, members),
     signal,
   );
-  return { result: resultOf(deps, observed, end), changes, againAtMs };
+  return { result: resultOf(deps, observed, outcome), changes, againAtMs };
 }
 
 function authOf(
@@ -118,15 +118,15 @@ function clientUrlOf(host: string): string {
 function resultOf(
   { encryption: { secretsAccess } }: KeepAuthDeps,
   { namespace }: ClusterObservation,
-  end: AuthEnd,
+  outcome: AuthEnd,
 ): AuthResult | undefined {
-  switch (end.kind) {
+  switch (outcome.kind) {
     case 'unknown':
       return undefined;
     case 'forbidden':
     case 'name-taken':
-      return { kind: 'blocked', problem: certificateProblem(end, namespace, secretsAccess) };
+      return { kind: 'blocked', problem: certificateProblem(outcome, namespace, secretsAccess) };
     default:
-      return end;
+      return outcome;
   }
 }

@@ -84,7 +84,7 @@ export async function renewCertificates(
     return undefined;
   }
   const plan = { mode, goal: tlsGoalOf(observed.cluster.spec.security), isForClients: false };
-  const request = { ...certificatesOf(deps, observed, version), isHeld: true };
+  const request = { ...certificatesOf(deps, observed, version), isRenewOnly: true };
   return reconcileSecrets(deps, observed, plan, request, signal);
 }
 
@@ -95,14 +95,14 @@ async function reconcileSecrets(
   request: CertificatesOf,
   signal: AbortSignal,
 ): Promise<TlsKept> {
-  const reconciled = await deps.certificates.keep(request, signal);
+  const reconciled = await deps.certificates.reconcile(request, signal);
   if (reconciled.kind !== 'kept') {
     const problem = certificateProblem(reconciled, observed.namespace, deps.secretsAccess);
     // Report the last known expiry times, because certificates still expire while their Secrets cannot be read.
     const expiries = deps.certificates.expiriesOf(observed.key);
     return { result: { ...resultOf(plan), problem, expiries }, resolved: undefined, againAtMs: undefined };
   }
-  await deps.identities.take(observed.key, reconciled);
+  await deps.identities.setAuthority(observed.key, reconciled);
   const { expiries, problem, againAtMs } = reconciled;
   return {
     result: { ...resultOf(plan), problem, rotation: rotationOf(reconciled), expiries },
@@ -150,21 +150,21 @@ function certificatesOf(
     request: observed.cluster.metadata.annotations?.[ROTATE_ANNOTATION] ?? '',
     statuses: observed.pods.map((pod) => freshStatus(observed, pod)),
     isInUse: observed.pods.some(({ etcdRuns, tls }) => etcdRuns && !isPlain(tls)),
-    isHeld: false,
+    isRenewOnly: false,
     metadataOf: (secret) => objectMetadata({ names, namespace, ownerUid, version }, secret),
   };
 }
 
-function resolveTls({ mode }: TlsPlan, { trust, ca, aside }: Kept): ResolvedTls | 'plain' {
+function resolveTls({ mode }: TlsPlan, { trust, ca, takenNames }: Kept): ResolvedTls | 'plain' {
   const { client, peer } = trust;
   const { aside: _, ...bare } = mode;
   return isPlain(mode)
     ? 'plain'
     : {
         ...bare,
-        ...(aside.length === 0 ? {} : { aside }),
+        ...(takenNames.length === 0 ? {} : { aside: takenNames }),
         trust: { client, peer },
-        isPeerNamed: ca.given === undefined,
+        isPeerNamed: ca.provided === undefined,
       };
 }
 

@@ -19,7 +19,7 @@ export const rollOut: ReconcileStep = {
     // The UID precondition protects a newer Pod with the same name.
     const outcome = await writer.remove(POD, place, { uid }, signal);
     if (outcome.kind === 'done') {
-      own.noteRemoval(observed.key, uid);
+      own.recordRemoval(observed.key, uid);
     }
     return unlessChanged(`the deletion of Pod ${name}`, outcome);
   },

@@ -13,7 +13,7 @@ import { featuresOf, knownBugsOf } from './conditions/known-bugs.ts';
 
 export type ClusterFigures = {
   readonly observedAtMs: number;
-  readonly wanted: number;
+  readonly desiredSize: number;
   /** The number of entries in etcd's member list. */
   readonly listed: number;
   readonly voting: number;
@@ -56,7 +56,7 @@ export function clusterFigures(
   const { running, version } = reconciled.version;
   return {
     observedAtMs: observed.nowMs,
-    wanted: wantedSize(observed),
+    desiredSize: wantedSize(observed),
     listed: listed.length,
     voting: voters.length,
     serving: readyReplicas,

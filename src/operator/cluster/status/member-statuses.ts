@@ -170,7 +170,7 @@ function lagOf({ observed, leader }: Context, pod: ObservedPod): number | undefi
   const [ahead, behind] = [leader, pod].map((each) =>
     raftNumber(freshStatus(observed, each)?.etcd.raftIndex ?? ''),
   );
-  const isComparable = Math.abs(leader.agent.heardAtMs - pod.agent.heardAtMs) <= COMPARABLE_MS_MAX;
+  const isComparable = Math.abs(leader.agent.reportedAtMs - pod.agent.reportedAtMs) <= COMPARABLE_MS_MAX;
   if (ahead === undefined || behind === undefined || (!isComparable && ahead !== behind)) {
     return undefined;
   }

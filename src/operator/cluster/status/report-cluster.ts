@@ -30,13 +30,13 @@ type ClusterGauges = {
 };
 
 export type ClusterMetrics = {
-  showCluster(gauges: ClusterGauges): void;
+  setCluster(gauges: ClusterGauges): void;
   /** Replaces the metrics about the cluster's members, database and version. */
-  showFigures(namespace: string, cluster: string, figures: ClusterFigures): void;
+  setStats(namespace: string, cluster: string, figures: ClusterFigures): void;
   /** Replaces the metrics about certificate expiry. */
-  showCertificates(namespace: string, cluster: string, expiries: readonly Expiry[]): void;
+  setCertificates(namespace: string, cluster: string, expiries: readonly Expiry[]): void;
   /** Replaces the metrics about backup schedules, such as the times of the last backup and the last restore test. */
-  showSchedules(namespace: string, cluster: string, schedules: readonly ObservedSchedule[]): void;
+  setSchedules(namespace: string, cluster: string, schedules: readonly ObservedSchedule[]): void;
   forgetCluster(namespace: string, cluster: string): void;
 };
 
@@ -69,10 +69,10 @@ export async function report(
   });
   const isAvailable = findings.some((finding) => finding.type === 'Available' && finding.status === 'True');
   const isHealthy = isResting(observed) ? undefined : isAvailable;
-  deps.metrics.showCluster({ namespace, cluster: name, members: status.members?.length ?? 0, isHealthy });
-  deps.metrics.showFigures(namespace, name, clusterFigures(observed, reconciled, status));
-  deps.metrics.showCertificates(namespace, name, reconciled.tls?.expiries ?? []);
-  deps.metrics.showSchedules(namespace, name, observed.schedules ?? []);
+  deps.metrics.setCluster({ namespace, cluster: name, members: status.members?.length ?? 0, isHealthy });
+  deps.metrics.setStats(namespace, name, clusterFigures(observed, reconciled, status));
+  deps.metrics.setCertificates(namespace, name, reconciled.tls?.expiries ?? []);
+  deps.metrics.setSchedules(namespace, name, observed.schedules ?? []);
   const before = observed.cluster.status;
   const change = statusChange(before, status, observed.nowMs, deps.own.statusWrittenMs(key));
   if (change.kind !== 'write') {
@@ -84,7 +84,7 @@ export async function report(
   if (outcome.kind !== 'done') {
     return { kind: 'failed', why: `failed to update the status: ${failureText(outcome)}` };
   }
-  deps.own.noteStatus(key, outcome.value, change.status, observed.nowMs);
+  deps.own.recordStatus(key, outcome.value, change.status, observed.nowMs);
   record(deps, observed, clusterEvents(before, change.status));
   return { kind: 'reported', againAfterMs: undefined };
 }

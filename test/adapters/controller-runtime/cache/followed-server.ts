@@ -67,13 +67,13 @@ export async function followServer(t: TestContext, options: FollowedOptions = {}
     type: { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps' },
     namespaces: options.namespaces,
     labelSelector: options.labelSelector,
-    keep: (object) => object.metadata.resourceVersion,
+    transform: (object) => object.metadata.resourceVersion,
     onChange: (change) => {
       changes.push(textOf(change));
       onReported();
       options.onChange?.(change);
     },
-    onNews: (each) => notifications.push(each),
+    onNotification: (each) => notifications.push(each),
     clock: systemClock,
     random: () => 0.5,
     timing: { ...TEST_PACE, ...options.timing },

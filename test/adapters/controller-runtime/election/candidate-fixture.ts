@@ -49,7 +49,7 @@ export function aCandidate(
       clock: time,
       random: () => random,
       pause: time.pause,
-      onNews: (each) => notifications.push(each),
+      onNotification: (each) => notifications.push(each),
     },
     (begun) => {
       term = begun;

@@ -49,7 +49,7 @@ function aFixture(t: TestContext, rules: Partial<RecorderRules> = {}): Fixture {
       draws += 1;
       return draws / 1_000;
     },
-    onNews: (each) => notifications.push(each),
+    onNotification: (each) => notifications.push(each),
     rules: { ...RECORDER_RULES, backOff: { baseMs: 1, capMs: 2 }, ...rules },
   });
   const ended = recorder.run(stop.signal);

@@ -39,7 +39,7 @@ function aFixture(t: TestContext, options: Partial<WorkQueueOptions> = {}): Fixt
     clock: systemClock,
     random: () => 0.5,
     backOff: { baseMs: 4, capMs: 16 },
-    onNews: (each) => notifications.push(each),
+    onNotification: (each) => notifications.push(each),
     work: (key, signal) => {
       const result = Promise.withResolvers<WorkResult>();
       const run: Run = { key, signal, end: (how = DONE) => result.resolve(how), fail: result.reject };

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { isLogToBeNoted } from '../../../../src/agent/decide/data/log-note.ts';
 import { isLogInQuestion } from '../../../../src/agent/decide/data/old-log.ts';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { wantsOf } from '../../../../src/agent/decide/wants.ts';
+import { planObservation } from '../../../../src/agent/decide/wants.ts';
 import type { LogTail } from '../../../../src/model/log-tail.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import {
@@ -125,7 +125,7 @@ describe('the log is scanned again while etcd runs', () => {
 describe('the observation at the gate with a log that is too old', () => {
   it('waits to learn which versions the other members run', () => {
     const planned = (minor: number, log: LogTail): readonly boolean[] => {
-      const { brief, contacts } = wantsOf(anOldLog(minor, { log }), false);
+      const { brief, contacts } = planObservation(anOldLog(minor, { log }), false);
       return [brief, contacts];
     };
     assert.deepEqual(planned(7, OLD_LOG), [false, true]);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
 import { decideLeave } from '../../../../src/agent/decide/leave/decide-leave.ts';
-import { wantsOf } from '../../../../src/agent/decide/wants.ts';
+import { planObservation } from '../../../../src/agent/decide/wants.ts';
 import { peerUrlOf } from '../../../../src/model/naming.ts';
 import { aLeaveView, ledBy } from '../../../support/a-leave-view.ts';
 import {
@@ -39,10 +39,10 @@ describe('a correction', () => {
   });
 
   it('adds only the DNS lookup to the usual queries of a voter', () => {
-    const settled = wantsOf(aMislistedVoter({}), false);
+    const settled = planObservation(aMislistedVoter({}), false);
     assert.equal(settled.ownName, false);
-    assert.deepEqual(wantsOf(aMislistedVoter(), false), { ...settled, ownName: true });
-    assert.equal(wantsOf(aMislistedVoter(), true).ownName, true);
+    assert.deepEqual(planObservation(aMislistedVoter(), false), { ...settled, ownName: true });
+    assert.equal(planObservation(aMislistedVoter(), true).ownName, true);
   });
 });
 

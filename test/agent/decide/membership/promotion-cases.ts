@@ -123,12 +123,12 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'delays its promotion for a sibling that has not registered',
-    view: withUnregisteredSibling({}, PATIENCE_MS.door - 1),
+    view: withUnregisteredSibling({}, PATIENCE_MS.promotionDelay - 1),
     expected: 'wait HoldingDoor',
   },
   {
     behaviour: 'stops delaying its promotion after the timeout',
-    view: withUnregisteredSibling({}, PATIENCE_MS.door),
+    view: withUnregisteredSibling({}, PATIENCE_MS.promotionDelay),
     expected: 'promote-self CaughtUp',
   },
   {

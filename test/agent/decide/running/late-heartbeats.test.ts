@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { wantsOf } from '../../../../src/agent/decide/wants.ts';
+import { planObservation } from '../../../../src/agent/decide/wants.ts';
 import { memberId } from '../../../support/a-member-view.ts';
 import { describeCases } from '../decision-case.ts';
 import { aViewWithHeartbeats, LATE_HEARTBEATS_CASES } from './late-heartbeats-cases.ts';
@@ -15,6 +15,6 @@ it('the voter with the fastest disk becomes the leader', () => {
 });
 
 it('the other agents are queried only if the local heartbeats are late', () => {
-  assert.equal(wantsOf(aViewWithHeartbeats(20), false).siblings, true);
-  assert.equal(wantsOf(aViewWithHeartbeats(19), false).siblings, false);
+  assert.equal(planObservation(aViewWithHeartbeats(20), false).siblings, true);
+  assert.equal(planObservation(aViewWithHeartbeats(19), false).siblings, false);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { wantsOf } from '../../../../src/agent/decide/wants.ts';
+import { planObservation } from '../../../../src/agent/decide/wants.ts';
 import fc from '../../../support/fast-check.ts';
 import { describeCases } from '../decision-case.ts';
 import { aViewWithRoom, ROOM_CASES } from './room-cases.ts';
@@ -10,8 +10,8 @@ describeCases('the agent on a volume that fills up', ROOM_CASES);
 
 describe('the alarm for low disk space', () => {
   it('queries the other agents only while the local volume is low on space', () => {
-    assert.equal(wantsOf(aViewWithRoom(10_000_000, ['silent', 'silent']), false).siblings, true);
-    assert.equal(wantsOf(aViewWithRoom(1_000_000_000, ['silent', 'silent']), false).siblings, false);
+    assert.equal(planObservation(aViewWithRoom(10_000_000, ['silent', 'silent']), false).siblings, true);
+    assert.equal(planObservation(aViewWithRoom(1_000_000_000, ['silent', 'silent']), false).siblings, false);
   });
 
   it('is never both raised and disarmed in the same state', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { wantsOf } from '../../../../src/agent/decide/wants.ts';
+import { planObservation } from '../../../../src/agent/decide/wants.ts';
 import { aMember, aQuorum, memberId, running } from '../../../support/a-member-view.ts';
 import { describeCases } from '../decision-case.ts';
 import { aLeadingView } from '../running/housekeeping-cases.ts';
@@ -25,8 +25,8 @@ describe('the remedy for NOSPACE', () => {
 
   it('queries the database size of every voter, but only during the alarm', () => {
     const raised = running({ leaderId: memberId(1), errors: ['alarm:NOSPACE'] });
-    assert.equal(wantsOf(aLeadingView({ etcd: raised }), false).voterStatuses, true);
-    assert.equal(wantsOf(aLeadingView(), false).voterStatuses, false);
+    assert.equal(planObservation(aLeadingView({ etcd: raised }), false).voterStatuses, true);
+    assert.equal(planObservation(aLeadingView(), false).voterStatuses, false);
   });
 
   it('tells the user what to do if defragmentation cannot help', () => {

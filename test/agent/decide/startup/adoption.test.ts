@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { wantsOf } from '../../../../src/agent/decide/wants.ts';
+import { planObservation } from '../../../../src/agent/decide/wants.ts';
 import { unknown } from '../../../../src/model/known.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import type { Volume } from '../../../../src/model/volume.ts';
@@ -168,7 +168,7 @@ describe('adopted data', () => {
   it('makes the agent query the record until the marker names this cluster', () => {
     const record = unknown('the API was not asked');
     const isAsked = (clusterUid: string, fields: Partial<MemberView> = {}): boolean =>
-      wantsOf(adopted(dataVolume({ clusterUid }), { etcd: running(), record, ...fields }), false).api;
+      planObservation(adopted(dataVolume({ clusterUid }), { etcd: running(), record, ...fields }), false).api;
     assert.equal(isAsked(OLD_UID), true);
     assert.equal(isAsked(UID), false);
     assert.equal(isAsked(OLD_UID, { self: aSelf() }), false, 'the cluster UID is unknown');
@@ -178,8 +178,8 @@ describe('adopted data', () => {
   });
 
   it('gets full queries at the gate until the marker names this cluster', () => {
-    assert.equal(wantsOf(adopted(OF_OLD), false).brief, false);
-    assert.equal(wantsOf(adopted(dataVolume()), false).brief, true);
+    assert.equal(planObservation(adopted(OF_OLD), false).brief, false);
+    assert.equal(planObservation(adopted(dataVolume()), false).brief, true);
   });
 });
 

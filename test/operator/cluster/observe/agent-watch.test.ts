@@ -135,7 +135,7 @@ describe('a polled agent', () => {
     }
     const report = followed.watch.reportOf(CLUSTER, 'pod-0');
     assert.ok(report?.kind === 'heard');
-    assert.equal(report.heardAtMs, followed.clock.nowMs());
+    assert.equal(report.reportedAtMs, followed.clock.nowMs());
     assert.equal(followed.changes(), changes, 'an identical report must not trigger a reconcile');
   });
 
@@ -208,7 +208,7 @@ describe('a polled agent', () => {
     followed.watch.follow(CLUSTER, [followed.pod]);
     await followed.until(() => followed.changes() === 1);
     const report = followed.watch.reportOf(CLUSTER, 'pod-0');
-    assert.deepEqual(report, { kind: 'never', askedSinceMs: since });
+    assert.deepEqual(report, { kind: 'never', polledSinceMs: since });
   });
 });
 

@@ -5,10 +5,10 @@ import { Incarnations } from '../../../../src/operator/cluster/observe/incarnati
 describe('an observed cluster', () => {
   it('counts as re-created each time its name has a different UID', () => {
     const incarnations = new Incarnations();
-    const answers = ['a', 'a', 'b', 'b', 'c', 'a'].map((uid) => incarnations.isAnother('shop/demo', uid));
+    const answers = ['a', 'a', 'b', 'b', 'c', 'a'].map((uid) => incarnations.wasRecreated('shop/demo', uid));
     assert.deepEqual(answers, [false, false, true, false, true, true]);
     assert.equal(
-      incarnations.isAnother('shop-2/demo', 'x'),
+      incarnations.wasRecreated('shop-2/demo', 'x'),
       false,
       'the same name in another namespace is tracked separately',
     );
@@ -16,8 +16,8 @@ describe('an observed cluster', () => {
 
   it('does not count as re-created if the deletion of the previous cluster was observed', () => {
     const incarnations = new Incarnations();
-    incarnations.isAnother('shop/demo', 'a');
+    incarnations.wasRecreated('shop/demo', 'a');
     incarnations.forget('shop/demo');
-    assert.equal(incarnations.isAnother('shop/demo', 'b'), false);
+    assert.equal(incarnations.wasRecreated('shop/demo', 'b'), false);
   });
 });

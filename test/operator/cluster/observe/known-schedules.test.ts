@@ -6,9 +6,9 @@ it('stores the schedules of a cluster, and reports each change once', () => {
   const notified: string[] = [];
   const known = new KnownSchedules((cluster) => void notified.push(cluster));
   const nightly = { name: 'nightly', lastSuccessMs: 1, lastVerifiedMs: undefined, late: undefined };
-  known.note('shop/demo', nightly);
-  known.note('shop/demo', { ...nightly });
-  known.note('shop/demo', { ...nightly, name: 'weekly' });
+  known.record('shop/demo', nightly);
+  known.record('shop/demo', { ...nightly });
+  known.record('shop/demo', { ...nightly, name: 'weekly' });
   assert.deepEqual(
     known.of('shop/demo').map(({ name }) => name),
     ['nightly', 'weekly'],

@@ -18,7 +18,7 @@ function aCluster(resourceVersion: string, status?: EtcdClusterStatus, uid = 'ui
 }
 
 function written(own: OwnWrites, resourceVersion: string, status: EtcdClusterStatus, uid = 'uid-1'): void {
-  own.noteStatus(KEY, { metadata: { name: 'demo', uid, resourceVersion } }, status, WRITTEN_AT_MS);
+  own.recordStatus(KEY, { metadata: { name: 'demo', uid, resourceVersion } }, status, WRITTEN_AT_MS);
 }
 
 describe('a written status', () => {
@@ -70,7 +70,7 @@ describe('a Pod whose deletion was accepted', () => {
 
   it('counts as deleting until the cache shows the deletion, and does not affect other Pods', () => {
     const own = new OwnWrites();
-    own.noteRemoval(KEY, 'b');
+    own.recordRemoval(KEY, 'b');
     assert.deepEqual(own.withRemovals(KEY, [pod('a'), pod('b')]), [pod('a'), pod('b', true)]);
     assert.deepEqual(own.withRemovals(KEY, [pod('a'), pod('b', true)]), [pod('a'), pod('b', true)]);
     assert.deepEqual(own.withRemovals('ns/other', [pod('b')]), [pod('b')]);
@@ -78,14 +78,14 @@ describe('a Pod whose deletion was accepted', () => {
 
   it('is forgotten once it is gone, because its replacement has another UID', () => {
     const own = new OwnWrites();
-    own.noteRemoval(KEY, 'b');
+    own.recordRemoval(KEY, 'b');
     assert.deepEqual(own.withRemovals(KEY, [pod('a'), pod('c')]), [pod('a'), pod('c')]);
     assert.deepEqual(own.withRemovals(KEY, [pod('b')]), [pod('b')], 'the deletion is no longer recorded');
   });
 
   it('is forgotten with its cluster', () => {
     const own = new OwnWrites();
-    own.noteRemoval(KEY, 'b');
+    own.recordRemoval(KEY, 'b');
     own.forget(KEY);
     assert.deepEqual(own.withRemovals(KEY, [pod('b')]), [pod('b')]);
   });

@@ -48,9 +48,9 @@ async function anOperator(t: TestContext) {
   const identities = new OperatorIdentities({ secrets: records, issuer, nowMs });
   t.after(() => identities.forget(KEY));
   const current = await issueCa('etcd-ca-test', nowMs(), 86_400_000);
-  const nothing = { next: undefined, previous: undefined, given: undefined };
+  const nothing = { next: undefined, previous: undefined, provided: undefined };
   const ca = { ...nothing, current, sinceMs: 0, answered: '' };
-  await identities.take(KEY, { ca, agent: undefined });
+  await identities.setAuthority(KEY, { ca, agent: undefined });
   const authReconciler = new AuthKeeper({
     secrets: records,
     nowMs,
@@ -61,7 +61,7 @@ async function anOperator(t: TestContext) {
     },
   });
   const deps: KeepAuthDeps = {
-    keeper: authReconciler,
+    reconciler: authReconciler,
     encryption: { identities, clusterDomain: 'cluster.local', secretsAccess: undefined },
   };
   const reconcile = async ({

@@ -11,7 +11,7 @@ const statsOf = ({ observed, plan, status }: AnObservedCluster): ClusterFigures 
 
 /** Formats the counts as `desired/listed/voting/serving`, followed by the number of spare voters. */
 const countsOf = (cluster: AnObservedCluster): string => {
-  const { wanted: desired, listed, voting, serving, spareVoters } = statsOf(cluster);
+  const { desiredSize: desired, listed, voting, serving, spareVoters } = statsOf(cluster);
   return `${desired}/${listed}/${voting}/${serving}, ${spareVoters} to spare`;
 };
 

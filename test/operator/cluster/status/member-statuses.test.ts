@@ -166,7 +166,7 @@ describe('the member list', () => {
 
   it('comes from the latest non-empty report if no member is serving', () => {
     const late = (ordinal: number, ageMs: number) => ({
-      agent: { ...heard(anAgentStatus({ ordinal })), heardAtMs: NOW_MS - ageMs },
+      agent: { ...heard(anAgentStatus({ ordinal })), reportedAtMs: NOW_MS - ageMs },
     });
     const down = anObservedCluster(2)
       .pod(0, late(0, 9_000))
@@ -218,7 +218,7 @@ describe('the lag of a member', () => {
   const heardAt = (ageMs: number): AnObservedCluster => {
     const agent = behind.observed.pods[1]?.agent;
     return agent?.kind === 'heard'
-      ? behind.pod(1, { agent: { ...agent, heardAtMs: NOW_MS - ageMs } })
+      ? behind.pod(1, { agent: { ...agent, reportedAtMs: NOW_MS - ageMs } })
       : behind;
   };
 
@@ -254,7 +254,7 @@ describe('a newly started operator', () => {
 
   it('drops the last status of agents that did not respond in time', () => {
     const polled = [0, 1, 2].reduce(
-      (cluster, ordinal) => cluster.pod(ordinal, { agent: { kind: 'never', askedSinceMs: NOW_MS } }),
+      (cluster, ordinal) => cluster.pod(ordinal, { agent: { kind: 'never', polledSinceMs: NOW_MS } }),
       withoutReports,
     );
     assert.equal(polled.later(5_000).status.leaderID, 'a0');

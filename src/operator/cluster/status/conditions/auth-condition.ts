@@ -8,7 +8,7 @@ import type { Verdict } from './conditions.ts';
 
 type AuthVerdict = Verdict & {
   /** Whether authentication matches the spec. */
-  readonly isAsWanted: boolean;
+  readonly matchesSpec: boolean;
 };
 
 const ON: ConditionReason = 'AuthEnabled';
@@ -20,7 +20,7 @@ const ON: ConditionReason = 'AuthEnabled';
 export function authVerdict(observed: ObservedCluster, result: AuthResult | undefined): AuthVerdict {
   return result === undefined
     ? verdictWithoutResult(observed)
-    : { ...verdictOf(result, observed), isAsWanted: isFinalState(result) };
+    : { ...verdictOf(result, observed), matchesSpec: isFinalState(result) };
 }
 
 function verdictOf(result: AuthResult, observed: ObservedCluster): Verdict {
@@ -87,18 +87,18 @@ function inProgress(message: string): Verdict {
 function verdictWithoutResult(observed: ObservedCluster): AuthVerdict {
   const isDesired = isAuthWanted(observed);
   if (!isDesired && !mayAuthBeOn(observed)) {
-    return { ...DISABLED, isAsWanted: true };
+    return { ...DISABLED, matchesSpec: true };
   }
   const last = lastAuthCondition(observed);
   const reason = PERSISTENT_REASONS.find((each) => each === last?.reason);
   if (isDesired && last !== undefined && reason !== undefined) {
     const isEnabled = reason === ON;
-    return { status: isEnabled ? 'True' : 'False', reason, message: last.message, isAsWanted: isEnabled };
+    return { status: isEnabled ? 'True' : 'False', reason, message: last.message, matchesSpec: isEnabled };
   }
   const message = isDesired
     ? 'Authentication will be enabled when the members are serving.'
     : 'Authentication will be disabled when a member is serving. TLS stays enabled until then.';
-  return { ...inProgress(message), isAsWanted: false };
+  return { ...inProgress(message), matchesSpec: false };
 }
 
 /** Reasons that are kept while no member can be queried. */

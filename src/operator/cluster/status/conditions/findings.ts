@@ -113,7 +113,7 @@ function ready(observed: ObservedCluster, plan: Reconciled): Finding {
     return toFinding('Ready', 'False', 'WritesRefused', rejected);
   }
   const auth = authVerdict(observed, plan.auth);
-  if (!auth.isAsWanted) {
+  if (!auth.matchesSpec) {
     return toFinding('Ready', 'False', auth.reason, auth.message);
   }
   const summary =
@@ -155,7 +155,7 @@ function upgradeBlocked(observed: ObservedCluster, { version }: Reconciled): Fin
         'UpgradeBlocked',
         'False',
         'StepSupported',
-        `The desired etcd version is ${formatEtcdVersion(version.wanted)}.`,
+        `The desired etcd version is ${formatEtcdVersion(version.desiredVersion)}.`,
       )
     : toFinding('UpgradeBlocked', 'False', 'KnownBugs', bugs);
 }

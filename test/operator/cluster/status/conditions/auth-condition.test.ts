@@ -92,7 +92,7 @@ const CASES: readonly Case[] = [
 describe('the AuthReady condition', () => {
   for (const [situation, { observed }, result, verdict, pattern] of CASES) {
     it(`is ${verdict} when ${situation}, and the cluster is Ready only if authentication matches the spec`, () => {
-      const { status, reason, message, isAsWanted: matches } = authVerdict(observed, result);
+      const { status, reason, message, matchesSpec: matches } = authVerdict(observed, result);
       assert.equal(`${status} ${reason}`, verdict);
       assert.match(message, pattern);
       const plan = { ...anObservedCluster(3).plan, auth: result };

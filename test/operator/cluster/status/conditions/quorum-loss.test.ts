@@ -59,7 +59,7 @@ describe('Pods that Kubernetes still reports as ready, but whose agents have sto
   });
 
   it('are reported by a newly started operator after the first-response timeout', () => {
-    const noResponse = { agent: { kind: 'never', askedSinceMs: NOW_MS } } as const;
+    const noResponse = { agent: { kind: 'never', polledSinceMs: NOW_MS } } as const;
     const started = lost.pod(0, noResponse).pod(1, noResponse);
     assert.equal(started.condition('QuorumLost'), 'False QuorumServes');
     assert.equal(started.later(6_000).condition('QuorumLost'), 'True QuorumLost');
