@@ -98,10 +98,10 @@ function textOf({ text, column, style }: Run, row: number): string {
   const color = style.dim && style.color === THEME.text ? THEME.dim : style.color;
   const weight = style.bold ? ' font-weight="bold"' : '';
   const forced = `textLength="${text.length * CELL.width}" lengthAdjust="spacingAndGlyphs"`;
-  return `<text x="${x}" y="${y}" fill="${color}"${weight} ${forced}>${escaped(text)}</text>`;
+  return `<text x="${x}" y="${y}" fill="${color}"${weight} ${forced}>${escapeSvgText(text)}</text>`;
 }
 
 /** Escapes text for use in SVG. */
-export function escaped(text: string): string {
+export function escapeSvgText(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

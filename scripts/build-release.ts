@@ -10,12 +10,12 @@ import { rmSync } from 'node:fs';
 import { mkdir, mkdtemp, rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { settleAttributes } from './image/settle-attributes.ts';
-import { releaseRefusal } from './release/refusals.ts';
+import { normalizeFileAttributes } from './image/settle-attributes.ts';
+import { checkReleasePreconditions } from './release/refusals.ts';
 import type { Release } from './release/release.ts';
 import { runTool } from './release/run-tool.ts';
 import { setImageRepository, stageSources } from './release/stage-sources.ts';
-import { writeBill } from './release/write-bill.ts';
+import { writeSbom } from './release/write-bill.ts';
 import { writeChart } from './release/write-chart.ts';
 import { writeChecksums } from './release/write-checksums.ts';
 import { writeImage } from './release/write-image.ts';
@@ -37,7 +37,7 @@ const { values } = parseArgs({
 const { version, repository } = values;
 const folder = resolve(values.folder || join(root, 'dist', 'release', version));
 
-const problem = await releaseRefusal({ version, repository, folder, root });
+const problem = await checkReleasePreconditions({ version, repository, folder, root });
 if (problem !== undefined) {
   process.stderr.write(`${problem}\n`);
   process.exit(2);
@@ -85,7 +85,7 @@ async function build(): Promise<void> {
     helm,
     url: values.url || undefined,
   });
-  await settleAttributes(artifacts, epochSeconds);
+  await normalizeFileAttributes(artifacts, epochSeconds);
   await rename(artifacts, folder);
 }
 
@@ -116,7 +116,7 @@ async function buildArtifacts(release: Release): Promise<void> {
   await writeChart(release);
   await writeManifests(release);
   await writePlugin(release);
-  await writeBill(release);
+  await writeSbom(release);
   await writeChecksums(artifacts);
 }
 

@@ -6,7 +6,7 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { licenceFindings, licenceList } from './supply/licences.ts';
+import { licenseFindings, licenseList } from './supply/licences.ts';
 import { readLockFile } from './supply/lock-file.ts';
 import { billOfMaterials } from './supply/sbom.ts';
 
@@ -20,8 +20,8 @@ const shipped = readLockFile(root).filter((each) => inSbom.has(`${each.name}@${e
 
 mkdirSync(folder, { recursive: true });
 writeFileSync(join(folder, 'sbom.cdx.json'), `${JSON.stringify(sbom, undefined, 2)}\n`);
-writeFileSync(join(folder, 'licences.txt'), licenceList(shipped));
+writeFileSync(join(folder, 'licences.txt'), licenseList(shipped));
 
-const findings = licenceFindings(shipped);
+const findings = licenseFindings(shipped);
 process.stderr.write(findings.map((line) => `${line}\n`).join(''));
 process.exitCode = findings.length === 0 ? 0 : 1;

@@ -6,8 +6,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { ownVersion } from './slim/own-version.ts';
-import { parsedProtos } from './slim/parsed-protos.ts';
+import { versionOnlyPlugin } from './slim/own-version.ts';
+import { parsedProtosPlugin } from './slim/parsed-protos.ts';
 import { readLockFile } from './supply/lock-file.ts';
 import { noticesOf } from './supply/notices.ts';
 
@@ -51,7 +51,7 @@ async function bundle(entry: string, program: string, notices: string): Promise<
     define: { 'import.meta.dirname': '__dirname', 'import.meta.url': 'ownUrl' },
     // The Azure SDK creates its own `require` from `import.meta.url`.
     banner: { js: "const ownUrl = require('node:url').pathToFileURL(__filename).href;" },
-    plugins: [parsedProtos, ownVersion(root), stubImports(CLIENT_NODE_UNUSED)],
+    plugins: [parsedProtosPlugin, versionOnlyPlugin(root), stubImports(CLIENT_NODE_UNUSED)],
   });
   const inputs = Object.values(metafile.outputs).flatMap((output) =>
     Object.entries(output.inputs).flatMap(([path, { bytesInOutput }]) => (bytesInOutput > 0 ? [path] : [])),

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { GATE, SHARDS } from '../test/test-groups.ts';
-import { judgeAuditLog } from './e2e/check-rights.ts';
+import { checkAuditLog } from './e2e/check-rights.ts';
 import { MANIFEST } from './e2e/install-operator.ts';
 import { withImage } from './e2e/operator-manifest.ts';
 import { AUDIT_COPY, resultsDirectoryOf } from './test-groups/results-directory.ts';
@@ -22,6 +22,6 @@ if (missing.length > 0) {
 }
 const { deployment } = withImage(readFileSync(MANIFEST, 'utf8'), 'unused');
 const texts = logs.map(({ path }) => readFileSync(path, 'utf8'));
-const { summary, problems } = judgeAuditLog(texts, deployment, true);
+const { summary, problems } = checkAuditLog(texts, deployment, true);
 process.stdout.write(`${[...summary, ...problems.map((problem) => `FAILED ${problem}`)].join('\n')}\n`);
 process.exitCode = problems.length === 0 ? 0 : 1;

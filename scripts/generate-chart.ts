@@ -4,9 +4,9 @@ import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
 import { authorsPolicy, limitsPolicy, type PolicySpec, requestPolicy } from './chart/admission-policy.ts';
 import { readValuesSchema } from './chart/values-schema.ts';
-import { valuesTable, valuesText } from './chart/values-text.ts';
-import { dashboard } from './monitoring/dashboard.ts';
-import { ruleFile } from './monitoring/rule-file.ts';
+import { renderValuesTable, renderValuesFile } from './chart/values-text.ts';
+import { renderDashboard } from './monitoring/dashboard.ts';
+import { renderRuleFile } from './monitoring/rule-file.ts';
 
 /** The directory of the chart. */
 export const CHART = 'manifests/charts/etcd-operator';
@@ -102,15 +102,15 @@ export function renderChart(root: string): ReadonlyMap<string, string> {
     readFileSync(join(root, CRD_DIRECTORY, name), 'utf8'),
   ]);
   return new Map([
-    [`${CHART}/values.yaml`, valuesText(entries)],
-    [`${CHART}/README.md`, `${README_INTRO}${valuesTable(entries)}`],
+    [`${CHART}/values.yaml`, renderValuesFile(entries)],
+    [`${CHART}/README.md`, `${README_INTRO}${renderValuesTable(entries)}`],
     [`${CHART}/files/policy-requests.yaml`, renderPolicy(requestPolicy())],
     [`${CHART}/files/policy-authors.yaml`, renderPolicy(authorsPolicy())],
     [`${CHART}/files/policy-limits.yaml`, renderPolicy(limitsPolicy())],
-    [`${CHART}/files/alerts.yaml`, ruleFile()],
-    [`${CHART}/files/dashboard.json`, dashboard()],
-    [`${MONITORING}/alerts.yaml`, ruleFile()],
-    [`${MONITORING}/dashboard.json`, dashboard()],
+    [`${CHART}/files/alerts.yaml`, renderRuleFile()],
+    [`${CHART}/files/dashboard.json`, renderDashboard()],
+    [`${MONITORING}/alerts.yaml`, renderRuleFile()],
+    [`${MONITORING}/dashboard.json`, renderDashboard()],
     ...crds,
   ]);
 }

@@ -10,7 +10,7 @@ import { formationConfigMap, unformedRecord } from '../src/resources/config-map.
 import { IMAGE_NODE, IMAGE_PROGRAM } from '../src/resources/paths.ts';
 import { resolveSpec } from '../src/resources/resolve-spec.ts';
 import type { ResolvedSpec } from '../src/resources/resolved-spec.ts';
-import { FRUGAL_ENVIRONMENT, frugalNodeFlagsFor } from '../src/runtime/frugal-process.ts';
+import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../src/runtime/frugal-process.ts';
 
 const DIRECTORY = 'manifests/standalone';
 const REPLICAS = 3;
@@ -84,8 +84,8 @@ function resolveStandaloneSpec(name: string, namespace: string | undefined, imag
       agent: {
         image,
         pullPolicy: 'IfNotPresent',
-        command: [IMAGE_NODE, ...frugalNodeFlagsFor(IMAGE_PROGRAM), IMAGE_PROGRAM, 'agent'],
-        environment: FRUGAL_ENVIRONMENT,
+        command: [IMAGE_NODE, ...lowMemoryNodeFlagsFor(IMAGE_PROGRAM), IMAGE_PROGRAM, 'agent'],
+        environment: LOW_MEMORY_ENVIRONMENT,
       },
       clusterDomain: 'cluster.local',
       sidecarMode: 'native',

@@ -7,7 +7,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { writeSchemas } from './lint/kube-schemas.ts';
-import { kubeScore, unexcused } from './lint/kube-score.ts';
+import { kubeScore, applyKubeScoreExceptions } from './lint/kube-score.ts';
 import { KUBE_SCORE_EXCEPTIONS, type KubeScoreException } from './lint/kube-score-exceptions.ts';
 import { kubeconform } from './lint/kubeconform.ts';
 import { KUBECONFORM_EXCEPTIONS } from './lint/kubeconform-exceptions.ts';
@@ -52,7 +52,7 @@ async function runKubeScore(sources: readonly ManifestSource[]): Promise<readonl
   const lines: string[] = [];
   for (const source of sources) {
     const findings = await kubeScore(program, source, KUBERNETES_VERSION);
-    const remaining = unexcused(findings, KUBE_SCORE_EXCEPTIONS, used);
+    const remaining = applyKubeScoreExceptions(findings, KUBE_SCORE_EXCEPTIONS, used);
     lines.push(...remaining.map(({ check, text }) => `${source.name}: ${text} (kube-score ${check})`));
   }
   const unused = KUBE_SCORE_EXCEPTIONS.filter((exception) => !used.has(exception));

@@ -8,14 +8,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { operatorsAtWork } from './e2e/other-operators.ts';
+import { findRunningOperators } from './e2e/other-operators.ts';
 import { mustRun } from './e2e/run-command.ts';
 
 const root = join(import.meta.dirname, '..');
 const program = process.env['KUBECTL'] ?? 'kubectl';
 const [image = '', ...options] = process.argv.slice(2);
 
-const others = operatorsAtWork(mustRun([program, 'get', 'leases', '-A', '-o', 'json']), Date.now());
+const others = findRunningOperators(mustRun([program, 'get', 'leases', '-A', '-o', 'json']), Date.now());
 if (others.length > 0) {
   const stop = 'kubectl -n quorate-system scale deployment/quorate-operator --replicas=0';
   process.stderr.write(

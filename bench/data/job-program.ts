@@ -6,10 +6,10 @@ import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
 import { openStore } from '../../src/adapters/storage/open-store.ts';
 import type { StoreSettings } from '../../src/adapters/storage/store-settings.ts';
 import { folderOf, snapshotNameOf } from '../../src/catalog/backup-names.ts';
-import { recordCluster } from '../../src/jobs/archive/record-cluster.ts';
+import { archiveCluster } from '../../src/jobs/archive/record-cluster.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
-import { buildPicked } from '../../src/jobs/restore/build-picked.ts';
-import { spawnedEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-picked.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { parseKibibytes } from '../harness/process-usage.ts';
 
@@ -70,7 +70,7 @@ async function archive(store: BackupStore, clientUrls: readonly string[]): Promi
   const stop = new AbortController();
   process.once('SIGTERM', () => stop.abort());
   const apis = openBackupApis();
-  await recordCluster(
+  await archiveCluster(
     {
       ...apis,
       store,
@@ -89,8 +89,8 @@ async function archive(store: BackupStore, clientUrls: readonly string[]): Promi
 async function restore(store: BackupStore, config: Extract<JobConfig, { work: 'restore' }>): Promise<void> {
   const { programs, workDirectory, revision, version, peerUrl } = config;
   const { etcd, etcdutl } = programs;
-  await buildPicked(
-    { store, key: undefined, etcdutl, hasher: etcdutl, etcd: spawnedEtcd(etcd) },
+  await buildSelectedData(
+    { store, key: undefined, etcdutl, hasher: etcdutl, etcd: createPrivateEtcd(etcd) },
     {
       kind: 'newest',
       folder: folderOf(MEASURED_CLUSTER),

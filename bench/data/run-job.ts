@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { build } from 'esbuild';
-import { parsedProtos } from '../../scripts/slim/parsed-protos.ts';
+import { parsedProtosPlugin } from '../../scripts/slim/parsed-protos.ts';
 import { JOB_NODE_FLAGS } from '../../src/resources/backup/job-pod.ts';
 import { ARCHIVE_STARTED, type JobConfig } from './job-program.ts';
 
@@ -32,7 +32,7 @@ export async function bundleJobProgram(folder: string): Promise<string> {
     alias: { '@grpc/proto-loader': join(root, 'scripts', 'slim', 'proto-loader.cjs') },
     define: { 'import.meta.url': 'ownUrl' },
     banner: { js: "const ownUrl = require('node:url').pathToFileURL(__filename).href;" },
-    plugins: [parsedProtos],
+    plugins: [parsedProtosPlugin],
   });
   return outfile;
 }

@@ -1,5 +1,5 @@
 /** A sample is the result of one run: a value, or the reason why the run failed. Failed runs are always reported. */
-import { within } from '../../src/runtime/abort.ts';
+import { signalWithTimeout } from '../../src/runtime/abort.ts';
 import { errorText } from '../../src/runtime/error-text.ts';
 
 export type Sample<T> =
@@ -42,7 +42,7 @@ export async function sampleOnce<T>(
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<Sample<T>> {
-  const limitedSignal = within(signal, timeoutMs);
+  const limitedSignal = signalWithTimeout(signal, timeoutMs);
   try {
     return { kind: 'measured', value: await measure(limitedSignal) };
   } catch (error) {

@@ -15,7 +15,7 @@ import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts'
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { findCredentials } from '../../src/adapters/kube/kube-config-credentials.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../src/model/etcd-version.ts';
-import { within } from '../../src/runtime/abort.ts';
+import { signalWithTimeout } from '../../src/runtime/abort.ts';
 import { EXIT } from '../../src/runtime/cli/exit-code.ts';
 import { exitOnUsageErrors } from '../../src/runtime/cli/usage-errors.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
@@ -79,7 +79,7 @@ async function setUp(
 ): Promise<KubeEnvironment> {
   const run = randomBytes(3).toString('hex');
   const closing = new AbortController();
-  const signal = within(AbortSignal.any([context.signal, closing.signal]), BENCH_MS_MAX);
+  const signal = signalWithTimeout(AbortSignal.any([context.signal, closing.signal]), BENCH_MS_MAX);
   const scratch = cleanup.use(mkdtempDisposableSync(join(tmpdir(), 'quorate-bench-kube-'))).path;
   log('loading the images and installing the operator');
   layOutImage(join(scratch, 'image'));

@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
-import { checkMemberPorts, claimBlock } from '../../src/playground/local/claim-block.ts';
+import { checkMemberPorts, allocateAddressBlock } from '../../src/playground/local/claim-block.ts';
 import { namesOf } from '../../src/playground/local/cluster-layout.ts';
 import { poll } from '../harness/poll.ts';
 import {
@@ -13,7 +13,7 @@ import {
   startBareEtcd,
   wipeBareEtcd,
 } from './bare-etcd.ts';
-import type { BenchGround } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-ground.ts';
 import { type EtcdAccess, openEtcdAccess } from './etcd-access.ts';
 
 /** A starting etcd listens after tens of milliseconds, and a refused connection is cheap. */
@@ -22,9 +22,9 @@ const POLL_MS = 5;
 const SEED_END = 2 ** 32;
 
 /** Returns an empty cluster with its own block of loopback addresses. */
-export async function newBareCluster(config: BenchGround): Promise<BareCluster> {
+export async function newBareCluster(config: LocalBenchConfig): Promise<BareCluster> {
   const clusterFolder = mkdtempSync(join(config.folder, 'bare-'));
-  const { block } = await claimBlock(randomInt(SEED_END), checkMemberPorts);
+  const { block } = await allocateAddressBlock(randomInt(SEED_END), checkMemberPorts);
   return new BareCluster({ ...config, clusterFolder, names: namesOf('bare', 'bench', block) });
 }
 

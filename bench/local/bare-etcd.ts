@@ -5,9 +5,9 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ClusterNames, clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
 import { SUPERVISOR_MARK } from '../../src/playground/local/orphans.ts';
-import type { BenchGround } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-ground.ts';
 
-export type BareClusterConfig = BenchGround & {
+export type BareClusterConfig = LocalBenchConfig & {
   readonly names: ClusterNames;
   /** The cluster's directory, inside the benchmark's work directory. */
   readonly clusterFolder: string;

@@ -26,7 +26,7 @@ export async function formSeeded(cluster: BareCluster, size: number, signal: Abo
 }
 
 /** Waits until member 0 acknowledges a write, which requires quorum. */
-export async function untilWritten(
+export async function waitForFirstWrite(
   { access, names }: Pick<BareCluster, 'access' | 'names'>,
   signal: AbortSignal,
 ): Promise<void> {

@@ -11,7 +11,7 @@ import type { EtcdId } from '../../src/model/member.ts';
 import { clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
 import { poll } from '../harness/poll.ts';
 import type { BareCluster } from './bare-cluster.ts';
-import { idOf, leaderAmong, seatLeader } from './seat-leader.ts';
+import { idOf, waitForLeaderAmong, makeMemberLeader } from './seat-leader.ts';
 import { memberOf } from './until-listed.ts';
 
 /** A new learner catches up within tens of milliseconds, and a retry costs one round trip. */
@@ -35,10 +35,10 @@ export async function shrinkBare(cluster: BareCluster, size: number, signal: Abo
   const staying = cluster.ordinals.filter((ordinal) => ordinal < size);
   const leaving = cluster.ordinals.filter((ordinal) => ordinal >= size).reverse();
   cluster.serve(staying);
-  if ((await leaderAmong(cluster, cluster.ordinals, signal)) >= size) {
-    await seatLeader(cluster, cluster.ordinals, 0, signal);
+  if ((await waitForLeaderAmong(cluster, cluster.ordinals, signal)) >= size) {
+    await makeMemberLeader(cluster, cluster.ordinals, 0, signal);
   }
-  const leader = await leaderAmong(cluster, staying, signal);
+  const leader = await waitForLeaderAmong(cluster, staying, signal);
   for (const ordinal of leaving) {
     const id = await poll(RETRY_MS, signal, () => idOf(cluster, ordinal, leader, signal));
     await retryChange(
@@ -60,7 +60,7 @@ export async function replaceBare(
 ): Promise<void> {
   const { names, access } = cluster;
   await cluster.killAndWipe(ordinal);
-  const leader = await leaderAmong(cluster, cluster.ordinals, signal);
+  const leader = await waitForLeaderAmong(cluster, cluster.ordinals, signal);
   await retryChange(
     cluster,
     leader,
@@ -78,7 +78,7 @@ async function joinBatch(
 ): Promise<void> {
   const { names, access } = cluster;
   const before = cluster.ordinals;
-  const leader = await leaderAmong(cluster, before, signal);
+  const leader = await waitForLeaderAmong(cluster, before, signal);
   const leaderUrl = clientUrlOf(names, leader);
   for (const ordinal of ordinals) {
     await retryChange(

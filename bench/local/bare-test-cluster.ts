@@ -6,17 +6,17 @@ import { poll } from '../harness/poll.ts';
 import { type BareCluster, newBareCluster } from './bare-cluster.ts';
 import { formStatic } from './bare-forming.ts';
 import { joinBare, replaceBare, shrinkBare } from './bare-membership.ts';
-import type { BenchGround } from './bench-ground.ts';
-import { idOf, leaderAmong } from './seat-leader.ts';
+import type { LocalBenchConfig } from './bench-ground.ts';
+import { idOf, waitForLeaderAmong } from './seat-leader.ts';
 import type { StepTime, TestCluster } from './test-cluster.ts';
 import { startTraffic } from './traffic.ts';
-import { untilListed } from './until-listed.ts';
+import { waitForDesiredMemberList } from './until-listed.ts';
 
 const RETRY_MS = 5;
 
 /** Starts a cluster of `size` members and waits until it has formed. */
 export async function openBareTestCluster(
-  config: BenchGround,
+  config: LocalBenchConfig,
   size: number,
   signal: AbortSignal,
 ): Promise<TestCluster> {
@@ -88,7 +88,14 @@ function confirmMemberList(
   signal: AbortSignal,
 ): Promise<void> {
   const watchChanges = () => (limitedSignal: AbortSignal) => pause(RETRY_MS, limitedSignal);
-  return untilListed(cluster.access, cluster.names, { size, without: null }, through, watchChanges, signal);
+  return waitForDesiredMemberList(
+    cluster.access,
+    cluster.names,
+    { size, without: null },
+    through,
+    watchChanges,
+    signal,
+  );
 }
 
 /**
@@ -98,7 +105,7 @@ async function roll(cluster: BareCluster, signal: AbortSignal): Promise<void> {
   const waiting = new Set(cluster.ordinals);
   const listedAll = cluster.ordinals;
   while (waiting.size > 0) {
-    const leader = await leaderAmong(cluster, listedAll, signal);
+    const leader = await waitForLeaderAmong(cluster, listedAll, signal);
     const others = [...waiting].filter((ordinal) => ordinal !== leader);
     const next = Math.max(...(others.length > 0 ? others : waiting));
     waiting.delete(next);

@@ -1,5 +1,5 @@
 /** The settings that the quorate clusters and the bare etcd clusters have in common. */
-export type BenchGround = {
+export type LocalBenchConfig = {
   /** The benchmark's work directory. Each cluster creates a subdirectory. */
   readonly folder: string;
   /** For example, `3.6.16`. */

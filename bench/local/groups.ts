@@ -2,7 +2,7 @@
 import type { FigureGroup } from '../harness/groups.ts';
 import { measuredValues } from '../harness/sample.ts';
 import type { RunContext } from '../harness/series.ts';
-import type { BenchGround } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-ground.ts';
 import type { BenchGroup } from './bench-group.ts';
 import { LOST_DISK_STEPS, ROLL_STEPS, SCALING_STEPS } from './bench-step.ts';
 import {
@@ -31,7 +31,7 @@ const ONE_LEARNER_NOTE =
 
 /** Returns the function that measures each group. `onJoins` receives the join timelines of each 1→3 run. */
 export function defineGroups(
-  config: BenchGround,
+  config: LocalBenchConfig,
   onJoins: (joins: readonly JoinTimeline[]) => void,
 ): Readonly<Record<BenchGroup, (context: RunContext) => Promise<FigureGroup>>> {
   return {

@@ -1,9 +1,9 @@
 /** Measures the time from the start of an agent process to its first decision, on an otherwise idle machine. */
-import { pause, within } from '../../src/runtime/abort.ts';
+import { pause, signalWithTimeout } from '../../src/runtime/abort.ts';
 import { readProcessUsage } from '../harness/process-usage.ts';
 import type { Sample } from '../harness/sample.ts';
 import { type RunContext, runSeries, side } from '../harness/series.ts';
-import type { BenchGround } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-ground.ts';
 import type { TraceEntry } from './cluster-trace.ts';
 import { type QuorateCluster, startQuorateCluster } from './quorate-cluster.ts';
 
@@ -26,14 +26,14 @@ export type AgentStart = {
 
 /** Repeatedly kills the agent of an idle one-member cluster. */
 export async function measureAgentStart(
-  config: BenchGround,
+  config: LocalBenchConfig,
   context: RunContext,
 ): Promise<readonly Sample<AgentStart>[]> {
   const { signal } = context;
   const runs = Math.max(RUNS_MIN, context.runs);
   const product = await startQuorateCluster(config, 1, signal, { backOff: NO_BACKOFF });
   try {
-    await waitForDecision(product, isSettled, within(signal, TIMEOUT_MS));
+    await waitForDecision(product, isSettled, signalWithTimeout(signal, TIMEOUT_MS));
     const samples = await runSeries(
       { ...context, runs },
       {

@@ -3,10 +3,10 @@
 import { formatSeconds } from '../harness/report.ts';
 import { type RunContext, runSeries, type SamplesBySide, side } from '../harness/series.ts';
 import { type BareCluster, newBareCluster } from './bare-cluster.ts';
-import { formSeeded, formStatic, untilWritten } from './bare-forming.ts';
-import type { BenchGround } from './bench-ground.ts';
+import { formSeeded, formStatic, waitForFirstWrite } from './bare-forming.ts';
+import type { LocalBenchConfig } from './bench-ground.ts';
 import { startQuorateCluster } from './quorate-cluster.ts';
-import { untilListed } from './until-listed.ts';
+import { waitForDesiredMemberList } from './until-listed.ts';
 
 /** Milliseconds from the start of the first process. Bare etcd is formed in both of the safe ways. */
 export type FormingRuns = SamplesBySide<'product' | 'bareStatic' | 'bareSeeded', number>;
@@ -16,7 +16,7 @@ const SIZE = 3;
 /** Far longer than forming takes, even with the delays that etcd 3.5 imposes on membership changes. */
 const TIMEOUT_MS = 60_000;
 
-export function measureForming(config: BenchGround, context: RunContext): Promise<FormingRuns> {
+export function measureForming(config: LocalBenchConfig, context: RunContext): Promise<FormingRuns> {
   return runSeries(context, {
     name: 'form 3',
     sides: {
@@ -28,13 +28,13 @@ export function measureForming(config: BenchGround, context: RunContext): Promis
   });
 }
 
-async function formQuorate(config: BenchGround, signal: AbortSignal): Promise<number> {
+async function formQuorate(config: LocalBenchConfig, signal: AbortSignal): Promise<number> {
   const product = await startQuorateCluster(config, SIZE, signal);
   try {
     const { trace, access, local } = product;
     await trace.until(() => trace.calls > 0, signal);
     await product.waitForMembers({ size: SIZE, without: null }, 0, signal);
-    await untilWritten({ access, names: local.template.names }, signal);
+    await waitForFirstWrite({ access, names: local.template.names }, signal);
     const endedMs = performance.now();
     const startedMs = trace.entries.find((entry) => entry.kind === 'process')?.atMs;
     if (startedMs === undefined) {
@@ -47,7 +47,7 @@ async function formQuorate(config: BenchGround, signal: AbortSignal): Promise<nu
 }
 
 async function formBare(
-  config: BenchGround,
+  config: LocalBenchConfig,
   form: (cluster: BareCluster, size: number, signal: AbortSignal) => Promise<void>,
   signal: AbortSignal,
 ): Promise<number> {
@@ -57,8 +57,8 @@ async function formBare(
     await form(cluster, SIZE, signal);
     const { access, names } = cluster;
     const desired = { size: SIZE, without: null };
-    await untilListed(access, names, desired, 0, () => () => Promise.resolve(), signal);
-    await untilWritten(cluster, signal);
+    await waitForDesiredMemberList(access, names, desired, 0, () => () => Promise.resolve(), signal);
+    await waitForFirstWrite(cluster, signal);
     return performance.now() - startedMs;
   } finally {
     await cluster.close();

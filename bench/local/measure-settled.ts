@@ -1,14 +1,14 @@
 /** Measures the memory, CPU and Kubernetes API calls of the agents in an idle three-member cluster. */
-import { pause, within } from '../../src/runtime/abort.ts';
+import { pause, signalWithTimeout } from '../../src/runtime/abort.ts';
 import { createHttpClient, type HttpClient } from '../../src/runtime/http-client.ts';
 import { sumMetric } from '../harness/metrics.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import { type ProcessUsage, readProcessUsage } from '../harness/process-usage.ts';
 import type { Sample } from '../harness/sample.ts';
 import { type RunContext, runSeries, side } from '../harness/series.ts';
-import type { BenchGround } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-ground.ts';
 import { type QuorateCluster, startQuorateCluster } from './quorate-cluster.ts';
-import { leaderAmong } from './seat-leader.ts';
+import { waitForLeaderAmong } from './seat-leader.ts';
 
 /** The resource usage of one agent. */
 export type AgentCost = {
@@ -34,7 +34,7 @@ const TIMEOUT_MS = 120_000;
 
 /** Measures once. No client writes, and the agents receive requests only at the start and end of the window. */
 export async function measureSettled(
-  config: BenchGround,
+  config: LocalBenchConfig,
   context: RunContext,
 ): Promise<readonly Sample<readonly AgentCost[]>[]> {
   const product = side('quorate', TIMEOUT_MS, async (signal) => {
@@ -53,7 +53,7 @@ export async function measureSettled(
 async function measureCosts(
   product: QuorateCluster,
   http: HttpClient,
-  config: BenchGround,
+  config: LocalBenchConfig,
   signal: AbortSignal,
 ): Promise<readonly AgentCost[]> {
   const { local, access } = product;
@@ -66,7 +66,7 @@ async function measureCosts(
   await pause(WINDOW_MS, signal);
   const after = await Promise.all((await agentsOf(product)).map((agent) => readAgent(agent, http, signal)));
   await product.waitForMembers({ size: SIZE, without: null }, 0, signal);
-  const leader = await leaderAmong({ names, access }, ordinalsBelow(SIZE), signal);
+  const leader = await waitForLeaderAmong({ names, access }, ordinalsBelow(SIZE), signal);
   return after.map((end, ordinal) => costBetween(before[ordinal], end, ordinal === leader));
 }
 
@@ -98,7 +98,7 @@ async function readAgent({ url, pid }: Agent, http: HttpClient, signal: AbortSig
   const atMs = performance.now();
   const answer = await http.send(
     { url: `${url}/metrics`, timeoutMs: METRICS_TIMEOUT_MS },
-    within(signal, METRICS_TIMEOUT_MS),
+    signalWithTimeout(signal, METRICS_TIMEOUT_MS),
   );
   if (answer.kind !== 'answered' || answer.status !== 200) {
     throw new Error(`failed to read ${url}/metrics`);

@@ -2,7 +2,7 @@
 import { formatSeconds } from '../harness/report.ts';
 import { createSeries, type RunContext, runRounds, type SamplesBySide } from '../harness/series.ts';
 import { openBareTestCluster } from './bare-test-cluster.ts';
-import type { BenchGround } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-ground.ts';
 import type { BenchStep } from './bench-step.ts';
 import { openQuorateTestCluster } from './quorate-test-cluster.ts';
 import { SETTLE_MS, type StepResult, StepRunner } from './step-runner.ts';
@@ -13,7 +13,7 @@ export type StepRuns = SamplesBySide<'product' | 'floor', StepResult> & { readon
 type StepRunners = { readonly product: StepRunner; readonly bare: StepRunner };
 
 /** Returns step runners that start real clusters. */
-export function createStepRunners(config: BenchGround): StepRunners {
+export function createStepRunners(config: LocalBenchConfig): StepRunners {
   return {
     product: new StepRunner((size, signal) => openQuorateTestCluster(config, size, signal), SETTLE_MS),
     bare: new StepRunner((size, signal) => openBareTestCluster(config, size, signal), SETTLE_MS),

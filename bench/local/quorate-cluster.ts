@@ -7,10 +7,10 @@ import {
   type LocalClusterOptions,
   startLocalCluster,
 } from '../../src/playground/local/local-cluster.ts';
-import type { BenchGround } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-ground.ts';
 import { ClusterTrace } from './cluster-trace.ts';
 import { type EtcdAccess, openEtcdAccess } from './etcd-access.ts';
-import { type DesiredMembers, untilListed } from './until-listed.ts';
+import { type DesiredMembers, waitForDesiredMemberList } from './until-listed.ts';
 
 export type QuorateCluster = {
   readonly local: LocalCluster;
@@ -26,7 +26,7 @@ export type QuorateCluster = {
 
 /** Starts a new cluster of `size` members, without waiting for it to form. */
 export async function startQuorateCluster(
-  config: BenchGround,
+  config: LocalBenchConfig,
   size: number,
   signal: AbortSignal,
   options: Pick<LocalClusterOptions, 'backOff'> = {},
@@ -64,7 +64,14 @@ export async function startQuorateCluster(
         const seen = trace.calls;
         return (waitSignal) => trace.until(() => trace.calls > seen, waitSignal);
       };
-      return untilListed(access, local.template.names, desired, through, watchChanges, limitedSignal);
+      return waitForDesiredMemberList(
+        access,
+        local.template.names,
+        desired,
+        through,
+        watchChanges,
+        limitedSignal,
+      );
     },
     close: async () => {
       watch.stop();

@@ -4,11 +4,15 @@ import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts'
 import { endpointsOf } from '../../src/playground/demo/member-board.ts';
 import { createRandom } from '../../src/playground/demo/random.ts';
 import { runStep, type StepDeps } from '../../src/playground/demo/run-step.ts';
-import { missingIn, proveWhole, type WantedMember } from '../../src/playground/demo/wholeness.ts';
+import {
+  findMemberProblems,
+  verifyMemberLists,
+  type DesiredMember,
+} from '../../src/playground/demo/wholeness.ts';
 import type { LocalCluster } from '../../src/playground/local/local-cluster.ts';
-import { within } from '../../src/runtime/abort.ts';
+import { signalWithTimeout } from '../../src/runtime/abort.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
-import type { BenchGround } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-ground.ts';
 import { joinTimelinesOf } from './join-timeline.ts';
 import { type QuorateCluster, startQuorateCluster } from './quorate-cluster.ts';
 import { idOf } from './seat-leader.ts';
@@ -17,7 +21,7 @@ import { startTraffic, type Traffic } from './traffic.ts';
 
 /** Starts a cluster of `size` members and waits until it is healthy. */
 export async function openQuorateTestCluster(
-  config: BenchGround,
+  config: LocalBenchConfig,
   size: number,
   signal: AbortSignal,
 ): Promise<TestCluster> {
@@ -104,18 +108,18 @@ async function waitUntilHealthy(
 ): Promise<void> {
   for (;;) {
     const desired = desiredMembersOf(local);
-    const missing = missingIn(watch.states, desired);
-    if (missing.length === 0 && (await proveWhole(access.members, desired, signal)).kind === 'whole') {
+    const missing = findMemberProblems(watch.states, desired);
+    if (missing.length === 0 && (await verifyMemberLists(access.members, desired, signal)).kind === 'whole') {
       return;
     }
     if (signal.aborted) {
       throw new Error(`the cluster did not become healthy: ${missing.join('; ')}`);
     }
-    await watch.changed(within(signal, POLL_MS));
+    await watch.changed(signalWithTimeout(signal, POLL_MS));
   }
 }
 
-function desiredMembersOf(local: LocalCluster): readonly WantedMember[] {
+function desiredMembersOf(local: LocalCluster): readonly DesiredMember[] {
   const { names } = local.template;
   return ordinalsBelow(local.replicas()).map((ordinal) => ({
     ordinal,

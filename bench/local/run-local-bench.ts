@@ -8,7 +8,7 @@ import { isInstallProblem } from '../../src/playground/install/etcd-binaries.ts'
 import { runGroups } from '../harness/groups.ts';
 import { type BenchContext, runBenchmark, trackMachineLoad } from '../harness/runner.ts';
 import { round } from '../harness/statistics.ts';
-import type { BenchGround } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-ground.ts';
 import { BENCH_GROUPS, type BenchGroup } from './bench-group.ts';
 import { type BenchReport, renderBench } from './bench-report.ts';
 import { defineGroups } from './groups.ts';
@@ -28,7 +28,10 @@ export function runLocalBench(command: Command): Promise<number> {
   });
 }
 
-async function setUp(version: EtcdVersion, { signal, log, cleanup }: BenchContext): Promise<BenchGround> {
+async function setUp(
+  version: EtcdVersion,
+  { signal, log, cleanup }: BenchContext,
+): Promise<LocalBenchConfig> {
   const etcd = await ensureEtcd(version, process.stderr, signal);
   if (isInstallProblem(etcd)) {
     throw new Error(`${etcd.code}: ${etcd.message}`);
@@ -49,7 +52,7 @@ async function setUp(version: EtcdVersion, { signal, log, cleanup }: BenchContex
 }
 
 async function measure(
-  config: BenchGround,
+  config: LocalBenchConfig,
   { runs, only = BENCH_GROUPS }: Options,
   { signal, log }: BenchContext,
 ): Promise<BenchReport> {

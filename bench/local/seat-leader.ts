@@ -18,7 +18,7 @@ const POLL_MS = 20;
  *
  * @throws the abort reason if `signal` is aborted first
  */
-export async function leaderAmong(
+export async function waitForLeaderAmong(
   { names, access }: ClusterHandle,
   ordinals: readonly number[],
   signal: AbortSignal,
@@ -32,14 +32,14 @@ export async function leaderAmong(
  *
  * @throws the abort reason if `signal` is aborted first
  */
-export async function seatLeader(
+export async function makeMemberLeader(
   cluster: ClusterHandle,
   ordinals: readonly number[],
   ordinal: number,
   signal: AbortSignal,
 ): Promise<void> {
   for (;;) {
-    const leader = await leaderAmong(cluster, ordinals, signal);
+    const leader = await waitForLeaderAmong(cluster, ordinals, signal);
     if (leader === ordinal) {
       return;
     }

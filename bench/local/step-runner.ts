@@ -8,7 +8,7 @@ import { ordinalsBelow } from '../harness/ordinals.ts';
 import { type Sample, sampleOnce } from '../harness/sample.ts';
 import type { BenchStep } from './bench-step.ts';
 import { type JoinTimeline, lastFirstDecisionMs } from './join-timeline.ts';
-import { leaderAmong, seatLeader } from './seat-leader.ts';
+import { waitForLeaderAmong, makeMemberLeader } from './seat-leader.ts';
 import type { StepTime, TestCluster } from './test-cluster.ts';
 import type { WriteGap } from './traffic.ts';
 
@@ -56,7 +56,12 @@ export class StepRunner {
       async (limitedSignal) => {
         this.#cluster ??= await this.#openCluster(step.from, limitedSignal);
         if (step.kind === 'scale' && step.leader !== null) {
-          await seatLeader(this.#cluster, ordinalsBelow(this.#cluster.size()), step.leader, limitedSignal);
+          await makeMemberLeader(
+            this.#cluster,
+            ordinalsBelow(this.#cluster.size()),
+            step.leader,
+            limitedSignal,
+          );
           this.#markChanged();
         }
       },
@@ -144,7 +149,7 @@ async function performStep(cluster: TestCluster, step: BenchStep, signal: AbortS
       return cluster.roll(signal);
     case 'lose-disk': {
       const ordinals = ordinalsBelow(cluster.size());
-      const leader = await leaderAmong(cluster, ordinals, signal);
+      const leader = await waitForLeaderAmong(cluster, ordinals, signal);
       const followers = ordinals.filter((ordinal) => ordinal !== leader);
       return cluster.loseDisk(step.role === 'leader' ? leader : Math.max(...followers), signal);
     }

@@ -2,7 +2,7 @@
 import type { MemberList } from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdId, Member } from '../../src/model/member.ts';
 import { type ClusterNames, clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
-import { within } from '../../src/runtime/abort.ts';
+import { signalWithTimeout } from '../../src/runtime/abort.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import type { EtcdAccess } from './etcd-access.ts';
 
@@ -42,7 +42,7 @@ const POLL_MS = 250;
  *
  * @throws Error with the last observed list if `signal` is aborted
  */
-export async function untilListed(
+export async function waitForDesiredMemberList(
   access: Pick<EtcdAccess, 'members'>,
   names: ClusterNames,
   desired: DesiredMembers,
@@ -58,7 +58,7 @@ export async function untilListed(
       return;
     }
     seen = answer.kind === 'answered' ? describe(answer.value) : answer.why;
-    await next(within(signal, POLL_MS)).catch(() => undefined);
+    await next(signalWithTimeout(signal, POLL_MS)).catch(() => undefined);
   }
   throw new Error(`the member list did not reach the desired state; last result: ${seen}`);
 }

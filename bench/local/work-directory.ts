@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { endOrphans, supervisorMarkOf } from '../../src/playground/local/orphans.ts';
+import { killOrphans, supervisorMarkOf } from '../../src/playground/local/orphans.ts';
 import { runningSupervisor, takeSupervisorLock } from '../../src/playground/local/supervisor-lock.ts';
 import { STATE_DIRECTORY_PREFIX } from './quorate-cluster.ts';
 
@@ -39,7 +39,7 @@ export async function cleanUpKilledBenchmarks(parent: string, signal: AbortSigna
     if (existsSync(lock) && runningSupervisor(lock) === undefined) {
       const products = readdirSync(path).filter((each) => each.startsWith(STATE_DIRECTORY_PREFIX));
       for (const folder of [path, ...products.map((each) => join(path, each))]) {
-        await endOrphans(folder, signal);
+        await killOrphans(folder, signal);
       }
       await rm(path, { recursive: true, force: true });
     }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
-import { within } from '../../src/runtime/abort.ts';
+import { signalWithTimeout } from '../../src/runtime/abort.ts';
 import { claimLoopbackAddresses } from '../../test/support/loopback-address.ts';
 import { playKubernetes } from '../../test/support/played-kubernetes.ts';
 import { type RealApiServer, startRealApiServer } from '../../test/support/real-api-server.ts';
@@ -87,7 +87,7 @@ const ALL_MS_MAX = 3_600_000;
 export async function measureScale(options: ScaleOptions, interrupted: AbortSignal): Promise<ScaleFigures> {
   await using cleanup = new AsyncDisposableStack();
   const { clusters, log } = options;
-  const signal = within(interrupted, ALL_MS_MAX);
+  const signal = signalWithTimeout(interrupted, ALL_MS_MAX);
   const environment = await prepare(cleanup, options, signal);
   const keys = await createNamespaces(environment.client, clusters);
   const operator = environment.start();

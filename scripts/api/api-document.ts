@@ -22,7 +22,7 @@ the chart's ValidatingAdmissionPolicy (Kubernetes 1.30 or newer), and by the web
 `;
 
 /** Renders the complete API reference. */
-export function apiDocument(types: Types, kinds: readonly Kind[]): string {
+export function renderApiDocument(types: Types, kinds: readonly Kind[]): string {
   return [INTRODUCTION, ...kinds.map((kind) => kindSection(types, kind, kinds))].join('\n');
 }
 

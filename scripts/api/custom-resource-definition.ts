@@ -1,4 +1,4 @@
-import { given } from '../../src/api/validation/cel.ts';
+import { celHas } from '../../src/api/validation/cel.ts';
 import type { Kind, KindRule } from './kind.ts';
 import type { Types } from './read-types.ts';
 import { fieldsOf, isRequired, type Schema, schemaOf } from './schema.ts';
@@ -100,7 +100,7 @@ const WAS_FORMED =
 function withRule(schema: Schema, rule: KindRule): Schema {
   if (rule.cel !== undefined && rule.onCreateOnly === true) {
     const path = `self.${rule.field}`;
-    const cel = `has(self.status) || !(${given(path)}) || (${rule.cel.replaceAll(/\bself\b/g, path)})`;
+    const cel = `has(self.status) || !(${celHas(path)}) || (${rule.cel.replaceAll(/\bself\b/g, path)})`;
     return attachRule(schema, [], { ...rule, cel });
   }
   if (rule.cel !== undefined && rule.afterFormationOnly === true) {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { apiDocument } from './api-document.ts';
+import { renderApiDocument } from './api-document.ts';
 import { customResourceDefinition } from './custom-resource-definition.ts';
 import { kindsIn } from './kind.ts';
 import { readTypes } from './read-types.ts';
@@ -26,5 +26,5 @@ export function renderApi(root: string): ReadonlyMap<string, string> {
       }),
   ]);
   const modules = kinds.map((kind): [string, string] => [schemaModulePath(kind), schemaModule(types, kind)]);
-  return new Map([...definitions, ...modules, ['docs/api.md', apiDocument(types, kinds)]]);
+  return new Map([...definitions, ...modules, ['docs/api.md', renderApiDocument(types, kinds)]]);
 }

@@ -1,6 +1,6 @@
 /** Builds the ValidatingAdmissionPolicies (Kubernetes 1.30) for the rules that a CRD schema cannot express. */
 
-import { ifGiven } from '../../src/api/validation/cel.ts';
+import { celIfSet } from '../../src/api/validation/cel.ts';
 import { LIMITS, SIZE_DEFAULT } from '../../src/api/validation/cluster-request-rules.ts';
 import { KIND_RULES } from '../../src/api/validation/kind-rules.ts';
 import { celVolumeSize } from '../../src/api/validation/storage-rules.ts';
@@ -161,7 +161,7 @@ function celLimit(name: string): string {
 /** Returns CEL for the cluster size. A Scale object omits `replicas` if the size is 0. */
 function celClusterSize(root: 'object' | 'oldObject'): string {
   const [replicas, specSize] = [`${root}.spec.replicas`, `${root}.spec.size`];
-  return `variables.isScale ? ${ifGiven(replicas, replicas, '0')} : ${ifGiven(specSize, specSize, String(SIZE_DEFAULT))}`;
+  return `variables.isScale ? ${celIfSet(replicas, replicas, '0')} : ${celIfSet(specSize, specSize, String(SIZE_DEFAULT))}`;
 }
 
 /** Returns CEL for the volume size. It is 0 for a Scale object, which cannot change the volumes. */

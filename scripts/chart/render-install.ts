@@ -93,7 +93,7 @@ export async function renderTemplates(
  * Returns the SHA-256 of all inputs of the generated files, so that unit tests can detect drift without Helm. The
  * integration tests compare the files with Helm's actual output.
  */
-export function sourcesHash(root: string): string {
+export function hashChartSources(root: string): string {
   const hash = createHash('sha256');
   const names = [...globSync(`${CHART}/**`, { cwd: root })].toSorted();
   for (const name of names.filter((each) => /\.(yaml|json|tpl)$/.test(each))) {
@@ -110,7 +110,7 @@ const MONITORING_INTRO = `# Scrape targets and alerting rules for the Prometheus
 function buildHeader(root: string, intro: string, file: string): string {
   return `${intro}
 # Generated from ${CHART} by \`make manifests\`; do not edit.
-# Sources: sha256:${sourcesHash(root)}
+# Sources: sha256:${hashChartSources(root)}
 #
 #   kubectl apply --server-side -f ${basename(file)}`;
 }

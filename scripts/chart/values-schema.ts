@@ -50,8 +50,8 @@ export function readValuesSchema(text: string): readonly ChartEntry[] {
 }
 
 /** Returns the values of all sections as a flat list. */
-export function valuesIn(entries: readonly ChartEntry[]): readonly ChartValue[] {
-  return entries.flatMap((entry) => ('entries' in entry ? valuesIn(entry.entries) : [entry]));
+export function flattenValues(entries: readonly ChartEntry[]): readonly ChartValue[] {
+  return entries.flatMap((entry) => ('entries' in entry ? flattenValues(entry.entries) : [entry]));
 }
 
 function parseEntry(path: readonly string[], node: SchemaNode): ChartEntry {

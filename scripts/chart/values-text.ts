@@ -1,18 +1,18 @@
 /** Renders `values.yaml` and the table of values in the chart's README from the schema. */
 import { stringify } from 'yaml';
-import { type ChartEntry, valuesIn } from './values-schema.ts';
+import { type ChartEntry, flattenValues } from './values-schema.ts';
 
 const LINE_CHARS_MAX = 110;
 const HEADER = '# Generated from values.schema.json by `make manifests`; do not edit.\n';
 
 /** Returns `values.yaml`, which has the default of each value below a comment with its description. */
-export function valuesText(entries: readonly ChartEntry[]): string {
+export function renderValuesFile(entries: readonly ChartEntry[]): string {
   return `${HEADER}\n${entries.map((entry) => renderEntry(entry, '')).join('\n')}`;
 }
 
 /** Returns a Markdown table with a row for each value. */
-export function valuesTable(entries: readonly ChartEntry[]): string {
-  const rows = valuesIn(entries).map(
+export function renderValuesTable(entries: readonly ChartEntry[]): string {
+  const rows = flattenValues(entries).map(
     ({ path, description, default: value }) =>
       `| \`${path.join('.')}\` | \`${JSON.stringify(value)}\` | ${description.replaceAll('|', '\\|')} |`,
   );

@@ -4,9 +4,13 @@
  */
 
 /** The kubectl arguments that list the admission resources. */
-export const LIST_POLICIES = ['api-resources', '--api-group=admissionregistration.k8s.io', '--output=name'];
+export const LIST_ADMISSION_RESOURCES = [
+  'api-resources',
+  '--api-group=admissionregistration.k8s.io',
+  '--output=name',
+];
 
 /** Returns whether the output of that kubectl command lists ValidatingAdmissionPolicy. */
-export function knowsPolicies(output: string): boolean {
+export function supportsAdmissionPolicies(output: string): boolean {
   return /^validatingadmissionpolicies\./m.test(output);
 }

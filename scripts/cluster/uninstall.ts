@@ -1,12 +1,12 @@
 /** Implements `make uninstall`: removes the operator and the CRDs, unless that would also delete etcd clusters. */
-import { knowsPolicies, LIST_POLICIES } from './admission-policies.ts';
+import { supportsAdmissionPolicies, LIST_ADMISSION_RESOURCES } from './admission-policies.ts';
 
 /** Runs kubectl, and returns its output or its error message. */
 export type Kubectl = (
   args: readonly string[],
 ) => { readonly ok: true; readonly output: string } | { readonly ok: false; readonly stderr: string };
 
-export type Uninstalled = { readonly kind: 'done' } | { readonly kind: 'refused'; readonly why: string };
+export type UninstallResult = { readonly kind: 'done' } | { readonly kind: 'refused'; readonly why: string };
 
 const CLUSTER_CRD = 'customresourcedefinition/etcdclusters.etcd.etcd.io';
 /** Pods terminate within their grace period, one minute by default, and some Pods terminate one after another. */
@@ -24,7 +24,7 @@ export type Manifests = {
  * running operator. Clusters are therefore deleted first, and only with `force`. A failure to list the clusters does
  * not mean that there are none.
  */
-export function uninstall(kubectl: Kubectl, manifests: Manifests, force: boolean): Uninstalled {
+export function uninstall(kubectl: Kubectl, manifests: Manifests, force: boolean): UninstallResult {
   const defined = kubectl(['get', CLUSTER_CRD, '--ignore-not-found', '--output=name']);
   if (!defined.ok) {
     return refused(`failed to check for etcd clusters: ${defined.stderr}`);
@@ -54,7 +54,7 @@ export function uninstall(kubectl: Kubectl, manifests: Manifests, force: boolean
       }
     }
   }
-  const kinds = kubectl(LIST_POLICIES);
+  const kinds = kubectl(LIST_ADMISSION_RESOURCES);
   if (!kinds.ok) {
     return refused(`failed to check for admission policy support: ${kinds.stderr}`);
   }
@@ -68,12 +68,15 @@ export function uninstall(kubectl: Kubectl, manifests: Manifests, force: boolean
     }
   }
   // Delete the admission policies first, because they refer to the kinds that the CRDs define.
-  const files = [...(knowsPolicies(kinds.output) ? [manifests.admission] : []), manifests.operator];
+  const files = [
+    ...(supportsAdmissionPolicies(kinds.output) ? [manifests.admission] : []),
+    manifests.operator,
+  ];
   const names = files.map((file) => `--filename=${file}`);
   const removed = kubectl(['delete', '--ignore-not-found', REMOVAL_TIMEOUT, ...names]);
   return removed.ok ? { kind: 'done' } : refused(removed.stderr);
 }
 
-function refused(why: string): Uninstalled {
+function refused(why: string): UninstallResult {
   return { kind: 'refused', why };
 }

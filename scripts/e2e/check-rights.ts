@@ -5,16 +5,16 @@
 import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { parseAllDocuments } from 'yaml';
 import { callsInAuditLog } from '../rights/audit-log.ts';
-import { grantedIn, permissionsIn } from '../rights/granted.ts';
-import { judgeRun, type OperatorRights, type RightsVerdict } from '../rights/judge-run.ts';
+import { grantedPermissionsIn, permissionsIn } from '../rights/granted.ts';
+import { checkRunPermissions, type OperatorPermissions, type PermissionReport } from '../rights/judge-run.ts';
 import { TEST_PREFIX } from './clear-namespaces.ts';
 import { MANIFEST } from './install-operator.ts';
-import type { DeploymentPlace } from './operator-manifest.ts';
+import type { DeploymentRef } from './operator-manifest.ts';
 
 /** The audit log and its size at the start of the run. Earlier entries are ignored. */
-export type RightsCheck = { readonly auditLog: string; readonly fromByte: number };
+export type PermissionCheck = { readonly auditLog: string; readonly fromByte: number };
 
-export function beginRightsCheck(auditLog: string): RightsCheck {
+export function beginPermissionCheck(auditLog: string): PermissionCheck {
   return { auditLog, fromByte: existsSync(auditLog) ? statSync(auditLog).size : 0 };
 }
 
@@ -23,11 +23,11 @@ export function beginRightsCheck(auditLog: string): RightsCheck {
  * uses the credentials of the user who runs it.
  * @throws Error if the audit log is missing or invalid
  */
-export function endRightsCheck(
-  { auditLog, fromByte }: RightsCheck,
-  deployment: DeploymentPlace | undefined,
+export function endPermissionCheck(
+  { auditLog, fromByte }: PermissionCheck,
+  deployment: DeploymentRef | undefined,
   isFullRun: boolean,
-): RightsVerdict {
+): PermissionReport {
   if (!existsSync(auditLog)) {
     throw new Error(
       `The audit log in QUORATE_E2E_AUDIT_LOG does not exist: ${auditLog}. Configure the API server to write it.`,
@@ -39,19 +39,19 @@ export function endRightsCheck(
   if (copy !== undefined) {
     appendFileSync(copy, log.slice(0, log.lastIndexOf('\n') + 1));
   }
-  return judgeAuditLog([log], deployment, isFullRun);
+  return checkAuditLog([log], deployment, isFullRun);
 }
 
 /**
  * Compares the calls in `logs` with the granted permissions. Unused permissions are reported only if `isFullRun` is
  * true.
  */
-export function judgeAuditLog(
+export function checkAuditLog(
   logs: readonly string[],
-  deployment: DeploymentPlace | undefined,
+  deployment: DeploymentRef | undefined,
   isFullRun: boolean,
-): RightsVerdict {
-  return judgeRun({
+): PermissionReport {
+  return checkRunPermissions({
     calls: logs.flatMap((log) => callsInAuditLog(log)),
     isTestNamespace: (namespace) => namespace.startsWith(TEST_PREFIX),
     operator: deployment === undefined ? undefined : operatorPermissionsOf(deployment),
@@ -60,12 +60,12 @@ export function judgeAuditLog(
 }
 
 /** Returns the operator's permissions. Its ServiceAccount has the same name as the Deployment. */
-function operatorPermissionsOf(deployment: DeploymentPlace): OperatorRights {
+function operatorPermissionsOf(deployment: DeploymentRef): OperatorPermissions {
   const { namespace, name } = deployment;
   const objects = parseAllDocuments(readFileSync(MANIFEST, 'utf8')).map((each): unknown => each.toJS());
   return {
     account: `system:serviceaccount:${namespace}:${name}`,
-    granted: grantedIn(objects, deployment),
+    granted: grantedPermissionsIn(objects, deployment),
     optional: permissionsIn(objects, 'ClusterRole', `${name}-secrets`),
   };
 }

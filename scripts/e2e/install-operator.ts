@@ -1,10 +1,10 @@
 /** Installs the CRDs and, in `in-cluster` mode, the operator. Also removes the operator after the run. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { knowsPolicies, LIST_POLICIES } from '../cluster/admission-policies.ts';
+import { supportsAdmissionPolicies, LIST_ADMISSION_RESOURCES } from '../cluster/admission-policies.ts';
 import type { E2eSettings } from './e2e-settings.ts';
-import { type DeploymentPlace, withImage } from './operator-manifest.ts';
-import { operatorsAtWork } from './other-operators.ts';
+import { type DeploymentRef, withImage } from './operator-manifest.ts';
+import { findRunningOperators } from './other-operators.ts';
 import { mustRun, runCommand } from './run-command.ts';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -19,7 +19,7 @@ const REMOVAL_SECONDS_MAX = 120;
 
 export type InstalledOperator = {
   /** Undefined if each test runs its own operator on this machine. */
-  readonly deployment: DeploymentPlace | undefined;
+  readonly deployment: DeploymentRef | undefined;
   /** Removes the installed objects, except for the CRDs. Deleting the CRDs would also delete other users' clusters. */
   readonly remove: () => void;
 };
@@ -34,7 +34,7 @@ export function installOperator(settings: E2eSettings, image: string): Installed
   if (settings.operator === 'host') {
     return { deployment: undefined, remove: () => undefined };
   }
-  const others = operatorsAtWork(mustRun([kubectl, 'get', 'leases', '-A', '-o', 'json']), Date.now());
+  const others = findRunningOperators(mustRun([kubectl, 'get', 'leases', '-A', '-o', 'json']), Date.now());
   if (others.length > 0) {
     throw new Error(
       `other operators are running in this cluster: ${others.join(', ')}. Stop them, or set QUORATE_E2E_OPERATOR=host`,
@@ -42,7 +42,7 @@ export function installOperator(settings: E2eSettings, image: string): Installed
   }
   const { manifest, deployment } = withImage(readFileSync(MANIFEST, 'utf8'), image);
   apply(kubectl, manifest);
-  const hasPolicies = knowsPolicies(mustRun([kubectl, ...LIST_POLICIES]));
+  const hasPolicies = supportsAdmissionPolicies(mustRun([kubectl, ...LIST_ADMISSION_RESOURCES]));
   if (hasPolicies) {
     apply(kubectl, readFileSync(ADMISSION, 'utf8'));
   }

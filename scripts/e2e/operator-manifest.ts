@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { parseAllDocuments, stringify } from 'yaml';
 
 /** The namespace and name of the operator's Deployment. */
-export type DeploymentPlace = { readonly namespace: string; readonly name: string };
+export type DeploymentRef = { readonly namespace: string; readonly name: string };
 
 const deploymentSchema = v.looseObject({
   kind: v.literal('Deployment'),
@@ -27,11 +27,11 @@ const AGENT_IMAGE = 'QUORATE_AGENT_IMAGE';
 export function withImage(
   manifest: string,
   image: string,
-): { readonly manifest: string; readonly deployment: DeploymentPlace } {
+): { readonly manifest: string; readonly deployment: DeploymentRef } {
   const objects = parseAllDocuments(manifest)
     .map((document): unknown => document.toJS())
     .filter((object) => object !== null && kindOf(object) !== 'CustomResourceDefinition');
-  const deployments: DeploymentPlace[] = [];
+  const deployments: DeploymentRef[] = [];
   const changed = objects.map((object) => {
     const parsed = v.safeParse(deploymentSchema, object);
     if (!parsed.success) {

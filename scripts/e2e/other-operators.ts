@@ -25,7 +25,7 @@ const CLOCK_SLACK_MS = 5_000;
  * Returns the running operators as `namespace (holder)`, based on their Leases (`kubectl get leases -A -o json`). Two
  * operators must never manage the same namespace, and a cluster-wide operator manages every namespace.
  */
-export function operatorsAtWork(leases: string, nowMs: number): readonly string[] {
+export function findRunningOperators(leases: string, nowMs: number): readonly string[] {
   return v.parse(leasesSchema, JSON.parse(leases)).items.flatMap(({ metadata, spec }) => {
     const { holderIdentity, renewTime, leaseDurationSeconds } = spec;
     const freshMs = (leaseDurationSeconds ?? 0) * 1_000 + CLOCK_SLACK_MS;

@@ -14,12 +14,12 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { filesOfSuite } from '../test-suites.ts';
 import { prepareTools } from '../tools/test-tools.ts';
-import { beginRightsCheck, endRightsCheck, type RightsCheck } from './check-rights.ts';
+import { beginPermissionCheck, endPermissionCheck, type PermissionCheck } from './check-rights.ts';
 import { clearNamespaces } from './clear-namespaces.ts';
 import { type E2eSettings, readSettings } from './e2e-settings.ts';
 import { type InstalledOperator, installOperator, MANIFEST } from './install-operator.ts';
 import { layOutImage, provideEtcd, provideImage, provideS3 } from './load-images.ts';
-import type { RunFacts } from './run-facts.ts';
+import type { E2eRunInfo } from './run-facts.ts';
 
 /** The timeout for all tests of one file. Each test has its own, much shorter timeout. */
 const FILE_MS_MAX = 2 * 60 * 60_000;
@@ -60,7 +60,8 @@ async function runAll(settings: E2eSettings): Promise<number> {
   let installed: InstalledOperator | undefined;
   try {
     const image = await provideImages(settings, scratch);
-    const permissionCheck = settings.auditLog === undefined ? undefined : beginRightsCheck(settings.auditLog);
+    const permissionCheck =
+      settings.auditLog === undefined ? undefined : beginPermissionCheck(settings.auditLog);
     installed = installOperator(settings, image);
     const facts = runInfoOf(settings, { run, image, scratch, artefacts, installed });
     const file = join(artefacts, 'run.json');
@@ -91,14 +92,14 @@ async function runAll(settings: E2eSettings): Promise<number> {
 
 /** Prints the RBAC check, and returns whether it passed. A partial run is not checked for unused permissions. */
 function checkPermissions(
-  permissionCheck: RightsCheck | undefined,
+  permissionCheck: PermissionCheck | undefined,
   { deployment }: InstalledOperator,
 ): boolean {
   if (permissionCheck === undefined) {
     return true;
   }
   const isWhole = positionals.length === 0 && values.only === undefined;
-  const { summary, problems } = endRightsCheck(permissionCheck, deployment, isWhole);
+  const { summary, problems } = endPermissionCheck(permissionCheck, deployment, isWhole);
   for (const line of [...summary, ...problems.map((problem) => `FAILED ${problem}`)]) {
     print(`RBAC: ${line}`);
   }
@@ -122,7 +123,10 @@ type RunSetup = {
   readonly installed: InstalledOperator;
 };
 
-function runInfoOf(settings: E2eSettings, { run, image, scratch, artefacts, installed }: RunSetup): RunFacts {
+function runInfoOf(
+  settings: E2eSettings,
+  { run, image, scratch, artefacts, installed }: RunSetup,
+): E2eRunInfo {
   const { kubectl, keep, security, nodectl, restartApi, loadImage } = settings;
   const { deployment } = installed;
   return {
@@ -192,7 +196,7 @@ async function runTests(
   return code ?? 1;
 }
 
-function describeOperator({ deployment }: RunFacts): string {
+function describeOperator({ deployment }: E2eRunInfo): string {
   return deployment === undefined
     ? 'one local operator for each test'
     : `operator in ${deployment.namespace}/${deployment.name}`;

@@ -1,8 +1,8 @@
 import type { SecurityMode } from './e2e-settings.ts';
-import type { DeploymentPlace } from './operator-manifest.ts';
+import type { DeploymentRef } from './operator-manifest.ts';
 
 /** The information about a run that its tests receive, as JSON in the file that QUORATE_E2E_RUN names. */
-export type RunFacts = {
+export type E2eRunInfo = {
   /** The ID of the run, which is also a label on all its namespaces. */
   readonly run: string;
   readonly kubectl: string;
@@ -11,7 +11,7 @@ export type RunFacts = {
   /** The local path of the program in that image. */
   readonly program: string;
   /** Undefined if each test runs its own operator on this machine. */
-  readonly deployment?: DeploymentPlace;
+  readonly deployment?: DeploymentRef;
   readonly nodectl?: readonly string[];
   /** A command that loads an image into every node. Undefined if the nodes pull images. */
   readonly loadImage?: readonly string[];

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
-import { FRUGAL_ENVIRONMENT, frugalNodeFlagsFor } from '../../src/runtime/frugal-process.ts';
+import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../../src/runtime/frugal-process.ts';
 
 /**
  * Flags that make the code cache reproducible. A V8 without these flags still accepts it (V8 13.6, `FlagList::Hash`
@@ -23,7 +23,7 @@ const ADDRESS = '127.0.0.1';
  * version of this process.
  * @throws Error with the agent's stderr if no cache was written
  */
-export async function compileCode(folder: string, codeFile: string): Promise<void> {
+export async function writeCodeCache(folder: string, codeFile: string): Promise<void> {
   const launcher = join(folder, 'quorate.cjs');
   assertAscii(await readFile(join(folder, 'program.cjs')));
   const holder = createServer().listen(0, ADDRESS);
@@ -32,10 +32,10 @@ export async function compileCode(folder: string, codeFile: string): Promise<voi
   const scratch = await mkdtemp(join(tmpdir(), 'compile-code-'));
   try {
     const capture = ['--require', join(import.meta.dirname, 'capture-code.cjs')];
-    const flags = [...frugalNodeFlagsFor(launcher), ...REPRODUCIBLE, ...capture];
+    const flags = [...lowMemoryNodeFlagsFor(launcher), ...REPRODUCIBLE, ...capture];
     const agent = spawn(process.execPath, [...flags, launcher, 'agent'], {
       env: {
-        ...FRUGAL_ENVIRONMENT,
+        ...LOW_MEMORY_ENVIRONMENT,
         ...agentEnvironment(scratch, address !== null && typeof address === 'object' ? address.port : 0),
         PATH: process.env['PATH'],
         CODE_FILE: codeFile,

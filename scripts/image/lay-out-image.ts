@@ -1,9 +1,9 @@
 import { cp, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { layOutBase } from './base-files.ts';
-import { compileCode } from './compile-code.ts';
+import { writeCodeCache } from './compile-code.ts';
 import { IMAGE_FILES } from './image-files.ts';
-import { settleAttributes } from './settle-attributes.ts';
+import { normalizeFileAttributes } from './settle-attributes.ts';
 
 export type Layout = {
   /** The checkout, with an up-to-date bundle. */
@@ -26,10 +26,10 @@ export async function layOutImage({ root, folder, withBase, epochSeconds }: Layo
     const target = join(folder, to);
     await mkdir(dirname(target), { recursive: true });
     if ('codeOf' in from) {
-      await compileCode(join(folder, from.codeOf), target);
+      await writeCodeCache(join(folder, from.codeOf), target);
     } else {
       await cp(join(root, from.checkout), target, { recursive: true, dereference: true });
     }
   }
-  await settleAttributes(folder, epochSeconds);
+  await normalizeFileAttributes(folder, epochSeconds);
 }

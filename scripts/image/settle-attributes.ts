@@ -11,7 +11,7 @@ const TEMPORARY_MODE = 0o1777;
  * Sets fixed modes and the timestamp `epochSeconds` on `folder` and its contents, regardless of the umask and the
  * clock. Files in the `bin` and `lib` directories are executable, and other files are not.
  */
-export async function settleAttributes(folder: string, epochSeconds: number): Promise<void> {
+export async function normalizeFileAttributes(folder: string, epochSeconds: number): Promise<void> {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true });
   for (const entry of entries) {
     const path = join(entry.parentPath, entry.name);

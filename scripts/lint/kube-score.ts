@@ -55,7 +55,7 @@ export function findingsIn(report: string): readonly Finding[] {
 }
 
 /** Returns the findings that no exception matches, and adds the exceptions that matched to `used`. */
-export function unexcused(
+export function applyKubeScoreExceptions(
   findings: readonly Finding[],
   exceptions: readonly KubeScoreException[],
   used: Set<KubeScoreException>,

@@ -62,7 +62,7 @@ const KINDS = {
 } as const;
 
 /** Returns the dashboard as JSON. The output is deterministic. */
-export function dashboard(sections: readonly Section[] = SECTIONS): string {
+export function renderDashboard(sections: readonly Section[] = SECTIONS): string {
   const panels: object[] = [];
   let y = 0;
   for (const { title, panels: sectionPanels } of sections) {

@@ -8,7 +8,7 @@ const RUNBOOKS_PATH = 'docs/runbooks';
 const HEADER = '# Generated from scripts/monitoring/alerts.ts by `make manifests`; do not edit.\n';
 
 /** Returns the alerts as a Prometheus rule file, which is also a valid PrometheusRule spec. */
-export function ruleFile(alerts: readonly Alert[] = ALERTS): string {
+export function renderRuleFile(alerts: readonly Alert[] = ALERTS): string {
   const rules = alerts.map(({ name, expression, severity, summary, description, ...alert }) => ({
     alert: name,
     expr: expression,

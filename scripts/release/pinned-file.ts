@@ -15,13 +15,13 @@ export function pathOfPinned({ name }: PinnedFile): string {
 }
 
 /** Returns whether the file is cached and has the pinned digest. */
-export async function isPinnedThere(file: PinnedFile): Promise<boolean> {
+export async function isPinnedFileCached(file: PinnedFile): Promise<boolean> {
   const bytes = await readFile(pathOfPinned(file)).catch(() => undefined);
   return bytes !== undefined && integrityOf(bytes, file.integrity) === file.integrity;
 }
 
 /** Adds a downloaded file to the cache. @throws Error if the file does not have the pinned digest */
-export async function keepPinned(file: PinnedFile, downloaded: string): Promise<void> {
+export async function cachePinnedFile(file: PinnedFile, downloaded: string): Promise<void> {
   const found = integrityOf(await readFile(downloaded), file.integrity);
   if (found !== file.integrity) {
     throw new Error(`${file.name} has the digest ${found}, but ${file.integrity} is pinned`);

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { runTool } from './run-tool.ts';
-import { versionRefusal } from './version.ts';
+import { checkReleaseVersion } from './version.ts';
 
-export type Wish = {
+export type ReleaseRequest = {
   readonly version: string;
   readonly repository?: string;
   readonly folder: string;
@@ -24,19 +24,19 @@ const TOOLS: readonly { readonly name: string; readonly versionPattern: RegExp; 
   ];
 
 /** Returns why the release cannot be built and what to do, or undefined if all preconditions are met. */
-export async function releaseRefusal({
+export async function checkReleasePreconditions({
   version,
   repository = '',
   folder,
   root,
-}: Wish): Promise<string | undefined> {
+}: ReleaseRequest): Promise<string | undefined> {
   return (
-    versionRefusal(version) ??
+    checkReleaseVersion(version) ??
     checkRepository(repository) ??
     checkOutputDirectory(folder) ??
     (await checkTools(root)) ??
     checkPlatform() ??
-    (await changesRefusal(root))
+    (await checkUncommittedChanges(root))
   );
 }
 
@@ -74,7 +74,7 @@ async function checkTools(root: string): Promise<string | undefined> {
 }
 
 /** Returns a message if `root` is not a git repository or has uncommitted changes. */
-export async function changesRefusal(root: string): Promise<string | undefined> {
+export async function checkUncommittedChanges(root: string): Promise<string | undefined> {
   const status = await runTool('git', ['status', '--porcelain'], root).catch(() => undefined);
   if (status === undefined) {
     return `A release is built from a commit, but ${root} is not a git repository. Run this command in a clone.`;

@@ -7,7 +7,7 @@ const CHARS_MAX = 63;
 const EXAMPLE = 'make release VERSION=1.2.3';
 
 /** Returns why `version` cannot be released and what to use instead, or undefined if it is valid. */
-export function versionRefusal(version: string): string | undefined {
+export function checkReleaseVersion(version: string): string | undefined {
   if (version === '') {
     return `No version was specified. Specify the version to release, as in \`${EXAMPLE}\`.`;
   }

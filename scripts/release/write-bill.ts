@@ -5,7 +5,7 @@ import type { Release } from './release.ts';
 import { runTool } from './run-tool.ts';
 
 /** Writes the SBOM, which lists the third-party npm packages and the Debian packages in the base of the image. */
-export async function writeBill({ root, folder }: Release): Promise<void> {
+export async function writeSbom({ root, folder }: Release): Promise<void> {
   await runTool(process.execPath, [join(root, 'scripts', 'build-sbom.ts'), folder], root);
   const path = join(folder, 'sbom.cdx.json');
   const sbom = JSON.parse(await readFile(path, 'utf8'));

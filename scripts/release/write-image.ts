@@ -1,7 +1,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { layOutImage } from '../image/lay-out-image.ts';
-import { settleAttributes } from '../image/settle-attributes.ts';
+import { normalizeFileAttributes } from '../image/settle-attributes.ts';
 import { ARCHITECTURES, type Architecture } from './base-packages.ts';
 import { readImageConfig } from './image-config.ts';
 import { type Variant, writeImageLayout } from './image-layout.ts';
@@ -49,7 +49,7 @@ async function buildVariant(
   await mkdir(join(variantDirectory, 'scratch'), { recursive: true });
   const base = join(variantDirectory, 'base');
   await layOutPinnedBase({ root, architecture, folder: base, scratch: join(variantDirectory, 'scratch') });
-  await settleAttributes(base, epochSeconds);
+  await normalizeFileAttributes(base, epochSeconds);
   if (architecture.name !== 'amd64') {
     // V8 rejects a code cache from another architecture. Without a cache, it compiles the code as usual.
     await rm(join(program, 'app', 'bin', 'program.code'), { force: true });

@@ -2,9 +2,9 @@
 import { allows, type Call, type Permission, permissionText } from './permission.ts';
 
 /** Permissions that are needed although no call uses them. Maps the `permissionText` of each to the reason. */
-export type Exceptions = Readonly<Record<string, string>>;
+export type PermissionExceptions = Readonly<Record<string, string>>;
 
-export type RightsFindings = {
+export type PermissionFindings = {
   /** Permissions that are granted but never used. */
   readonly surplus: readonly string[];
   /** Calls that these permissions do not allow, which means that another role granted them. */
@@ -14,11 +14,11 @@ export type RightsFindings = {
 };
 
 /** Compares the permissions of one account with its allowed calls. Each finding is a phrase from `permissionText`. */
-export function compareRights(
+export function comparePermissions(
   granted: readonly Permission[],
   calls: readonly Call[],
-  exceptions: Exceptions,
-): RightsFindings {
+  exceptions: PermissionExceptions,
+): PermissionFindings {
   const used = granted.filter((permission) => calls.some((call) => allows(permission, call)));
   const usedTexts = new Set(used.map(permissionText));
   const grantedTexts = new Set(granted.map(permissionText));

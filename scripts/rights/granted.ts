@@ -25,7 +25,7 @@ type Role = v.InferOutput<typeof roleSchema>;
 type Binding = v.InferOutput<typeof bindingSchema>;
 
 /** Returns the permissions that the roles in `objects` grant to a ServiceAccount, through bindings in any namespace. */
-export function grantedIn(
+export function grantedPermissionsIn(
   objects: readonly unknown[],
   account: { readonly namespace: string; readonly name: string },
 ): readonly Permission[] {

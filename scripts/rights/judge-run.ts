@@ -3,23 +3,28 @@ import { agentRole } from '../../src/resources/agent-role.ts';
 import { resolveSpec } from '../../src/resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import type { AuditedCall } from './audit-log.ts';
-import { callText, compareRights, type Exceptions, type RightsFindings } from './compare-rights.ts';
+import {
+  callText,
+  comparePermissions,
+  type PermissionExceptions,
+  type PermissionFindings,
+} from './compare-rights.ts';
 import { JOB_KINDS, jobRights, ofJob } from './job-rights.ts';
 import { OPERATOR_EXCEPTIONS } from './operator-exceptions.ts';
 import { allows, type Permission, permissionsOf } from './permission.ts';
 
-export type RunOfCalls = {
+export type AuditedRun = {
   /** The calls of all accounts, in order. */
   readonly calls: readonly AuditedCall[];
   /** Returns whether a namespace belongs to the tests. The agents run in these namespaces. */
   readonly isTestNamespace: (namespace: string) => boolean;
   /** Undefined if the operator does not run as a ServiceAccount, in which case it is not checked. */
-  readonly operator: OperatorRights | undefined;
+  readonly operator: OperatorPermissions | undefined;
   /** Whether all tests ran. Only then is an unused permission reported. */
   readonly isFullRun: boolean;
 };
 
-export type OperatorRights = {
+export type OperatorPermissions = {
   /** Such as `system:serviceaccount:NAMESPACE:NAME`. */
   readonly account: string;
   readonly granted: readonly Permission[];
@@ -29,7 +34,7 @@ export type OperatorRights = {
   readonly optional: readonly Permission[];
 };
 
-export type RightsVerdict = {
+export type PermissionReport = {
   /** One line for each account, with the numbers that were compared. */
   readonly summary: readonly string[];
   /** One line for each problem. */
@@ -37,7 +42,7 @@ export type RightsVerdict = {
 };
 
 /** The calls that tests trigger on purpose to see them denied, with the reason. */
-const EXPECTED_DENIALS: Exceptions = {
+const EXPECTED_DENIALS: PermissionExceptions = {
   'get secrets':
     'a cluster requests TLS in a namespace that has not granted the operator access to Secrets (SecretsForbidden)',
 };
@@ -45,7 +50,7 @@ const EXPECTED_DENIALS: Exceptions = {
 /** The names of all clusters are normalized to this name, so that one Role represents them all. */
 const CLUSTER = 'demo';
 
-export function judgeRun(run: RunOfCalls): RightsVerdict {
+export function checkRunPermissions(run: AuditedRun): PermissionReport {
   const { calls, isTestNamespace, operator, isFullRun } = run;
   const agentCalls = calls.flatMap((call) => asAgentCall(call, isTestNamespace) ?? []);
   const reports = [
@@ -76,8 +81,8 @@ export function judgeRun(run: RunOfCalls): RightsVerdict {
 /** Checks the Jobs of one kind. Returns nothing if no test ran such a Job. */
 function checkJobs(
   kind: (typeof JOB_KINDS)[number],
-  { calls, isTestNamespace, isFullRun }: RunOfCalls,
-): readonly RightsVerdict[] {
+  { calls, isTestNamespace, isFullRun }: AuditedRun,
+): readonly PermissionReport[] {
   const own = calls.flatMap((call) => {
     const found = ofJob(call, isTestNamespace);
     return found?.kind === kind ? [found.call] : [];
@@ -86,10 +91,10 @@ function checkJobs(
 }
 
 function checkOperator(
-  { account, granted, optional }: OperatorRights,
+  { account, granted, optional }: OperatorPermissions,
   calls: readonly AuditedCall[],
   isFullRun: boolean,
-): RightsVerdict {
+): PermissionReport {
   const own = calls.filter((call) => call.account === account);
   const hasOptionalAccess = own.some((call) => call.isAllowed && optional.some((each) => allows(each, call)));
   return checkAccount(
@@ -105,11 +110,11 @@ function checkAccount(
   who: string,
   granted: readonly Permission[],
   calls: readonly AuditedCall[],
-  exceptions: Exceptions,
+  exceptions: PermissionExceptions,
   isFullRun: boolean,
-): RightsVerdict {
+): PermissionReport {
   const allowed = calls.filter(({ isAllowed }) => isAllowed);
-  const { surplus, unexpected, idle }: RightsFindings = compareRights(granted, allowed, exceptions);
+  const { surplus, unexpected, idle }: PermissionFindings = comparePermissions(granted, allowed, exceptions);
   return {
     summary: [
       `${who}: ${granted.length} permissions, ${allowed.length} calls, ${Object.keys(exceptions).length} exceptions`,
@@ -126,7 +131,7 @@ function checkAccount(
  * Returns the calls that RBAC denied. Ignores denials that tests trigger on purpose, and denials in a namespace that is
  * being deleted, where accounts lose their permissions one by one.
  */
-function findDenials({ calls, operator, isTestNamespace }: RunOfCalls): readonly string[] {
+function findDenials({ calls, operator, isTestNamespace }: AuditedRun): readonly string[] {
   const deletedNamespaces = new Set<string>();
   const found = new Set<string>();
   for (const call of calls) {

@@ -1,7 +1,7 @@
-import type { Exceptions } from './compare-rights.ts';
+import type { PermissionExceptions } from './compare-rights.ts';
 
 /** The permissions that the operator needs although it makes no call that uses them. */
-export const OPERATOR_EXCEPTIONS: Exceptions = {
+export const OPERATOR_EXCEPTIONS: PermissionExceptions = {
   'update etcdclusters/finalizers.etcd.etcd.io':
     'the OwnerReferencesPermissionEnforcement admission plugin requires it to set blockOwnerDeletion on an owner reference to the cluster',
   'get pods':

@@ -6,7 +6,7 @@ import type { Plugin } from 'esbuild';
  * Returns a plugin that reduces the `package.json` in `root` to its version, so that a bundle does not depend on the
  * tool versions pinned there.
  */
-export function ownVersion(root: string): Plugin {
+export function versionOnlyPlugin(root: string): Plugin {
   const manifest = join(root, 'package.json');
   return {
     name: 'own-version',

@@ -4,7 +4,7 @@ import protobuf from 'protobufjs';
 /**
  * A plugin that replaces a bundled `.proto` file with the JSON that protobufjs parses from the file and its imports.
  */
-export const parsedProtos: Plugin = {
+export const parsedProtosPlugin: Plugin = {
   name: 'parsed-protos',
   setup: ({ onLoad }) => {
     onLoad({ filter: /\.proto$/ }, ({ path }) => ({

@@ -4,7 +4,7 @@ import type { LockedPackage } from './lock-file.ts';
  * These licenses require at most that their notice is included, and impose no conditions on the software that bundles
  * them.
  */
-export const LICENCES_ALLOWED: ReadonlySet<string> = new Set([
+export const LICENSES_ALLOWED: ReadonlySet<string> = new Set([
   '0BSD',
   'Apache-2.0',
   'BSD-2-Clause',
@@ -14,28 +14,28 @@ export const LICENCES_ALLOWED: ReadonlySet<string> = new Set([
 ]);
 
 /** The packages that are accepted under another license, keyed by `name license`, with the reason. */
-export const LICENCE_EXCEPTIONS: Readonly<Record<string, string>> = {
+export const LICENSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'argparse PSF-2.0':
     'the Python license, which is as permissive as BSD; a dependency of js-yaml, which reads kubeconfigs',
   'stream-buffers Unlicense': 'public domain; a dependency of client-node that is not included in the bundle',
 };
 
 /** Returns the packages whose license is not approved, and the unused exceptions. */
-export function licenceFindings(packages: readonly LockedPackage[]): readonly string[] {
-  const other = packages.filter(({ license }) => !LICENCES_ALLOWED.has(license));
+export function licenseFindings(packages: readonly LockedPackage[]): readonly string[] {
+  const other = packages.filter(({ license }) => !LICENSES_ALLOWED.has(license));
   const used = new Set(other.map(({ name, license }) => `${name} ${license}`));
   return [
     ...other
-      .filter(({ name, license }) => !Object.hasOwn(LICENCE_EXCEPTIONS, `${name} ${license}`))
+      .filter(({ name, license }) => !Object.hasOwn(LICENSE_EXCEPTIONS, `${name} ${license}`))
       .map(({ name, version, license }) => `${name}@${version} has the unapproved license "${license}"`),
-    ...Object.keys(LICENCE_EXCEPTIONS)
+    ...Object.keys(LICENSE_EXCEPTIONS)
       .filter((exception) => !used.has(exception))
       .map((exception) => `the exception for ${exception} is unused`),
   ];
 }
 
 /** Returns one line for each package, with its name, version and license. */
-export function licenceList(packages: readonly LockedPackage[]): string {
+export function licenseList(packages: readonly LockedPackage[]): string {
   const lines = packages.map(({ name, version, license }) => `${name} ${version} ${license}\n`);
   return [...new Set(lines)].toSorted().join('');
 }

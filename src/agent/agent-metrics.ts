@@ -1,7 +1,7 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { AgentStatus } from '../model/agent-status.ts';
 import { type Decision, STAGES } from '../model/decision.ts';
-import { describeProcess } from '../runtime/process-metrics.ts';
+import { registerProcessMetrics } from '../runtime/process-metrics.ts';
 import { MEMBER_CHANGES, type TimedChange } from './change-timer.ts';
 
 /** The kinds of client request that the agent measures. Both need a quorum. */
@@ -42,7 +42,7 @@ export function createAgentMetrics(nowMs: () => number = Date.now): AgentMetrics
     labelNames: ['stage'],
     registers,
   });
-  describeProcess(registers);
+  registerProcessMetrics(registers);
   new Gauge({
     name: 'nodejs_heap_size_used_bytes',
     help: 'Heap memory in use by this process, in bytes.',

@@ -10,7 +10,12 @@ import { type ClusterNames, ORDINAL_MAX, ordinalOfPodName } from '../model/namin
 import { urlHostOf } from '../runtime/ip-address.ts';
 import { LOG_LEVELS, type LogLevel } from '../runtime/log-level.ts';
 import { type PodAddresses, podAddresses } from './pod-addresses.ts';
-import { missingFolders, TLS_ENVIRONMENT, type TlsSettings, tlsSettingsOf } from './tls/tls-settings.ts';
+import {
+  findMissingTlsDirectories,
+  TLS_ENVIRONMENT,
+  type TlsSettings,
+  tlsSettingsOf,
+} from './tls/tls-settings.ts';
 
 export type AgentConfig = {
   readonly names: ClusterNames;
@@ -133,7 +138,7 @@ export function readAgentConfig(environment: Environment): ConfigResult {
     report(describeIssue(issue, environment));
   }
   const derived = deriveSettings(environment, report);
-  for (const problem of missingFolders(environment)) {
+  for (const problem of findMissingTlsDirectories(environment)) {
     report(problem);
   }
   return parsed.success && derived !== undefined && problems.length === 0

@@ -14,20 +14,20 @@ import { ChangeTimer } from './change-timer.ts';
 import type { AgentConfig } from './config.ts';
 import { Cycle } from './cycle.ts';
 import { RULES, type Rules } from './decide/rules.ts';
-import { mayTakeClients } from './http/startup.ts';
-import { waitForEnd } from './leave/ending.ts';
+import { canAcceptClients } from './http/startup.ts';
+import { waitForEtcdExit } from './leave/ending.ts';
 import { leave } from './leave/leave.ts';
-import { removalNote } from './leave/removal-note.ts';
+import { createRemovalRecorder } from './leave/removal-note.ts';
 import { type SingleFlight, singleFlight } from './leave/single-flight.ts';
 import { HashComparison } from './observe/hash-comparison.ts';
 import { LocalEtcdProbe } from './observe/local-etcd-probe.ts';
 import { Observer } from './observe/observer.ts';
-import type { Ports } from './open-ports.ts';
+import type { AgentAdapters } from './open-ports.ts';
 import type { MemberCertificates } from './tls/member-certificates.ts';
 import type { Waker } from './waker.ts';
 
 /** All external dependencies of the loop and the hook. */
-export type LoopPorts = Omit<Ports, 'close'> & {
+export type LoopDeps = Omit<AgentAdapters, 'close'> & {
   readonly clock: Clock;
   readonly logger: Log;
   readonly metrics: Pick<AgentMetrics, 'recordDecision' | 'recordChange'> & {
@@ -74,7 +74,7 @@ export function selfOf({ names, ordinal, podUid, etcdVersion, etcdOptions, canSt
 /** Creates the agent's loop, which stops when `signal` aborts. Only the simulator overrides `rules`. */
 export function createLoop(
   config: AgentConfig,
-  ports: LoopPorts,
+  ports: LoopDeps,
   signal: AbortSignal,
   rules: Rules = RULES,
 ): Loop {
@@ -103,7 +103,7 @@ export function createLoop(
     self: selfOf(config),
   };
   const observer = new Observer(parts);
-  const recordRemoval = removalNote(volume, () => observer.invalidateVolume(), signal);
+  const recordRemoval = createRemovalRecorder(volume, () => observer.invalidateVolume(), signal);
   const graceMs = config.graceSeconds * 1_000;
   const hook = singleFlight(async () => {
     const calledAtMs = clock.nowMs();
@@ -111,7 +111,7 @@ export function createLoop(
     if (verdict.kind === 'leave') {
       metrics.recordChange({ change: 'leave', durationMs: clock.nowMs() - calledAtMs });
     }
-    return waitForEnd(parts, verdict, signal);
+    return waitForEtcdExit(parts, verdict, signal);
   });
   const timer = new ChangeTimer();
   const cycle = new Cycle({
@@ -130,6 +130,6 @@ export function createLoop(
     isLeaving: hook.isRunning,
   });
   const hasStarted = async (requestSignal: AbortSignal): Promise<boolean> =>
-    mayTakeClients(await ports.maintenance.status(clientUrl, requestSignal), cycle.isDefragDue);
+    canAcceptClients(await ports.maintenance.status(clientUrl, requestSignal), cycle.isDefragDue);
   return { run: () => cycle.run(signal), hook, hasStarted, recheck: () => observer.requestRecheck() };
 }

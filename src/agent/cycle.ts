@@ -3,15 +3,15 @@ import type { History, MemberView } from '../model/member-view.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { errorText } from '../runtime/error-text.ts';
 import type { Log } from '../runtime/logger.ts';
-import type { Performed } from './act/action-result.ts';
+import type { ActionResult } from './act/action-result.ts';
 import type { AgentMetrics } from './agent-metrics.ts';
 import { emptyHistory } from './decide/remember.ts';
 import type { Rules } from './decide/rules.ts';
-import { isComparisonOfUse } from './decide/running/housekeeping.ts';
-import { failureAfter, type LastingFailure, tellFailure } from './lasting-failure.ts';
+import { shouldKeepComparing } from './decide/running/housekeeping.ts';
+import { trackPersistentFailure, type PersistentFailure, withPersistentFailure } from './lasting-failure.ts';
 import type { HashComparison } from './observe/hash-comparison.ts';
 import type { Observer } from './observe/observer.ts';
-import { paceOf, pauseAfterRefusal } from './pace.ts';
+import { pollIntervalOf, pauseAfterRejection } from './pace.ts';
 import type { Waker } from './waker.ts';
 
 type CycleDeps = {
@@ -22,7 +22,7 @@ type CycleDeps = {
   readonly observer: Observer;
   readonly waker: Waker;
   readonly hashes: Pick<HashComparison, 'check' | 'abandon'>;
-  readonly perform: (view: MemberView, decision: Decision, signal: AbortSignal) => Promise<Performed>;
+  readonly perform: (view: MemberView, decision: Decision, signal: AbortSignal) => Promise<ActionResult>;
   readonly onDecision: (view: MemberView, decision: Decision, sinceMs: number) => void;
   readonly onGateAnswered: () => void;
   /** True while the preStop hook runs. During that time the loop only observes, and lets etcd restart. */
@@ -43,7 +43,7 @@ export class Cycle {
   readonly #deps: CycleDeps;
   #history: History;
   #toConfirm: Decision | undefined;
-  #failing: LastingFailure | undefined;
+  #failing: PersistentFailure | undefined;
   #current: { readonly decision: Decision; readonly sinceMs: number } | undefined;
 
   constructor(deps: CycleDeps) {
@@ -94,8 +94,8 @@ export class Cycle {
     this.#history = rules.remember(view, decision);
     const course = rules.handlingOf(decision, this.#toConfirm);
     this.#toConfirm = course.kind === 'confirm' ? decision : undefined;
-    this.#publishDecision(view, tellFailure(decision, this.#failing, view.nowMs));
-    if (isLeaving() || !isComparisonOfUse(view)) {
+    this.#publishDecision(view, withPersistentFailure(decision, this.#failing, view.nowMs));
+    if (isLeaving() || !shouldKeepComparing(view)) {
       hashes.abandon();
     }
     if (course.kind === 'confirm') {
@@ -104,7 +104,7 @@ export class Cycle {
     // A leaving member needs a running etcd, and may have to wait for it to start.
     const isPausedByHook = (wasLeaving || isLeaving()) && decision.kind !== 'resume';
     if (course.kind === 'rest' || isPausedByHook) {
-      return paceOf(decision, view.nowMs - (this.#current?.sinceMs ?? view.nowMs));
+      return pollIntervalOf(decision, view.nowMs - (this.#current?.sinceMs ?? view.nowMs));
     }
     return this.#act(view, decision, signal);
   }
@@ -114,7 +114,7 @@ export class Cycle {
     const startedMs = clock.nowMs();
     const result = await perform(view, decision, signal);
     observer.invalidateVolume();
-    this.#failing = failureAfter(this.#failing, decision, result, clock.nowMs());
+    this.#failing = trackPersistentFailure(this.#failing, decision, result, clock.nowMs());
     switch (result.kind) {
       case 'done':
         return 0;
@@ -122,7 +122,7 @@ export class Cycle {
         this.#deps.onGateAnswered();
         return 0;
       case 'refused':
-        return pauseAfterRefusal(result.refusal);
+        return pauseAfterRejection(result.refusal);
       case 'outdated':
         logger.warn(
           { decision: decision.kind, reason: decision.reason, ageMs: result.ageMs },

@@ -1,23 +1,23 @@
 import { type Decision, isSameDecision } from '../model/decision.ts';
-import type { Performed } from './act/action-result.ts';
+import type { ActionResult } from './act/action-result.ts';
 
 /** An action that fails on every retry, and the time of its first failure. */
-export type LastingFailure = {
+export type PersistentFailure = {
   readonly decision: Decision;
   readonly sinceMs: number;
-  readonly failure: Extract<Performed, { kind: 'failed' }>;
+  readonly failure: Extract<ActionResult, { kind: 'failed' }>;
 };
 
 /** A single conflict or an API server restart clears within this time, and is not worth reporting. */
 const REPORT_AFTER_MS = 5_000;
 
 /** Returns the persistent failure after `decision` was applied with `result`, or undefined if nothing is failing. */
-export function failureAfter(
-  before: LastingFailure | undefined,
+export function trackPersistentFailure(
+  before: PersistentFailure | undefined,
   decision: Decision,
-  result: Performed,
+  result: ActionResult,
   nowMs: number,
-): LastingFailure | undefined {
+): PersistentFailure | undefined {
   switch (result.kind) {
     case 'done':
     case 'answered-gate':
@@ -35,9 +35,9 @@ export function failureAfter(
  * Returns the decision as it is reported to users: once a failure has persisted, the message includes its cause. The
  * agent still applies the original decision, whose reason is recorded on the volume.
  */
-export function tellFailure(
+export function withPersistentFailure(
   decision: Decision,
-  failing: LastingFailure | undefined,
+  failing: PersistentFailure | undefined,
   nowMs: number,
 ): Decision {
   if (failing === undefined || !isSameDecision(failing.decision, decision)) {

@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { GateUnusableError } from '../adapters/etcd/etcd-gate.ts';
 import { NamedPipeGate } from '../adapters/etcd/named-pipe-gate.ts';
-import { unreadSettings } from '../adapters/etcd/unread-settings.ts';
+import { describeIgnoredSettings } from '../adapters/etcd/unread-settings.ts';
 import { clientUrlOf, SCHEMES } from '../model/naming.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { errorText } from '../runtime/error-text.ts';
@@ -12,16 +12,16 @@ import { createLogger, type Logger } from '../runtime/logger.ts';
 import { createAgentMetrics } from './agent-metrics.ts';
 import type { AgentConfig } from './config.ts';
 import { createLoop, selfOf } from './create-loop.ts';
-import { placeForRecovery } from './decide/restore/held-data.ts';
-import { HeldData } from './http/held-data.ts';
-import { Pages } from './http/pages.ts';
+import { dataPathForRecovery } from './decide/restore/held-data.ts';
+import { RecoveryDataEndpoints } from './http/held-data.ts';
+import { AgentListeners } from './http/pages.ts';
 import { canReach } from './http/reach.ts';
-import { readinessOf } from './http/readiness.ts';
-import { StatusBoard } from './http/status-board.ts';
+import { checkMemberReadiness } from './http/readiness.ts';
+import { StatusPublisher } from './http/status-board.ts';
 import type { StatusServerDeps } from './http/status-server.ts';
-import { takenPort } from './observe/taken-port.ts';
+import { findPortInUse } from './observe/taken-port.ts';
 import { WriteProbe } from './observe/write-probe.ts';
-import { openPorts, type Ports } from './open-ports.ts';
+import { createAgentAdapters, type AgentAdapters } from './open-ports.ts';
 import { MemberCertificates } from './tls/member-certificates.ts';
 import { Waker } from './waker.ts';
 
@@ -37,9 +37,9 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
   const waker = new Waker(clock);
   const certificates = createCertificates(config, logger, () => waker.wake());
   metrics.registerCertificateExpiry(() => certificates.status());
-  const ports = await openPorts(config, clock, metrics, certificates, signal);
+  const ports = await createAgentAdapters(config, clock, metrics, certificates, signal);
   const gate = await openGate(config, () => waker.wake(), logger, signal);
-  const board = new StatusBoard(selfOf(config), clock, () => certificates.status());
+  const board = new StatusPublisher(selfOf(config), clock, () => certificates.status());
   const etcdPorts = [names.clientPort, names.peerPort, metricsPort];
   const writes = new WriteProbe({
     ...ports,
@@ -47,7 +47,7 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
     clientUrl: clientUrlOf(names, ordinal),
     onWritten: (durationMs) => metrics.recordRequest('write', durationMs),
   });
-  const heldData = new HeldData();
+  const heldData = new RecoveryDataEndpoints();
   const loop = createLoop(
     config,
     {
@@ -58,10 +58,10 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
       waker,
       certificates,
       gate,
-      takenPort: () => takenPort(listenAddress, etcdPorts),
+      takenPort: () => findPortInUse(listenAddress, etcdPorts),
       onDecision: (view, decision, sinceMs) => {
         board.publish(view, decision, sinceMs);
-        const place = placeForRecovery(view, decision);
+        const place = dataPathForRecovery(view, decision);
         heldData.offer(place && join(config.volume, place));
         void writes.onDecision(view, decision, signal);
         void listeners.refresh();
@@ -71,7 +71,10 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
   );
   const parts = { ...ports, ...loop, config, logger, certificates, board, heldData, signal };
   const listeners = createListeners({ ...parts, registry: metrics.registry, leave: loop.hook.run });
-  for (const warning of unreadSettings(config.etcdVersion, { ...config.etcdOptions, ...config.tls })) {
+  for (const warning of describeIgnoredSettings(config.etcdVersion, {
+    ...config.etcdOptions,
+    ...config.tls,
+  })) {
     logger.warn(warning);
   }
   await listeners.listen();
@@ -106,22 +109,22 @@ type ListenerDeps = Pick<
   StatusServerDeps,
   'board' | 'registry' | 'logger' | 'signal' | 'leave' | 'hasStarted' | 'recheck' | 'heldData'
 > &
-  Pick<Ports, 'members' | 'peers' | 'addresses'> & {
+  Pick<AgentAdapters, 'members' | 'peers' | 'addresses'> & {
     readonly config: AgentConfig;
     readonly certificates: MemberCertificates;
   };
 
-function createListeners(parts: ListenerDeps): Pages {
+function createListeners(parts: ListenerDeps): AgentListeners {
   const { config, members, peers, addresses, certificates } = parts;
   const { names, ordinal, tls } = config;
   const schemes = tls.folders.peer === undefined ? [names.peerScheme] : SCHEMES;
   const reach = { peers, addresses, names, schemes };
-  return new Pages({
+  return new AgentListeners({
     ...parts,
     ...config,
     identity: () => certificates.materialOf('agent'),
     isReady: (requestSignal) =>
-      readinessOf(parts.board.status, members, clientUrlOf(names, ordinal), requestSignal),
+      checkMemberReadiness(parts.board.status, members, clientUrlOf(names, ordinal), requestSignal),
     canReach: (other, requestSignal) =>
       canReach(reach, parts.board.status.etcd.clusterId, other, requestSignal),
   });

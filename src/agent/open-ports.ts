@@ -2,13 +2,13 @@
 
 import { readFile } from 'node:fs/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { dialledUrlOf } from '../adapters/dns/dialled-url.ts';
+import { resolveUrlHost } from '../adapters/dns/dialled-url.ts';
 import { dnsPacketResolver } from '../adapters/dns/dns-packet-resolver.ts';
 import { type NameServer, parseResolvConf } from '../adapters/dns/resolv-conf.ts';
 import type { Resolver } from '../adapters/dns/resolver.ts';
 import { type BootStatusApi, createBootStatusApi } from '../adapters/etcd/boot-status.ts';
-import { createEtcdPaceApi, type EtcdPaceApi } from '../adapters/etcd/etcd-pace.ts';
-import { createEtcd3Clients, type Whereabouts } from '../adapters/etcd/etcd3-clients.ts';
+import { createEtcdPerformanceApi, type EtcdPerformanceApi } from '../adapters/etcd/etcd-pace.ts';
+import { createEtcd3Clients, type DialUrlResolver } from '../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../adapters/etcd/etcd3-maintenance-api.ts';
 import { createEtcd3MemberApi } from '../adapters/etcd/etcd3-member-api.ts';
 import type { MaintenanceApi, MemberApi } from '../adapters/etcd/member-api.ts';
@@ -17,7 +17,7 @@ import { createFileVolumeStore } from '../adapters/volume/file-volume-store.ts';
 import type { VolumeStore } from '../adapters/volume/volume-store.ts';
 import { clientUrlOf, hostOf, peerUrlOf } from '../model/naming.ts';
 import type { Clock } from '../runtime/clock.ts';
-import { holdDialledSockets } from '../runtime/dialled-sockets.ts';
+import { trackOutboundSockets } from '../runtime/dialled-sockets.ts';
 import { createHttpClient, type HttpClient } from '../runtime/http-client.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 import { fetchRestored } from './act/fetch-restored.ts';
@@ -25,7 +25,7 @@ import type { PerformDeps } from './act/perform.ts';
 import { stopEtcd } from './act/stop-etcd.ts';
 import type { AgentMetrics } from './agent-metrics.ts';
 import type { AgentConfig } from './config.ts';
-import { checkFreeSpace } from './decide/restore/room-to-restore.ts';
+import { checkRestoreSpace } from './decide/restore/room-to-restore.ts';
 import type { ClusterApi } from './kubernetes/cluster-api.ts';
 import { createHttpClusterApi } from './kubernetes/http-cluster-api.ts';
 import { type AddressBook, createAddressBook, type KnownName } from './observe/address-book.ts';
@@ -35,7 +35,7 @@ import type { MemberCertificates } from './tls/member-certificates.ts';
 /** Each connection needs a handshake, which uses more CPU than all the requests of one observation. */
 const API_CONNECTIONS_MAX = 2;
 
-export type Ports = {
+export type AgentAdapters = {
   readonly agents: AgentHttp;
   readonly api: ClusterApi;
   readonly resolver: Resolver;
@@ -44,7 +44,7 @@ export type Ports = {
   readonly maintenance: MaintenanceApi;
   readonly peers: PeerHttp;
   readonly boot: BootStatusApi;
-  readonly etcdPace: EtcdPaceApi;
+  readonly etcdPace: EtcdPerformanceApi;
   readonly volume: VolumeStore;
   readonly fetchRestored: PerformDeps['fetchRestored'];
   readonly stopEtcd: PerformDeps['stopEtcd'];
@@ -52,14 +52,14 @@ export type Ports = {
 };
 
 /** Creates the adapters of one agent. Their sockets close when `signal` aborts. */
-export async function openPorts(
+export async function createAgentAdapters(
   config: AgentConfig,
   clock: Clock,
   metrics: AgentMetrics,
   certificates: MemberCertificates,
   signal: AbortSignal,
-): Promise<Ports> {
-  const sockets = holdDialledSockets();
+): Promise<AgentAdapters> {
+  const sockets = trackOutboundSockets();
   const servers: readonly NameServer[] =
     config.dnsServers ?? parseResolvConf(await readFile('/etc/resolv.conf', 'utf8').catch(() => ''));
   const [ownAddress] = config.podAddresses;
@@ -92,7 +92,7 @@ export async function openPorts(
     maintenance: createEtcd3MaintenanceApi(clients),
     peers,
     boot: createBootStatusApi(peerHttp, peers, metricsUrl, peerUrlOf(config.names, config.ordinal)),
-    etcdPace: createEtcdPaceApi(peerHttp, metricsUrl),
+    etcdPace: createEtcdPerformanceApi(peerHttp, metricsUrl),
     volume,
     fetchRestored: (source, fetchSignal) =>
       fetchRestored(
@@ -100,7 +100,7 @@ export async function openPorts(
         {
           volume: config.volume,
           identity: certificates.materialOf('agent'),
-          checkFreeSpace: async (bytes) => checkFreeSpace(await volume.measure(), bytes, config),
+          checkFreeSpace: async (bytes) => checkRestoreSpace(await volume.measure(), bytes, config),
         },
         fetchSignal,
       ),
@@ -116,11 +116,11 @@ export async function openPorts(
 }
 
 /** Returns a function that resolves a member's URL with quorate's resolver. The local etcd needs no lookup (F58). */
-function createUrlResolver(resolver: Resolver, own: KnownName, ownUrl: string): Whereabouts {
+function createUrlResolver(resolver: Resolver, own: KnownName, ownUrl: string): DialUrlResolver {
   return async (clientUrl, signal) =>
     clientUrl === ownUrl
       ? clientUrl.replace(own.host, urlHostOf(own.address))
-      : dialledUrlOf(resolver, clientUrl, signal);
+      : resolveUrlHost(resolver, clientUrl, signal);
 }
 
 function openApi(config: AgentConfig, clock: Clock, http: HttpClient): ClusterApi {

@@ -13,7 +13,7 @@ const ENDLESS_WAITING_MS = 2_000;
 const ENDLESS_WAIT_AFTER_MS = 120_000;
 
 /** Returns the pause before the next observation, in ms, if `decision` has been unchanged for `sinceMs`. */
-export function paceOf(decision: Decision, sinceMs: number): number {
+export function pollIntervalOf(decision: Decision, sinceMs: number): number {
   if (decision.kind === 'settled') {
     return SETTLED_MS;
   }
@@ -47,7 +47,7 @@ const APPLIED_MS = 20;
 /**
  * Returns the pause after etcd rejected a request, in ms. Never returns 0, so that retries cannot form a tight loop.
  */
-export function pauseAfterRefusal(refusal: Refusal): number {
+export function pauseAfterRejection(refusal: Refusal): number {
   switch (refusal) {
     case 'learner-not-ready':
       return NOT_READY_MS;

@@ -1,5 +1,5 @@
 import type { EtcdGate } from '../adapters/etcd/etcd-gate.ts';
-import { stoppable } from '../runtime/abort.ts';
+import { withAbortScope } from '../runtime/abort.ts';
 import type { Clock } from '../runtime/clock.ts';
 
 type AbortOnRestartDeps = { readonly gate: Pick<EtcdGate, 'state'>; readonly clock: Pick<Clock, 'pause'> };
@@ -10,12 +10,12 @@ const POLL_MS = 500;
 /**
  * Runs `work`, which may take minutes, and aborts it as soon as the local etcd waits at the gate for its configuration.
  */
-export function unlessAsked<T>(
+export function abortOnEtcdRestart<T>(
   { gate, clock }: AbortOnRestartDeps,
   signal: AbortSignal,
   work: (scope: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  return stoppable(signal, async (scope, stop) => {
+  return withAbortScope(signal, async (scope, stop) => {
     const watch = async (): Promise<void> => {
       while (!scope.aborted && gate.state().kind !== 'asked') {
         await clock.pause(POLL_MS, scope);

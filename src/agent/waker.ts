@@ -1,4 +1,4 @@
-import { stoppable } from '../runtime/abort.ts';
+import { withAbortScope } from '../runtime/abort.ts';
 import type { Clock } from '../runtime/clock.ts';
 
 /** Lets events end the loop's pause early. Events never act directly, so the loop controls the order of actions. */
@@ -20,7 +20,7 @@ export class Waker {
   /** Pauses for `ms`, until `wake` is called, or until `signal` aborts. */
   async sleep(ms: number, signal: AbortSignal): Promise<void> {
     if (!this.#isWakePending) {
-      await stoppable(signal, (scope, stop) => {
+      await withAbortScope(signal, (scope, stop) => {
         this.#end = () => stop();
         return this.#clock.pause(ms, scope);
       });

@@ -82,9 +82,9 @@ export const CONDITION_REASONS = [
 export type ConditionReason = (typeof CONDITION_REASONS)[number];
 
 /** A condition reason that is copied from another component. */
-export type QuotedReason = string & { readonly brand: 'QuotedReason' };
+export type ExternalReason = string & { readonly brand: 'QuotedReason' };
 
 /** Marks a reason as copied from an agent, a kubelet or a controller. */
-export function quoted(reason: string): QuotedReason {
-  return reason as QuotedReason;
+export function asExternalReason(reason: string): ExternalReason {
+  return reason as ExternalReason;
 }

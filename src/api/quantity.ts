@@ -1,7 +1,7 @@
 /** Converts Kubernetes quantities to numbers, in TypeScript and in CEL. Kubernetes 1.25 has no CEL quantity library. */
 
 import type { Quantity } from './types/kubernetes.ts';
-import { text } from './validation/cel.ts';
+import { celString } from './validation/cel.ts';
 
 /** The multiplier of each quantity suffix, as in apimachinery's `resource.Quantity`. */
 const FACTORS: Readonly<Record<string, number>> = {
@@ -31,7 +31,7 @@ export const QUANTITY_PATTERN =
   '^[-+]?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$';
 
 /** Returns the numeric value of `quantity`, such as 1024 for `1Ki`, or undefined if the quantity is invalid. */
-export function numberOf(quantity: Quantity): number | undefined {
+export function parseQuantity(quantity: Quantity): number | undefined {
   if (typeof quantity === 'number') {
     return quantity;
   }
@@ -43,10 +43,12 @@ export function numberOf(quantity: Quantity): number | undefined {
 }
 
 /** Returns a CEL expression for the numeric value of the quantity at `path`, as a double. */
-export function celNumberOf(path: string): string {
-  const factors = Object.entries(FACTORS).map(([suffix, factor]) => `${text(suffix)}: ${celDouble(factor)}`);
-  const amount = `double(${path}.find(${text(AMOUNT.source)}))`;
-  const factor = `{${factors.join(', ')}}[${path}.find(${text(SUFFIX.source)})]`;
+export function celQuantity(path: string): string {
+  const factors = Object.entries(FACTORS).map(
+    ([suffix, factor]) => `${celString(suffix)}: ${celDouble(factor)}`,
+  );
+  const amount = `double(${path}.find(${celString(AMOUNT.source)}))`;
+  const factor = `{${factors.join(', ')}}[${path}.find(${celString(SUFFIX.source)})]`;
   return `(type(${path}) == int ? double(${path}) : ${amount} * ${factor})`;
 }
 

@@ -2,7 +2,10 @@
 import { survivorSummaryText } from '../model/survivor.ts';
 import type { QuorumLossStatus } from './types/cluster-status.ts';
 
-export function lossSentences({ lostMembers = [], survivors = [] }: QuorumLossStatus): readonly string[] {
+export function describeQuorumLoss({
+  lostMembers = [],
+  survivors = [],
+}: QuorumLossStatus): readonly string[] {
   const lost = lostMembers.map(
     ({ name, message, node }) => `${name} (${message}${node === undefined ? '' : `, on ${node}`})`,
   );

@@ -19,14 +19,14 @@ export type NamedBackup = {
 /** Wide enough for every revision, so that names sort by revision. */
 const REVISION_DIGITS = 19;
 
-export const MANIFEST_ENDING = '.json';
+export const MANIFEST_EXTENSION = '.json';
 
 /** Matches the name of a manifest or a snapshot, with any compression and encryption. */
 const NAME =
   /^(?<stem>.*\/[0-9a-f]{1,16}(?:\.[0-9]+)?\/snapshots\/(?<revision>[0-9]{19})-(?<time>[0-9]{8}T[0-9]{6}Z)(?:-(?<schedule>[a-z0-9.-]+?))?)(?:\.json|\.db(?:\.zst)?(?:\.enc)?)$/;
 
 /** Matches the file extensions that a snapshot and its manifest add to their common stem. */
-export const ENDINGS = /(\.json|\.db(\.zst)?(\.enc)?)$/;
+export const BACKUP_EXTENSIONS = /(\.json|\.db(\.zst)?(\.enc)?)$/;
 
 /** Returns `NAMESPACE/NAME/`, the directory for the backups of all clusters that have had this name. */
 export function folderOf({ namespace, name }: NamedCluster): string {

@@ -54,7 +54,7 @@ export function keyIdOf({ manifest }: UsableSnapshot): string | null {
  * Returns whether one of `keyIds` might decrypt an object. A segment of layout 1 has no key ID, so only reading it
  * gives a definite answer.
  */
-export function mayOpen(keyIds: readonly string[], keyId: string | null): boolean {
+export function mayDecrypt(keyIds: readonly string[], keyId: string | null): boolean {
   return keyId === null || keyIds.includes(keyId) || (keyId === UNKNOWN_KEY && keyIds.length > 0);
 }
 

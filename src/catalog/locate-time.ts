@@ -3,7 +3,7 @@
  * revision.
  */
 import type { History } from './history.ts';
-import { mayOpen } from './history.ts';
+import { mayDecrypt } from './history.ts';
 import type { Point } from './ranges.ts';
 import { describePoint, outagesOf, pointOfSegment, pointOfSnapshot } from './ranges.ts';
 import type { Segment } from './segment-names.ts';
@@ -46,7 +46,7 @@ export function locateTime(history: History, timeMs: number, { keyIds, confirmed
   }
   const ahead = later.filter(({ last }) => last > floor.revision);
   const next = ahead.filter(({ first, isLate }) => first <= floor.revision + 1n && !isLate);
-  const segment = next.find(({ keyId }) => mayOpen(keyIds, keyId)) ?? next[0];
+  const segment = next.find(({ keyId }) => mayDecrypt(keyIds, keyId)) ?? next[0];
   if (segment === undefined) {
     throw unknownStateError(outageText(history, floor, ahead[0]));
   }

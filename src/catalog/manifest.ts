@@ -9,7 +9,7 @@ import * as v from 'valibot';
 import { etcdIdSchema } from '../model/etcd-id-schema.ts';
 import { parseEtcdVersion } from '../model/etcd-version.ts';
 import type { EtcdId } from '../model/member.ts';
-import type { StreamFacts } from '../runtime/byte-stream.ts';
+import type { StreamDigest } from '../runtime/byte-stream.ts';
 
 /** The format that this release writes, and the newest format that it can read. */
 export const BACKUP_FORMAT = 1;
@@ -50,9 +50,9 @@ export type BackupManifest = {
     } | null;
   };
   /** The snapshot as etcd sent it, including the trailing 32-byte hash. */
-  readonly snapshot: StreamFacts;
+  readonly snapshot: StreamDigest;
   /** The stored object, after compression and encryption. */
-  readonly stored: StreamFacts & { readonly name: string };
+  readonly stored: StreamDigest & { readonly name: string };
   readonly compression: 'none' | 'zstd';
   readonly encryption: BackupCipher | null;
 };

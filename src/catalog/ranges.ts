@@ -3,7 +3,7 @@
 import type { NamedBackup } from './backup-names.ts';
 import { chainOf } from './change-chain.ts';
 import type { History, UsableSnapshot } from './history.ts';
-import { isUsable, keyIdOf, mayOpen } from './history.ts';
+import { isUsable, keyIdOf, mayDecrypt } from './history.ts';
 import type { Segment } from './segment-names.ts';
 
 export type Point = { readonly revision: bigint; readonly timeMs: number };
@@ -29,7 +29,9 @@ export type Gap = {
 export function rangesOf(history: History): readonly Range[] {
   return [...Map.groupBy(history.snapshots.filter(isUsable), keyIdOf)]
     .flatMap(([keyId, snapshots]) => {
-      const segments = history.segments.filter((each) => mayOpen(keyId === null ? [] : [keyId], each.keyId));
+      const segments = history.segments.filter((each) =>
+        mayDecrypt(keyId === null ? [] : [keyId], each.keyId),
+      );
       return rangesOfKey(keyId, snapshots, segments);
     })
     .toSorted((a, b) => Number(a.last.revision - b.last.revision) || a.base.storedAtMs - b.base.storedAtMs);

@@ -5,7 +5,7 @@ import { StoreError } from '../adapters/storage/store-error.ts';
 import { etcdIdOfHex } from '../model/member.ts';
 import { errorCode } from '../runtime/error-text.ts';
 import type { NamedBackup } from './backup-names.ts';
-import { historyIdOf, MANIFEST_ENDING, readSnapshotName } from './backup-names.ts';
+import { historyIdOf, MANIFEST_EXTENSION, readSnapshotName } from './backup-names.ts';
 import type { History, StoredSnapshot } from './history.ts';
 import { isUsable, newestRevisionOf } from './history.ts';
 import type { BackupManifest } from './manifest.ts';
@@ -91,7 +91,7 @@ function addObject(listings: Map<string, Listing>, object: StoredObject): void {
 }
 
 function isManifest({ name }: StoredObject): boolean {
-  return name.endsWith(MANIFEST_ENDING);
+  return name.endsWith(MANIFEST_EXTENSION);
 }
 
 async function readSnapshots(
@@ -105,7 +105,7 @@ async function readSnapshots(
   const work = async (): Promise<void> => {
     for (const { objects, ...named } of pending) {
       const names = objects.map(({ name }) => name);
-      const manifest = await manifestOf(store, `${named.stem}${MANIFEST_ENDING}`, names, cache, signal);
+      const manifest = await manifestOf(store, `${named.stem}${MANIFEST_EXTENSION}`, names, cache, signal);
       if (manifest !== undefined) {
         snapshots.push({
           ...named,

@@ -1,6 +1,6 @@
 import { text as textOf } from 'node:stream/consumers';
 import type { BackupStore } from '../adapters/storage/backup-store.ts';
-import { ENDINGS, MANIFEST_ENDING } from './backup-names.ts';
+import { BACKUP_EXTENSIONS, MANIFEST_EXTENSION } from './backup-names.ts';
 import { BackupTooNewError } from './backup-too-new.ts';
 import type { BackupManifest } from './manifest.ts';
 import { parseManifest } from './manifest.ts';
@@ -27,7 +27,7 @@ export async function readManifest(
     throw errorOf(location, manifest);
   }
   const { stored } = manifest;
-  if (stored.name.replace(ENDINGS, MANIFEST_ENDING) !== name) {
+  if (stored.name.replace(BACKUP_EXTENSIONS, MANIFEST_EXTENSION) !== name) {
     throw new BackupDamagedError(
       `${location} is the manifest of another backup; restore ${stored.name} instead`,
     );

@@ -2,7 +2,7 @@
 
 import { chainOf } from './change-chain.ts';
 import type { History, StoredSnapshot, UsableSnapshot } from './history.ts';
-import { isUsable, keyIdOf, mayOpen } from './history.ts';
+import { isUsable, keyIdOf, mayDecrypt } from './history.ts';
 import { describePoint, rangesOf } from './ranges.ts';
 import type { Segment } from './segment-names.ts';
 import { PointMissingError } from './select-history.ts';
@@ -24,10 +24,10 @@ const ROUTES_MAX = 5;
  */
 export function routesTo(history: History, revision: bigint, keyIds: readonly string[]): readonly Route[] {
   const earlier = history.snapshots.filter((each) => each.revision <= revision);
-  const segments = history.segments.filter(({ keyId }) => mayOpen(keyIds, keyId));
+  const segments = history.segments.filter(({ keyId }) => mayDecrypt(keyIds, keyId));
   const routes = earlier
     .filter(isUsable)
-    .filter((snapshot) => mayOpen(keyIds, keyIdOf(snapshot)))
+    .filter((snapshot) => mayDecrypt(keyIds, keyIdOf(snapshot)))
     .slice(-ROUTES_MAX)
     .toReversed()
     .flatMap((snapshot) => {
@@ -61,7 +61,7 @@ function unreachableError(
     return nearest.manifest as Error;
   }
   const needed = [...new Set([keyIdOf(nearest), ...chain.segments.map(({ keyId }) => keyId)])];
-  const missing = needed.filter((keyId) => !mayOpen(keyIds, keyId));
+  const missing = needed.filter((keyId) => !mayDecrypt(keyIds, keyId));
   const provided = keyIds.length === 0 ? 'no key was provided' : `the provided key is ${keyIds.join(', ')}`;
   return new BackupKeyError(
     `revision ${revision} of history ${history.id} is encrypted with key ${missing.join(' and ')}, but ${provided}; specify the Secret that contains the required key`,

@@ -11,9 +11,9 @@ import { runArchive } from './archive/run-archive.ts';
 import { runBackupJob } from './backup/run-backup-job.ts';
 import { runDefrag } from './defrag/run-defrag.ts';
 import { isPermanent, problemOf } from './job/job-errors.ts';
-import { runCheck } from './restore/run-check.ts';
+import { runStoreCheck } from './restore/run-check.ts';
 import { runRestoreJob } from './restore/run-restore-job.ts';
-import { runDrill } from './verify/run-drill.ts';
+import { runRestoreTest } from './verify/run-drill.ts';
 
 const TERMINATION_LOG = '/dev/termination-log';
 
@@ -23,8 +23,8 @@ const MESSAGE_CHARS_MAX = 1_000;
 const TASKS = {
   restore: runRestoreJob,
   archive: runArchive,
-  check: runCheck,
-  drill: runDrill,
+  check: runStoreCheck,
+  drill: runRestoreTest,
   defrag: runDefrag,
 };
 

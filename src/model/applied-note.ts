@@ -7,9 +7,9 @@ import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
 import type { LogEnd } from './last-entry.ts';
 import type { EtcdId } from './member.ts';
-import { parseNote } from './parse-note.ts';
+import { parseConfigMapEntry } from './parse-note.ts';
 
-export type AppliedNote = {
+export type AppliedIndexRecord = {
   readonly clusterId: EtcdId;
   /** An RFC 3339 timestamp from the operator's clock. Only the operator compares it. */
   readonly notedAt: string;
@@ -32,18 +32,18 @@ const appliedSchema = v.object({
  * Parses the entry in `text`. An invalid entry counts as absent: the operator rewrites it, and it must not keep members
  * from starting.
  */
-export function appliedNoteIn(text: string | undefined): { readonly applied?: AppliedNote } {
-  const applied = text === undefined ? undefined : parseNote(appliedSchema, text);
+export function parseAppliedIndexRecord(text: string | undefined): { readonly applied?: AppliedIndexRecord } {
+  const applied = text === undefined ? undefined : parseConfigMapEntry(appliedSchema, text);
   return applied === undefined || 'invalid' in applied ? {} : { applied };
 }
 
-export function formatAppliedNote(record: AppliedNote): string {
+export function formatAppliedIndexRecord(record: AppliedIndexRecord): string {
   return JSON.stringify(record);
 }
 
 /** Returns the index that a member is known to have applied, or undefined if none is recorded. */
 export function appliedBy(
-  record: AppliedNote | undefined,
+  record: AppliedIndexRecord | undefined,
   { clusterId, memberId }: MemberIdentity,
 ): bigint | undefined {
   const text = record?.clusterId === clusterId ? record.indexes[memberId] : undefined;
@@ -55,7 +55,7 @@ export function appliedBy(
  * back.
  */
 export function rolledBackFrom(
-  record: AppliedNote | undefined,
+  record: AppliedIndexRecord | undefined,
   member: MemberIdentity,
   end: LogEnd | undefined,
 ): bigint | undefined {

@@ -1,5 +1,5 @@
 /** How the previous process in a container terminated, as Kubernetes reports it (v1 `ContainerStateTerminated`). */
-export type ContainerEnd = {
+export type ContainerTermination = {
   readonly exitCode: number;
   /** The kubelet's reason, such as `Error` or `OOMKilled`. */
   readonly reason: string;

@@ -3,9 +3,9 @@
  * Members keep that data in `quarantine/`, so the rollback is a rename.
  */
 import * as v from 'valibot';
-import { parseNote } from './parse-note.ts';
+import { parseConfigMapEntry } from './parse-note.ts';
 
-export type DataReturn = {
+export type RollbackRecord = {
   /** The generation of the formation record that this entry belongs to. An entry with another generation is stale. */
   readonly generation: number;
   /** The last generation whose data is valid again. Data of the generations in between is not valid. */
@@ -25,10 +25,10 @@ const returnSchema = v.pipe(
 );
 
 /** Returns the entry in `text`, or a clause that says what is wrong with it. */
-export function parseDataReturn(text: string): DataReturn | { readonly invalid: string } {
-  return parseNote(returnSchema, text);
+export function parseRollbackRecord(text: string): RollbackRecord | { readonly invalid: string } {
+  return parseConfigMapEntry(returnSchema, text);
 }
 
-export function formatDataReturn(record: DataReturn): string {
+export function formatRollbackRecord(record: RollbackRecord): string {
   return JSON.stringify(record);
 }

@@ -14,13 +14,13 @@
  * A missing record means unknown, never Unformed. The creator of the record must write `Unformed` explicitly.
  */
 import * as v from 'valibot';
-import type { AppliedNote } from './applied-note.ts';
-import type { DataReturn } from './data-return.ts';
+import type { AppliedIndexRecord } from './applied-note.ts';
+import type { RollbackRecord } from './data-return.ts';
 import { etcdIdSchema } from './etcd-id-schema.ts';
-import type { HoldNote } from './hold-note.ts';
+import type { FenceRecord } from './hold-note.ts';
 import type { EtcdId } from './member.ts';
 import type { RestoreSource } from './restore-source.ts';
-import { newerFormat, writtenOver } from './stored-format.ts';
+import { newerFormat, withUnknownFields } from './stored-format.ts';
 
 /** The fields that the record has in every phase. */
 type RecordBase = {
@@ -74,11 +74,11 @@ export type VersionedRecord = {
   /** The data that the seed of this generation starts with, instead of an empty store. */
   readonly restore?: RestoreSource;
   /** The earlier generation whose data is valid again after a restore was rolled back. */
-  readonly dataReturn?: DataReturn;
+  readonly dataReturn?: RollbackRecord;
   /** Present during a recovery from quorum loss. */
-  readonly hold?: HoldNote;
+  readonly hold?: FenceRecord;
   /** The applied index of each voter. */
-  readonly applied?: AppliedNote;
+  readonly applied?: AppliedIndexRecord;
 };
 
 /** The ConfigMap key of `formWithout`. */
@@ -148,7 +148,7 @@ const KNOWN_FIELDS = recordSchema.options.flatMap(({ entries }) => Object.keys(e
 
 /** Serializes the record, and preserves unknown fields of the previous text `before`. */
 export function formatFormationRecord(record: FormationRecord, before?: string): string {
-  return JSON.stringify(writtenOver(record, before, KNOWN_FIELDS));
+  return JSON.stringify(withUnknownFields(record, before, KNOWN_FIELDS));
 }
 
 function describeIssue(issue: v.BaseIssue<unknown>): string {

@@ -4,9 +4,9 @@
  * entry and keep running.
  */
 import * as v from 'valibot';
-import { parseNote } from './parse-note.ts';
+import { parseConfigMapEntry } from './parse-note.ts';
 
-export type HoldNote = {
+export type FenceRecord = {
   /** The generation whose data is fenced. An entry with another generation than the record's is stale. */
   readonly generation: number;
   /** The UID of the EtcdRestore that requested the fence. */
@@ -25,10 +25,10 @@ const holdSchema = v.object({
 });
 
 /** Returns the entry in `text`, or a clause that says what is wrong with it. */
-export function parseHoldNote(text: string): HoldNote | { readonly invalid: string } {
-  return parseNote(holdSchema, text);
+export function parseFenceRecord(text: string): FenceRecord | { readonly invalid: string } {
+  return parseConfigMapEntry(holdSchema, text);
 }
 
-export function formatHoldNote(record: HoldNote): string {
+export function formatFenceRecord(record: FenceRecord): string {
   return JSON.stringify(record);
 }

@@ -5,7 +5,7 @@
 import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
 import type { EtcdId } from './member.ts';
-import { newerFormat, writtenOver } from './stored-format.ts';
+import { newerFormat, withUnknownFields } from './stored-format.ts';
 
 /** The marker's file name, in the root directory of the volume. */
 export const MARKER_FILE = 'quorate.json';
@@ -91,5 +91,5 @@ export function parseMarker(text: string): Marker | InvalidMarker {
 
 /** Serializes the marker, and preserves unknown fields of the previous text `before`. */
 export function formatMarker(marker: Marker, before?: string): string {
-  return `${JSON.stringify(writtenOver(marker, before, Object.keys(markerSchema.entries)), null, 2)}\n`;
+  return `${JSON.stringify(withUnknownFields(marker, before, Object.keys(markerSchema.entries)), null, 2)}\n`;
 }

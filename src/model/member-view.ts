@@ -1,9 +1,9 @@
-import type { AppliedNote } from './applied-note.ts';
+import type { AppliedIndexRecord } from './applied-note.ts';
 import type { CertificatesFinding } from './certificates.ts';
-import type { ContainerEnd } from './container-end.ts';
+import type { ContainerTermination } from './container-end.ts';
 import type { Stage } from './decision.ts';
 import type { DefragAtStart } from './defrag-start.ts';
-import type { DiskPace } from './disk-pace.ts';
+import type { DiskLatency } from './disk-pace.ts';
 import type { EtcdVersion } from './etcd-version.ts';
 import type { VersionedRecord } from './formation-record.ts';
 import type { Known } from './known.ts';
@@ -51,7 +51,7 @@ export type Intent = {
     readonly uid: string;
     readonly deleting: boolean;
     /** See `SiblingPod`. */
-    readonly etcdEnd?: ContainerEnd;
+    readonly etcdEnd?: ContainerTermination;
   } | null;
   /** The conditions for defragmentation at startup. If absent, etcd does not defragment at startup. */
   readonly defrag?: DefragAtStart;
@@ -132,9 +132,9 @@ export type MemberView = {
   /** The end of the WAL. Read only if `needsLogEnd` is true. */
   readonly logEnd?: LogEnd;
   /** The voters' applied indexes, as last read with the record. They stay valid while the API is unavailable. */
-  readonly applied?: AppliedNote | undefined;
+  readonly applied?: AppliedIndexRecord | undefined;
   /** The disk latency. Absent until it has been measured, and if there are few writes. */
-  readonly diskPace?: DiskPace;
+  readonly diskPace?: DiskLatency;
   /**
    * The number of heartbeats that etcd sent late within 10 s, counted per follower. This is the lower value of the last
    * two intervals.
@@ -155,7 +155,7 @@ export type MemberView = {
 };
 
 /** Returns whether the local etcd is the leader. */
-export function isBesideLeader({ etcd }: MemberView): boolean {
+export function isLocalEtcdLeader({ etcd }: MemberView): boolean {
   return etcd.kind === 'running' && etcd.status.leaderId === etcd.status.memberId;
 }
 

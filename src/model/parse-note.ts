@@ -4,7 +4,7 @@ import * as v from 'valibot';
  * Parses the JSON value of one key of the formation ConfigMap. Returns the value, or a clause that says what is wrong
  * with it.
  */
-export function parseNote<T>(
+export function parseConfigMapEntry<T>(
   schema: v.GenericSchema<unknown, T>,
   text: string,
 ): T | { readonly invalid: string } {

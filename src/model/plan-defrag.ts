@@ -11,14 +11,14 @@ import type { EtcdStatus } from './local-etcd.ts';
 import type { EtcdId, Member } from './member.ts';
 
 /** A voter and its etcd status. The status is undefined if the voter does not respond. */
-export type AskedVoter = {
+export type DefragCandidate = {
   readonly member: Member;
   readonly status: EtcdStatus | undefined;
   /** Defragmentation would block a member until it has finished sending its snapshot. */
   readonly isSendingSnapshot: boolean;
 };
 
-export type DefragWish = {
+export type DefragPolicy = {
   /** The share of a database that must be free before it is defragmented. */
   readonly freeRatio: number;
   /** Whether Pods may be restarted to defragment them. */
@@ -52,9 +52,9 @@ const QUICK_BYTES_MAX = 32 * 1024 ** 2;
 const VOTERS_MIN = 3;
 
 export function planDefrag(
-  voters: readonly AskedVoter[],
+  voters: readonly DefragCandidate[],
   progress: DefragProgress,
-  policy: DefragWish,
+  policy: DefragPolicy,
 ): DefragStep {
   const fragmented = voters.filter((voter) => isFragmented(voter, progress, policy));
   if (fragmented.length === 0 && voters.every(({ status }) => status !== undefined)) {
@@ -69,7 +69,7 @@ export function planDefrag(
   if (leader !== undefined && successor !== undefined) {
     return { kind: 'hand-over', leader: leader.member, target: successor.member.id };
   }
-  const isLast = (voter: AskedVoter): boolean => voter === leader || progress.led.has(voter.member.id);
+  const isLast = (voter: DefragCandidate): boolean => voter === leader || progress.led.has(voter.member.id);
   const next = fragmented.find((voter) => !isLast(voter)) ?? fragmented[0];
   if (next === undefined) {
     return { kind: 'done' };
@@ -84,15 +84,15 @@ export function planDefrag(
 }
 
 function isFragmented(
-  { member, status }: AskedVoter,
+  { member, status }: DefragCandidate,
   { defragmented }: DefragProgress,
-  { freeRatio }: DefragWish,
+  { freeRatio }: DefragPolicy,
 ): boolean {
   return status !== undefined && !defragmented.has(member.id) && freeShareOf(status) >= freeRatio;
 }
 
 /** Returns why no member may be defragmented now. A member may be blocked only while all others serve. */
-function findReasonToWait(voters: readonly AskedVoter[]): string | undefined {
+function findReasonToWait(voters: readonly DefragCandidate[]): string | undefined {
   const unresponsive = voters.find(({ status }) => status === undefined);
   if (unresponsive !== undefined) {
     return `${unresponsive.member.name} does not respond`;

@@ -4,7 +4,7 @@
  */
 import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
-import { parseNote } from './parse-note.ts';
+import { parseConfigMapEntry } from './parse-note.ts';
 
 export const RESTORES_KEY = 'restores';
 
@@ -103,7 +103,7 @@ export type RestoreRecord = Readonly<Omit<v.InferOutput<typeof recordSchema>, 'f
 
 /** Returns the record in `text`, or a clause that says what is wrong with it. */
 export function parseRestoreRecord(text: string): RestoreRecord | { readonly invalid: string } {
-  return parseNote(recordSchema, text);
+  return parseConfigMapEntry(recordSchema, text);
 }
 
 export function formatRestoreRecord(record: RestoreRecord): string {

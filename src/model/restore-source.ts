@@ -5,7 +5,7 @@
 import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
 import type { EtcdId } from './member.ts';
-import { parseNote } from './parse-note.ts';
+import { parseConfigMapEntry } from './parse-note.ts';
 
 export type RestoreSource = {
   /** The generation that the data is for. An entry with another generation is stale. */
@@ -52,7 +52,7 @@ const sourceSchema = v.object({
 
 /** Returns the entry in `text`, or a clause that says what is wrong with it. */
 export function parseRestoreSource(text: string): RestoreSource | { readonly invalid: string } {
-  return parseNote(sourceSchema, text);
+  return parseConfigMapEntry(sourceSchema, text);
 }
 
 export function formatRestoreSource(source: RestoreSource): string {

@@ -1,7 +1,7 @@
 import type { AgentStatus } from './agent-status.ts';
-import type { ContainerEnd } from './container-end.ts';
+import type { ContainerTermination } from './container-end.ts';
 import type { Stage } from './decision.ts';
-import type { DiskPace } from './disk-pace.ts';
+import type { DiskLatency } from './disk-pace.ts';
 import type { Known } from './known.ts';
 import type { EtcdId } from './member.ts';
 
@@ -16,7 +16,7 @@ export type SiblingPod =
       readonly running: boolean;
       readonly deleting: boolean;
       /** How the previous etcd process terminated. Undefined if none has, or if the kubelet has not reported it yet. */
-      readonly etcdEnd?: ContainerEnd;
+      readonly etcdEnd?: ContainerTermination;
     };
 
 /** The status of the agent in another Pod. */
@@ -48,7 +48,7 @@ export type SiblingAgent =
       /** The free space on its volume, and the space that its etcd needs to keep running. Absent in older agents. */
       readonly room?: Required<AgentStatus>['room'];
       /** Its disk latency. Absent if there are few writes, and in older agents. */
-      readonly diskPace?: DiskPace;
+      readonly diskPace?: DiskLatency;
     };
 
 /** Another ordinal of the StatefulSet. */

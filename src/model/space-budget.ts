@@ -61,10 +61,7 @@ export function quotaFitting(volumeBytes: number): number {
  * larger keeps its previous quota. A lower quota would reject every write, and a quota based on the current size would
  * grow with each restart.
  */
-export function quotaOn(
-  { sizeBytes, databaseBytes, quotaBytes }: BudgetedSpace,
-  desiredBytes: number,
-): number {
+export function quotaOn({ sizeBytes, databaseBytes, quotaBytes }: QuotaInputs, desiredBytes: number): number {
   const fitting = Math.min(desiredBytes, quotaFitting(sizeBytes));
   return databaseBytes <= fitting
     ? fitting
@@ -75,7 +72,7 @@ export function quotaOn(
  * A volume, the size of the database that it must hold, and that database's previous quota. An undefined quota means
  * the desired quota.
  */
-export type BudgetedSpace = Pick<VolumeSpace, 'sizeBytes' | 'databaseBytes'> & {
+export type QuotaInputs = Pick<VolumeSpace, 'sizeBytes' | 'databaseBytes'> & {
   readonly quotaBytes?: number | undefined;
 };
 
@@ -83,7 +80,7 @@ export type BudgetedSpace = Pick<VolumeSpace, 'sizeBytes' | 'databaseBytes'> & {
  * Returns `options` adjusted so that etcd 3.`minor` fits on its volume. This limits the quota, the WAL between two
  * snapshots, and the number of old files, whether they are set or default. Values that already fit do not change.
  */
-export function optionsOn(space: BudgetedSpace, options: EtcdOptions, minor: number): EtcdOptions {
+export function fitOptionsToVolume(space: QuotaInputs, options: EtcdOptions, minor: number): EtcdOptions {
   const desiredBytes = options.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT;
   const quotaBytes = quotaOn(space, desiredBytes);
   const spare = space.sizeBytes * USABLE_SHARE - LOG_SEGMENTS * LOG_SEGMENT_BYTES - 2 * quotaBytes;

@@ -3,4 +3,4 @@
  * maximum that etcd recommends, takes 288 s. This value is about twice that. A shorter timeout would make etcd start
  * over.
  */
-export const STAND_STILL_SECONDS_MAX = 600;
+export const DEFRAG_BLOCKED_SECONDS_MAX = 600;

@@ -15,7 +15,11 @@ export function newerFormat(stored: unknown): string | undefined {
 }
 
 /** Returns `next`, plus the fields of the previous text `before` that are not in `known`. */
-export function writtenOver(next: object, before: string | undefined, known: readonly string[]): object {
+export function withUnknownFields(
+  next: object,
+  before: string | undefined,
+  known: readonly string[],
+): object {
   const foreign = Object.entries(objectIn(before)).filter(
     ([name]) => name !== 'format' && !known.includes(name),
   );

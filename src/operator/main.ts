@@ -3,10 +3,14 @@ import { readFile } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { hostname } from 'node:os';
 import {
-  type LeadingEnd,
+  type LeadershipOutcome,
   leadWhenElected,
 } from '../adapters/controller-runtime/election/lead-when-elected.ts';
-import { type Pages, plain, servePages } from '../adapters/controller-runtime/pages/page-server.ts';
+import {
+  type Endpoints,
+  plainTextResponse,
+  serveEndpoints,
+} from '../adapters/controller-runtime/pages/page-server.ts';
 import type { WorkQueue } from '../adapters/controller-runtime/queue/work-queue.ts';
 import { dnsPacketResolver } from '../adapters/dns/dns-packet-resolver.ts';
 import { parseResolvConf } from '../adapters/dns/resolv-conf.ts';
@@ -15,20 +19,20 @@ import type { ApiTransport } from '../adapters/kube/api-transport.ts';
 import { createHttpObjectApi } from '../adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../adapters/kube/http-transport.ts';
 import { findCredentials } from '../adapters/kube/kube-config-credentials.ts';
-import { NATIVE_SIDECARS_SINCE, untilServerMinor } from '../adapters/kube/server-version.ts';
+import { NATIVE_SIDECARS_SINCE, waitForServerMinor } from '../adapters/kube/server-version.ts';
 import { lazyIssuer } from '../adapters/pki/lazy-issuer.ts';
 import { IMAGE_NODE, IMAGE_PROGRAM } from '../resources/paths.ts';
 import { PORTS } from '../resources/ports.ts';
 import type { ResourceSettings } from '../resources/resource-settings.ts';
 import { pause } from '../runtime/abort.ts';
 import { systemClock } from '../runtime/clock.ts';
-import { FRUGAL_ENVIRONMENT, frugalNodeFlagsFor } from '../runtime/frugal-process.ts';
+import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../runtime/frugal-process.ts';
 import { createHttpClient } from '../runtime/http-client.ts';
 import type { ListenAddress } from '../runtime/listen-address.ts';
 import { createLogger, type Logger } from '../runtime/logger.ts';
 import { withCallMetrics } from './call-metrics.ts';
 import { type ClusterDomain, findClusterDomain } from './cluster-domain.ts';
-import { operate } from './operate.ts';
+import { runControllers } from './operate.ts';
 import type { OperatorConfig } from './operator-config.ts';
 import { OperatorError } from './operator-error.ts';
 import { createOperatorMetrics, type OperatorMetrics } from './operator-metrics.ts';
@@ -40,7 +44,7 @@ const FIELD_MANAGER = 'quorate';
  * Runs until `signal` fires. Returns `stuck` if the controllers did not stop after the Lease was lost.
  * @throws {OperatorError} if the operator cannot start
  */
-export async function runOperator(config: OperatorConfig, signal: AbortSignal): Promise<LeadingEnd> {
+export async function runOperator(config: OperatorConfig, signal: AbortSignal): Promise<LeadershipOutcome> {
   const logger = createLogger(config.logLevel, {});
   const state: State = { queue: undefined };
   const metrics = createOperatorMetrics(() => state.queue?.depth() ?? 0);
@@ -52,7 +56,7 @@ export async function runOperator(config: OperatorConfig, signal: AbortSignal): 
   try {
     // If one server fails to start, the others are closed. Otherwise the operator would appear healthy.
     for (const { address, endpoints } of listenersOf(config, metrics, state)) {
-      servers.push(await servePages(endpoints, address));
+      servers.push(await serveEndpoints(endpoints, address));
     }
     const webhook = await openWebhookIfEnabled(config, { api, metrics, logger });
     if (webhook !== undefined) {
@@ -116,7 +120,11 @@ async function openTransport({ kubeconfig }: OperatorConfig): Promise<ApiTranspo
   return createHttpTransport(found.credentials);
 }
 
-async function runAsLeader(config: OperatorConfig, parts: Parts, signal: AbortSignal): Promise<LeadingEnd> {
+async function runAsLeader(
+  config: OperatorConfig,
+  parts: Parts,
+  signal: AbortSignal,
+): Promise<LeadershipOutcome> {
   const { api, metrics, logger, settings, advice, state } = parts;
   const instance = `${hostname()}_${crypto.randomUUID()}`;
   const http = createHttpClient();
@@ -124,7 +132,7 @@ async function runAsLeader(config: OperatorConfig, parts: Parts, signal: AbortSi
     metrics.leading.set(1);
     logger.info({ instance }, 'starting the controllers');
     try {
-      await operate(
+      await runControllers(
         {
           api,
           http,
@@ -195,7 +203,7 @@ async function fetchServerMinor(
     }
     logger.warn({ code: 'API_SERVER_UNREACHABLE' }, `${message}; retrying`);
   };
-  return untilServerMinor(transport, { random: Math.random, pause, onFailure }, signal);
+  return waitForServerMinor(transport, { random: Math.random, pause, onFailure }, signal);
 }
 
 async function detectClusterDomain(
@@ -223,8 +231,8 @@ function settingsOf(config: OperatorConfig, minor: number, clusterDomain: string
     agent: {
       image: config.agentImage,
       pullPolicy: config.agentImagePullPolicy,
-      command: [IMAGE_NODE, ...frugalNodeFlagsFor(IMAGE_PROGRAM), IMAGE_PROGRAM, 'agent'],
-      environment: FRUGAL_ENVIRONMENT,
+      command: [IMAGE_NODE, ...lowMemoryNodeFlagsFor(IMAGE_PROGRAM), IMAGE_PROGRAM, 'agent'],
+      environment: LOW_MEMORY_ENVIRONMENT,
     },
     clusterDomain,
     sidecarMode: sidecarMode === 'auto' ? native : sidecarMode,
@@ -254,16 +262,17 @@ function operatorPodsIn(namespace: string | undefined): ResourceSettings['operat
   return namespace === undefined ? undefined : { namespace, labels: OPERATOR_LABELS };
 }
 
-type Listener = { readonly address: ListenAddress; readonly endpoints: Pages };
+type Listener = { readonly address: ListenAddress; readonly endpoints: Endpoints };
 
 function listenersOf(config: OperatorConfig, metrics: OperatorMetrics, state: State): readonly Listener[] {
   const { registry } = metrics;
-  const health: Pages = {
-    '/healthz': async () => plain(200, 'ok\n'),
+  const health: Endpoints = {
+    '/healthz': async () => plainTextResponse(200, 'ok\n'),
     // A replica that is waiting for the Lease is also ready, because it can take over.
-    '/readyz': async () => plain(200, state.queue === undefined ? 'waiting for the Lease\n' : 'working\n'),
+    '/readyz': async () =>
+      plainTextResponse(200, state.queue === undefined ? 'waiting for the Lease\n' : 'working\n'),
   };
-  const metricsEndpoints: Pages = {
+  const metricsEndpoints: Endpoints = {
     '/metrics': async () => ({
       status: 200,
       body: await registry.metrics(),

@@ -3,29 +3,29 @@
  * changes.
  */
 
-import type { FollowNews } from '../adapters/controller-runtime/cache/follow-scope.ts';
+import type { ReflectorNotification } from '../adapters/controller-runtime/cache/follow-scope.ts';
 import {
   createEventRecorder,
   type EventRecorder,
 } from '../adapters/controller-runtime/events/event-recorder.ts';
 import {
   createWorkQueue,
-  type QueueNews,
+  type QueueNotification,
   type WorkQueue,
 } from '../adapters/controller-runtime/queue/work-queue.ts';
-import type { ObjectReader, ObjectWriter, RecordKeeper } from '../adapters/kube/object-api.ts';
+import type { ObjectReader, ObjectWriter, RecordClient } from '../adapters/kube/object-api.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import type { ResourceSettings } from '../resources/resource-settings.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { HttpClient } from '../runtime/http-client.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { AuthKeeper, type OpenAuthDoor } from './auth/auth-keeper.ts';
+import { AuthReconciler, type OpenAuthClient } from './auth/auth-keeper.ts';
 import { clusterToBackUp } from './backup/cluster-to-back-up.ts';
 import { createBackupController } from './backup/controller.ts';
 import { type ReconcileDeps, reconcileCluster } from './cluster/controller.ts';
 import { AgentWatch } from './cluster/observe/agent-watch.ts';
 import { type ClusterViews, createClusterViews } from './cluster/observe/cluster-views.ts';
-import { Incarnations } from './cluster/observe/incarnations.ts';
+import { ClusterUidTracker } from './cluster/observe/incarnations.ts';
 import { KnownSchedules } from './cluster/observe/known-schedules.ts';
 import { observeCluster } from './cluster/observe/observe-cluster.ts';
 import { OwnWrites } from './cluster/observe/own-writes.ts';
@@ -34,12 +34,12 @@ import type { SecretsAccess } from './cluster/reconcile/certificate-problem.ts';
 import { AppliedObjects } from './objects/applied-objects.ts';
 import type { OperatorMetrics } from './operator-metrics.ts';
 import { createRestoreController } from './restore/controller.ts';
-import { CertificateKeeper } from './tls/certificate-keeper.ts';
+import { CertificateReconciler } from './tls/certificate-keeper.ts';
 import type { Issuer } from './tls/issuer.ts';
 import { OperatorIdentities } from './tls/operator-identities.ts';
 
 type OperateDeps = {
-  readonly api: ObjectReader & ObjectWriter & RecordKeeper;
+  readonly api: ObjectReader & ObjectWriter & RecordClient;
   /** The client for requests to agents. */
   readonly http: HttpClient;
   readonly agentPort: number;
@@ -60,13 +60,13 @@ type OperateDeps = {
   readonly agentTlsPort: number;
   readonly issuer: Issuer;
   /** Connects to a cluster's etcd. */
-  readonly openAuthClient: OpenAuthDoor;
+  readonly openAuthClient: OpenAuthClient;
 };
 
 const COMPONENT = 'quorate-operator';
 
 /** Runs the controllers until `signal` fires. The next leader does not need any of their in-memory state. */
-export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<void> {
+export async function runControllers(deps: OperateDeps, signal: AbortSignal): Promise<void> {
   const { api, clock, random, namespaces } = deps;
   const queue = createWorkQueue({
     work: (key, workSignal) => reconcileCluster(reconcile, key, workSignal),
@@ -80,7 +80,7 @@ export async function operate(deps: OperateDeps, signal: AbortSignal): Promise<v
     restores.enqueue(cluster);
     backups.enqueue(cluster);
   };
-  const onNotification = (type: ResourceType, notification: FollowNews): void =>
+  const onNotification = (type: ResourceType, notification: ReflectorNotification): void =>
     logWatchFailure(deps.logger, type, notification);
   const views = createClusterViews({ reader: api, namespaces, clock, random, onChange, onNotification });
   const source = { component: COMPONENT, instance: deps.instance };
@@ -148,7 +148,7 @@ function reconcileDepsOf(
   const nowMs = (): number => Date.parse(clock.timestamp());
   const secrets = api;
   const identities = new OperatorIdentities({ secrets, issuer, nowMs });
-  const certificates = new CertificateKeeper({ secrets, writer: api, issuer, nowMs, random });
+  const certificates = new CertificateReconciler({ secrets, writer: api, issuer, nowMs, random });
   const encryption = { certificates, identities, clusterDomain, secretsAccess: deps.secretsAccess };
   const secureHttp = (cluster: string): HttpClient | undefined => identities.httpOf(cluster);
   const own = new OwnWrites();
@@ -164,21 +164,21 @@ function reconcileDepsOf(
     records: api,
     applied: new AppliedObjects(api),
     own,
-    incarnations: new Incarnations(),
+    incarnations: new ClusterUidTracker(),
     encryption,
-    auth: { reconciler: new AuthKeeper({ secrets, open: deps.openAuthClient, nowMs }), encryption },
+    auth: { reconciler: new AuthReconciler({ secrets, open: deps.openAuthClient, nowMs }), encryption },
     warnings: new Warnings(api, clock),
     schedules: new KnownSchedules(onChange),
     report: { writer: api, events, metrics, own, clusterDomain },
   };
 }
 
-function reportQueue({ logger, metrics }: OperateDeps, notification: QueueNews): void {
+function reportQueue({ logger, metrics }: OperateDeps, notification: QueueNotification): void {
   metrics.observeQueue(notification);
   logQueue(logger, notification);
 }
 
-function logQueue(logger: Logger, notification: QueueNews): void {
+function logQueue(logger: Logger, notification: QueueNotification): void {
   switch (notification.kind) {
     case 'finished':
       if (notification.error !== undefined) {
@@ -200,7 +200,11 @@ function logQueue(logger: Logger, notification: QueueNews): void {
   }
 }
 
-function logWatchFailure(logger: Logger, { plural }: ResourceType, notification: FollowNews): void {
+function logWatchFailure(
+  logger: Logger,
+  { plural }: ResourceType,
+  notification: ReflectorNotification,
+): void {
   if (notification.kind === 'failed') {
     logger.warn(
       { objects: plural, during: notification.during, retryInMs: notification.retryInMs },

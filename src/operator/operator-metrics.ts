@@ -1,15 +1,15 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { QueueNews } from '../adapters/controller-runtime/queue/work-queue.ts';
-import { describeProcess } from '../runtime/process-metrics.ts';
-import { clusterMetrics, type MetricsOfClusters } from './cluster/cluster-metrics.ts';
+import type { QueueNotification } from '../adapters/controller-runtime/queue/work-queue.ts';
+import { registerProcessMetrics } from '../runtime/process-metrics.ts';
+import { createClusterMetrics, type ResettableClusterMetrics } from './cluster/cluster-metrics.ts';
 
 /** The metrics of the operator and of its clusters. */
-export type OperatorMetrics = MetricsOfClusters & {
+export type OperatorMetrics = ResettableClusterMetrics & {
   readonly registry: Registry;
   readonly apiCalls: Counter<'resource' | 'verb' | 'outcome'>;
   readonly leading: Gauge;
   readonly reviews: Counter<'outcome'>;
-  observeQueue(notification: QueueNews): void;
+  observeQueue(notification: QueueNotification): void;
 };
 
 /** The buckets range from a no-op reconcile to one that waits for a slow API server. */
@@ -22,8 +22,8 @@ export function createOperatorMetrics(
 ): OperatorMetrics {
   const registry = new Registry();
   const registers = [registry];
-  const ofClusters = clusterMetrics(nowMs, registers);
-  describeProcess(registers);
+  const ofClusters = createClusterMetrics(nowMs, registers);
+  registerProcessMetrics(registers);
   new Gauge({
     name: 'quorate_operator_queue_depth',
     help: 'Number of clusters waiting for a worker.',

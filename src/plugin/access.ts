@@ -5,9 +5,9 @@ import { createHttpTransport } from '../adapters/kube/http-transport.ts';
 import { findCredentials } from '../adapters/kube/kube-config-credentials.ts';
 import type {
   ObjectReader,
-  ObjectRehearser,
+  ObjectDryRunner,
   ObjectWriter,
-  RecordKeeper,
+  RecordClient,
 } from '../adapters/kube/object-api.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { CtlError } from './ctl-error.ts';
@@ -20,7 +20,7 @@ export type ConnectOptions = {
 };
 
 export type Access = {
-  readonly api: ObjectReader & ObjectWriter & RecordKeeper & ObjectRehearser;
+  readonly api: ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner;
   readonly transport: Pick<ApiTransport, 'exchange'>;
   /** The namespace from `--namespace`, or else from the context. */
   readonly namespace: string;

@@ -1,6 +1,6 @@
 import { type Failure, failureText } from '../adapters/kube/outcome.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
-import { untilServerMinor } from '../adapters/kube/server-version.ts';
+import { waitForServerMinor } from '../adapters/kube/server-version.ts';
 import type { Access } from './access.ts';
 import { CtlError } from './ctl-error.ts';
 
@@ -8,12 +8,12 @@ import { CtlError } from './ctl-error.ts';
 const MINOR_MIN = 22;
 
 /** The request that failed, such as "list" on Pods. */
-export type Asked = { readonly verb: string; readonly type: ResourceType };
+export type FailedApiRequest = { readonly verb: string; readonly type: ResourceType };
 
 /** Converts an API failure into the error that the command prints before it exits. */
 export async function explainFailure(
   access: Pick<Access, 'transport' | 'namespace' | 'server'>,
-  { verb, type }: Asked,
+  { verb, type }: FailedApiRequest,
   failure: Failure,
   signal: AbortSignal,
 ): Promise<CtlError> {
@@ -60,7 +60,7 @@ async function explainMissingCrd(
     throw new Error(why);
   };
   const retry = { random: Math.random, pause: async () => undefined, onFailure };
-  const minor = await untilServerMinor(transport, retry, signal).catch(() => undefined);
+  const minor = await waitForServerMinor(transport, retry, signal).catch(() => undefined);
   return minor !== undefined && minor < MINOR_MIN
     ? `the Kubernetes cluster at ${server} runs version 1.${minor}, but ${kind} requires 1.${MINOR_MIN} or later. Upgrade Kubernetes, or choose another --context.`
     : `the CRD for ${kind} (${apiVersion}) is not installed in the Kubernetes cluster at ${server}. Install the operator, or choose another --context.`;

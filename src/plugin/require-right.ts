@@ -1,4 +1,4 @@
-import { mayDo, type Wish } from '../adapters/kube/access-review.ts';
+import { checkAccess, type AccessReviewRequest } from '../adapters/kube/access-review.ts';
 import type { Access } from './access.ts';
 import { CtlError } from './ctl-error.ts';
 
@@ -8,12 +8,12 @@ import { CtlError } from './ctl-error.ts';
  *
  * @throws CtlError ACCESS_DENIED
  */
-export async function requireRight(
+export async function requirePermission(
   { transport, namespace }: Pick<Access, 'transport' | 'namespace'>,
-  request: Omit<Wish, 'namespace'>,
+  request: Omit<AccessReviewRequest, 'namespace'>,
   signal: AbortSignal,
 ): Promise<void> {
-  const review = await mayDo(transport, { ...request, namespace }, signal);
+  const review = await checkAccess(transport, { ...request, namespace }, signal);
   if (review.kind === 'done' && !review.value) {
     throw new CtlError(
       'ACCESS_DENIED',

@@ -3,11 +3,11 @@ import { CONTAINER_SECURITY, type Container, type Handler, type Probe } from './
 import {
   AGENT_RESOURCES,
   PIPE_RESOURCES,
-  resourcesBesideEtcd,
-  type StatedResources,
+  auxiliaryResources,
+  type ConfiguredResources,
 } from './container-resources.ts';
 import { DATA_VOLUME } from './names.ts';
-import { API_ACCESS_PATH, GATE_FOLDER, GATE_PATH, VOLUME_PATH } from './paths.ts';
+import { API_ACCESS_PATH, GATE_DIRECTORY, GATE_PATH, VOLUME_PATH } from './paths.ts';
 import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import type { ResourceSettings } from './resource-settings.ts';
@@ -48,26 +48,28 @@ export function agentSidecar(resolved: ResolvedSpec): Container {
  * own preStop hook, which keeps it running until the departure that etcd's hook requested is complete. Both hooks
  * receive the same response.
  */
-export function agentNextToEtcd(resolved: ResolvedSpec): Container {
+export function agentOrdinaryContainer(resolved: ResolvedSpec): Container {
   return agent(resolved, { preStop: { httpGet: { path: '/leave', port: PORTS.agent } } });
 }
 
 /** Builds the init container that creates the pipe, for Kubernetes versions without native sidecars. */
-export function pipeMaker(settings: ResourceSettings, configured: StatedResources): Container {
+export function pipeInitContainer(settings: ResourceSettings, configured: ConfiguredResources): Container {
   return {
     name: 'gate',
     image: settings.agent.image,
     imagePullPolicy: settings.agent.pullPolicy,
     command: MAKE_PIPE,
-    resources: resourcesBesideEtcd(PIPE_RESOURCES, configured),
-    volumeMounts: [{ name: GATE_VOLUME, mountPath: GATE_FOLDER }],
+    resources: auxiliaryResources(PIPE_RESOURCES, configured),
+    volumeMounts: [{ name: GATE_VOLUME, mountPath: GATE_DIRECTORY }],
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: CONTAINER_SECURITY,
   };
 }
 
 /** Returns the resource settings in the spec that apply to the agent and pipe containers. */
-export function statedForAgent({ spec: { agent, resources } }: Pick<ResolvedSpec, 'spec'>): StatedResources {
+export function configuredAgentResources({
+  spec: { agent, resources },
+}: Pick<ResolvedSpec, 'spec'>): ConfiguredResources {
   return { own: agent?.resources, etcd: resources };
 }
 
@@ -88,10 +90,10 @@ function agent(
         ? []
         : [{ name: 'agent-tls', containerPort: PORTS.agentTls, protocol: 'TCP' } as const]),
     ],
-    resources: resourcesBesideEtcd(AGENT_RESOURCES, statedForAgent(resolved)),
+    resources: auxiliaryResources(AGENT_RESOURCES, configuredAgentResources(resolved)),
     volumeMounts: [
       { name: DATA_VOLUME, mountPath: VOLUME_PATH },
-      { name: GATE_VOLUME, mountPath: GATE_FOLDER },
+      { name: GATE_VOLUME, mountPath: GATE_DIRECTORY },
       { name: API_ACCESS_VOLUME, mountPath: API_ACCESS_PATH, readOnly: true },
       ...tlsMountsOf(resolved, 'agent'),
     ],

@@ -5,12 +5,12 @@ import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-lifetime.ts';
 import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import { tlsEnvironmentOf } from './tls.ts';
-import { toldVolumeBytes } from './volume-bytes.ts';
+import { agentVolumeBytes } from './volume-bytes.ts';
 
 /** Returns the environment that configures the agent. It is the same for every Pod and every cluster size. */
 export function agentEnvironment(resolved: ResolvedSpec): readonly EnvironmentVariable[] {
   const { names, ownerUid, settings, spec, version } = resolved;
-  const volumeBytes = toldVolumeBytes(spec, resolved.volumeBytes);
+  const volumeBytes = agentVolumeBytes(spec, resolved.volumeBytes);
   return [
     value('QUORATE_CLUSTER', names.cluster),
     // Distinguishes this cluster from an earlier cluster with the same name while the API server is unavailable.

@@ -3,7 +3,7 @@ import type { VolumeClaimSpec } from '../api/types/storage-spec.ts';
 import { storageClassOf, volumeSizeOf } from '../api/validation/storage-rules.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { DATA_VOLUME } from './names.ts';
-import { quantityTexts } from './quantity-texts.ts';
+import { stringifyQuantities } from './quantity-texts.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 
 /** The template of a member's PersistentVolumeClaim. */
@@ -27,7 +27,7 @@ export type ClaimTemplate = {
  * A retained PVC has no owner, and has the label that Argo CD before 3.0 uses to track the resources of an Application.
  * Without these annotations, Argo CD would delete the PVCs, and all data, of a cluster that is removed from Git.
  */
-export const KEPT_BY_ARGO_CD: Annotations = {
+export const ARGO_CD_NO_PRUNE_ANNOTATIONS: Annotations = {
   'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
   'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
 };
@@ -49,7 +49,7 @@ export function claimTemplateOf({ names, spec: { storage } }: ResolvedSpec): Cla
     metadata: {
       name: DATA_VOLUME,
       labels: { ...metadata?.labels, ...selectorLabelsOf(names.cluster) },
-      annotations: { ...KEPT_BY_ARGO_CD, ...metadata?.annotations },
+      annotations: { ...ARGO_CD_NO_PRUNE_ANNOTATIONS, ...metadata?.annotations },
     },
     spec: {
       accessModes: ['ReadWriteOnce'],
@@ -57,8 +57,8 @@ export function claimTemplateOf({ names, spec: { storage } }: ResolvedSpec): Cla
       ...others,
       ...(storageClassName === undefined ? {} : { storageClassName }),
       resources: {
-        ...(resources?.limits === undefined ? {} : { limits: quantityTexts(resources.limits) }),
-        requests: quantityTexts({ ...resources?.requests, storage: volumeSizeOf(storage) }),
+        ...(resources?.limits === undefined ? {} : { limits: stringifyQuantities(resources.limits) }),
+        requests: stringifyQuantities({ ...resources?.requests, storage: volumeSizeOf(storage) }),
       },
     },
   };

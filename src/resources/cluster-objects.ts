@@ -3,18 +3,21 @@ import type { AppliedObject } from './applied-object.ts';
 import { optionsConfigMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { defragCronJob } from './maintenance/defrag-cron-job.ts';
-import { wantsDefrag } from './maintenance/defrag-wish.ts';
+import { isDefragScheduled } from './maintenance/defrag-wish.ts';
 import { networkPolicy } from './network-policy.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import { serviceAccount } from './service-account.ts';
 import { clientService, peerService } from './services.ts';
-import { type SetWish, statefulSet } from './stateful-set.ts';
+import { type StatefulSetOptions, statefulSet } from './stateful-set.ts';
 
 /**
  * Returns the objects of a cluster that every reconciliation applies, in dependency order, with the StatefulSet last.
  * The formation record is not included (see `formationConfigMap`).
  */
-export function clusterObjects(resolved: ResolvedSpec, options: SetWish): readonly AppliedObject[] {
+export function clusterObjects(
+  resolved: ResolvedSpec,
+  options: StatefulSetOptions,
+): readonly AppliedObject[] {
   return [
     serviceAccount(resolved),
     agentRole(resolved),
@@ -25,7 +28,7 @@ export function clusterObjects(resolved: ResolvedSpec, options: SetWish): readon
     clientService(resolved),
     disruptionBudget(resolved),
     ...(isNetworkPolicyEnabled(resolved) ? [networkPolicy(resolved)] : []),
-    ...(wantsDefrag(resolved) ? [defragCronJob(resolved)] : []),
+    ...(isDefragScheduled(resolved) ? [defragCronJob(resolved)] : []),
     statefulSet(resolved, options),
   ];
 }
@@ -34,7 +37,7 @@ export function clusterObjects(resolved: ResolvedSpec, options: SetWish): readon
 export function surplusObjects(resolved: ResolvedSpec): readonly AppliedObject[] {
   return [
     ...(isNetworkPolicyEnabled(resolved) ? [] : [networkPolicy(resolved)]),
-    ...(wantsDefrag(resolved) ? [] : [defragCronJob(resolved)]),
+    ...(isDefragScheduled(resolved) ? [] : [defragCronJob(resolved)]),
   ];
 }
 

@@ -1,6 +1,6 @@
 import type { ResourceRequirements } from '../api/types/kubernetes.ts';
 import type { Resources } from './container.ts';
-import { quantityTexts } from './quantity-texts.ts';
+import { stringifyQuantities } from './quantity-texts.ts';
 
 const ETCD_DEFAULT: Resources = {
   requests: { cpu: '100m', memory: '128Mi' },
@@ -29,7 +29,7 @@ export const RESTORE_RESOURCES: Resources = {
 };
 
 /** For the etcd container that only provides binaries. Its etcd blocks on reading the configuration file. */
-export const LENT_RESOURCES: Resources = {
+export const ETCD_BINARIES_RESOURCES: Resources = {
   requests: { cpu: '10m', memory: '32Mi' },
   limits: { memory: '128Mi' },
 };
@@ -44,7 +44,7 @@ export const PIPE_RESOURCES: Resources = {
 const CPU_LIMIT = '500m';
 
 /** The resource settings in the spec that affect a container other than etcd. */
-export type StatedResources = {
+export type ConfiguredResources = {
   /** The resources set for the container. */
   readonly own: ResourceRequirements | undefined;
   /** The resources set for the etcd container. */
@@ -68,7 +68,7 @@ export function etcdResourcesOf(configured: ResourceRequirements | undefined): R
  * include a CPU limit, which only slows the container down, only if etcd has one. The user might have set that limit
  * because of a ResourceQuota on limits, which makes Kubernetes reject a Pod if any container has no limit.
  */
-export function resourcesBesideEtcd(defaults: Resources, { own, etcd }: StatedResources): Resources {
+export function auxiliaryResources(defaults: Resources, { own, etcd }: ConfiguredResources): Resources {
   const limited = { ...defaults, limits: { cpu: CPU_LIMIT, ...defaults.limits } };
   return resourcesIn(own) ?? (etcd?.limits?.['cpu'] === undefined ? defaults : limited);
 }
@@ -79,7 +79,7 @@ function resourcesIn(configured: ResourceRequirements | undefined): Resources | 
   return requests === undefined && limits === undefined
     ? undefined
     : {
-        ...(requests === undefined ? {} : { requests: quantityTexts(requests) }),
-        ...(limits === undefined ? {} : { limits: quantityTexts(limits) }),
+        ...(requests === undefined ? {} : { requests: stringifyQuantities(requests) }),
+        ...(limits === undefined ? {} : { limits: stringifyQuantities(limits) }),
       };
 }

@@ -3,7 +3,7 @@ import type { AppliedObject } from './applied-object.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { objectMetadata } from './object-metadata.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
-import { KNOWN_SINCE } from './resource-settings.ts';
+import { SUPPORTED_SINCE_MINOR } from './resource-settings.ts';
 
 type PodDisruptionBudget = AppliedObject & {
   readonly apiVersion: 'policy/v1';
@@ -22,7 +22,7 @@ type PodDisruptionBudget = AppliedObject & {
  */
 export function disruptionBudget(resolved: ResolvedSpec): PodDisruptionBudget {
   const { names, settings } = resolved;
-  const supportsEvictionPolicy = settings.kubernetesMinor >= KNOWN_SINCE.unhealthyPodEviction;
+  const supportsEvictionPolicy = settings.kubernetesMinor >= SUPPORTED_SINCE_MINOR.unhealthyPodEviction;
   return {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',

@@ -2,7 +2,7 @@ import { CONTAINER_SECURITY, type Container } from './container.ts';
 import { etcdResourcesOf } from './container-resources.ts';
 import { etcdProbesOf } from './etcd-probes.ts';
 import { DATA_VOLUME } from './names.ts';
-import { GATE_FOLDER, GATE_PATH, VOLUME_PATH } from './paths.ts';
+import { GATE_DIRECTORY, GATE_PATH, VOLUME_PATH } from './paths.ts';
 import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import { tlsMountsOf } from './tls.ts';
@@ -35,7 +35,7 @@ export function etcdContainer(resolved: ResolvedSpec): Container {
     resources: etcdResourcesOf(spec.resources),
     volumeMounts: [
       { name: DATA_VOLUME, mountPath: VOLUME_PATH },
-      { name: GATE_VOLUME, mountPath: GATE_FOLDER, readOnly: true },
+      { name: GATE_VOLUME, mountPath: GATE_DIRECTORY, readOnly: true },
       ...tlsMountsOf(resolved, 'etcd'),
     ],
     lifecycle: { preStop: { httpGet: { path: '/leave', port: PORTS.agent } } },

@@ -1,4 +1,4 @@
-import { numberOf } from '../api/quantity.ts';
+import { parseQuantity } from '../api/quantity.ts';
 import type { EtcdOptionsSpec } from '../api/types/etcd-options-spec.ts';
 import type { Quantity } from '../api/types/kubernetes.ts';
 import { parseEtcdOptions } from '../model/etcd-options.ts';
@@ -46,6 +46,6 @@ function bytesOf(quantity: Quantity | undefined): number | null | undefined {
   if (quantity === undefined) {
     return undefined;
   }
-  const bytes = numberOf(quantity);
+  const bytes = parseQuantity(quantity);
   return bytes === undefined ? null : Math.floor(bytes);
 }

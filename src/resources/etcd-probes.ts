@@ -1,5 +1,5 @@
 import type { EtcdVersion } from '../model/etcd-version.ts';
-import { STAND_STILL_SECONDS_MAX } from '../model/stand-still.ts';
+import { DEFRAG_BLOCKED_SECONDS_MAX } from '../model/stand-still.ts';
 import type { Handler, Probe } from './container.ts';
 import { PORTS } from './ports.ts';
 
@@ -40,7 +40,7 @@ export function etcdProbesOf(version: EtcdVersion): EtcdProbes {
       ...livenessOf(version),
       periodSeconds: LIVENESS_PERIOD_SECONDS,
       timeoutSeconds: 15,
-      failureThreshold: STAND_STILL_SECONDS_MAX / LIVENESS_PERIOD_SECONDS,
+      failureThreshold: DEFRAG_BLOCKED_SECONDS_MAX / LIVENESS_PERIOD_SECONDS,
     },
     readinessProbe: { ...readinessOf(version), periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 3 },
   };

@@ -54,7 +54,7 @@ export function objectNamesOf(cluster: string): ObjectNames {
  * Returns the alternate name for an operator Secret whose usual name is taken, because users keep their own
  * certificates in Secrets such as `etcd-server-tls`. No usual name of any cluster has this suffix.
  */
-export function asideNameOf(name: string): string {
+export function alternateSecretName(name: string): string {
   return `${name}-quorate`;
 }
 

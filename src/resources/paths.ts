@@ -6,10 +6,10 @@ export const VOLUME_PATH = '/var/lib/etcd';
 /**
  * The directory of the gate. The entire directory is mounted, so that a pipe created later appears in both containers.
  */
-export const GATE_FOLDER = '/run/quorate';
+export const GATE_DIRECTORY = '/run/quorate';
 
 /** The named pipe that etcd reads as its configuration file. */
-export const GATE_PATH = `${GATE_FOLDER}/etcd.yaml`;
+export const GATE_PATH = `${GATE_DIRECTORY}/etcd.yaml`;
 
 /** The mount path of the certificates, with one subdirectory each for client, peer and agent. */
 export const TLS_PATH = '/etc/quorate/tls';

@@ -6,11 +6,11 @@ import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { PassThrough } from '../api/types/kubernetes.ts';
 import {
-  CONTAINER_FIELDS,
-  MEMBERS_VOLUMES,
-  POD_FIELDS,
-  type Reasons,
-  START,
+  PROTECTED_CONTAINER_FIELDS,
+  MEMBER_VOLUMES,
+  PROTECTED_POD_FIELDS,
+  type ProtectedFields,
+  ETCD_START_REASON,
 } from '../api/validation/members-pods.ts';
 import { valueAt } from '../api/validation/value-at.ts';
 import { ETCD_CONTAINER } from './etcd-container.ts';
@@ -23,11 +23,11 @@ const RESERVED_PREFIXES: Readonly<Record<string, string>> = { etcd: 'ETCD_', age
 /**
  * Returns a sentence that describes the first forbidden change from `base` to `merged`, or undefined if there is none.
  */
-export function brokenGuard(base: PassThrough, merged: PassThrough): string | undefined {
+export function findForbiddenPodChange(base: PassThrough, merged: PassThrough): string | undefined {
   return [
     ...changedFields(
       '',
-      POD_FIELDS,
+      PROTECTED_POD_FIELDS,
       { restartPolicy: 'Always', ...base },
       { restartPolicy: 'Always', ...merged },
     ),
@@ -47,7 +47,7 @@ export function brokenGuard(base: PassThrough, merged: PassThrough): string | un
 
 function changedFields(
   prefix: string,
-  reasons: Reasons,
+  reasons: ProtectedFields,
   base: PassThrough,
   merged: PassThrough,
 ): readonly string[] {
@@ -61,7 +61,7 @@ function changedFields(
 function changedVolumes(base: PassThrough, merged: PassThrough): readonly string[] {
   const required = new Map(itemsIn(base, 'volumes').map((volume) => [volume['name'], volume]));
   const patched = new Map(itemsIn(merged, 'volumes').map((volume) => [volume['name'], volume]));
-  return MEMBERS_VOLUMES.flatMap((name) =>
+  return MEMBER_VOLUMES.flatMap((name) =>
     isDeepStrictEqual(required.get(name), patched.get(name))
       ? []
       : [
@@ -84,7 +84,7 @@ function changedContainer(
     ];
   }
   return [
-    ...changedFields(`${containerPath}.`, CONTAINER_FIELDS, base, container),
+    ...changedFields(`${containerPath}.`, PROTECTED_CONTAINER_FIELDS, base, container),
     ...changedVariables(containerPath, base, container),
     ...changedMounts(containerPath, base, container),
   ];
@@ -124,7 +124,9 @@ function changedMounts(containerPath: string, base: PassThrough, merged: PassThr
 function readsGate(list: string, container: PassThrough, base: readonly PassThrough[]): readonly string[] {
   const isBuiltIn = base.some(({ name }) => name === container['name']);
   return !isBuiltIn && itemsIn(container, 'volumeMounts').some(({ name }) => name === GATE_VOLUME)
-    ? [`podTemplate.spec.${list}[${container['name']}] cannot mount the volume ${GATE_VOLUME}: ${START}`]
+    ? [
+        `podTemplate.spec.${list}[${container['name']}] cannot mount the volume ${GATE_VOLUME}: ${ETCD_START_REASON}`,
+      ]
     : [];
 }
 

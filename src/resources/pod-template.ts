@@ -1,15 +1,20 @@
 import type { Annotations, Labels, LocalReference, PassThrough } from '../api/types/kubernetes.ts';
-import { agentNextToEtcd, agentSidecar, pipeMaker, statedForAgent } from './agent-container.ts';
+import {
+  agentOrdinaryContainer,
+  agentSidecar,
+  pipeInitContainer,
+  configuredAgentResources,
+} from './agent-container.ts';
 import type { Container } from './container.ts';
 import { ETCD_CONTAINER, etcdContainer } from './etcd-container.ts';
 import { labelsOf } from './labels.ts';
 import { affinityOf, topologySpreadOf } from './placement.ts';
-import { brokenGuard } from './pod-guards.ts';
+import { findForbiddenPodChange } from './pod-guards.ts';
 import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-lifetime.ts';
 import { POD_MERGE_KEYS } from './pod-merge-keys.ts';
 import { POD_SECURITY } from './pod-security.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
-import { patchFault, strategicMerge } from './strategic-merge.ts';
+import { findPatchFault, strategicMerge } from './strategic-merge.ts';
 import { tlsAnnotationsOf } from './tls.ts';
 import { type Volume, volumesOf } from './volumes.ts';
 
@@ -51,17 +56,17 @@ export function podTemplate(resolved: ResolvedSpec): PodTemplate {
 const MESSAGE_CHARS_MAX = 1_000;
 
 /** Returns why `podTemplate.spec` cannot be merged into the Pod spec, or undefined if the patch is valid or absent. */
-export function whyNoPod(resolved: ResolvedSpec): string | undefined {
+export function validatePodPatch(resolved: ResolvedSpec): string | undefined {
   const patch = resolved.spec.podTemplate?.spec;
   if (patch === undefined) {
     return undefined;
   }
-  const fault = patchFault(patch, POD_MERGE_KEYS);
+  const fault = findPatchFault(patch, POD_MERGE_KEYS);
   if (fault !== undefined) {
     return `podTemplate.spec cannot be merged: ${fault}`.slice(0, MESSAGE_CHARS_MAX);
   }
   const base = baseTemplate(resolved).spec;
-  return brokenGuard(base, applyPatch(base, patch))?.slice(0, MESSAGE_CHARS_MAX);
+  return findForbiddenPodChange(base, applyPatch(base, patch))?.slice(0, MESSAGE_CHARS_MAX);
 }
 
 /** Applies the user's patch. The cast is safe because `validatePodPatch` ensures that the required parts remain. */
@@ -104,8 +109,8 @@ function containersOf(resolved: ResolvedSpec): Pick<PodSpec, 'initContainers' | 
     case 'ordinary':
       // Containers start in this order, and the agent takes longer to start than etcd.
       return {
-        initContainers: [pipeMaker(resolved.settings, statedForAgent(resolved))],
-        containers: [agentNextToEtcd(resolved), etcd],
+        initContainers: [pipeInitContainer(resolved.settings, configuredAgentResources(resolved))],
+        containers: [agentOrdinaryContainer(resolved), etcd],
       };
   }
 }

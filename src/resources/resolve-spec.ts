@@ -6,11 +6,11 @@ import {
   SUPPORTED_MINORS,
 } from '../model/etcd-version.ts';
 import type { Problem } from '../model/problem.ts';
-import { whyNoJobPod } from './backup/job-pod-settings.ts';
+import { validateJobPodTemplate } from './backup/job-pod-settings.ts';
 import { etcdOptionsText } from './etcd-options-text.ts';
 import { imageReferenceOf } from './image-reference.ts';
 import { objectNamesOf } from './names.ts';
-import { whyNoPod } from './pod-template.ts';
+import { validatePodPatch } from './pod-template.ts';
 import type { ClusterSource, ResolvedSpec } from './resolved-spec.ts';
 import type { ResourceSettings } from './resource-settings.ts';
 import type { ResolvedTls } from './tls-mode.ts';
@@ -56,7 +56,7 @@ export function resolveSpec(
     settings,
     tls: encryption === 'plain' ? undefined : encryption,
   };
-  const error = whyNoPod(resolved) ?? whyNoJobPod('jobPodTemplate', spec.jobPodTemplate);
+  const error = validatePodPatch(resolved) ?? validateJobPodTemplate('jobPodTemplate', spec.jobPodTemplate);
   return error === undefined
     ? resolved
     : {

@@ -35,7 +35,7 @@ export type ResourceSettings = {
 };
 
 /** The first Kubernetes minor version that supports each field. */
-export const KNOWN_SINCE = {
+export const SUPPORTED_SINCE_MINOR = {
   /** StatefulSet `persistentVolumeClaimRetentionPolicy`. It is enabled by default since 1.27. */
   claimRetention: 23,
   /** PodDisruptionBudget `unhealthyPodEvictionPolicy`. It is enabled by default since 1.27. */

@@ -6,7 +6,7 @@ import { DEFAULT_ETCD_VERSION, type EtcdVersion, formatEtcdVersion } from '../mo
  * `spec.image` contains the desired version, so a cluster that stays on its version also keeps its running image.
  * @param runningImage the etcd image in the existing Pod template
  */
-export function specOfVersion(
+export function specForVersion(
   spec: EtcdClusterSpec,
   version: EtcdVersion,
   runningImage: string | undefined,

@@ -7,7 +7,7 @@ import { freeRatioAtStart } from './maintenance/defrag-wish.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { type PodTemplate, podTemplate } from './pod-template.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
-import { KNOWN_SINCE } from './resource-settings.ts';
+import { SUPPORTED_SINCE_MINOR } from './resource-settings.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteText } from './volumes-to-delete.ts';
 
 type Retention = 'Retain' | 'Delete';
@@ -31,7 +31,7 @@ type StatefulSet = AppliedObject & {
 };
 
 /** The StatefulSet settings that each reconciliation decides. */
-export type SetWish = {
+export type StatefulSetOptions = {
   /** The number of Pods. It differs from `spec.size` while a scaling step must wait. */
   readonly replicas: number;
   /**
@@ -53,7 +53,7 @@ const TRIED_AT_ANNOTATION = 'etcd.etcd.io/tried-at';
  * `OnDelete`, because replacing a Pod safely requires knowing whether the other members are healthy and which member is
  * the leader. Without an operator, Kubernetes replaces the Pods one at a time.
  */
-export function statefulSet(resolved: ResolvedSpec, options: SetWish): StatefulSet {
+export function statefulSet(resolved: ResolvedSpec, options: StatefulSetOptions): StatefulSet {
   const { names, ownerUid } = resolved;
   return {
     apiVersion: 'apps/v1',
@@ -73,7 +73,7 @@ export function statefulSet(resolved: ResolvedSpec, options: SetWish): StatefulS
 
 function annotationsOf(
   resolved: ResolvedSpec,
-  { volumesToDelete = [], triedAt }: SetWish,
+  { volumesToDelete = [], triedAt }: StatefulSetOptions,
 ): Annotations | undefined {
   const freeRatio = freeRatioAtStart(resolved);
   const annotations = {
@@ -92,14 +92,14 @@ function annotationsOf(
  */
 function claimsOf(
   resolved: ResolvedSpec,
-  options: SetWish,
+  options: StatefulSetOptions,
 ): Pick<StatefulSet['spec'], 'volumeClaimTemplates' | 'persistentVolumeClaimRetentionPolicy'> {
   const template = claimTemplateOf(resolved);
   if (template === undefined) {
     return {};
   }
   const volumeClaimTemplates = options.claimTemplates ?? [template];
-  if (resolved.settings.kubernetesMinor < KNOWN_SINCE.claimRetention) {
+  if (resolved.settings.kubernetesMinor < SUPPORTED_SINCE_MINOR.claimRetention) {
     return { volumeClaimTemplates };
   }
   const { storage, backupBeforeDelete } = resolved.spec;

@@ -15,7 +15,7 @@ const DIRECTIVES: readonly unknown[] = ['delete', 'replace'];
 const DEPTH_MAX = 32;
 
 /** Returns why `patch` cannot be merged, such as `containers[0] has no name`, or undefined if the patch is valid. */
-export function patchFault(patch: unknown, keys: MergeKeys): string | undefined {
+export function findPatchFault(patch: unknown, keys: MergeKeys): string | undefined {
   return faultIn(patch, keys, { path: '', field: '', depth: 0 });
 }
 

@@ -1,6 +1,6 @@
 /** Whether the members of a cluster use TLS, and which CAs they trust. */
 import type { EtcdSide } from '../model/certificates.ts';
-import { asideNameOf } from './names.ts';
+import { alternateSecretName } from './names.ts';
 
 /** `both` and `prepared` are intermediate modes for enabling and disabling TLS; see ADR 0012. */
 export type TlsMode = {
@@ -59,5 +59,5 @@ export function tlsModeIn(text: string | undefined): TlsMode {
 
 /** Returns the name of the Secret that Pods in this mode mount in place of the usual name `name`. */
 export function mountedSecretOf(name: string, { aside = [] }: TlsMode): string {
-  return aside.includes(name) ? asideNameOf(name) : name;
+  return aside.includes(name) ? alternateSecretName(name) : name;
 }

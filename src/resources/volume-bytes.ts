@@ -1,4 +1,4 @@
-import { numberOf } from '../api/quantity.ts';
+import { parseQuantity } from '../api/quantity.ts';
 import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
 import type { Quantity } from '../api/types/kubernetes.ts';
 import { volumeSizeOf } from '../api/validation/storage-rules.ts';
@@ -10,7 +10,7 @@ import { LOG_AHEAD_BYTES, QUOTA_BYTES_DEFAULT, quotaFitting } from '../model/spa
  * does not change. `volumeBytes` is the current size of volumes that are still expanding: members restart with a larger
  * quota only after all volumes are large enough.
  */
-export function toldVolumeBytes(
+export function agentVolumeBytes(
   { storage, etcd, resources }: EtcdClusterSpec,
   volumeBytes?: number,
 ): number | undefined {
@@ -31,5 +31,5 @@ const MEBIBYTE = 1024 ** 2;
 
 /** Converts a quantity to bytes. An invalid quantity fails validation, so no object is ever built from it. */
 function bytesOf(quantity: Quantity): number {
-  return Math.floor(numberOf(quantity) ?? 0);
+  return Math.floor(parseQuantity(quantity) ?? 0);
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Returns a signal that aborts when `signal` aborts or after `timeoutMs`, whichever is first. */
-export function within(signal: AbortSignal, timeoutMs: number): AbortSignal {
+export function signalWithTimeout(signal: AbortSignal, timeoutMs: number): AbortSignal {
   return AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);
 }
 
@@ -21,7 +21,7 @@ const CANCELED = new DOMException('the operation was canceled', 'AbortError');
  * Runs `work` with its own signal, which aborts when `signal` aborts or `stop` is called. No listener remains on
  * `signal` afterwards.
  */
-export async function stoppable<T>(
+export async function withAbortScope<T>(
   signal: AbortSignal,
   work: (scope: AbortSignal, stop: (why?: unknown) => void) => Promise<T>,
 ): Promise<T> {

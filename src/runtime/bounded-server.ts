@@ -7,7 +7,7 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { createServer as createSecureServer, type Server as SecureServer } from 'node:https';
-import { shareFairly } from './fair-share.ts';
+import { limitConnectionsPerAddress } from './fair-share.ts';
 import type { TlsMaterial } from './tls-material.ts';
 import { trustAnchors } from './trust-anchors.ts';
 
@@ -18,7 +18,7 @@ const HEADER_BYTES_MAX = 8 * 1024;
 type ConnectionLimits = { readonly connections: number; readonly perAddress?: number };
 
 /** The timeouts for clients, in milliseconds. */
-export type Patience = {
+export type HttpServerTimeouts = {
   /** The time from the connection, or from the previous response, to the last byte of a request. */
   readonly requestMs: number;
   /** The time for which a client may stop reading a response, or stay idle after a response. */
@@ -28,7 +28,7 @@ export type Patience = {
   readonly checkMs: number;
 };
 
-const DEFAULT_TIMEOUTS: Patience = {
+const DEFAULT_TIMEOUTS: HttpServerTimeouts = {
   requestMs: 10_000,
   responseMs: 5_000,
   handshakeMs: 5_000,
@@ -39,7 +39,7 @@ const DEFAULT_TIMEOUTS: Patience = {
 export function createBoundedServer(
   limits: ConnectionLimits,
   listener: RequestListener,
-  timeouts: Patience = DEFAULT_TIMEOUTS,
+  timeouts: HttpServerTimeouts = DEFAULT_TIMEOUTS,
 ): Server {
   const server = createServer(serverOptionsOf(timeouts), listener);
   return applyLimits(server, limits, timeouts);
@@ -53,7 +53,7 @@ export function createBoundedSecureServer(
   limits: ConnectionLimits,
   material: TlsMaterial,
   listener: RequestListener,
-  timeouts: Patience = DEFAULT_TIMEOUTS,
+  timeouts: HttpServerTimeouts = DEFAULT_TIMEOUTS,
 ): SecureServer {
   const server = createSecureServer(
     {
@@ -73,10 +73,10 @@ export function createBoundedSecureServer(
  * until `setServerTlsMaterial` provides a certificate. It can listen before that, so that a port conflict is detected
  * immediately.
  */
-export function createOpenSecureServer(
+export function createBoundedServerOnlyTlsServer(
   limits: ConnectionLimits,
   listener: RequestListener,
-  timeouts: Patience = DEFAULT_TIMEOUTS,
+  timeouts: HttpServerTimeouts = DEFAULT_TIMEOUTS,
 ): SecureServer {
   const server = createSecureServer(
     { ...serverOptionsOf(timeouts), handshakeTimeout: timeouts.handshakeMs },
@@ -86,11 +86,11 @@ export function createOpenSecureServer(
 }
 
 /** Replaces the certificate and the trusted CAs of `server`. Open connections are not affected. */
-export function showTo(server: SecureServer, material: TlsMaterial): void {
+export function setServerTlsMaterial(server: SecureServer, material: TlsMaterial): void {
   server.setSecureContext(contextOf(material));
 }
 
-function serverOptionsOf({ requestMs, responseMs, checkMs }: Patience): ServerOptions {
+function serverOptionsOf({ requestMs, responseMs, checkMs }: HttpServerTimeouts): ServerOptions {
   return {
     maxHeaderSize: HEADER_BYTES_MAX,
     requestTimeout: requestMs,
@@ -103,11 +103,11 @@ function serverOptionsOf({ requestMs, responseMs, checkMs }: Patience): ServerOp
 function applyLimits<S extends Server | SecureServer>(
   server: S,
   limits: ConnectionLimits,
-  { responseMs }: Patience,
+  { responseMs }: HttpServerTimeouts,
 ): S {
   server.maxConnections = limits.connections;
   if (limits.perAddress !== undefined) {
-    shareFairly(server, limits.perAddress);
+    limitConnectionsPerAddress(server, limits.perAddress);
   }
   // Node has no timeout for a client that keeps sending requests but reads no responses. The timeout starts only when
   // the response is complete, because a status request may be a long poll.

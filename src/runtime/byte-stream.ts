@@ -2,7 +2,7 @@
 export type ByteStream = AsyncIterable<Uint8Array>;
 
 /** The size and checksum of a stream's contents. */
-export type StreamFacts = {
+export type StreamDigest = {
   readonly bytes: number;
   /** In hexadecimal. */
   readonly sha256: string;

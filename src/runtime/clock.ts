@@ -1,4 +1,4 @@
-import { pause, stoppable } from './abort.ts';
+import { pause, withAbortScope } from './abort.ts';
 
 /** The source of time and delays. Tests and the simulator provide their own implementations. */
 export type Clock = {
@@ -18,7 +18,7 @@ export const systemClock: Clock = {
   timestamp: () => new Date().toISOString(),
   pause,
   bounded: (ms, signal, work) =>
-    stoppable(signal, async (scope, stop) => {
+    withAbortScope(signal, async (scope, stop) => {
       const timer = setTimeout(() => stop(new DOMException('no answer in time', 'TimeoutError')), ms);
       try {
         return await work(scope);

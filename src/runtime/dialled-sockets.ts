@@ -22,7 +22,7 @@ const CONNECT_MS_MAX = 2_000;
  * as to the address of a deleted Pod, that socket keeps a finished process alive, and delays the discovery of a member
  * that has returned at the same address.
  */
-export function holdDialledSockets(): OutboundSockets {
+export function trackOutboundSockets(): OutboundSockets {
   const tracked = new Set<Socket>();
   let isClosed = false;
   const track = (message: unknown): void => {

@@ -4,7 +4,7 @@ import type { Server, Socket } from 'node:net';
  * Limits `server` to `perAddressMax` connections from each address, and closes further connections immediately. One
  * client then cannot lock out others, such as the kubelet's probes.
  */
-export function shareFairly(server: Server, perAddressMax: number): void {
+export function limitConnectionsPerAddress(server: Server, perAddressMax: number): void {
   const open = new Map<string, number>();
   server.prependListener('connection', (socket: Socket) => {
     const address = socket.remoteAddress ?? '';

@@ -17,7 +17,7 @@ const LOW_MEMORY_NODE_FLAGS: readonly string[] = [
  * Returns the Node flags for `program`. TypeScript sources run without lite mode, because type stripping needs
  * WebAssembly.
  */
-export function frugalNodeFlagsFor(program: string): readonly string[] {
+export function lowMemoryNodeFlagsFor(program: string): readonly string[] {
   return program.endsWith('.ts')
     ? LOW_MEMORY_NODE_FLAGS.filter((flag) => flag !== '--lite-mode')
     : LOW_MEMORY_NODE_FLAGS;
@@ -27,7 +27,7 @@ export function frugalNodeFlagsFor(program: string): readonly string[] {
  * glibc retains the memory that startup freed, unless larger allocations use mmap and are returned to the kernel. Two
  * threads are enough for a few small files.
  */
-export const FRUGAL_ENVIRONMENT: Readonly<Record<string, string>> = {
+export const LOW_MEMORY_ENVIRONMENT: Readonly<Record<string, string>> = {
   MALLOC_ARENA_MAX: '1',
   MALLOC_MMAP_THRESHOLD_: '16384',
   MALLOC_MMAP_MAX_: '100000',

@@ -4,7 +4,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { errorText } from './error-text.ts';
 
 /** Sends `request` and resolves when the response starts. Rejects if there is no response or `signal` aborts. */
-export async function answerTo(
+export async function sendHttpRequest(
   request: ClientRequest,
   body: string | undefined,
   signal: AbortSignal,
@@ -34,7 +34,7 @@ export async function readUpTo(bytesMax: number, message: IncomingMessage): Prom
  *
  * @throws Error if the body exceeds `bytesMax`
  */
-export async function readAnswer(bytesMax: number, response: IncomingMessage): Promise<string> {
+export async function readResponseText(bytesMax: number, response: IncomingMessage): Promise<string> {
   const text = await readUpTo(bytesMax, response);
   if (text === undefined) {
     throw new Error(`the response is larger than ${bytesMax} bytes`);
@@ -52,7 +52,7 @@ export function retryAfterMsOf(header: string | undefined): number | undefined {
 }
 
 /** Returns a clause that says why a request got no response. */
-export function whyUnanswered(error: unknown): string {
+export function noResponseText(error: unknown): string {
   if (error instanceof Error && error.name === 'TimeoutError') {
     return 'no answer in time';
   }

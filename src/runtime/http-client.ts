@@ -10,9 +10,9 @@ import {
 } from 'node:http';
 import { type AgentOptions, Agent as HttpsAgent, request as openSecure } from 'node:https';
 import type { LookupFunction } from 'node:net';
-import { within } from './abort.ts';
+import { signalWithTimeout } from './abort.ts';
 import { errorCode, errorText } from './error-text.ts';
-import { answerTo, readAnswer, whyUnanswered } from './http-answer.ts';
+import { sendHttpRequest, readResponseText, noResponseText } from './http-answer.ts';
 import type { TlsMaterial } from './tls-material.ts';
 import { trustAnchors } from './trust-anchors.ts';
 
@@ -29,7 +29,7 @@ type HttpRequest = {
   readonly timeoutMs: number;
 };
 
-export type HttpAnswer =
+export type HttpClientResult =
   | {
       readonly kind: 'answered';
       readonly status: number;
@@ -44,7 +44,7 @@ export type HttpAnswer =
   | { readonly kind: 'unknown'; readonly why: string };
 
 export type HttpClient = {
-  send(request: HttpRequest, signal: AbortSignal): Promise<HttpAnswer>;
+  send(request: HttpRequest, signal: AbortSignal): Promise<HttpClientResult>;
   close(): Promise<void>;
 };
 
@@ -81,7 +81,7 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
         agent: isSecure ? secure.agent() : plain,
         ...(lookup === undefined ? {} : { lookup }),
       };
-      return send(open, requestOptions, request, within(signal, request.timeoutMs));
+      return send(open, requestOptions, request, signalWithTimeout(signal, request.timeoutMs));
     },
     close: async () => {
       plain.destroy();
@@ -125,7 +125,7 @@ async function send(
   requestOptions: RequestOptions,
   request: HttpRequest,
   signal: AbortSignal,
-): Promise<HttpAnswer> {
+): Promise<HttpClientResult> {
   try {
     const { url, method = 'GET', headers = {}, body, serverName, ca } = request;
     const server = {
@@ -133,8 +133,8 @@ async function send(
       ...(ca === undefined ? {} : { ca: trustAnchors(ca) }),
     };
     const exchange = open(url, { ...requestOptions, ...server, method, headers: { ...headers }, signal });
-    const response = await answerTo(exchange, body, signal);
-    const text = await readAnswer(BODY_BYTES_MAX, response);
+    const response = await sendHttpRequest(exchange, body, signal);
+    const text = await readResponseText(BODY_BYTES_MAX, response);
     return {
       kind: 'answered',
       status: response.statusCode ?? 0,
@@ -151,7 +151,7 @@ function headerOf(response: IncomingMessage, name: string): string {
   return Array.isArray(value) ? (value[0] ?? '') : (value ?? '');
 }
 
-function failureOf(error: unknown): HttpAnswer {
+function failureOf(error: unknown): HttpClientResult {
   const code = errorCode(error);
   if (code === 'ECONNREFUSED') {
     return { kind: 'refused' };
@@ -159,5 +159,5 @@ function failureOf(error: unknown): HttpAnswer {
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') {
     return { kind: 'unresolved', why: errorText(error) };
   }
-  return { kind: 'unknown', why: whyUnanswered(error) };
+  return { kind: 'unknown', why: noResponseText(error) };
 }

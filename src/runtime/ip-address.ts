@@ -12,6 +12,6 @@ export function canonicalAddress(address: string): string {
 }
 
 /** Returns whether `address` is the IPv4 or IPv6 wildcard address. */
-export function isEveryAddress(address: string): boolean {
+export function isWildcardAddress(address: string): boolean {
   return address === '0.0.0.0' || canonicalAddress(address) === '::';
 }

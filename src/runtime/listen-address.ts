@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Server } from 'node:net';
-import { isEveryAddress } from './ip-address.ts';
+import { isWildcardAddress } from './ip-address.ts';
 
 /** The address on which a server listens. As in etcd, both `0.0.0.0` and `::` mean all IPv4 and IPv6 addresses. */
 export type ListenAddress = { readonly host: string; readonly port: number };
@@ -30,5 +30,5 @@ export function listenOptionsOf({ host, port }: ListenAddress): {
   readonly host?: string;
   readonly port: number;
 } {
-  return isEveryAddress(host) ? { port } : { host, port };
+  return isWildcardAddress(host) ? { port } : { host, port };
 }

@@ -9,13 +9,13 @@ import { errorCode } from './error-text.ts';
  *
  * @throws the system error, such as EACCES, ENOSPC, or EEXIST if a file has that name
  */
-export function makeFolder(path: string, mode: number): void {
+export function ensureDirectory(path: string, mode: number): void {
   const parent = dirname(path);
   if (isExistingDirectory(path)) {
     return;
   }
   if (parent !== path && !isExistingDirectory(parent)) {
-    makeFolder(parent, mode);
+    ensureDirectory(parent, mode);
   }
   try {
     mkdirSync(path, { mode });

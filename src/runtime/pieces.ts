@@ -1,6 +1,6 @@
 import type { ByteStream } from './byte-stream.ts';
 
-export type Piece = {
+export type StreamPart = {
   /** Valid only until the next part is requested, because the buffer is reused. */
   readonly bytes: Buffer;
   readonly index: number;
@@ -11,10 +11,10 @@ export type Piece = {
  * Splits a stream into parts of the requested sizes. The last part has the remainder, and is empty only if the stream
  * is empty.
  */
-export async function* piecesOf(
+export async function* splitStreamIntoParts(
   stream: ByteStream,
   sizeOf: (index: number) => number,
-): AsyncGenerator<Piece, void, undefined> {
+): AsyncGenerator<StreamPart, void, undefined> {
   let index = 0;
   let buffer = Buffer.allocUnsafe(sizeOf(index));
   let filled = 0;

@@ -3,7 +3,7 @@ import { Gauge, type Registry } from 'prom-client';
 /**
  * Registers the process metrics of the operator and the agents, with the standard names of Prometheus client libraries.
  */
-export function describeProcess(registers: Registry[]): void {
+export function registerProcessMetrics(registers: Registry[]): void {
   new Gauge({
     name: 'process_resident_memory_bytes',
     help: 'Resident memory of this process in bytes.',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { Answer, HashKv, MaintenanceApi } from '../../src/adapters/etcd/member-api.ts';
-import type { Performed } from '../../src/agent/act/action-result.ts';
+import type { ActionResult } from '../../src/agent/act/action-result.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
 import { Cycle } from '../../src/agent/cycle.ts';
 import { emptyHistory } from '../../src/agent/decide/remember.ts';
@@ -27,7 +27,7 @@ class RecordingWaker extends Waker {
 type Agent = ReturnType<typeof anObservedAgent>;
 type Options = {
   readonly turns: number;
-  readonly perform?: (view: MemberView, decision: Decision) => Promise<Performed>;
+  readonly perform?: (view: MemberView, decision: Decision) => Promise<ActionResult>;
   /** Changes the environment after the given iteration, counted from 1. */
   readonly after?: (runLoop: number) => void;
   readonly isLeaving?: () => boolean;
@@ -103,7 +103,7 @@ function aComparingLeader(t: TestContext) {
   const { promise, resolve } = Promise.withResolvers<Answer<HashKv>>();
   const maintenance: MaintenanceApi = { ...agent.etcd.maintenance, hashKv: () => promise };
   const comparison = new HashComparison({ maintenance, clock: agent.clock, onEnd: () => undefined });
-  const perform = async (_view: MemberView, decision: Decision): Promise<Performed> => {
+  const perform = async (_view: MemberView, decision: Decision): Promise<ActionResult> => {
     assert.ok(decision.kind === 'compare-hashes');
     comparison.start(decision.membershipKey, decision.clientUrls, t.signal);
     return { kind: 'done' };

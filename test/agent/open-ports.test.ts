@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { it } from 'node:test';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
-import { openPorts } from '../../src/agent/open-ports.ts';
+import { createAgentAdapters } from '../../src/agent/open-ports.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { NAMES } from '../support/a-member-view.ts';
 import { anAgentConfig } from '../support/an-agent-config.ts';
@@ -30,7 +30,13 @@ it('an agent dials members at the addresses from its own resolver, and closes al
     names: { ...NAMES, hostTemplate: '{fqdn}' },
     dnsServers: [nameServer],
   });
-  const ports = await openPorts(config, systemClock, createAgentMetrics(), noCertificates(), t.signal);
+  const ports = await createAgentAdapters(
+    config,
+    systemClock,
+    createAgentMetrics(),
+    noCertificates(),
+    t.signal,
+  );
   // On a busy machine, the first request may time out before it connects.
   const ask = async (): Promise<string> => {
     const { kind } = await ports.maintenance.status(`http://${NAME}:${member.port}`, t.signal);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { GateState } from '../../src/adapters/etcd/etcd-gate.ts';
-import { unlessAsked } from '../../src/agent/unless-asked.ts';
+import { abortOnEtcdRestart } from '../../src/agent/unless-asked.ts';
 
 const IDLE: GateState = { kind: 'idle' };
 const ASKED: GateState = { kind: 'asked', sinceMs: 0 };
@@ -9,7 +9,7 @@ const ASKED: GateState = { kind: 'asked', sinceMs: 0 };
 it('aborts long-running work as soon as etcd waits for its configuration', async (t) => {
   const states = [IDLE, IDLE, ASKED];
   const deps = { gate: { state: () => states.shift() ?? ASKED }, clock: { pause: async () => undefined } };
-  const result = await unlessAsked(deps, t.signal, async (scope) => {
+  const result = await abortOnEtcdRestart(deps, t.signal, async (scope) => {
     const { promise, resolve } = Promise.withResolvers<string>();
     scope.addEventListener('abort', () => resolve('aborted'));
     return promise;
@@ -28,6 +28,6 @@ it('returns the result of work that finishes, and stops polling the gate', async
   };
   const pause = (_ms: number, scope: AbortSignal): Promise<void> =>
     new Promise((resolve) => scope.addEventListener('abort', () => resolve()));
-  assert.equal(await unlessAsked({ gate, clock: { pause } }, t.signal, async () => 'done'), 'done');
+  assert.equal(await abortOnEtcdRestart({ gate, clock: { pause } }, t.signal, async () => 'done'), 'done');
   assert.equal(polls, 1);
 });

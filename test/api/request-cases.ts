@@ -5,8 +5,8 @@ import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../../src/api/types/etcd-restore.ts';
 import type { PassThrough } from '../../src/api/types/kubernetes.ts';
 import type { KindName } from '../../src/api/validation/kind-rules.ts';
-import type { Asked } from '../../src/api/validation/request-rule.ts';
-import type { Judged } from '../../src/api/validation/rule.ts';
+import type { AdmissionInput } from '../../src/api/validation/request-rule.ts';
+import type { RuleSubject } from '../../src/api/validation/rule.ts';
 import { NAMESPACE } from './rule-case.ts';
 
 /** A request and the rule that it violates, which is `undefined` for a valid request. */
@@ -16,7 +16,7 @@ export type RequestCase = {
   readonly breaks: string | undefined;
   /** Whether the request sets only the size, as `kubectl scale` does. */
   readonly isScale?: boolean;
-  readonly request: Asked<EtcdClusterSpec | EtcdBackupSpec | EtcdRestoreSpec>;
+  readonly request: AdmissionInput<EtcdClusterSpec | EtcdBackupSpec | EtcdRestoreSpec>;
 };
 
 const inNamespace = (name: string): string => `${NAMESPACE}.${name}`;
@@ -157,8 +157,8 @@ export const REQUEST_CASES: readonly RequestCase[] = [
 ];
 
 type Step = readonly [
-  next: Judged<EtcdClusterSpec> | undefined,
-  before: Judged<EtcdClusterSpec> | undefined,
+  next: RuleSubject<EtcdClusterSpec> | undefined,
+  before: RuleSubject<EtcdClusterSpec> | undefined,
   title: string,
   isInvalid: boolean,
 ];
@@ -241,10 +241,10 @@ function namespaceCases(
   ];
 }
 
-function cluster(spec: EtcdClusterSpec): Judged<EtcdClusterSpec> {
+function cluster(spec: EtcdClusterSpec): RuleSubject<EtcdClusterSpec> {
   return { metadata: { name: 'demo', namespace: NAMESPACE }, spec };
 }
 
-function annotated(annotations: Readonly<Record<string, string>>): Judged<EtcdClusterSpec> {
+function annotated(annotations: Readonly<Record<string, string>>): RuleSubject<EtcdClusterSpec> {
   return { metadata: { name: 'demo', namespace: NAMESPACE, annotations }, spec: {} };
 }

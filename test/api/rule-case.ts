@@ -1,19 +1,19 @@
-import type { Judged } from '../../src/api/validation/rule.ts';
+import type { RuleSubject } from '../../src/api/validation/rule.ts';
 
 /** An object and the rule that it violates, which is `undefined` for a valid object. */
 export type RuleCase<Spec> = {
   /** What distinguishes this case, as the end of a sentence. */
   readonly title: string;
   readonly breaks: string | undefined;
-  readonly object: Judged<Spec>;
+  readonly object: RuleSubject<Spec>;
 };
 
 /** An update and the rule that it violates, which is `undefined` for a valid update. */
 export type TransitionCase<Spec> = {
   readonly title: string;
   readonly breaks: string | undefined;
-  readonly before: Judged<Spec>;
-  readonly next: Judged<Spec>;
+  readonly before: RuleSubject<Spec>;
+  readonly next: RuleSubject<Spec>;
 };
 
 /** Returns cases that violate the rule `name`, and similar cases that are valid. */
@@ -65,6 +65,6 @@ export function namesOf<Spec>(
 /** The namespace of the objects in all cases. */
 export const NAMESPACE = 'rules';
 
-function anObject<Spec>(spec: Spec): Judged<Spec> {
+function anObject<Spec>(spec: Spec): RuleSubject<Spec> {
   return { metadata: { name: 'demo', namespace: NAMESPACE }, spec };
 }

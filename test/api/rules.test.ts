@@ -3,9 +3,18 @@ import { describe, it } from 'node:test';
 import { BACKUP_RULES, BACKUP_TRANSITIONS } from '../../src/api/validation/backup-rules.ts';
 import { CLUSTER_RULES, CLUSTER_TRANSITIONS } from '../../src/api/validation/cluster-rules.ts';
 import { KIND_RULES } from '../../src/api/validation/kind-rules.ts';
-import { type KindRules, refusalOf, refusalOfScale } from '../../src/api/validation/request-rule.ts';
+import {
+  type KindRules,
+  validateRequest,
+  validateScaleRequest,
+} from '../../src/api/validation/request-rule.ts';
 import { RESTORE_RULES, RESTORE_TRANSITIONS } from '../../src/api/validation/restore-rules.ts';
-import { brokenRule, brokenTransition, type Rule, type Transition } from '../../src/api/validation/rule.ts';
+import {
+  findViolatedRule,
+  findViolatedTransition,
+  type Rule,
+  type Transition,
+} from '../../src/api/validation/rule.ts';
 import { isClientTlsOn, isPeerTlsOn } from '../../src/api/validation/security-rules.ts';
 import { BACKUP_CASES, BACKUP_CHANGES } from './backup-cases.ts';
 import { CLUSTER_CASES, CLUSTER_CHANGES } from './cluster-cases.ts';
@@ -29,7 +38,7 @@ function describeRules<Spec>(
       it(`${breaks === undefined ? 'accept' : `reject with ${breaks}:`} ${title}`, () => {
         const violated = rules.filter((rule) => !rule.isSatisfied(object)).map(({ name }) => name);
         assert.deepEqual(violated, breaks === undefined ? [] : [breaks]);
-        assert.equal(brokenRule(rules, object)?.name, breaks);
+        assert.equal(findViolatedRule(rules, object)?.name, breaks);
       });
     }
 
@@ -39,7 +48,7 @@ function describeRules<Spec>(
           .filter((rule) => !rule.isSatisfied(next, before))
           .map(({ name }) => name);
         assert.deepEqual(violated, breaks === undefined ? [] : [breaks]);
-        assert.equal(brokenTransition(transitions, next, before)?.name, breaks);
+        assert.equal(findViolatedTransition(transitions, next, before)?.name, breaks);
       });
     }
 
@@ -79,7 +88,7 @@ describe('the admission request rules', () => {
   for (const { title, kind, breaks, isScale, request } of REQUEST_CASES) {
     it(`${breaks === undefined ? 'accept' : `reject with ${breaks}:`} ${title}`, () => {
       const rules = KIND_RULES[kind] as KindRules<unknown>;
-      const refusal = isScale ? refusalOfScale(rules, request) : refusalOf(rules, request);
+      const refusal = isScale ? validateScaleRequest(rules, request) : validateRequest(rules, request);
       assert.equal(refusal?.name, breaks);
     });
   }
@@ -99,7 +108,8 @@ describe('an invalid object that predates a rule', () => {
     spec: { size, pause },
   });
   const violatedRule = (next: number, before: number) =>
-    refusalOf(KIND_RULES.EtcdCluster, { next: even(next, true), before: even(before), limits: {} })?.name;
+    validateRequest(KIND_RULES.EtcdCluster, { next: even(next, true), before: even(before), limits: {} })
+      ?.name;
 
   it('can be updated or fixed, but not changed to another invalid value', () => {
     assert.deepEqual(
@@ -114,7 +124,7 @@ describe('an invalid object that predates a rule', () => {
       spec: { size: members, storage: { size }, etcd: { quotaBackendBytes } },
     });
     const violatedRule = (next: ReturnType<typeof small>) =>
-      refusalOf(KIND_RULES.EtcdCluster, { next, before: small('256Mi', '100Mi'), limits: {} })?.name;
+      validateRequest(KIND_RULES.EtcdCluster, { next, before: small('256Mi', '100Mi'), limits: {} })?.name;
     assert.equal(violatedRule(small('256Mi', '100Mi', 5)), undefined);
     assert.equal(violatedRule(small('300Mi', '100Mi')), undefined);
     assert.equal(violatedRule(small('256Mi', '101Mi')), 'quota-stays-fitting');
@@ -127,7 +137,7 @@ describe('a cross-namespace reference', () => {
   it('is rejected in a backup', () => {
     const spec = { clusterName: 'demo', storageType: 'S3', s3: { bucket: 'backups' } } as const;
     const violatedRule = (clusterNamespace: string) =>
-      brokenRule(BACKUP_RULES, { metadata, spec: { ...spec, clusterNamespace } })?.name;
+      findViolatedRule(BACKUP_RULES, { metadata, spec: { ...spec, clusterNamespace } })?.name;
     assert.equal(violatedRule('there'), 'same-namespace');
     assert.equal(violatedRule('here'), undefined);
   });
@@ -135,7 +145,7 @@ describe('a cross-namespace reference', () => {
   it('is rejected in a restore', () => {
     const spec = { clusterName: 'demo', backupName: 'nightly' };
     const violatedRule = (backupNamespace: string) =>
-      brokenRule(RESTORE_RULES, { metadata, spec: { ...spec, backupNamespace } })?.name;
+      findViolatedRule(RESTORE_RULES, { metadata, spec: { ...spec, backupNamespace } })?.name;
     assert.equal(violatedRule('there'), 'same-namespace');
     assert.equal(violatedRule('here'), undefined);
   });

@@ -9,8 +9,8 @@ import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
 import { folderOf, snapshotNameOf } from '../../src/catalog/backup-names.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import type { BuildDataDeps } from '../../src/jobs/restore/build-data.ts';
-import { buildPicked } from '../../src/jobs/restore/build-picked.ts';
-import { spawnedEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-picked.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { type Fault, type SeenRequest, startFaultyProxy } from '../support/faulty-http-proxy.ts';
@@ -114,6 +114,12 @@ async function restore(store: BackupStore, tools: Pick<BuildDataDeps, 'etcdutl' 
     token: 'restored',
     bumpsRevision: true,
   };
-  const deps = { store, key: undefined, ...tools, etcd: spawnedEtcd('unused') };
-  await buildPicked(deps, { kind: 'newest', folder: folderOf(NAMED) }, wish, join(place, 'work'), SIGNAL);
+  const deps = { store, key: undefined, ...tools, etcd: createPrivateEtcd('unused') };
+  await buildSelectedData(
+    deps,
+    { kind: 'newest', folder: folderOf(NAMED) },
+    wish,
+    join(place, 'work'),
+    SIGNAL,
+  );
 }

@@ -11,8 +11,8 @@ import { perform } from '../../src/agent/act/perform.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
 import { type AgentConfig, readAgentConfig } from '../../src/agent/config.ts';
 import { RULES } from '../../src/agent/decide/rules.ts';
-import { CertificateKeeper } from '../../src/operator/tls/certificate-keeper.ts';
-import type { Kept } from '../../src/operator/tls/certificate-request.ts';
+import { CertificateReconciler } from '../../src/operator/tls/certificate-keeper.ts';
+import type { ReconciledCertificates } from '../../src/operator/tls/certificate-request.ts';
 import { dataIn } from '../../src/operator/tls/secret-contents.ts';
 import { agentEnvironment } from '../../src/resources/agent-environment.ts';
 import { selectorLabelsOf } from '../../src/resources/labels.ts';
@@ -79,9 +79,12 @@ export async function aSecuredMember(t: TestContext, version: string): Promise<S
 /** The Secrets of a cluster, as the operator keeps them, and what members are made to trust. */
 export async function issuedSecrets(
   signal: AbortSignal,
-): Promise<{ readonly secrets: (name: string) => LiveObject | undefined; readonly trust: Kept['trust'] }> {
+): Promise<{
+  readonly secrets: (name: string) => LiveObject | undefined;
+  readonly trust: ReconciledCertificates['trust'];
+}> {
   const records = fakeRecords();
-  const keeper = new CertificateKeeper({
+  const keeper = new CertificateReconciler({
     secrets: records,
     writer: nobodyApplies,
     issuer: lazyIssuer,

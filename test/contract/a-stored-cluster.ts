@@ -9,7 +9,7 @@ import { createEtcd3SnapshotApi } from '../../src/adapters/etcd/etcd3-snapshot-a
 import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
 import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
 import type { BackupManifest } from '../../src/catalog/manifest.ts';
-import { recordCluster } from '../../src/jobs/archive/record-cluster.ts';
+import { archiveCluster } from '../../src/jobs/archive/record-cluster.ts';
 import type { BackupKey } from '../../src/jobs/format/key.ts';
 import { seededBytes } from '../support/test-seed.ts';
 
@@ -79,7 +79,7 @@ export function archiveOf(clients: Clients, url: string, packing: Packing, signa
   const follows = Promise.withResolvers<void>();
   let last = 0n;
   let onStored = (): void => {};
-  const recording = recordCluster(
+  const recording = archiveCluster(
     {
       ...apisOf(clients),
       ...packing,

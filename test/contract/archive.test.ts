@@ -14,12 +14,12 @@ import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
 import { createFolderStore } from '../../src/adapters/storage/folder-store.ts';
 import { snapshotNameOf } from '../../src/catalog/backup-names.ts';
 import type { Segment } from '../../src/catalog/segment-names.ts';
-import type { ArchiveNews } from '../../src/jobs/archive/record-changes.ts';
-import { recordCluster } from '../../src/jobs/archive/record-cluster.ts';
+import type { ArchiveNotification } from '../../src/jobs/archive/record-changes.ts';
+import { archiveCluster } from '../../src/jobs/archive/record-cluster.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import { parseBackupKey } from '../../src/jobs/format/key.ts';
-import { buildPicked } from '../../src/jobs/restore/build-picked.ts';
-import { spawnedEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-picked.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd, installedHasher } from '../support/installed-etcd.ts';
@@ -89,7 +89,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       key: KEY,
       etcdutl,
       hasher: await installedHasher(t.signal),
-      etcd: spawnedEtcd(await installedEtcd(version, t.signal)),
+      etcd: createPrivateEtcd(await installedEtcd(version, t.signal)),
       batchBytes: PIECE_BYTES,
     };
     const wishes = [
@@ -99,7 +99,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     for (const [index, [wish, expected]] of wishes.entries()) {
       const dataDirectory = join(folder, `restored-${index}`);
       const peerUrl = `http://${addresses.of(1)}:2380`;
-      const built = await buildPicked(
+      const built = await buildSelectedData(
         deps,
         { kind: 'newest', folder: 'team/demo/', ...wish },
         {
@@ -144,8 +144,8 @@ function record(t: TestContext, { url, clients, maintenance, store, key }: Recor
   const stop = new AbortController();
   t.after(() => stop.abort());
   let last: Segment | undefined;
-  const waiting = new Set<(news: ArchiveNews) => void>();
-  const recording = recordCluster(
+  const waiting = new Set<(news: ArchiveNotification) => void>();
+  const recording = archiveCluster(
     {
       ...apisOf(clients, maintenance),
       changes: createEtcd3ChangesApi(clients),
@@ -167,9 +167,9 @@ function record(t: TestContext, { url, clients, maintenance, store, key }: Recor
   return {
     stored: () => last?.last ?? 0n,
     lastSeenAtMs: () => last?.lastSeenAtMs ?? 0,
-    until: async (isIt: (news: ArchiveNews) => boolean): Promise<void> => {
+    until: async (isIt: (news: ArchiveNotification) => boolean): Promise<void> => {
       const { promise, resolve } = Promise.withResolvers<void>();
-      const hear = (news: ArchiveNews): void => (isIt(news) ? resolve() : undefined);
+      const hear = (news: ArchiveNotification): void => (isIt(news) ? resolve() : undefined);
       waiting.add(hear);
       await promise;
       waiting.delete(hear);

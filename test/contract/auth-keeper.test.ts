@@ -7,7 +7,7 @@ import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
 import { openAuthClient } from '../../src/adapters/etcd/lazy-auth-door.ts';
 import { type AuthChange, ROOT } from '../../src/model/etcd-auth.ts';
 import { clientUrlOf } from '../../src/model/naming.ts';
-import { AuthKeeper, type AuthOf } from '../../src/operator/auth/auth-keeper.ts';
+import { AuthReconciler, type AuthReconcileRequest } from '../../src/operator/auth/auth-keeper.ts';
 import { objectNamesOf } from '../../src/resources/names.ts';
 import { fakeRecords } from '../adapters/controller-runtime/election/fake-records.ts';
 import { textOf } from '../support/fake-auth-api.ts';
@@ -38,8 +38,8 @@ for (const version of TRIED_ETCD_VERSIONS) {
         });
       putPassword('secret');
       let nowMs = Date.now();
-      const keeper = new AuthKeeper({ secrets: records, open: openAuthClient, nowMs: () => nowMs });
-      const declared: AuthOf = {
+      const keeper = new AuthReconciler({ secrets: records, open: openAuthClient, nowMs: () => nowMs });
+      const declared: AuthReconcileRequest = {
         key: 'shop/demo',
         namespace: 'shop',
         names: objectNamesOf('demo'),

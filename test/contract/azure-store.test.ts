@@ -9,8 +9,8 @@ import { describe, it, type TestContext } from 'node:test';
 import { ContainerSASPermissions, generateBlobSASQueryParameters } from '@azure/storage-blob';
 import { createAzureStore } from '../../src/adapters/storage/azure-store.ts';
 import type { AzureSettings } from '../../src/adapters/storage/store-settings.ts';
-import { aStoreFolder } from '../adapters/storage/a-store-folder.ts';
-import { assertRoundTrip, itIsAStore } from '../adapters/storage/store-contract.ts';
+import { aStoreDirectory } from '../adapters/storage/a-store-folder.ts';
+import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/storage/store-contract.ts';
 import { inChunks } from '../jobs/some-bytes.ts';
 import { AZURE_OWNER, startAzureServer, trustedCertificate } from './azure-server.ts';
 import { behindProxy, setEnvironment, xmlError } from './server-process.ts';
@@ -64,7 +64,7 @@ async function startTokenEndpoint(t: TestContext, accepted: string): Promise<str
 }
 
 describe('a container of Azure', () => {
-  itIsAStore(async (t) => createAzureStore(await startAzureServer(t)));
+  itSatisfiesStoreContract(async (t) => createAzureStore(await startAzureServer(t)));
 
   it('reports a missing container and a wrong key', async (t) => {
     const right = await startAzureServer(t);
@@ -93,7 +93,7 @@ describe('a container of Azure', () => {
 
   it('works with workload identity, and does not try another identity if the token is rejected', async (t) => {
     const settings = { ...(await startAzureServer(t, 'https')), accountKey: undefined };
-    const tokenFile = join(aStoreFolder(), 'token');
+    const tokenFile = join(aStoreDirectory(), 'token');
     setEnvironment(t, {
       AZURE_AUTHORITY_HOST: await startTokenEndpoint(t, 'token-of-the-pod'),
       AZURE_FEDERATED_TOKEN_FILE: tokenFile,

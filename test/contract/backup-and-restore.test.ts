@@ -16,7 +16,7 @@ import { formatManifest } from '../../src/catalog/manifest.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import { parseBackupKey } from '../../src/jobs/format/key.ts';
 import { buildData } from '../../src/jobs/restore/build-data.ts';
-import { proveBackup } from '../../src/jobs/verify/prove-backup.ts';
+import { verifyBackup } from '../../src/jobs/verify/prove-backup.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { startEtcd } from '../support/etcd-process.ts';
@@ -148,13 +148,13 @@ for (const version of TRIED_ETCD_VERSIONS) {
     const programs = { etcdutl, etcd: join(dirname(etcdutl), 'etcd') };
     const deps = { store, key: undefined, programs, clock: systemClock };
     const pick = { kind: 'named', name: manifest.stored.name } as const;
-    await proveBackup(deps, pick, version, join(folder, 'drill'), t.signal);
+    await verifyBackup(deps, pick, version, join(folder, 'drill'), t.signal);
     const { hash } = manifest.etcd;
     assert.ok(hash !== null);
     const wrong = { ...manifest, etcd: { ...manifest.etcd, hash: { ...hash, value: hash.value + 1 } } };
     writeFileSync(join(folder, 'store', manifest.stored.name.replace(/db$/, 'json')), formatManifest(wrong));
     await assert.rejects(
-      proveBackup(deps, pick, version, join(folder, 'wrong'), t.signal),
+      verifyBackup(deps, pick, version, join(folder, 'wrong'), t.signal),
       /holds|serves other keys/,
     );
   });

@@ -6,18 +6,18 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { newBareCluster } from '../../bench/local/bare-cluster.ts';
 import { bareFlagsOf } from '../../bench/local/bare-etcd.ts';
-import { formSeeded, untilWritten } from '../../bench/local/bare-forming.ts';
+import { formSeeded, waitForFirstWrite } from '../../bench/local/bare-forming.ts';
 import { openBareTestCluster } from '../../bench/local/bare-test-cluster.ts';
-import type { BenchGround } from '../../bench/local/bench-ground.ts';
-import { leaderAmong, seatLeader } from '../../bench/local/seat-leader.ts';
-import { untilListed } from '../../bench/local/until-listed.ts';
+import type { LocalBenchConfig } from '../../bench/local/bench-ground.ts';
+import { waitForLeaderAmong, makeMemberLeader } from '../../bench/local/seat-leader.ts';
+import { waitForDesiredMemberList } from '../../bench/local/until-listed.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../src/model/etcd-version.ts';
 import { isInstallProblem } from '../../src/playground/install/etcd-binaries.ts';
 import { findEtcd } from '../../src/playground/install/find-etcd.ts';
 import { installDeps } from '../../src/playground/install/install-deps.ts';
 import { NAMES } from '../support/a-member-view.ts';
 
-async function aGround(t: TestContext, maxLearners = 8): Promise<BenchGround> {
+async function aGround(t: TestContext, maxLearners = 8): Promise<LocalBenchConfig> {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const version = parseEtcdVersion(DEFAULT_ETCD_VERSION);
@@ -47,22 +47,22 @@ test('grows, rolls, replaces a member and shrinks, with the leader where it is w
   const grown = await during(() => cluster.scale(3, t.signal), t.signal);
   assert.ok(grown.value.ms > 0 && grown.gapMs > 0);
   await during(() => cluster.roll(t.signal), t.signal);
-  await seatLeader(cluster, [0, 1, 2], 2, t.signal);
-  assert.equal(await leaderAmong(cluster, [0, 1, 2], t.signal), 2);
+  await makeMemberLeader(cluster, [0, 1, 2], 2, t.signal);
+  assert.equal(await waitForLeaderAmong(cluster, [0, 1, 2], t.signal), 2);
   await during(() => cluster.loseDisk(1, t.signal), t.signal);
   await during(() => cluster.scale(1, t.signal), t.signal);
   await cluster.untilQuiet(t.signal);
-  assert.equal(await leaderAmong(cluster, [0], t.signal), 0);
+  assert.equal(await waitForLeaderAmong(cluster, [0], t.signal), 0);
 });
 
 test('forms by a seed and joins, one at a time where only one learner may be', async (t) => {
   const cluster = await newBareCluster(await aGround(t, 1));
   t.after(() => cluster.close());
   await formSeeded(cluster, 2, t.signal);
-  await untilWritten(cluster, t.signal);
+  await waitForFirstWrite(cluster, t.signal);
   const { access, names } = cluster;
   const wanted = { size: 2, without: null };
-  await untilListed(access, names, wanted, 1, () => () => Promise.resolve(), t.signal);
+  await waitForDesiredMemberList(access, names, wanted, 1, () => () => Promise.resolve(), t.signal);
 });
 
 test('tells etcd how many learners it may have only where it knows that flag', () => {

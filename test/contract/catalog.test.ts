@@ -9,9 +9,9 @@ import { folderOf } from '../../src/catalog/backup-names.ts';
 import { readCatalog } from '../../src/catalog/read-catalog.ts';
 import { takeCatalogedBackup } from '../../src/jobs/backup/take-cataloged-backup.ts';
 import type { BackupKey } from '../../src/jobs/format/key.ts';
-import { proveBackup } from '../../src/jobs/verify/prove-backup.ts';
+import { verifyBackup } from '../../src/jobs/verify/prove-backup.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
-import { aStoreFolder } from '../adapters/storage/a-store-folder.ts';
+import { aStoreDirectory } from '../adapters/storage/a-store-folder.ts';
 import { aKey } from '../jobs/support/backup-world.ts';
 import { etcdutlOf, installedEtcd } from '../support/installed-etcd.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
@@ -22,7 +22,7 @@ import { setEnvironment } from './server-process.ts';
 for (const version of TRIED_ETCD_VERSIONS) {
   const open = async (t: TestContext) => {
     const member = await startLoneMember(t, version);
-    const store = createFolderStore(aStoreFolder());
+    const store = createFolderStore(aStoreDirectory());
     const packing = (key?: BackupKey) => ({ store, key, compression: 'none' as const });
     return {
       ...member,
@@ -111,11 +111,11 @@ for (const version of TRIED_ETCD_VERSIONS) {
         etcdutl: await etcdutlOf(version, t.signal),
       };
       const prove = () =>
-        proveBackup(
+        verifyBackup(
           { store, key: undefined, programs, clock: systemClock },
           { kind: 'newest', folder: folderOf(NAMED) },
           version,
-          aStoreFolder(),
+          aStoreDirectory(),
           t.signal,
         );
       assert.equal((await prove()).revision, 3n);

@@ -2,7 +2,7 @@ import type { TestContext } from 'node:test';
 import { createHttpClusterApi } from '../../src/agent/kubernetes/http-cluster-api.ts';
 import { formatFormationRecord } from '../../src/model/formation-record.ts';
 import type { ApiFault } from '../../src/playground/local/api-fault.ts';
-import { startApiStandIn } from '../../src/playground/local/api-stand-in.ts';
+import { startFakeApiServer } from '../../src/playground/local/api-stand-in.ts';
 import {
   addPod,
   createApiState,
@@ -36,7 +36,7 @@ clusterApiContract('the agent’s HTTP calls', async (t: TestContext): Promise<C
     putConfigMap(createApiState(birth), { name: RECORD, uid: 'map-1', data }, NOW_MS),
     () => undefined,
   );
-  const standIn = await startApiStandIn({ store, address: '127.0.0.1', port: 0 });
+  const standIn = await startFakeApiServer({ store, address: '127.0.0.1', port: 0 });
   const http = createHttpClient();
   t.after(async () => {
     await Promise.all([http.close(), standIn.close()]);

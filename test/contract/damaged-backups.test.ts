@@ -18,8 +18,8 @@ import { createFolderStore } from '../../src/adapters/storage/folder-store.ts';
 import { folderOf } from '../../src/catalog/backup-names.ts';
 import { formatManifest, parseManifest } from '../../src/catalog/manifest.ts';
 import { type BackupKey, parseBackupKey } from '../../src/jobs/format/key.ts';
-import { buildPicked } from '../../src/jobs/restore/build-picked.ts';
-import { spawnedEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-picked.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { createPrng } from '../simulation/prng.ts';
 import { versionOf } from '../support/a-render-input.ts';
@@ -167,8 +167,8 @@ function workIn(trial: string): readonly string[] {
 function restore(trial: string, { isAtRevision, key, version = versionOf(VERSION) }: Wish) {
   const { etcd, ...tools } = programs;
   const place = join(trial, 'store');
-  return buildPicked(
-    { store: createFolderStore(place), key, ...tools, etcd: spawnedEtcd(etcd) },
+  return buildSelectedData(
+    { store: createFolderStore(place), key, ...tools, etcd: createPrivateEtcd(etcd) },
     isAtRevision === true
       ? { kind: 'newest', folder: folderOf(NAMED), untilRevision: Number(endRevision) }
       : { kind: 'named', name: relative(place, filesIn(place).manifest) },

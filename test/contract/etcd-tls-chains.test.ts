@@ -1,11 +1,11 @@
-/** Which certificates etcd takes from whom, where CAs were signed by others: what `leadsTo` says, and our own clients. */
+/** Which certificates etcd takes from whom, where CAs were signed by others: what `chainsTo` says, and our own clients. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
 import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import type { KeyPair } from '../../src/adapters/pki/certificate.ts';
-import { leadsTo, validCertificatesIn } from '../../src/adapters/pki/read-certificate.ts';
+import { chainsTo, validCertificatesIn } from '../../src/adapters/pki/read-certificate.ts';
 import { maxLearnersOf } from '../../src/model/etcd-version.ts';
 import { clientUrlOf, hostOf, peerUrlOf } from '../../src/model/naming.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
@@ -79,7 +79,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
         const shown = { certificate: certificate + brought, key, ca: trusted };
         assert.deepEqual(await answersOf(t, cluster, shown), isTaken ? TAKEN : REFUSED);
         const trustedNow = validCertificatesIn(trusted, Date.now());
-        assert.equal(leadsTo(leaf.certificate + brought, trustedNow), isTaken);
+        assert.equal(chainsTo(leaf.certificate + brought, trustedNow), isTaken);
       });
     }
 
@@ -91,7 +91,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       await cluster.putTrust(pair.certificate);
       await cluster.start(0, { kind: 'seed', token: 'chains', maxLearners });
       assert.deepEqual(await answersOf(t, cluster, { ...pair, ca: pair.certificate }), TAKEN);
-      assert.ok(leadsTo(pair.certificate, pair.certificate));
+      assert.ok(chainsTo(pair.certificate, pair.certificate));
     });
   });
 }

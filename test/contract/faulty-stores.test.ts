@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { S3Client } from '@aws-sdk/client-s3';
 import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
-import { multipartUploads } from '../../src/adapters/storage/multipart-uploads.ts';
+import { listMultipartUploads } from '../../src/adapters/storage/multipart-uploads.ts';
 import { createS3Store } from '../../src/adapters/storage/s3-store.ts';
 import { StoreError, type StoreErrorCode } from '../../src/adapters/storage/store-error.ts';
 import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
@@ -153,7 +153,7 @@ async function manifestsIn(store: BackupStore): Promise<number> {
 async function uploadsIn({ bucket, path, endpoint = '', credentials }: S3Settings): Promise<number> {
   assert.ok(credentials !== undefined);
   const client = new S3Client({ region: 'us-east-1', endpoint, credentials, forcePathStyle: true });
-  const uploads = await Array.fromAsync(multipartUploads(client, bucket, path, SIGNAL));
+  const uploads = await Array.fromAsync(listMultipartUploads(client, bucket, path, SIGNAL));
   client.destroy();
   return uploads.length;
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createGcsStore } from '../../src/adapters/storage/gcs-store.ts';
-import { assertRoundTrip, itIsAStore } from '../adapters/storage/store-contract.ts';
+import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/storage/store-contract.ts';
 import type { SeenRequest } from '../support/faulty-http-proxy.ts';
 import { GCS_TOKEN, startGcsServer } from './gcs-server.ts';
 import { behindProxy } from './server-process.ts';
@@ -9,7 +9,7 @@ import { behindProxy } from './server-process.ts';
 const NEVER = new AbortController().signal;
 
 describe('a bucket of Google Cloud Storage', () => {
-  itIsAStore(async (t) => createGcsStore(await startGcsServer(t)));
+  itSatisfiesStoreContract(async (t) => createGcsStore(await startGcsServer(t)));
 
   it('reports a wrong endpoint and a missing bucket', async (t) => {
     const right = await startGcsServer(t);

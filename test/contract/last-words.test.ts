@@ -4,7 +4,7 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
-import { saysDamaged, saysTooOld } from '../../src/agent/decide/data/last-words.ts';
+import { indicatesDamagedData, indicatesEtcdTooOld } from '../../src/agent/decide/data/last-words.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { temporaryFolder } from '../support/local-cluster-kit.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
@@ -38,11 +38,11 @@ for (const version of TRIED_ETCD_VERSIONS) {
       cpSync(data, copy, { recursive: true });
       harm(copy);
       const words = await lastWords(t, version, copy);
-      assert.ok(saysDamaged(words), what);
-      assert.ok(saysDamaged(words.slice(LONGER_BYTES)), `${what}, with a longer stack`);
+      assert.ok(indicatesDamagedData(words), what);
+      assert.ok(indicatesDamagedData(words.slice(LONGER_BYTES)), `${what}, with a longer stack`);
     }
     const ofOption = await lastWords(t, version, data, { 'heartbeat-interval': 5_000 });
-    assert.ok(!saysDamaged(ofOption) && !saysTooOld(ofOption), ofOption);
+    assert.ok(!indicatesDamagedData(ofOption) && !indicatesEtcdTooOld(ofOption), ofOption);
   });
 }
 
@@ -52,7 +52,7 @@ for (const [older, newer] of [
 ] as const) {
   test(`etcd ${older} says that ${newer} wrote its data, and does not call that damaged`, async (t) => {
     const words = await lastWords(t, older, await someData(t, newer));
-    assert.ok(saysTooOld(words) && !saysDamaged(words), words);
+    assert.ok(indicatesEtcdTooOld(words) && !indicatesDamagedData(words), words);
   });
 }
 

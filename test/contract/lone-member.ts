@@ -5,11 +5,11 @@ import { cpSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { folderOf } from '../../src/catalog/backup-names.ts';
-import { buildPicked } from '../../src/jobs/restore/build-picked.ts';
-import { spawnedEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-picked.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import type { BackupPick } from '../../src/resources/restore/restore-order.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
-import { aStoreFolder } from '../adapters/storage/a-store-folder.ts';
+import { aStoreDirectory } from '../adapters/storage/a-store-folder.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd, installedHasher } from '../support/installed-etcd.ts';
@@ -19,7 +19,7 @@ import { apisOf, NAMED, openClients } from './a-stored-cluster.ts';
 
 export async function startLoneMember(t: TestContext, version: string) {
   const addresses = await claimLoopbackAddresses();
-  const dataDirectory = join(aStoreFolder(), 'data');
+  const dataDirectory = join(aStoreDirectory(), 'data');
   const start = () => startEtcd({ version, address: addresses.of(0), dataDirectory, signal: t.signal });
   const clients = openClients();
   let etcd = await start();
@@ -72,12 +72,12 @@ export async function restoredKeys(
   pick: Partial<Extract<BackupPick, { kind: 'newest' }>> = {},
 ): Promise<string> {
   await using addresses = await claimLoopbackAddresses();
-  const [folder, address, { signal }] = [aStoreFolder(), addresses.of(0), t];
+  const [folder, address, { signal }] = [aStoreDirectory(), addresses.of(0), t];
   const dataDirectory = join(folder, 'data');
   const tools = {
     etcdutl: await etcdutlOf(version, signal),
     hasher: await installedHasher(signal),
-    etcd: spawnedEtcd(await installedEtcd(version, signal)),
+    etcd: createPrivateEtcd(await installedEtcd(version, signal)),
   };
   const options = {
     version: versionOf(version),
@@ -87,7 +87,7 @@ export async function restoredKeys(
     token: 'restored',
     bumpsRevision: true,
   };
-  await buildPicked(
+  await buildSelectedData(
     { ...source, ...tools },
     { kind: 'newest', folder: folderOf(NAMED), ...pick },
     options,

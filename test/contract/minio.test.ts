@@ -10,7 +10,7 @@ import { ensureMinio } from '../../scripts/tools/ensure-conda-tool.ts';
 import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
 import { createS3Store } from '../../src/adapters/storage/s3-store.ts';
 import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
-import { assertRoundTrip, itIsAStore } from '../adapters/storage/store-contract.ts';
+import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/storage/store-contract.ts';
 import { allOf, inChunks } from '../jobs/some-bytes.ts';
 import { BackupWorld } from '../jobs/support/backup-world.ts';
 import { seededBytes } from '../support/test-seed.ts';
@@ -88,7 +88,7 @@ async function backUpAndPrune(store: BackupStore, before = async (_oldest: strin
 }
 
 describe('MinIO with exactly the documented policy', () => {
-  itIsAStore(async (t) => (await startMinio(t)).open());
+  itSatisfiesStoreContract(async (t) => (await startMinio(t)).open());
 
   it('takes, prunes and restores backups', async (t) => {
     const { world, refused, revisions } = await backUpAndPrune((await startMinio(t)).open());

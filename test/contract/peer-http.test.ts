@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createBootStatusApi } from '../../src/adapters/etcd/boot-status.ts';
-import { createEtcdPaceApi } from '../../src/adapters/etcd/etcd-pace.ts';
+import { createEtcdPerformanceApi } from '../../src/adapters/etcd/etcd-pace.ts';
 import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import { versionOf } from '../support/a-render-input.ts';
@@ -28,7 +28,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.deepEqual(await peers.contact(etcd.peerUrl(1), t.signal), { kind: 'refuses' });
       assert.deepEqual(await peers.clusterVersion(etcd.peerUrl(0), t.signal), { major, minor, patch: 0 });
       assert.equal(await peers.clusterVersion(etcd.peerUrl(1), t.signal), undefined);
-      const pace = await createEtcdPaceApi(http, etcd.process(0).metricsUrl).read(t.signal);
+      const pace = await createEtcdPerformanceApi(http, etcd.process(0).metricsUrl).read(t.signal);
       assert.ok(pace !== undefined && pace.syncs > 0 && pace.syncSeconds > 0, 'each write is synced');
       assert.equal(pace.lateHeartbeats, 0, 'there is nobody to send them to');
       const learner = await joinedLearner(t, etcd, 1);

@@ -9,7 +9,7 @@ import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
 import { revisionIn } from '../../src/adapters/etcd/etcdutl.ts';
 import type { Change } from '../../src/jobs/format/change.ts';
 import { BackupUnfitError, replayChanges } from '../../src/jobs/restore/replay-changes.ts';
-import { spawnedEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import { type EtcdOptions, startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
@@ -33,7 +33,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       replayChanges(
         etcdutl,
         snapshot,
-        { etcd: spawnedEtcd(program), revision, changesAfter },
+        { etcd: createPrivateEtcd(program), revision, changesAfter },
         join(folder, 'replay'),
         t.signal,
       );
@@ -106,7 +106,11 @@ test('changes are never added to a backup of an etcd that refused writes', async
   await assert.rejects(fill(), /space exceeded/);
   await etcd.stop();
   const snapshot = await snapshotOf(dataDirectory, folder);
-  const replay = { etcd: spawnedEtcd(await installedEtcd(version, t.signal)), revision: 100n, changesAfter };
+  const replay = {
+    etcd: createPrivateEtcd(await installedEtcd(version, t.signal)),
+    revision: 100n,
+    changesAfter,
+  };
   await assert.rejects(
     replayChanges(await etcdutlOf(version, t.signal), snapshot, replay, join(folder, 'replay'), t.signal),
     BackupUnfitError,

@@ -3,11 +3,11 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createFolderStore } from '../../src/adapters/storage/folder-store.ts';
-import { takeIn } from '../../src/adapters/volume/move-data.ts';
+import { moveToDataDirectory } from '../../src/adapters/volume/move-data.ts';
 import { fetchRestored } from '../../src/agent/act/fetch-restored.ts';
 import { folderOf } from '../../src/catalog/backup-names.ts';
-import { buildPicked } from '../../src/jobs/restore/build-picked.ts';
-import { spawnedEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-picked.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import type { RestoreSource } from '../../src/model/restore-source.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { NAMED } from './a-stored-cluster.ts';
@@ -41,7 +41,7 @@ async function build({ store, place, version, programs, revision }: BuildOrder):
     bumpsRevision: false,
   };
   const pick = { kind: 'newest', folder: folderOf(NAMED), untilRevision: revision } as const;
-  await buildPicked({ ...deps, etcd: spawnedEtcd(etcd) }, pick, wish, join(place, 'work'), NEVER);
+  await buildSelectedData({ ...deps, etcd: createPrivateEtcd(etcd) }, pick, wish, join(place, 'work'), NEVER);
 }
 
 async function take({ volume, source }: TakeOrder): Promise<void> {
@@ -52,7 +52,7 @@ async function take({ volume, source }: TakeOrder): Promise<void> {
   const options = { volume, identity: undefined, checkFreeSpace: async () => undefined };
   const fetched = await fetchRestored(source, options, NEVER);
   if (fetched.kind === 'fetched') {
-    await takeIn(volume, fetched.place);
+    await moveToDataDirectory(volume, fetched.place);
   }
 }
 

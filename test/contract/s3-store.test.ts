@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { CreateMultipartUploadCommand, ListMultipartUploadsCommand } from '@aws-sdk/client-s3';
 import { createS3Store } from '../../src/adapters/storage/s3-store.ts';
 import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
-import { itIsAStore } from '../adapters/storage/store-contract.ts';
+import { itSatisfiesStoreContract } from '../adapters/storage/store-contract.ts';
 import { inChunks } from '../jobs/some-bytes.ts';
 import { s3ClientOf, startS3Server } from './s3-server.ts';
 import { behindProxy, xmlError } from './server-process.ts';
@@ -12,7 +12,7 @@ const NEVER = new AbortController().signal;
 
 describe('a bucket of S3', () => {
   let opened = 0;
-  itIsAStore(async (t) => {
+  itSatisfiesStoreContract(async (t) => {
     opened += 1;
     return createS3Store({ ...(await startS3Server(t)), path: `etcd/${opened}` });
   });
@@ -55,7 +55,7 @@ describe('a bucket of S3', () => {
 
 describe('a bucket that rejects conditional writes, as Backblaze B2 does', () => {
   const notImplemented = xmlError(501, 'NotImplemented');
-  itIsAStore(async (t) => {
+  itSatisfiesStoreContract(async (t) => {
     const { settings, proxy } = await behindProxy(t, await startS3Server(t));
     proxy.meet('', ({ headers }) => ('if-none-match' in headers ? notImplemented : { kind: 'none' }));
     return createS3Store(settings);

@@ -12,7 +12,7 @@ import { createEtcd3Clients, type Etcd3Clients } from '../../src/adapters/etcd/e
 import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { readLastEntry } from '../../src/adapters/etcd/last-entry.ts';
 import { buildFromSurvivor } from '../../src/jobs/restore/build-from-survivor.ts';
-import { loneEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
+import { createSurvivorEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import { isNewer } from '../../src/model/last-entry.ts';
 import { type EtcdProcess, startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd } from '../support/installed-etcd.ts';
@@ -69,7 +69,7 @@ async function assertDialsProxy(t: TestContext, version: string): Promise<void> 
   proxy.listen(2380, addresses.of(1));
   await once(proxy, 'listening');
   const program = wrapToKeepMembers(await installedEtcd(version, t.signal), folder);
-  const alone = await loneEtcd(program, limitsOf(version), `http://${addresses.of(1)}:2380`).run(
+  const alone = await createSurvivorEtcd(program, limitsOf(version), `http://${addresses.of(1)}:2380`).run(
     folder,
     t.signal,
   );
@@ -78,7 +78,7 @@ async function assertDialsProxy(t: TestContext, version: string): Promise<void> 
 }
 
 /** As of a cluster that nobody has told anything else. */
-function limitsOf(version: string): Parameters<typeof loneEtcd>[1] {
+function limitsOf(version: string): Parameters<typeof createSurvivorEtcd>[1] {
   return { minor: Number(version.split('.')[1]), maxLearners: 1 };
 }
 
@@ -100,7 +100,7 @@ async function recoverOnce(t: TestContext, version: string): Promise<void> {
       bumpsRevision: true,
     };
     const etcdutl = await etcdutlOf(version, t.signal);
-    const etcd = loneEtcd(await installedEtcd(version, t.signal), limitsOf(version));
+    const etcd = createSurvivorEtcd(await installedEtcd(version, t.signal), limitsOf(version));
     const work = join(folder, 'work');
     const bring = (to: string): Promise<void> => cp(join(folder, `m${survivor}`), to, { recursive: true });
     await buildFromSurvivor({ etcdutl, etcd }, bring, wish, work, t.signal);

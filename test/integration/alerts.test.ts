@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { before, describe, it, type TestContext } from 'node:test';
 import { ALERTS } from '../../scripts/monitoring/alerts.ts';
 import { SECTIONS } from '../../scripts/monitoring/dashboard-panels.ts';
-import { ruleFile } from '../../scripts/monitoring/rule-file.ts';
+import { renderRuleFile } from '../../scripts/monitoring/rule-file.ts';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { PROMTOOL } from '../../scripts/tools/go-tools.ts';
 import { type AnObservedCluster, anObservedCluster, aRow } from '../support/an-observed-cluster.ts';
@@ -106,7 +106,7 @@ async function runRuleTest(t: TestContext, spans: readonly Span[], assertions: o
   // JSON is valid YAML.
   return promtool(
     ['test', 'rules'],
-    { 'alerts.yaml': ruleFile(), 'test.yaml': JSON.stringify(file) },
+    { 'alerts.yaml': renderRuleFile(), 'test.yaml': JSON.stringify(file) },
     t.signal,
   );
 }

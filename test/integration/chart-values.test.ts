@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { before, describe, it } from 'node:test';
 import { parse } from 'yaml';
 import { RELEASE_NAMESPACE, renderTemplates } from '../../scripts/chart/render-install.ts';
-import { readValuesSchema, valuesIn } from '../../scripts/chart/values-schema.ts';
+import { readValuesSchema, flattenValues } from '../../scripts/chart/values-schema.ts';
 import { CHART } from '../../scripts/generate-chart.ts';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { HELM } from '../../scripts/tools/go-tools.ts';
@@ -195,7 +195,7 @@ describe('the chart', () => {
   describe('each chart value', () => {
     it('has a test case', () => {
       const schema = readFileSync(join(ROOT, CHART, 'values.schema.json'), 'utf8');
-      const known = valuesIn(readValuesSchema(schema)).map(({ path }) => path.join('.'));
+      const known = flattenValues(readValuesSchema(schema)).map(({ path }) => path.join('.'));
       assert.deepEqual([...Object.keys(CASES), ...Object.keys(OPERATOR_VALUES)].toSorted(), known.toSorted());
     });
 

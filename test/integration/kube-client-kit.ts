@@ -13,7 +13,7 @@ import type {
   ObjectReader,
   ObjectWriter,
   PodEvictor,
-  RecordKeeper,
+  RecordClient,
 } from '../../src/adapters/kube/object-api.ts';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
@@ -22,7 +22,7 @@ import { type RealApiServer, startRealApiServer } from '../support/real-api-serv
 export const CONFIG_MAP: ResourceType = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps' };
 export const NAMESPACE: ResourceType = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces' };
 
-export type ObjectApi = ObjectReader & ObjectWriter & RecordKeeper & PodEvictor;
+export type ObjectApi = ObjectReader & ObjectWriter & RecordClient & PodEvictor;
 
 /** A real API server for a test file. */
 export type RealServer = {

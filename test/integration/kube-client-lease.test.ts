@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import {
-  type ElectionEnd,
+  type ElectionOutcome,
   runLeaseElection,
   type Term,
 } from '../../src/adapters/controller-runtime/election/lease-election.ts';
@@ -26,7 +26,7 @@ type Candidate = {
   readonly stop: () => void;
   /** Cuts it off from the API server for good. */
   readonly cutOff: () => Promise<void>;
-  readonly end: Promise<ElectionEnd>;
+  readonly end: Promise<ElectionOutcome>;
 };
 
 async function aCandidate(t: TestContext, namespace: string, identity: string): Promise<Candidate> {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { FollowNews } from '../../src/adapters/controller-runtime/cache/follow-scope.ts';
-import type { Change, Kept } from '../../src/adapters/controller-runtime/cache/object-store.ts';
+import type { ReflectorNotification } from '../../src/adapters/controller-runtime/cache/follow-scope.ts';
+import type { Change, CachedObject } from '../../src/adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../src/adapters/controller-runtime/cache/reflector.ts';
 import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
@@ -15,14 +15,14 @@ const real = aRealServer();
 type Followed = {
   readonly reflector: Reflector<string>;
   readonly mirror: ReadonlyMap<string, string>;
-  readonly news: readonly FollowNews[];
+  readonly news: readonly ReflectorNotification[];
   /** Resolves when it holds; asked again at each change. */
   readonly until: (holds: () => boolean) => Promise<void>;
 };
 
 function follow(t: TestContext, api: ObjectApi, namespace: string): Followed {
   const mirror = new Map<string, string>();
-  const news: FollowNews[] = [];
+  const news: ReflectorNotification[] = [];
   let wake = (): void => {};
   const reflector = createReflector<string>({
     reader: api,
@@ -70,7 +70,7 @@ function follow(t: TestContext, api: ObjectApi, namespace: string): Followed {
   }
 }
 
-const textOf = ({ uid, resourceVersion }: Pick<Kept<string>, 'uid' | 'resourceVersion'>): string =>
+const textOf = ({ uid, resourceVersion }: Pick<CachedObject<string>, 'uid' | 'resourceVersion'>): string =>
   `${uid} ${resourceVersion}`;
 
 async function listed(t: TestContext, api: ObjectApi, namespace: string): Promise<Map<string, string>> {

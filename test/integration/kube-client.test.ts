@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { EVENT } from '../../src/adapters/controller-runtime/events/event-record.ts';
 import {
   createEventRecorder,
-  type RecorderNews,
+  type RecorderNotification,
 } from '../../src/adapters/controller-runtime/events/event-recorder.ts';
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
@@ -11,7 +11,7 @@ import type { ObjectPage } from '../../src/adapters/kube/object-api.ts';
 import type { Outcome } from '../../src/adapters/kube/outcome.ts';
 import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
-import { itKeepsRecords } from '../adapters/controller-runtime/election/record-keeper-contract.ts';
+import { itMeetsRecordContract } from '../adapters/controller-runtime/election/record-keeper-contract.ts';
 import { seededRandom } from '../support/test-seed.ts';
 import { aConfigMap, aRealServer, CONFIG_MAP, credentialsOf, NAMESPACE } from './kube-client-kit.ts';
 
@@ -201,7 +201,7 @@ describe('credentials on a real API server', () => {
 });
 
 describe('records on a real API server', () => {
-  itKeepsRecords(async (t) => ({ records: await real.api(t), namespace: await real.namespace(t) }));
+  itMeetsRecordContract(async (t) => ({ records: await real.api(t), namespace: await real.namespace(t) }));
 });
 
 describe('Events on a real API server', () => {
@@ -209,7 +209,7 @@ describe('Events on a real API server', () => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
     const map = done(await api.apply(CONFIG_MAP, aConfigMap(namespace, 'a'), t.signal));
     const stop = new AbortController();
-    const news: RecorderNews[] = [];
+    const news: RecorderNotification[] = [];
     let wake = Promise.withResolvers<void>();
     const recorder = createEventRecorder({
       events: api,

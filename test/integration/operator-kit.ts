@@ -13,7 +13,7 @@ import { type ResourceType, resourcePath } from '../../src/adapters/kube/resourc
 import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
 import { ETCD_CLUSTER } from '../../src/api/own-kinds.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
-import { operate } from '../../src/operator/operate.ts';
+import { runControllers } from '../../src/operator/operate.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import { APPLIED_KINDS } from '../../src/resources/kinds.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
@@ -137,7 +137,7 @@ export function startOperator(
   const stopping = new AbortController();
   const log = captureLog();
   const ready = Promise.withResolvers<void>();
-  const ended = operate(
+  const ended = runControllers(
     {
       api: watched.api,
       http,

@@ -9,8 +9,8 @@ import { before, describe, it } from 'node:test';
 import { parse } from 'yaml';
 import { RELEASE_NAMESPACE, renderTemplates } from '../../scripts/chart/render-install.ts';
 import { callsInAuditLog } from '../../scripts/rights/audit-log.ts';
-import { callText, compareRights } from '../../scripts/rights/compare-rights.ts';
-import { grantedIn, permissionsIn } from '../../scripts/rights/granted.ts';
+import { callText, comparePermissions } from '../../scripts/rights/compare-rights.ts';
+import { grantedPermissionsIn, permissionsIn } from '../../scripts/rights/granted.ts';
 import { OPERATOR_EXCEPTIONS } from '../../scripts/rights/operator-exceptions.ts';
 import { type Permission, permissionText } from '../../scripts/rights/permission.ts';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
@@ -85,7 +85,7 @@ async function installChart(): Promise<void> {
 }
 
 const granted = (): readonly Permission[] => [
-  ...grantedIn(chart, PLACE),
+  ...grantedPermissionsIn(chart, PLACE),
   ...permissionsIn(chart, 'ClusterRole', `${NAME}-secrets`),
 ];
 
@@ -126,7 +126,7 @@ describe('the operator with the rights of its chart', () => {
     assert.equal(await ended, 'stopped');
     const calls = callsInAuditLog(await ground.server().audit()).filter(({ account }) => account === ACCOUNT);
     const allowed = calls.filter(({ isAllowed }) => isAllowed);
-    assert.deepEqual(compareRights(granted(), allowed, OPERATOR_EXCEPTIONS), {
+    assert.deepEqual(comparePermissions(granted(), allowed, OPERATOR_EXCEPTIONS), {
       surplus: [],
       unexpected: [],
       idle: [],

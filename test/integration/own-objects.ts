@@ -1,5 +1,5 @@
 /** Objects of our kinds on the server of a test. */
-import type { Judged } from '../../src/api/validation/rule.ts';
+import type { RuleSubject } from '../../src/api/validation/rule.ts';
 import { type RealApiAnswer, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 
 export const API = '/apis/etcd.etcd.io/v1alpha1';
@@ -12,7 +12,7 @@ export const PLURALS: Readonly<Record<string, string>> = {
 };
 
 /** An object of `kind` as a user would write it. */
-export function anObject<Spec>(kind: string, { metadata, spec }: Judged<Spec>): object {
+export function anObject<Spec>(kind: string, { metadata, spec }: RuleSubject<Spec>): object {
   return { apiVersion: 'etcd.etcd.io/v1alpha1', kind, metadata, spec };
 }
 

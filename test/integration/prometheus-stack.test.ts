@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
-import { ruleFile } from '../../scripts/monitoring/rule-file.ts';
+import { renderRuleFile } from '../../scripts/monitoring/rule-file.ts';
 import { promtool } from '../support/promtool.ts';
 import { jobNames } from '../support/shipped-monitors.ts';
 
@@ -61,10 +61,15 @@ it('our rules ignore the etcd of the control plane, also if it has an external l
     [`etcd_disk_wal_fsync_duration_seconds_bucket{${labels},le="1"}`]: '0x30',
     [`etcd_disk_wal_fsync_duration_seconds_bucket{${labels},le="+Inf"}`]: '0+60x30',
   });
-  await assertFiring(t, ruleFile(), failing('cluster="demo",namespace="shop",member="demo-0"'), [
+  await assertFiring(t, renderRuleFile(), failing('cluster="demo",namespace="shop",member="demo-0"'), [
     'EtcdDiskSlow',
     'EtcdLeaderFlapping',
     'EtcdNoLeader',
   ]);
-  await assertFiring(t, ruleFile(), failing('job="kube-etcd",cluster="prod",namespace="kube-system"'), []);
+  await assertFiring(
+    t,
+    renderRuleFile(),
+    failing('job="kube-etcd",cluster="prod",namespace="kube-system"'),
+    [],
+  );
 });

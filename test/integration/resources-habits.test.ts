@@ -7,7 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import type { EtcdCluster } from '../../src/api/types/etcd-cluster.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
-import { aResolvedSpec, aWish } from '../resources/a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions } from '../resources/a-blueprint.ts';
 import { apply, createPod } from '../resources/apply-object.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
@@ -161,10 +161,10 @@ describe('a cluster by the habits of other charts', () => {
       assert.equal(made.status, 201, messageOf(made));
       const stored = (made.body as EtcdCluster).spec;
       const resolved = aResolvedSpec(stored, {}, { name, namespace: NAMESPACE });
-      for (const each of clusterObjects(resolved, aWish())) {
+      for (const each of clusterObjects(resolved, aStatefulSetOptions())) {
         await apply(server.client, each);
       }
-      const { template, volumeClaimTemplates } = statefulSet(resolved, aWish()).spec;
+      const { template, volumeClaimTemplates } = statefulSet(resolved, aStatefulSetOptions()).spec;
       const pod = await createPod(
         server.client,
         NAMESPACE,

@@ -7,9 +7,9 @@ import type { PassThrough } from '../../src/api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../src/api/types/pod-template-spec.ts';
 import { POD_MERGE_KEYS } from '../../src/resources/pod-merge-keys.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
-import { aResolvedSpec, aWish } from '../resources/a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions } from '../resources/a-blueprint.ts';
 import { apply, pathOfObject } from '../resources/apply-object.ts';
-import { PIECES } from '../resources/pod-pieces.ts';
+import { POD_PATCHES } from '../resources/pod-pieces.ts';
 import fc from '../support/fast-check.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
@@ -33,7 +33,7 @@ after(async () => {
 const RUNS = 60;
 
 const setOf = (name: string, spec: EtcdClusterSpec = {}) =>
-  statefulSet(aResolvedSpec(spec, {}, { name, namespace: 'default' }), aWish());
+  statefulSet(aResolvedSpec(spec, {}, { name, namespace: 'default' }), aStatefulSetOptions());
 
 /** What our merge makes of a Pod, and what the API server's makes of it, both with all defaults filled in. */
 async function bothWays(base: PodTemplateSpec, piece: PassThrough): Promise<readonly [unknown, unknown]> {
@@ -54,7 +54,7 @@ async function bothWays(base: PodTemplateSpec, piece: PassThrough): Promise<read
 }
 
 describe('a piece of a Pod’s spec', () => {
-  for (const [title, piece] of Object.entries(PIECES)) {
+  for (const [title, piece] of Object.entries(POD_PATCHES)) {
     it(`is merged as Kubernetes does it: ${title}`, async () => {
       const [ours, theirs] = await bothWays({}, piece);
       assert.deepEqual(ours, theirs);

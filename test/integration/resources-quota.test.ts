@@ -5,7 +5,7 @@ import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import { serviceAccount } from '../../src/resources/service-account.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
-import { aResolvedSpec, aWish } from '../resources/a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions } from '../resources/a-blueprint.ts';
 import { apply, podOf } from '../resources/apply-object.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
@@ -52,7 +52,7 @@ async function refusalOf(
 ): Promise<string | undefined> {
   const resolved = aResolvedSpec(spec, settings, { namespace });
   await apply(api, serviceAccount(resolved));
-  const { template } = statefulSet(resolved, aWish()).spec;
+  const { template } = statefulSet(resolved, aStatefulSetOptions()).spec;
   for (const ordinal of [0, 1, 2]) {
     const pod = podOf({ namespace, set: 'demo', ordinal, hasClaim: true }, template);
     const { status, body } = await api.send('POST', `/api/v1/namespaces/${namespace}/pods`, pod);

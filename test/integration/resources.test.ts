@@ -9,10 +9,10 @@ import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
 import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
-import { type SetWish, statefulSet } from '../../src/resources/stateful-set.ts';
+import { type StatefulSetOptions, statefulSet } from '../../src/resources/stateful-set.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
-import { aResolvedSpec, aWish, FULL_SPEC } from '../resources/a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from '../resources/a-blueprint.ts';
 import { apply, createPod, pathOfObject } from '../resources/apply-object.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
@@ -57,7 +57,10 @@ async function aCluster(name: string, spec: EtcdClusterSpec = {}, settings: Part
   return aResolvedSpec(spec, settings, { name, namespace: await aNamespace(`of-${name}`) });
 }
 
-async function applyAll(resolved: ResolvedSpec, wish: SetWish): Promise<ReadonlyMap<string, unknown>> {
+async function applyAll(
+  resolved: ResolvedSpec,
+  wish: StatefulSetOptions,
+): Promise<ReadonlyMap<string, unknown>> {
   const versions = new Map<string, unknown>();
   for (const object of clusterObjects(resolved, wish)) {
     const live = await apply(api, object);
@@ -74,13 +77,13 @@ for (const [name, [spec, settings]] of Object.entries(CASES)) {
     });
 
     it('is applied, and a second time changes nothing', async () => {
-      const first = await applyAll(resolved, aWish());
+      const first = await applyAll(resolved, aStatefulSetOptions());
       assert.ok([...first.values()].every((version) => typeof version === 'string'));
-      assert.deepEqual(await applyAll(resolved, aWish()), first);
+      assert.deepEqual(await applyAll(resolved, aStatefulSetOptions()), first);
     });
 
     it('has Pods that are admitted where Pod Security is restricted', async () => {
-      const { template, volumeClaimTemplates } = statefulSet(resolved, aWish()).spec;
+      const { template, volumeClaimTemplates } = statefulSet(resolved, aStatefulSetOptions()).spec;
       const hasClaim = volumeClaimTemplates !== undefined;
       const pod = await createPod(api, `of-${name}`, name, template, hasClaim);
       assert.equal(valueAt(pod, 'spec.containers.0.securityContext.readOnlyRootFilesystem'), true);
@@ -89,9 +92,9 @@ for (const [name, [spec, settings]] of Object.entries(CASES)) {
     });
 
     it('changes its size and nothing else', async () => {
-      const before = await apply(api, statefulSet(resolved, aWish()));
+      const before = await apply(api, statefulSet(resolved, aStatefulSetOptions()));
       for (const replicas of [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]) {
-        const live = await apply(api, statefulSet(resolved, aWish({ replicas })));
+        const live = await apply(api, statefulSet(resolved, aStatefulSetOptions({ replicas })));
         assert.equal(valueAt(live, 'spec.replicas'), replicas);
         assert.deepEqual(valueAt(live, 'spec.template'), valueAt(before, 'spec.template'));
       }
@@ -102,14 +105,14 @@ for (const [name, [spec, settings]] of Object.entries(CASES)) {
 describe('a change of a living cluster', () => {
   it('is taken wherever the API lets a spec change, volumes that grow included', async () => {
     const before = await aCluster('changed');
-    await applyAll(before, aWish());
-    const { body } = await api.send('GET', pathOfObject(statefulSet(before, aWish())));
+    await applyAll(before, aStatefulSetOptions());
+    const { body } = await api.send('GET', pathOfObject(statefulSet(before, aStatefulSetOptions())));
     const claimTemplates = v.parse(templatesSchema, valueAt(body, 'spec.volumeClaimTemplates'));
     const storage = { ...FULL_SPEC.storage, size: '50Gi' };
     const next = aResolvedSpec({ ...FULL_SPEC, storage }, {}, { name: 'changed', namespace: 'of-changed' });
-    const first = await applyAll(next, aWish({ claimTemplates }));
-    assert.deepEqual(await applyAll(next, aWish({ claimTemplates })), first);
-    const live = (await api.send('GET', pathOfObject(statefulSet(next, aWish())))).body;
+    const first = await applyAll(next, aStatefulSetOptions({ claimTemplates }));
+    assert.deepEqual(await applyAll(next, aStatefulSetOptions({ claimTemplates })), first);
+    const live = (await api.send('GET', pathOfObject(statefulSet(next, aStatefulSetOptions())))).body;
     assert.deepEqual(valueAt(live, 'spec.volumeClaimTemplates'), claimTemplates);
     assert.equal(valueAt(live, 'spec.template.spec.containers.0.image'), next.image);
   });
@@ -122,8 +125,8 @@ describe('a change of a living cluster', () => {
         {},
         { name: 'exposed', namespace: 'of-exposed' },
       );
-      const versions = await applyAll(resolved, aWish());
-      assert.deepEqual(await applyAll(resolved, aWish()), versions);
+      const versions = await applyAll(resolved, aStatefulSetOptions());
+      assert.deepEqual(await applyAll(resolved, aStatefulSetOptions()), versions);
     }
   });
 });
@@ -131,12 +134,12 @@ describe('a change of a living cluster', () => {
 describe('the agent’s permissions', () => {
   it('suffice for everything it asks of Kubernetes', async () => {
     const resolved = await aCluster('asked');
-    await applyAll(resolved, aWish());
+    await applyAll(resolved, aStatefulSetOptions());
     const record = unformedRecord('its-uid', resolved.version);
     const created = formationConfigMap(resolved, record);
     const path = pathOfObject(created);
     assert.equal((await api.send('POST', path.slice(0, path.lastIndexOf('/')), created)).status, 201);
-    const { template } = statefulSet(resolved, aWish()).spec;
+    const { template } = statefulSet(resolved, aStatefulSetOptions()).spec;
     await createPod(api, 'of-asked', 'asked', template, true);
     const agent = await anAgentsApi(resolved);
 
@@ -161,7 +164,7 @@ describe('the agent’s permissions', () => {
 
   it('end there', async () => {
     const resolved = await aCluster('bounded');
-    await applyAll(resolved, aWish());
+    await applyAll(resolved, aStatefulSetOptions());
     const asked = [
       ['get', '', 'pods', 'bounded-8', true],
       ['get', '', 'pods', 'bounded-9', false],

@@ -5,7 +5,12 @@ import { after, before, describe, it } from 'node:test';
 import { BACKUP_RULES, BACKUP_TRANSITIONS } from '../../src/api/validation/backup-rules.ts';
 import { CLUSTER_RULES, CLUSTER_TRANSITIONS } from '../../src/api/validation/cluster-rules.ts';
 import { RESTORE_RULES, RESTORE_TRANSITIONS } from '../../src/api/validation/restore-rules.ts';
-import { brokenRule, brokenTransition, type Rule, type Transition } from '../../src/api/validation/rule.ts';
+import {
+  findViolatedRule,
+  findViolatedTransition,
+  type Rule,
+  type Transition,
+} from '../../src/api/validation/rule.ts';
 import { backupCronJob } from '../../src/resources/backup/backup-job.ts';
 import { BACKUP_CASES, BACKUP_CHANGES } from '../api/backup-cases.ts';
 import { CLUSTER_CASES, CLUSTER_CHANGES } from '../api/cluster-cases.ts';
@@ -45,7 +50,7 @@ function judgesAlike<Spec>(
     for (const { title, object } of cases) {
       it(title, async () => {
         const answer = await create(server.client, anObject(kind, object), '?dryRun=All');
-        sameVerdict(answer, brokenRule(rules, object)?.message, 201);
+        sameVerdict(answer, findViolatedRule(rules, object)?.message, 201);
       });
     }
     for (const { title, before: old, next } of changes) {
@@ -64,7 +69,7 @@ function judgesAlike<Spec>(
           metadata,
         });
         await server.client.send('DELETE', pathOf(made.body));
-        sameVerdict(answer, brokenTransition(transitions, next, old)?.message, 200);
+        sameVerdict(answer, findViolatedTransition(transitions, next, old)?.message, 200);
       });
     }
   });

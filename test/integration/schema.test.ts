@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { ETCD_CLUSTER_SCHEMA } from '../../src/api/generated/etcd-cluster-schema.ts';
-import { schemaFault } from '../../src/api/validation/object-schema.ts';
+import { findSchemaFault } from '../../src/api/validation/object-schema.ts';
 import { NAMESPACE } from '../api/rule-case.ts';
 import { TYPE_CASES } from '../api/type-cases.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
@@ -55,7 +55,7 @@ describe('a null in a spec', () => {
       const answer = await create(server.client, object, '?dryRun=All');
       if (answer.status !== 422) {
         assert.equal(answer.status, 201, messageOf(answer));
-        assert.equal(schemaFault(ETCD_CLUSTER_SCHEMA, valueAt(answer.body, 'spec'), 'spec'), undefined);
+        assert.equal(findSchemaFault(ETCD_CLUSTER_SCHEMA, valueAt(answer.body, 'spec'), 'spec'), undefined);
       }
     });
   }

@@ -7,11 +7,16 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
-import type { Patience } from '../../src/runtime/bounded-server.ts';
-import { HTTP_LISTENERS, type HttpListener, type Opened } from './http-listeners.ts';
+import type { HttpServerTimeouts } from '../../src/runtime/bounded-server.ts';
+import { HTTP_LISTENERS, type HttpListener, type OpenListener } from './http-listeners.ts';
 
 /** Short timeouts that still suffice for a well-behaved client on a loaded machine. */
-const SHORT_TIMEOUTS: Patience = { requestMs: 300, responseMs: 300, handshakeMs: 1_000, checkMs: 20 };
+const SHORT_TIMEOUTS: HttpServerTimeouts = {
+  requestMs: 300,
+  responseMs: 300,
+  handshakeMs: 1_000,
+  checkMs: 20,
+};
 const DRIP_MS = 20;
 const OTHER_ADDRESS = '127.0.0.2';
 const THIRD_ADDRESS = '127.0.0.3';
@@ -137,7 +142,7 @@ async function openConnections(
 
 /** Asserts that the next client from that address gets no response, and that no existing connection is closed. */
 async function assertFull(
-  opened: Opened,
+  opened: OpenListener,
   { goodRequest }: HttpListener,
   many: readonly Socket[],
   from: string | undefined,
@@ -150,7 +155,7 @@ async function assertFull(
 
 /** Retries a valid request until it succeeds, because the listener may not have noticed a disconnect yet. */
 async function assertServesValidClient(
-  opened: Opened,
+  opened: OpenListener,
   { goodRequest }: HttpListener,
   from?: string,
 ): Promise<void> {
@@ -167,7 +172,7 @@ async function assertServesValidClient(
   }
 }
 
-async function openClient(t: TestContext, opened: Opened): Promise<Socket> {
+async function openClient(t: TestContext, opened: OpenListener): Promise<Socket> {
   const socket = await opened.enter();
   t.after(() => {
     socket.destroy();

@@ -7,25 +7,28 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { connect as connectSecurely } from 'node:tls';
-import { plain, servePages } from '../../src/adapters/controller-runtime/pages/page-server.ts';
+import {
+  plainTextResponse,
+  serveEndpoints,
+} from '../../src/adapters/controller-runtime/pages/page-server.ts';
 import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
-import { StatusBoard } from '../../src/agent/http/status-board.ts';
+import { StatusPublisher } from '../../src/agent/http/status-board.ts';
 import {
   createSecureStatusServer,
   createStatusServer,
   type StatusServerDeps,
 } from '../../src/agent/http/status-server.ts';
-import { startApiStandIn } from '../../src/playground/local/api-stand-in.ts';
+import { startFakeApiServer } from '../../src/playground/local/api-stand-in.ts';
 import { createApiState } from '../../src/playground/local/api-state.ts';
 import { createApiStore } from '../../src/playground/local/api-store.ts';
 import { startControlServer } from '../../src/playground/local/control-server.ts';
-import type { Patience } from '../../src/runtime/bounded-server.ts';
+import type { HttpServerTimeouts } from '../../src/runtime/bounded-server.ts';
 import { aManualClock } from '../support/a-clock.ts';
 import { aSelf } from '../support/a-member-view.ts';
 import { captureLog } from '../support/captured-log.ts';
 
-export type Opened = {
+export type OpenListener = {
   /** Connects as an authorized client. With TLS, resolves after the mutual handshake. */
   readonly enter: (from?: string) => Promise<Socket>;
   /** Opens only a raw connection, optionally from the source address `from`. */
@@ -40,7 +43,7 @@ export type HttpListener = {
   readonly goodRequest: string;
   /** A path that exists. */
   readonly path: string;
-  readonly open: (t: TestContext, timeouts?: Patience) => Promise<Opened>;
+  readonly open: (t: TestContext, timeouts?: HttpServerTimeouts) => Promise<OpenListener>;
 };
 
 const HOST = '127.0.0.1';
@@ -64,8 +67,8 @@ export const HTTP_LISTENERS: Readonly<Record<string, HttpListener>> = {
     perAddressMax: 32,
     ...requestFor('/healthz'),
     open: async (t, timeouts) => {
-      const endpoints = { '/healthz': async () => plain(200, 'ok\n') };
-      return opened(t, await servePages(endpoints, { host: HOST, port: 0 }, timeouts));
+      const endpoints = { '/healthz': async () => plainTextResponse(200, 'ok\n') };
+      return opened(t, await serveEndpoints(endpoints, { host: HOST, port: 0 }, timeouts));
     },
   },
   'the fake API server': {
@@ -87,7 +90,7 @@ function requestFor(path: string): Pick<HttpListener, 'goodRequest' | 'path'> {
 
 function agentDeps(t: TestContext): StatusServerDeps {
   return {
-    board: new StatusBoard(aSelf(), aManualClock()),
+    board: new StatusPublisher(aSelf(), aManualClock()),
     registry: createAgentMetrics().registry,
     logger: captureLog().logger,
     isReady: async () => ({ ready: true, why: 'voter' }),
@@ -99,7 +102,7 @@ function agentDeps(t: TestContext): StatusServerDeps {
   };
 }
 
-async function opened(t: TestContext, server: Server): Promise<Opened> {
+async function opened(t: TestContext, server: Server): Promise<OpenListener> {
   if (!server.listening) {
     server.listen(0, HOST);
     await once(server, 'listening');
@@ -111,7 +114,7 @@ async function opened(t: TestContext, server: Server): Promise<Opened> {
   return connectorFor({ host: HOST, port: (server.address() as AddressInfo).port });
 }
 
-function connectorFor(where: { host: string; port: number } | { path: string }): Opened {
+function connectorFor(where: { host: string; port: number } | { path: string }): OpenListener {
   const open = (from?: string): Socket =>
     connect(from === undefined ? where : { ...where, localAddress: from }).on('error', () => undefined);
   return {
@@ -125,7 +128,7 @@ function connectorFor(where: { host: string; port: number } | { path: string }):
   };
 }
 
-async function openSecurely(t: TestContext, timeouts?: Patience): Promise<Opened> {
+async function openSecurely(t: TestContext, timeouts?: HttpServerTimeouts): Promise<OpenListener> {
   const ca = await issueCa('ca', Date.now(), DAY_MS);
   const leafRequest = {
     commonName: 'root',
@@ -152,7 +155,7 @@ async function openSecurely(t: TestContext, timeouts?: Patience): Promise<Opened
   };
 }
 
-async function openFakeApiServer(t: TestContext, timeouts?: Patience): Promise<Opened> {
+async function openFakeApiServer(t: TestContext, timeouts?: HttpServerTimeouts): Promise<OpenListener> {
   const state = createApiState({
     namespace: 'default',
     name: 'demo',
@@ -160,7 +163,7 @@ async function openFakeApiServer(t: TestContext, timeouts?: Patience): Promise<O
     replicas: 3,
     nowMs: 0,
   });
-  const api = await startApiStandIn({
+  const api = await startFakeApiServer({
     store: createApiStore(state, () => undefined),
     address: HOST,
     port: 0,
@@ -170,7 +173,7 @@ async function openFakeApiServer(t: TestContext, timeouts?: Patience): Promise<O
   return connectorFor({ host: HOST, port: Number(new URL(api.url).port) });
 }
 
-async function openControl(t: TestContext, timeouts?: Patience): Promise<Opened> {
+async function openControl(t: TestContext, timeouts?: HttpServerTimeouts): Promise<OpenListener> {
   const directory = await mkdtemp(join(tmpdir(), 'control-'));
   const path = join(directory, 'socket');
   const server = await startControlServer(path, async () => ({}), timeouts);

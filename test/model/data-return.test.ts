@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { formatDataReturn, parseDataReturn } from '../../src/model/data-return.ts';
+import { formatRollbackRecord, parseRollbackRecord } from '../../src/model/data-return.ts';
 
 describe('the rollback entry', () => {
   it('is read as it was written', () => {
     const record = { generation: 3, fromGeneration: 1 };
-    assert.deepEqual(parseDataReturn(formatDataReturn(record)), record);
+    assert.deepEqual(parseRollbackRecord(formatRollbackRecord(record)), record);
   });
 
   it('is rejected with a reason if it is invalid', () => {
@@ -15,7 +15,7 @@ describe('the rollback entry', () => {
       ['{"generation":3,"fromGeneration":3}', /lower than generation/],
       ['{"generation":1,"fromGeneration":0}', />=1/],
     ] as const) {
-      const parsed = parseDataReturn(text);
+      const parsed = parseRollbackRecord(text);
       assert.ok('invalid' in parsed, text);
       assert.match(parsed.invalid, why);
     }

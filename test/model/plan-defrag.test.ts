@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdStatus } from '../../src/model/local-etcd.ts';
-import { type AskedVoter, planDefrag } from '../../src/model/plan-defrag.ts';
+import { type DefragCandidate, planDefrag } from '../../src/model/plan-defrag.ts';
 import { aMember, memberId, running } from '../support/a-member-view.ts';
 
 const IN_PLACE = { freeRatio: 0.3, restarts: false };
@@ -21,7 +21,7 @@ function after(
 }
 
 /** Returns a voter in a cluster that member 0 leads, with `freePercent` of its database free. */
-function voter(ordinal: number, freePercent: number, status: Partial<EtcdStatus> = {}): AskedVoter {
+function voter(ordinal: number, freePercent: number, status: Partial<EtcdStatus> = {}): DefragCandidate {
   const etcd = running({ dbSizeBytes: 100, dbSizeInUseBytes: 100 - freePercent, ...status });
   assert.ok(etcd.kind === 'running');
   return { member: aMember(ordinal), status: etcd.status, isSendingSnapshot: false };
@@ -54,7 +54,7 @@ describe('defragmenting a cluster', () => {
   });
 
   it('restarts a member whose database takes long to write, so that its clients go to the others', () => {
-    const large = (ordinal: number, leader = 0): AskedVoter =>
+    const large = (ordinal: number, leader = 0): DefragCandidate =>
       voter(ordinal, 0, { dbSizeBytes: 8e9, dbSizeInUseBytes: 4e9, leaderId: memberId(leader) });
     const three = [large(0), large(1), large(2)];
     const restart = { kind: 'restart', member: aMember(1) };

@@ -4,7 +4,7 @@ import { DEFAULT_ETCD_OPTIONS, type EtcdOptions } from '../../src/model/etcd-opt
 import {
   LOG_BYTES_MIN,
   LOG_SEGMENT_BYTES,
-  optionsOn,
+  fitOptionsToVolume,
   QUOTA_BYTES_DEFAULT,
   quotaFitting,
   quotaOn,
@@ -37,7 +37,11 @@ describe('the disk space that etcd uses', () => {
   it('fits on every volume of at least the minimum size, for any desired quota', () => {
     fc.assert(
       fc.property(ANY_BYTES, fc.option(ANY_BYTES, { nil: undefined }), (sizeBytes, quotaBackendBytes) => {
-        const options = optionsOn(empty(sizeBytes), { ...DEFAULT_ETCD_OPTIONS, quotaBackendBytes }, 6);
+        const options = fitOptionsToVolume(
+          empty(sizeBytes),
+          { ...DEFAULT_ETCD_OPTIONS, quotaBackendBytes },
+          6,
+        );
         assert.ok(mostOf(options) <= sizeBytes * USABLE_SHARE, JSON.stringify(options));
       }),
     );
@@ -45,11 +49,17 @@ describe('the disk space that etcd uses', () => {
 
   it('leaves the default quota alone on a volume of the default size', () => {
     assert.equal(quotaOn(empty(10 * GIBIBYTE), QUOTA_BYTES_DEFAULT), QUOTA_BYTES_DEFAULT);
-    assert.equal(optionsOn(empty(10 * GIBIBYTE), DEFAULT_ETCD_OPTIONS, 6).quotaBackendBytes, undefined);
+    assert.equal(
+      fitOptionsToVolume(empty(10 * GIBIBYTE), DEFAULT_ETCD_OPTIONS, 6).quotaBackendBytes,
+      undefined,
+    );
   });
 
   it('needs no changed options on a volume that is large enough', () => {
-    assert.deepEqual(optionsOn(empty(1024 * GIBIBYTE), DEFAULT_ETCD_OPTIONS, 5), DEFAULT_ETCD_OPTIONS);
+    assert.deepEqual(
+      fitOptionsToVolume(empty(1024 * GIBIBYTE), DEFAULT_ETCD_OPTIONS, 5),
+      DEFAULT_ETCD_OPTIONS,
+    );
   });
 
   it('is a quota of a few dozen megabytes on the smallest volume', () => {
@@ -81,7 +91,7 @@ describe('the quota on a volume that is too small for the desired quota', () => 
 
 describe('the number of retained old files', () => {
   const small = (extraArgs: EtcdOptions['extraArgs']) =>
-    optionsOn(empty(VOLUME_BYTES_MIN), withArgs(extraArgs), 6).extraArgs;
+    fitOptionsToVolume(empty(VOLUME_BYTES_MIN), withArgs(extraArgs), 6).extraArgs;
 
   it('is lower on a small volume, even if it was unlimited', () => {
     for (const given of [{}, { 'max-wals': '0' }, { 'max-wals': '9' }]) {
@@ -96,7 +106,8 @@ describe('the number of retained old files', () => {
 
   it('counts the largest request that a user allows', () => {
     const countOf = (bytes: number) =>
-      optionsOn(empty(VOLUME_BYTES_MIN), withArgs({ 'max-request-bytes': String(bytes) }), 6).snapshotCount;
+      fitOptionsToVolume(empty(VOLUME_BYTES_MIN), withArgs({ 'max-request-bytes': String(bytes) }), 6)
+        .snapshotCount;
     assert.ok((countOf(8 * MEBIBYTE) ?? 0) < (countOf(REQUEST_BYTES) ?? 0));
   });
 });

@@ -1,7 +1,7 @@
 /** Checks the dashboard's JSON. test/scenario/monitoring.test.ts checks its queries against a real cluster. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { dashboard } from '../../scripts/monitoring/dashboard.ts';
+import { renderDashboard } from '../../scripts/monitoring/dashboard.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 
 type GrafanaPanel = {
@@ -10,7 +10,7 @@ type GrafanaPanel = {
   readonly targets?: readonly { readonly instant?: boolean }[];
 };
 
-const PANELS: readonly GrafanaPanel[] = JSON.parse(dashboard()).panels;
+const PANELS: readonly GrafanaPanel[] = JSON.parse(renderDashboard()).panels;
 
 function findPanel(title: string): GrafanaPanel {
   return PANELS.find((panel) => panel.title === title) ?? assert.fail(`no panel is titled ${title}`);

@@ -13,7 +13,7 @@ import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import type { ObservedCluster, TypedCluster } from '../../src/resources/read/observed-cluster.ts';
 import { readCluster } from '../../src/resources/read/read-cluster.ts';
 import { resolveSpec } from '../../src/resources/resolve-spec.ts';
-import { aWish, someSettings } from '../resources/a-blueprint.ts';
+import { aStatefulSetOptions, someSettings } from '../resources/a-blueprint.ts';
 import { anySpec } from '../resources/any-spec.ts';
 import { aNewCluster, anObservedCluster, SETTINGS } from '../support/an-observed-cluster.ts';
 import fc from '../support/fast-check.ts';
@@ -80,7 +80,7 @@ function computeReconcile(world: ObservedCluster, cluster: TypedCluster) {
   planOldData(observed);
   planVolumeGrowth(observed);
   const isBuilt = plan.blocked === undefined && !('reason' in resolved);
-  return { plan, status, objects: isBuilt ? clusterObjects(resolved, aWish()) : [] };
+  return { plan, status, objects: isBuilt ? clusterObjects(resolved, aStatefulSetOptions()) : [] };
 }
 
 describe('any object that the CRD schema accepts', () => {

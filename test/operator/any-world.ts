@@ -9,9 +9,9 @@ import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../src/api/annotations.
 import { type FormationRecord, formatFormationRecord } from '../../src/model/formation-record.ts';
 import { podNameOf } from '../../src/model/naming.ts';
 import type { ClusterViews } from '../../src/operator/cluster/observe/cluster-views.ts';
-import { keepPart } from '../../src/operator/cluster/observe/keep-parts.ts';
+import { toCachedPart } from '../../src/operator/cluster/observe/keep-parts.ts';
 import { FINALIZER } from '../../src/operator/cluster/reconcile/claim-cluster.ts';
-import { markOf } from '../../src/operator/objects/live-mark.ts';
+import { versionMarkOf } from '../../src/operator/objects/live-mark.ts';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { claimNameOf, objectNamesOf } from '../../src/resources/names.ts';
@@ -31,7 +31,7 @@ export const NETWORK_POLICY: ResourceType = {
 };
 
 /** The API objects of one cluster. */
-export type World = {
+export type ClusterObjectSet = {
   readonly namespace: string;
   readonly name: string;
   readonly cluster: LiveObject;
@@ -99,12 +99,12 @@ const healthyFact = {
 };
 
 /** A cluster in any state. */
-export const anyWorld: fc.Arbitrary<World> = fc
+export const anyClusterObjectSet: fc.Arbitrary<ClusterObjectSet> = fc
   .oneof({ weight: 4, arbitrary: fc.record(anyFact) }, { weight: 1, arbitrary: fc.record(healthyFact) })
   .map(worldOf);
 
 /** A fully healthy cluster, except for the given overrides. */
-export function aWorld(facts: Partial<Facts> = {}): World {
+export function aClusterObjectSet(facts: Partial<Facts> = {}): ClusterObjectSet {
   return worldOf({
     name: 'demo',
     namespace: 'shop',
@@ -145,7 +145,7 @@ type Facts = {
   readonly volumesToDelete?: string;
 };
 
-function worldOf(facts: Facts): World {
+function worldOf(facts: Facts): ClusterObjectSet {
   const { namespace, name } = facts;
   return { namespace, name, cluster: clusterOf(facts), children: childrenOf(facts) };
 }
@@ -163,7 +163,7 @@ function clusterOf({ name, namespace, spec, annotations, isClaimed, isLeaving }:
   };
 }
 
-function childrenOf(facts: Facts): World['children'] {
+function childrenOf(facts: Facts): ClusterObjectSet['children'] {
   const { name, hasSet, hasPolicy, record, revision, mode, volumesToDelete } = facts;
   const version = { 'app.kubernetes.io/version': 'v3.6.16' };
   const template = { metadata: { labels: version, annotations: { [TLS_ANNOTATION]: mode } } };
@@ -228,7 +228,7 @@ function ordinals(count: number): readonly number[] {
 }
 
 /** Returns fake cluster views that contain these objects. */
-export function viewsOf(worlds: readonly World[]): ClusterViews {
+export function viewsOf(worlds: readonly ClusterObjectSet[]): ClusterViews {
   return {
     run: async () => {},
     whenSynced: async () => {},
@@ -244,9 +244,9 @@ export function viewsOf(worlds: readonly World[]): ClusterViews {
       return world === undefined || found === undefined
         ? undefined
         : {
-            ...markOf(found[1]),
+            ...versionMarkOf(found[1]),
             cluster: `${namespace}/${world.name}`,
-            part: keepPart(found[0], world.name, found[1]),
+            part: toCachedPart(found[0], world.name, found[1]),
           };
     },
   };

@@ -2,14 +2,14 @@
 
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import type { ApiAnswer, ApiRequest, ApiTransport } from '../../src/adapters/kube/api-transport.ts';
+import type { ApiResponse, ApiRequest, ApiTransport } from '../../src/adapters/kube/api-transport.ts';
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
 import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import { RESTORE_ANNOTATION, RESTORE_FINALIZER } from '../../src/api/annotations.ts';
 import { formatRestoreRecord, RESTORES_KEY } from '../../src/model/restore-record.ts';
 import { clusterToBackUp } from '../../src/operator/backup/cluster-to-back-up.ts';
 import { createBackupController } from '../../src/operator/backup/controller.ts';
-import { makeLastBackup } from '../../src/operator/backup/make-last-backup.ts';
+import { ensureSafetyBackup } from '../../src/operator/backup/make-last-backup.ts';
 import { observeCluster } from '../../src/operator/cluster/observe/observe-cluster.ts';
 import { OwnWrites } from '../../src/operator/cluster/observe/own-writes.ts';
 import { createRestoreController } from '../../src/operator/restore/controller.ts';
@@ -22,7 +22,7 @@ import { anAgentStatus } from '../support/an-agent-status.ts';
 import { aRow } from '../support/an-observed-cluster.ts';
 import type { Asked } from '../support/any-answers.ts';
 import { resourceInPath } from '../support/resource-in-path.ts';
-import { aWorld, viewsOf, type World } from './any-world.ts';
+import { aClusterObjectSet, viewsOf, type ClusterObjectSet } from './any-world.ts';
 
 const NOW_MS = Date.parse('2026-01-02T03:14:05Z');
 const NAMESPACE = 'shop';
@@ -37,7 +37,7 @@ const GOOD = { spec: LOCAL, status: COMPLETE };
 const REPLACE = { clusterName: 'demo', backupName: 'one', restoreType: 'Replace' };
 
 type Situation = {
-  readonly world?: World;
+  readonly world?: ClusterObjectSet;
   readonly etcdbackups?: object;
   readonly etcdrestores?: object;
   readonly hasJob?: true;
@@ -64,26 +64,26 @@ const RUNNING_RECORD = formatRestoreRecord({
 });
 
 /** A cluster in which this restore is running. */
-const restoring: World = {
-  ...aWorld(),
-  children: aWorld().children.map(([type, object]) =>
+const restoring: ClusterObjectSet = {
+  ...aClusterObjectSet(),
+  children: aClusterObjectSet().children.map(([type, object]) =>
     type === CONFIG_MAP
       ? [type, { ...object, data: { ...(object['data'] as object), [RESTORES_KEY]: RUNNING_RECORD } }]
       : [type, object],
   ),
 };
 
-const withoutData = { ...aWorld({ record: undefined, hasSet: false, pods: 0, claims: 0 }) };
+const withoutData = { ...aClusterObjectSet({ record: undefined, hasSet: false, pods: 0, claims: 0 }) };
 
 /** Together, these situations trigger every kind of request. */
 const SITUATIONS: readonly Situation[] = [
-  { world: aWorld(), etcdbackups: { spec: LOCAL } },
-  { world: aWorld(), etcdbackups: { spec: { ...LOCAL, schedule: '@daily' } }, hasMore: true },
+  { world: aClusterObjectSet(), etcdbackups: { spec: LOCAL } },
+  { world: aClusterObjectSet(), etcdbackups: { spec: { ...LOCAL, schedule: '@daily' } }, hasMore: true },
   {
-    world: aWorld(),
+    world: aClusterObjectSet(),
     etcdbackups: { spec: { ...LOCAL, schedule: '@daily', continuous: {}, drill: { schedule: '@weekly' } } },
   },
-  { world: aWorld(), etcdbackups: { spec: { ...LOCAL, ttl: '1h' }, status: COMPLETE } },
+  { world: aClusterObjectSet(), etcdbackups: { spec: { ...LOCAL, ttl: '1h' }, status: COMPLETE } },
   { etcdbackups: { spec: LOCAL } },
   { etcdbackups: GOOD, etcdrestores: { spec: { clusterName: 'demo', backupName: 'one' } } },
   {
@@ -98,12 +98,12 @@ const SITUATIONS: readonly Situation[] = [
     hasJob: true,
   },
   { etcdbackups: GOOD, etcdrestores: { spec: REPLACE } },
-  { world: aWorld(), etcdbackups: GOOD, etcdrestores: { spec: REPLACE } },
+  { world: aClusterObjectSet(), etcdbackups: GOOD, etcdrestores: { spec: REPLACE } },
   { world: restoring, etcdbackups: GOOD, etcdrestores: { spec: REPLACE } },
 ];
 
 /** Returns every request that a newly started operator makes in these situations. */
-export async function askedForData(): Promise<readonly Asked[]> {
+export async function recordBackupAndRestoreRequests(): Promise<readonly Asked[]> {
   const asked: Asked[] = [];
   for (const situation of SITUATIONS) {
     await recordRequests(situation, asked);
@@ -151,7 +151,7 @@ async function recordRequests(situation: Situation, asked: Asked[]): Promise<voi
     settings,
     namespaces: undefined,
     observe,
-    schedules: { note: () => {}, forget: () => {} },
+    schedules: { record: () => {}, forget: () => {} },
     clusterOf: (key: string) => clusterToBackUp(observe(key), settings),
     clock,
     random: () => 0.5,
@@ -168,7 +168,7 @@ async function recordRequests(situation: Situation, asked: Asked[]): Promise<voi
     }).run(stop.signal),
     createRestoreController(options).run(stop.signal),
   ]);
-  await makeLastBackup(options, backupRequest, stop.signal);
+  await ensureSafetyBackup(options, backupRequest, stop.signal);
   // All fakes respond immediately, so after two ticks everything is listed and every object is reconciled.
   await setImmediate();
   await setImmediate();
@@ -198,7 +198,7 @@ async function* idleStream(signal: AbortSignal): AsyncGenerator<Uint8Array, void
   yield* [];
 }
 
-function answerTo({ method, path, body }: ApiRequest, situation: Situation): ApiAnswer {
+function answerTo({ method, path, body }: ApiRequest, situation: Situation): ApiResponse {
   const { resource, name } = resourceInPath(path);
   if (method === 'PUT') {
     // Nothing is stored here, so a successful write would be repeated indefinitely.
@@ -221,7 +221,7 @@ function answerTo({ method, path, body }: ApiRequest, situation: Situation): Api
     : answered(200, found);
 }
 
-function answered(status: number, body: object): ApiAnswer {
+function answered(status: number, body: object): ApiResponse {
   return { kind: 'answered', status, body: JSON.stringify(body) };
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ClusterFigures } from '../../src/operator/cluster/status/cluster-figures.ts';
+import type { ClusterStats } from '../../src/operator/cluster/status/cluster-figures.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 
 /** Returns the series of a metric, such as `etcd_cluster_size{…} 3`. */
@@ -83,7 +83,7 @@ describe('the metrics of the operator', () => {
   it('show the last observed state of a cluster and its members, and since when a member has been a learner', async () => {
     const metrics = createOperatorMetrics(() => 0);
     const member = { name: 'demo-0', isLearner: false, serves: true, agentAnswers: undefined };
-    const stats = (observedAtMs: number, isLearner: boolean): ClusterFigures => ({
+    const stats = (observedAtMs: number, isLearner: boolean): ClusterStats => ({
       ...{ observedAtMs, desiredSize: 2, listed: 2, voting: 1, serving: 1, spareVoters: 0 },
       ...{ needsHuman: false, hasKnownBugs: false, database: undefined },
       members: [member, { ...member, name: 'demo-1', isLearner, serves: !isLearner, agentAnswers: true }],

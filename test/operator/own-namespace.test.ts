@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { parse } from 'yaml';
-import { compareRights } from '../../scripts/rights/compare-rights.ts';
+import { comparePermissions } from '../../scripts/rights/compare-rights.ts';
 import { OPERATOR_EXCEPTIONS } from '../../scripts/rights/operator-exceptions.ts';
 import {
   type Call,
@@ -24,16 +24,16 @@ import {
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
 import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
 import { DISCARD_ANNOTATION, RESTORE_ANNOTATION } from '../../src/api/annotations.ts';
-import { AuthKeeper } from '../../src/operator/auth/auth-keeper.ts';
+import { AuthReconciler } from '../../src/operator/auth/auth-keeper.ts';
 import { type ReconcileDeps, reconcileCluster } from '../../src/operator/cluster/controller.ts';
 import { AgentWatch } from '../../src/operator/cluster/observe/agent-watch.ts';
 import { createClusterViews } from '../../src/operator/cluster/observe/cluster-views.ts';
-import { Incarnations } from '../../src/operator/cluster/observe/incarnations.ts';
+import { ClusterUidTracker } from '../../src/operator/cluster/observe/incarnations.ts';
 import { OwnWrites } from '../../src/operator/cluster/observe/own-writes.ts';
 import { Warnings } from '../../src/operator/cluster/observe/warnings.ts';
 import { AppliedObjects } from '../../src/operator/objects/applied-objects.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
-import { CertificateKeeper } from '../../src/operator/tls/certificate-keeper.ts';
+import { CertificateReconciler } from '../../src/operator/tls/certificate-keeper.ts';
 import type { Issuer } from '../../src/operator/tls/issuer.ts';
 import { OperatorIdentities } from '../../src/operator/tls/operator-identities.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
@@ -49,8 +49,8 @@ import { type Asked, answering, anyFates, type Fate } from '../support/any-answe
 import { captureLog } from '../support/captured-log.ts';
 import fc from '../support/fast-check.ts';
 import { resourceInPath } from '../support/resource-in-path.ts';
-import { anyWorld, aWorld, viewsOf, type World } from './any-world.ts';
-import { askedForData } from './asked-for-data.ts';
+import { anyClusterObjectSet, aClusterObjectSet, viewsOf, type ClusterObjectSet } from './any-world.ts';
+import { recordBackupAndRestoreRequests } from './asked-for-data.ts';
 
 const NOW_MS = Date.parse('2026-01-02T03:14:05Z');
 const CLUSTER_DOMAIN = 'cluster.local';
@@ -67,7 +67,7 @@ const issuer: Issuer = { ca: async () => ca, leaf: async () => ca };
 const refuseConnection = (): Promise<never> => Promise.reject(new Error('connection refused'));
 
 /** Fake agents of a healthy cluster of three, without TLS. */
-function agentsOf({ name, namespace }: World): HttpClient {
+function agentsOf({ name, namespace }: ClusterObjectSet): HttpClient {
   return {
     send: async ({ url }) => {
       const ordinal = Number(/10\.0\.0\.(\d)/.exec(url)?.[1]);
@@ -82,7 +82,7 @@ function agentsOf({ name, namespace }: World): HttpClient {
 }
 
 /** The metadata of every object that the fake API server returns. */
-const metadataIn = ({ name, cluster }: World) => ({
+const metadataIn = ({ name, cluster }: ClusterObjectSet) => ({
   labels: { [CLUSTER_LABEL]: name, 'app.kubernetes.io/managed-by': 'quorate' },
   ownerReferences: [
     { apiVersion: 'etcd.etcd.io/v1alpha1', kind: 'EtcdCluster', name, uid: cluster.metadata.uid },
@@ -91,7 +91,11 @@ const metadataIn = ({ name, cluster }: World) => ({
 });
 
 /** Returns the requests of a few reconciles of `world`, while another namespace has a cluster of the same name. */
-async function requestsOf(world: World, other: World, fates: readonly Fate[]): Promise<readonly Asked[]> {
+async function requestsOf(
+  world: ClusterObjectSet,
+  other: ClusterObjectSet,
+  fates: readonly Fate[],
+): Promise<readonly Asked[]> {
   const asked: Asked[] = [];
   const key = `${world.namespace}/${world.name}`;
   const metadata = metadataIn(world);
@@ -140,8 +144,8 @@ async function startupRequests(): Promise<readonly Asked[]> {
 }
 
 function depsOf(
-  world: World,
-  other: World,
+  world: ClusterObjectSet,
+  other: ClusterObjectSet,
   api: ReturnType<typeof createHttpObjectApi>,
   events: EventRecorder,
   clock: ReturnType<typeof aManualClock>,
@@ -152,7 +156,7 @@ function depsOf(
   const http = agentsOf(world);
   const nowMs = clock.nowMs;
   const encryption = {
-    certificates: new CertificateKeeper({ secrets: api, writer: api, issuer, nowMs, random: () => 0.5 }),
+    certificates: new CertificateReconciler({ secrets: api, writer: api, issuer, nowMs, random: () => 0.5 }),
     identities: new OperatorIdentities({ secrets: api, issuer, nowMs }),
     clusterDomain: CLUSTER_DOMAIN,
     secretsAccess: undefined,
@@ -179,10 +183,10 @@ function depsOf(
     records: api,
     applied: new AppliedObjects(api),
     own,
-    incarnations: new Incarnations(),
+    incarnations: new ClusterUidTracker(),
     warnings: new Warnings(api, clock),
     encryption,
-    auth: { reconciler: new AuthKeeper({ secrets: api, open: refuseConnection, nowMs }), encryption },
+    auth: { reconciler: new AuthReconciler({ secrets: api, open: refuseConnection, nowMs }), encryption },
     report: { writer: api, events, metrics, own, clusterDomain: CLUSTER_DOMAIN },
   };
 }
@@ -228,27 +232,43 @@ const DELETING = { size: 3, version: '3.6.16', storage: { retentionPolicy: { whe
 const NOTHING = { pods: 0, claims: 0, hasSet: false, record: undefined };
 
 /** Together, these examples trigger every kind of request, regardless of the generated cases. */
-const EXAMPLES: [World, World, Fate[]][] = [
-  [aWorld({ revision: 'r2', hasPolicy: true }), aWorld(), ['done']],
-  [aWorld({ arePodsUp: false }), aWorld(), ['done']],
-  [aWorld({ spec: DELETING, claims: 4, volumesToDelete: '3' }), aWorld(), ['done']],
+const EXAMPLES: [ClusterObjectSet, ClusterObjectSet, Fate[]][] = [
+  [aClusterObjectSet({ revision: 'r2', hasPolicy: true }), aClusterObjectSet(), ['done']],
+  [aClusterObjectSet({ arePodsUp: false }), aClusterObjectSet(), ['done']],
+  [aClusterObjectSet({ spec: DELETING, claims: 4, volumesToDelete: '3' }), aClusterObjectSet(), ['done']],
   [
-    aWorld({ ...NOTHING, spec: { ...ENCRYPTED, security: { ...ENCRYPTED.security, networkPolicy: true } } }),
-    aWorld(),
+    aClusterObjectSet({
+      ...NOTHING,
+      spec: { ...ENCRYPTED, security: { ...ENCRYPTED.security, networkPolicy: true } },
+    }),
+    aClusterObjectSet(),
     ['new'],
   ],
-  [aWorld({ ...NOTHING, spec: ENCRYPTED }), aWorld(), ['done']],
-  [aWorld({ ...NOTHING, spec: ISSUED }), aWorld(), ['new']],
-  [aWorld({ ...NOTHING, spec: PATH_TRAVERSAL }), aWorld(), ['new']],
-  [aWorld({ spec: { size: 3, recovery: { generation: 2, from: 'Survivor' } } }), aWorld(), ['new']],
+  [aClusterObjectSet({ ...NOTHING, spec: ENCRYPTED }), aClusterObjectSet(), ['done']],
+  [aClusterObjectSet({ ...NOTHING, spec: ISSUED }), aClusterObjectSet(), ['new']],
+  [aClusterObjectSet({ ...NOTHING, spec: PATH_TRAVERSAL }), aClusterObjectSet(), ['new']],
   [
-    aWorld({ record: blocked(), annotations: { [DISCARD_ANNOTATION]: 'true' }, pods: 3, arePodsUp: false }),
-    aWorld(),
+    aClusterObjectSet({ spec: { size: 3, recovery: { generation: 2, from: 'Survivor' } } }),
+    aClusterObjectSet(),
+    ['new'],
+  ],
+  [
+    aClusterObjectSet({
+      record: blocked(),
+      annotations: { [DISCARD_ANNOTATION]: 'true' },
+      pods: 3,
+      arePodsUp: false,
+    }),
+    aClusterObjectSet(),
     ['done'],
   ],
-  [aWorld({ ...NOTHING, annotations: { [RESTORE_ANNOTATION]: 'back' } }), aWorld(), ['done']],
-  [aWorld({ isLeaving: true }), aWorld(), ['done']],
-  [aWorld({ ...NOTHING, isLeaving: true, record: formed() }), aWorld(), ['done']],
+  [
+    aClusterObjectSet({ ...NOTHING, annotations: { [RESTORE_ANNOTATION]: 'back' } }),
+    aClusterObjectSet(),
+    ['done'],
+  ],
+  [aClusterObjectSet({ isLeaving: true }), aClusterObjectSet(), ['done']],
+  [aClusterObjectSet({ ...NOTHING, isLeaving: true, record: formed() }), aClusterObjectSet(), ['done']],
 ];
 
 describe('a reconcile of a cluster', () => {
@@ -256,7 +276,7 @@ describe('a reconcile of a cluster', () => {
 
   it('reads and writes nothing outside of the cluster’s namespace', async () => {
     await fc.assert(
-      fc.asyncProperty(anyWorld, anyWorld, anyFates, async (world, other, fates) => {
+      fc.asyncProperty(anyClusterObjectSet, anyClusterObjectSet, anyFates, async (world, other, fates) => {
         for (const each of await requestsOf(world, other, fates)) {
           const { method, path, body } = each;
           assert.equal(resourceInPath(path).namespace, world.namespace, `${method} ${path}`);
@@ -274,7 +294,7 @@ describe('a reconcile of a cluster', () => {
   });
 
   it('creates no backup or restore objects in another namespace either', async () => {
-    for (const each of await askedForData()) {
+    for (const each of await recordBackupAndRestoreRequests()) {
       const { namespace, name } = resourceInPath(each.path);
       const named = each.body === undefined ? [] : namespacesIn(JSON.parse(each.body));
       const isFollowed = name === undefined && each.method === 'GET';
@@ -289,7 +309,7 @@ describe('a reconcile of a cluster', () => {
 
   it('needs, along with the watches, exactly the RBAC permissions that the chart grants', async () => {
     const calls = [...made, ...(await startupRequests())].flatMap(callsOf);
-    assert.deepEqual(compareRights(grantedByChart(), calls, OPERATOR_EXCEPTIONS), {
+    assert.deepEqual(comparePermissions(grantedByChart(), calls, OPERATOR_EXCEPTIONS), {
       surplus: [],
       unexpected: [],
       idle: [],

@@ -8,15 +8,15 @@ import {
   ADMISSION_FILE,
   INSTALL_FILE,
   MONITORING_FILE,
-  sourcesHash,
+  hashChartSources,
 } from '../../scripts/chart/render-install.ts';
-import { type ChartEntry, readValuesSchema, valuesIn } from '../../scripts/chart/values-schema.ts';
-import { valuesTable, valuesText } from '../../scripts/chart/values-text.ts';
+import { type ChartEntry, readValuesSchema, flattenValues } from '../../scripts/chart/values-schema.ts';
+import { renderValuesTable, renderValuesFile } from '../../scripts/chart/values-text.ts';
 import { CHART, renderChart } from '../../scripts/generate-chart.ts';
 import { operatorCommand } from '../../src/operator/command.ts';
 import { IMAGE_NODE, IMAGE_PROGRAM } from '../../src/resources/paths.ts';
 import { PORTS } from '../../src/resources/ports.ts';
-import { FRUGAL_ENVIRONMENT, frugalNodeFlagsFor } from '../../src/runtime/frugal-process.ts';
+import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../../src/runtime/frugal-process.ts';
 import { LOG_LEVELS } from '../../src/runtime/log-level.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 
@@ -36,7 +36,7 @@ describe('the generated files', () => {
 
   for (const file of [INSTALL_FILE, ADMISSION_FILE, MONITORING_FILE]) {
     it(`${file} was generated from the current chart (if not, run \`make manifests\`)`, () => {
-      assert.equal(/sha256:([0-9a-f]{64})/.exec(readText(file))?.[1], sourcesHash(ROOT));
+      assert.equal(/sha256:([0-9a-f]{64})/.exec(readText(file))?.[1], hashChartSources(ROOT));
     });
   }
 
@@ -58,7 +58,7 @@ describe('the values', () => {
   it('each have a description, and the same default in the schema and in values.yaml', () => {
     const entries = readValuesSchema(SCHEMA_TEXT);
     const values: unknown = parse(readText(`${CHART}/values.yaml`));
-    for (const { path, default: expected, description } of valuesIn(entries)) {
+    for (const { path, default: expected, description } of flattenValues(entries)) {
       assert.deepEqual(valueAt(values, path.join('.')), expected, path.join('.'));
       assert.match(description, /[.;:`)]$/, path.join('.'));
     }
@@ -67,8 +67,8 @@ describe('the values', () => {
   it('match the operator’s options and memory settings', () => {
     assert.deepEqual([...Object(schemaAt('logLevel.enum'))].toSorted(), [...LOG_LEVELS].toSorted());
     assert.deepEqual(schemaAt('sidecarMode.enum'), ['auto', 'native', 'ordinary']);
-    assert.deepEqual(schemaAt('env.default'), FRUGAL_ENVIRONMENT);
-    const frugal = new Set(frugalNodeFlagsFor(IMAGE_PROGRAM));
+    assert.deepEqual(schemaAt('env.default'), LOW_MEMORY_ENVIRONMENT);
+    const frugal = new Set(lowMemoryNodeFlagsFor(IMAGE_PROGRAM));
     assert.ok([...Object(schemaAt('nodeFlags.default'))].every((flag) => frugal.has(flag)));
   });
 });
@@ -84,13 +84,13 @@ describe('a section of values', () => {
 
   it('is rendered as YAML with each default below its description', () => {
     assert.match(
-      valuesText(entries),
+      renderValuesFile(entries),
       /# The image\.\nimage:\n {2}# Which \| one\.\n {2}tag:\n {4}- a\n {4}- b\n$/,
     );
   });
 
   it('is rendered as a table with a row for each value', () => {
-    assert.match(valuesTable(entries), /^\| `image\.tag` \| `\["a","b"\]` \| Which \\\| one\. \|$/m);
+    assert.match(renderValuesTable(entries), /^\| `image\.tag` \| `\["a","b"\]` \| Which \\\| one\. \|$/m);
   });
 
   it('is rejected if a value has no description or no default', () => {

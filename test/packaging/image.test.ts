@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { IMAGE_FILES } from '../../scripts/image/image-files.ts';
 import { layOutImage } from '../../scripts/image/lay-out-image.ts';
 import { IMAGE_PROGRAM } from '../../src/resources/paths.ts';
-import { frugalNodeFlagsFor } from '../../src/runtime/frugal-process.ts';
+import { lowMemoryNodeFlagsFor } from '../../src/runtime/frugal-process.ts';
 import { readSources, type SourceFile } from '../architecture/source-files.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
@@ -117,7 +117,7 @@ describe('the program in the image', () => {
     await writeFile(probe, PROBE);
     const preload = ['--require', probe];
     assert.equal(
-      await run([...frugalNodeFlagsFor(IMAGE_PROGRAM), ...preload], ['agent', '--help']),
+      await run([...lowMemoryNodeFlagsFor(IMAGE_PROGRAM), ...preload], ['agent', '--help']),
       'accepted',
     );
   });

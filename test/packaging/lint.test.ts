@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { findingsIn, unexcused } from '../../scripts/lint/kube-score.ts';
+import { findingsIn, applyKubeScoreExceptions } from '../../scripts/lint/kube-score.ts';
 import type { KubeScoreException } from '../../scripts/lint/kube-score-exceptions.ts';
 import { streamOf } from '../../scripts/lint/manifest-source.ts';
 
@@ -41,7 +41,7 @@ describe('findings of kube-score', () => {
       { check: 'a', text: 'Pod/y is odd' },
       { check: 'b', text: 'Pod/x is odd' },
     ];
-    assert.deepEqual(unexcused(findings, [exception], used), findings.slice(1));
+    assert.deepEqual(applyKubeScoreExceptions(findings, [exception], used), findings.slice(1));
     assert.deepEqual([...used], [exception]);
   });
 });

@@ -4,12 +4,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { parseAllDocuments } from 'yaml';
-import { numberOf } from '../../src/api/quantity.ts';
+import { parseQuantity } from '../../src/api/quantity.ts';
 import type { EtcdBackup } from '../../src/api/types/etcd-backup.ts';
 import type { EtcdCluster } from '../../src/api/types/etcd-cluster.ts';
 import { KIND_RULES } from '../../src/api/validation/kind-rules.ts';
-import { brokenRule } from '../../src/api/validation/rule.ts';
-import { diagnose } from '../../src/plugin/diagnose/diagnosis.ts';
+import { findViolatedRule } from '../../src/api/validation/rule.ts';
+import { runDoctorChecks } from '../../src/plugin/diagnose/diagnosis.ts';
 import { quotaBytesOf } from '../../src/resources/diagnosis/spec-patches.ts';
 import { anExamination } from '../support/an-observation.ts';
 
@@ -20,8 +20,8 @@ const BACKUP: EtcdBackup = OBJECTS.find(({ kind }) => kind === 'EtcdBackup');
 
 describe('the production sample', () => {
   it('satisfies all validation rules', () => {
-    assert.equal(brokenRule(KIND_RULES.EtcdCluster.rules, CLUSTER)?.message, undefined);
-    assert.equal(brokenRule(KIND_RULES.EtcdBackup.rules, BACKUP)?.message, undefined);
+    assert.equal(findViolatedRule(KIND_RULES.EtcdCluster.rules, CLUSTER)?.message, undefined);
+    assert.equal(findViolatedRule(KIND_RULES.EtcdBackup.rules, BACKUP)?.message, undefined);
   });
 
   it('enables TLS, authentication and the NetworkPolicy', () => {
@@ -42,9 +42,13 @@ describe('the production sample', () => {
   it('passes the memory check of `kubectl etcd doctor` even if the database reaches its quota', () => {
     const { spec } = CLUSTER;
     const dbSizeBytes = quotaBytesOf(spec);
-    assert.equal(dbSizeBytes, numberOf(spec.etcd?.quotaBackendBytes ?? ''), 'the volume holds the quota');
+    assert.equal(
+      dbSizeBytes,
+      parseQuantity(spec.etcd?.quotaBackendBytes ?? ''),
+      'the volume holds the quota',
+    );
     const examination = anExamination({ spec, status: { members: [{ name: 'demo-0', dbSizeBytes }] } });
-    const findings = diagnose(examination, { program: 'kubectl etcd', kubectl: 'kubectl' });
+    const findings = runDoctorChecks(examination, { program: 'kubectl etcd', kubectl: 'kubectl' });
     assert.equal(findings.find(({ about }) => about === 'memory')?.verdict, 'good');
   });
 });

@@ -16,8 +16,8 @@ import { dirname, join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { parse } from 'yaml';
 import { ARCHITECTURES, filesOfPackages, readPins } from '../../scripts/release/base-packages.ts';
-import { changesRefusal, releaseRefusal } from '../../scripts/release/refusals.ts';
-import { versionRefusal } from '../../scripts/release/version.ts';
+import { checkUncommittedChanges, checkReleasePreconditions } from '../../scripts/release/refusals.ts';
+import { checkReleaseVersion } from '../../scripts/release/version.ts';
 import { writePlugin } from '../../scripts/release/write-plugin.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
@@ -31,14 +31,14 @@ function aFolder(t: TestContext): string {
 describe('a version', () => {
   it('is accepted if it is a semantic version', () => {
     for (const version of ['1.2.3', '0.0.0', '10.20.30', '1.2.3-rc.1', '1.2.3-alpha-2.x7']) {
-      assert.equal(versionRefusal(version), undefined, version);
+      assert.equal(checkReleaseVersion(version), undefined, version);
     }
   });
 
   it('is rejected with an example if it is malformed, or is not valid as an image tag and a label value', () => {
     const invalid = ['', '1', '1.2', 'v1.2.3', '01.2.3', '1.2.3-01', '1.2.3-', '1.2.3-a..b', '1.2.3+build'];
     for (const version of [...invalid, '1.2.3-a-', ' 1.2.3', '1.2.3\n', `1.2.3-${'a'.repeat(60)}`]) {
-      assert.match(versionRefusal(version) ?? '', /make release VERSION=1\.2\.3/, version);
+      assert.match(checkReleaseVersion(version) ?? '', /make release VERSION=1\.2\.3/, version);
     }
   });
 });
@@ -46,29 +46,29 @@ describe('a version', () => {
 describe('a release', () => {
   it('requires a git repository without uncommitted changes', async (t) => {
     const root = aFolder(t);
-    assert.match((await changesRefusal(root)) ?? '', /not a git repository.* clone/);
+    assert.match((await checkUncommittedChanges(root)) ?? '', /not a git repository.* clone/);
     execFileSync('git', ['init', '--quiet'], { cwd: root });
-    assert.equal(await changesRefusal(root), undefined);
+    assert.equal(await checkUncommittedChanges(root), undefined);
     writeFileSync(join(root, 'a'), '');
     assert.match(
-      (await changesRefusal(root)) ?? '',
+      (await checkUncommittedChanges(root)) ?? '',
       /uncommitted changes in a\. .*git stash --include-untracked/,
     );
     writeFileSync(join(root, 'b'), '');
-    assert.match((await changesRefusal(root)) ?? '', /uncommitted changes in a and 1 more\b/);
+    assert.match((await checkUncommittedChanges(root)) ?? '', /uncommitted changes in a and 1 more\b/);
   });
 
   it('rejects an image repository with a tag, a digest or uppercase letters', async (t) => {
     const folder = join(aFolder(t), 'release');
     for (const repository of ['registry.example/quorate:1', 'quorate@sha256:00', 'Org/quorate', 'a b']) {
-      const problem = await releaseRefusal({ version: '1.2.3', repository, root: ROOT, folder });
+      const problem = await checkReleasePreconditions({ version: '1.2.3', repository, root: ROOT, folder });
       assert.match(problem ?? '', /is not an image repository/, repository);
     }
   });
 
   it('does not overwrite an existing directory', async (t) => {
     const folder = aFolder(t);
-    const problem = await releaseRefusal({ version: '1.2.3', root: ROOT, folder });
+    const problem = await checkReleasePreconditions({ version: '1.2.3', root: ROOT, folder });
     assert.match(problem ?? '', /already exists.*DIR=/);
   });
 

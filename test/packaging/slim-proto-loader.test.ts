@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { it, type TestContext } from 'node:test';
 import type { MethodDefinition } from '@grpc/grpc-js';
 import { build } from 'esbuild';
-import { parsedProtos } from '../../scripts/slim/parsed-protos.ts';
+import { parsedProtosPlugin } from '../../scripts/slim/parsed-protos.ts';
 
 type Services = Readonly<Record<string, Readonly<Record<string, MethodDefinition<object, object>>>>>;
 type Loader = { readonly loadSync: (path: string, options: object) => Services };
@@ -60,7 +60,7 @@ async function slimLoader(t: TestContext): Promise<Loader> {
     bundle: true,
     platform: 'node',
     format: 'cjs',
-    plugins: [parsedProtos],
+    plugins: [parsedProtosPlugin],
   });
   return createRequire(import.meta.url)(outfile) as Loader;
 }

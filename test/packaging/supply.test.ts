@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { licenceFindings, licenceList } from '../../scripts/supply/licences.ts';
+import { licenseFindings, licenseList } from '../../scripts/supply/licences.ts';
 import { readLockFile } from '../../scripts/supply/lock-file.ts';
 import { noticesOf } from '../../scripts/supply/notices.ts';
 import { aLockedPackage } from '../support/a-locked-package.ts';
@@ -22,7 +22,7 @@ async function aFolder(t: TestContext): Promise<string> {
 
 describe('the licenses of shipped packages', () => {
   it('are all approved or have an exception', () => {
-    assert.deepEqual(licenceFindings(SHIPPED), []);
+    assert.deepEqual(licenseFindings(SHIPPED), []);
   });
 
   it('are reported if they are not approved, and unused exceptions are also reported', () => {
@@ -38,12 +38,12 @@ describe('the licenses of shipped packages', () => {
       'PSF-2.0',
       '',
     ]) {
-      const findings = licenceFindings([aLockedPackage({ license }), ...exempt]);
+      const findings = licenseFindings([aLockedPackage({ license }), ...exempt]);
       assert.equal(findings.length, 1, license);
       assert.match(findings.join(), /^a@1\.0\.0 /);
       assert.ok(findings.join().includes(`"${license}"`), license);
     }
-    const unused = licenceFindings(exempt.slice(1));
+    const unused = licenseFindings(exempt.slice(1));
     assert.equal(unused.length, 1);
     assert.match(unused.join(), /exception .*argparse PSF-2\.0.* unused/);
   });
@@ -55,7 +55,7 @@ describe('the licenses of shipped packages', () => {
       aLockedPackage(),
       aLockedPackage({ folder: 'node_modules/b/node_modules/a' }),
     ];
-    assert.equal(licenceList(packages), 'a 1.0.0 MIT\na 2.0.0 ISC\nb 1.0.0 MIT\n');
+    assert.equal(licenseList(packages), 'a 1.0.0 MIT\na 2.0.0 ISC\nb 1.0.0 MIT\n');
   });
 });
 

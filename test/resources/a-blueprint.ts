@@ -4,7 +4,7 @@ import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { resolveSpec } from '../../src/resources/resolve-spec.ts';
 import type { ClusterSource, ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
-import type { SetWish } from '../../src/resources/stateful-set.ts';
+import type { StatefulSetOptions } from '../../src/resources/stateful-set.ts';
 import type { ResolvedTls } from '../../src/resources/tls-mode.ts';
 
 export function someSettings(fields: Partial<ResourceSettings> = {}): ResourceSettings {
@@ -50,7 +50,7 @@ export const TLS: ResolvedTls = {
   isPeerNamed: true,
 };
 
-export function aWish(fields: Partial<SetWish> = {}): SetWish {
+export function aStatefulSetOptions(fields: Partial<StatefulSetOptions> = {}): StatefulSetOptions {
   return { replicas: 3, claimTemplates: undefined, ...fields };
 }
 

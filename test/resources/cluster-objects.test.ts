@@ -14,7 +14,7 @@ import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import { clientService, peerService } from '../../src/resources/services.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
 import fc from '../support/fast-check.ts';
-import { aResolvedSpec, aWish, FULL_SPEC } from './a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './a-blueprint.ts';
 import { anyIdentity, anySettings, anySpec } from './any-spec.ts';
 
 function kindsOf(objects: readonly AppliedObject[]): readonly string[] {
@@ -23,13 +23,13 @@ function kindsOf(objects: readonly AppliedObject[]): readonly string[] {
 
 describe('the objects of a cluster', () => {
   it('have the type that the operator’s client applies', () => {
-    const objects: readonly KubeObject[] = clusterObjects(aResolvedSpec(), aWish());
-    const set: KubeObject = statefulSet(aResolvedSpec(), aWish());
+    const objects: readonly KubeObject[] = clusterObjects(aResolvedSpec(), aStatefulSetOptions());
+    const set: KubeObject = statefulSet(aResolvedSpec(), aStatefulSetOptions());
     assert.deepEqual(objects.at(-1), set);
   });
 
   it('are in dependency order', () => {
-    assert.deepEqual(kindsOf(clusterObjects(aResolvedSpec(), aWish())), [
+    assert.deepEqual(kindsOf(clusterObjects(aResolvedSpec(), aStatefulSetOptions())), [
       'ServiceAccount demo-agent',
       'Role demo-agent',
       'RoleBinding demo-agent',
@@ -45,7 +45,7 @@ describe('the objects of a cluster', () => {
     const optional = ['NetworkPolicy demo', 'CronJob demo-defrag'];
     const maintenance = { defrag: { schedule: '@weekly' } };
     const [enabled, disabled] = [aResolvedSpec({ ...FULL_SPEC, maintenance }), aResolvedSpec()];
-    const kinds = kindsOf(clusterObjects(enabled, aWish()));
+    const kinds = kindsOf(clusterObjects(enabled, aStatefulSetOptions()));
     assert.deepEqual(
       optional.filter((kind) => !kinds.includes(kind)),
       [],
@@ -55,23 +55,28 @@ describe('the objects of a cluster', () => {
   });
 
   it('are owned by the EtcdCluster, and have no owner without an operator', () => {
-    for (const { metadata } of clusterObjects(aResolvedSpec(FULL_SPEC), aWish())) {
+    for (const { metadata } of clusterObjects(aResolvedSpec(FULL_SPEC), aStatefulSetOptions())) {
       assert.deepEqual(
         metadata.ownerReferences?.map(({ kind, name, controller }) => [kind, name, controller]),
         [['EtcdCluster', 'demo', true]],
       );
       assert.equal(metadata.labels['app.kubernetes.io/managed-by'], 'quorate');
     }
-    for (const { metadata } of clusterObjects(aResolvedSpec({}, {}, { uid: undefined }), aWish())) {
+    for (const { metadata } of clusterObjects(
+      aResolvedSpec({}, {}, { uid: undefined }),
+      aStatefulSetOptions(),
+    )) {
       assert.equal('ownerReferences' in metadata, false);
       assert.equal('app.kubernetes.io/managed-by' in metadata.labels, false);
     }
   });
 
   it('are in the cluster’s namespace, or have no namespace if none is set', () => {
-    const namespaces = clusterObjects(aResolvedSpec(), aWish()).map(({ metadata }) => metadata.namespace);
+    const namespaces = clusterObjects(aResolvedSpec(), aStatefulSetOptions()).map(
+      ({ metadata }) => metadata.namespace,
+    );
     assert.deepEqual(new Set(namespaces), new Set(['shop']));
-    const anywhere = clusterObjects(aResolvedSpec({}, {}, { namespace: undefined }), aWish());
+    const anywhere = clusterObjects(aResolvedSpec({}, {}, { namespace: undefined }), aStatefulSetOptions());
     assert.ok(anywhere.every(({ metadata }) => !('namespace' in metadata)));
   });
 });
@@ -94,7 +99,7 @@ describe('the formation record', () => {
   });
 
   it('is not among the objects that every reconciliation applies', () => {
-    const names = kindsOf(clusterObjects(aResolvedSpec(FULL_SPEC), aWish()));
+    const names = kindsOf(clusterObjects(aResolvedSpec(FULL_SPEC), aStatefulSetOptions()));
     assert.ok(!names.includes('ConfigMap demo-formation'));
   });
 });
@@ -189,7 +194,7 @@ describe('for any valid spec, the objects', () => {
     const replicas = fc.integer({ min: 0, max: 9 });
     fc.assert(
       fc.property(anyResolvedSpec, replicas, (resolved, count) =>
-        check(resolved, clusterObjects(resolved, aWish({ replicas: count }))),
+        check(resolved, clusterObjects(resolved, aStatefulSetOptions({ replicas: count }))),
       ),
     );
   };
@@ -217,7 +222,8 @@ describe('for any valid spec, the objects', () => {
 
   it('have a template in which every mount has a volume, and ports and variables are unique', () => {
     assertForAll((resolved) => {
-      const { volumes, initContainers, containers } = statefulSet(resolved, aWish()).spec.template.spec;
+      const { volumes, initContainers, containers } = statefulSet(resolved, aStatefulSetOptions()).spec
+        .template.spec;
       const claims = resolved.spec.storage?.medium === 'Ephemeral' ? [] : ['data'];
       const known = new Set([...volumes.map(({ name }) => name), ...claims]);
       const all = [...initContainers, ...containers];
@@ -234,7 +240,7 @@ describe('for any valid spec, the objects', () => {
     assertForAll((resolved) => {
       const at = (replicas: number): string => {
         const resized = { ...resolved, spec: { ...resolved.spec, size: replicas } };
-        return JSON.stringify(statefulSet(resized, aWish({ replicas })).spec.template);
+        return JSON.stringify(statefulSet(resized, aStatefulSetOptions({ replicas })).spec.template);
       };
       assert.equal(new Set([0, 1, 3, 5, 7, 9].map(at)).size, 1);
     });

@@ -10,7 +10,7 @@ import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import type { ResolvedTls } from '../../src/resources/tls-mode.ts';
-import { aResolvedSpec, aWish, FULL_SPEC, TLS } from './a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC, TLS } from './a-blueprint.ts';
 
 const CASES: Readonly<Record<string, readonly [EtcdClusterSpec, Partial<ResourceSettings>?, ResolvedTls?]>> =
   {
@@ -44,7 +44,7 @@ describe('the objects of a cluster', () => {
       const resolved = aResolvedSpec(spec, settings, {}, tls);
       const objects = [
         formationConfigMap(resolved, unformedRecord('its-uid', resolved.version)),
-        ...clusterObjects(resolved, aWish({ replicas: spec.size ?? 3 })),
+        ...clusterObjects(resolved, aStatefulSetOptions({ replicas: spec.size ?? 3 })),
       ];
       const path = join(import.meta.dirname, 'golden', `${title.replaceAll(' ', '-')}.yaml`);
       context.assert.fileSnapshot(objects, path, {

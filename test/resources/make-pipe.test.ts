@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { agentSidecar, pipeMaker } from '../../src/resources/agent-container.ts';
+import { agentSidecar, pipeInitContainer } from '../../src/resources/agent-container.ts';
 import { GATE_PATH } from '../../src/resources/paths.ts';
 import { aGate } from '../support/a-gate.ts';
 import { aResolvedSpec, someSettings } from './a-blueprint.ts';
 
-const PIPE_CONTAINER = pipeMaker(someSettings(), { own: undefined, etcd: undefined });
+const PIPE_CONTAINER = pipeInitContainer(someSettings(), { own: undefined, etcd: undefined });
 
 /** Runs the Pod's pipe command with the pipe at `path`. */
 async function makePipe(path: string): Promise<void> {

@@ -10,7 +10,7 @@ import { strategicMerge } from '../../src/resources/strategic-merge.ts';
 import fc from '../support/fast-check.ts';
 import { withAnyPart } from '../support/wrong-types.ts';
 import { aResolvedSpec, aSource, someSettings, TLS } from './a-blueprint.ts';
-import { PIECES, REFUSED_PIECES } from './pod-pieces.ts';
+import { POD_PATCHES, REJECTED_POD_PATCHES } from './pod-pieces.ts';
 
 const withPatch = (spec: PassThrough): EtcdClusterSpec => ({ podTemplate: { spec } });
 const podOf = (podPatch: PassThrough) => podTemplate(aResolvedSpec(withPatch(podPatch))).spec;
@@ -21,7 +21,7 @@ function errorOf(spec: EtcdClusterSpec): string | undefined {
 }
 
 describe('a Pod spec patch', () => {
-  for (const [title, podPatch] of Object.entries(PIECES)) {
+  for (const [title, podPatch] of Object.entries(POD_PATCHES)) {
     it(`is also accepted with TLS: ${title}`, () => {
       assert.ok(podTemplate(aResolvedSpec(withPatch(podPatch), {}, {}, TLS)).spec.containers.length > 0);
     });
@@ -55,7 +55,10 @@ describe('a Pod spec patch', () => {
 
 describe('Pod spec patch validation', () => {
   it('handles values of any type, and returns a message of bounded length', () => {
-    const patches = [...Object.values(PIECES), ...REFUSED_PIECES.slice(0, -1).map(([podPatch]) => podPatch)];
+    const patches = [
+      ...Object.values(POD_PATCHES),
+      ...REJECTED_POD_PATCHES.slice(0, -1).map(([podPatch]) => podPatch),
+    ];
     fc.assert(
       fc.property(withAnyPart(fc.constantFrom(...patches)), (podPatch) => {
         const isObject = typeof podPatch === 'object' && podPatch !== null && !Array.isArray(podPatch);
@@ -65,7 +68,7 @@ describe('Pod spec patch validation', () => {
     );
   });
 
-  for (const [podPatch, expected] of REFUSED_PIECES) {
+  for (const [podPatch, expected] of REJECTED_POD_PATCHES) {
     it(`rejects and names the field: ${JSON.stringify(podPatch).slice(0, 100)}`, () => {
       const error = errorOf(withPatch(podPatch));
       assert.match(error ?? '', /^SpecInvalid: spec\.podTemplate\.spec/);

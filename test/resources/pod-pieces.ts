@@ -1,7 +1,7 @@
 /** Pod spec patches as users write them. Most come from the values of other etcd Helm charts. */
 import type { PassThrough } from '../../src/api/types/kubernetes.ts';
 
-export const PIECES: Readonly<Record<string, PassThrough>> = {
+export const POD_PATCHES: Readonly<Record<string, PassThrough>> = {
   'a sidecar with its volume': {
     containers: [
       {
@@ -89,7 +89,7 @@ export const PIECES: Readonly<Record<string, PassThrough>> = {
 };
 
 /** Patches that are rejected, each with a pattern that the message must match. */
-export const REFUSED_PIECES: readonly (readonly [PassThrough, RegExp])[] = [
+export const REJECTED_POD_PATCHES: readonly (readonly [PassThrough, RegExp])[] = [
   [{ restartPolicy: 'Never' }, /spec\.restartPolicy cannot be changed/],
   [{ hostname: 'etcd' }, /hostname/],
   [{ subdomain: 'etcd' }, /subdomain/],

@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import { blockToTry, namesOf, pathsOf } from '../../src/playground/local/cluster-layout.ts';
 import { agentCommand, etcdCommand } from '../../src/playground/local/pod-commands.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
-import { aResolvedSpec, aWish } from './a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions } from './a-blueprint.ts';
 
 const PASSWORD = 'correct-horse-battery-staple';
 
@@ -12,7 +12,7 @@ it('a password in a Pod’s environment does not appear in any command, label or
     { name: 'PASSWORD', value: PASSWORD },
     { name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'shop', key: 'token' } } },
   ];
-  const objects = clusterObjects(aResolvedSpec({ podTemplate: { env } }), aWish());
+  const objects = clusterObjects(aResolvedSpec({ podTemplate: { env } }), aStatefulSetOptions());
   const found = objects.flatMap((object) => placesOf(object, PASSWORD, object.kind));
   assert.ok(found.length > 0, 'the password is in the objects');
   for (const place of found) {

@@ -10,7 +10,7 @@ import {
   tlsAnnotationOf,
   tlsModeIn,
 } from '../../src/resources/tls-mode.ts';
-import { aResolvedSpec, aWish, TLS } from './a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions, TLS } from './a-blueprint.ts';
 
 const SPEC = { security: { tls: {} } };
 
@@ -90,7 +90,7 @@ describe('TLS in the Pods', () => {
   });
 
   it('adds nothing to a cluster without TLS', () => {
-    const objects = clusterObjects(aResolvedSpec(), aWish());
+    const objects = clusterObjects(aResolvedSpec(), aStatefulSetOptions());
     assert.doesNotMatch(JSON.stringify(objects), /tls|TLS|2383|https/);
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
-import { emptyDirLimitOf, toldVolumeBytes } from '../../src/resources/volume-bytes.ts';
+import { emptyDirLimitOf, agentVolumeBytes } from '../../src/resources/volume-bytes.ts';
 
 const GIBIBYTE = 1024 ** 3;
 
@@ -11,29 +11,29 @@ function ephemeral(size: string, limits: Readonly<Record<string, string>> = {}):
 
 describe('the volume size that is passed to the agent', () => {
   it('is omitted if the volume fits the quota, so that the Pods do not change', () => {
-    assert.equal(toldVolumeBytes({}), undefined);
+    assert.equal(agentVolumeBytes({}), undefined);
     assert.equal(
-      toldVolumeBytes({ storage: { size: '50Gi' }, etcd: { quotaBackendBytes: '8Gi' } }),
+      agentVolumeBytes({ storage: { size: '50Gi' }, etcd: { quotaBackendBytes: '8Gi' } }),
       undefined,
     );
   });
 
   it('is set if the volume is too small for the configured or default quota', () => {
-    assert.equal(toldVolumeBytes({ storage: { size: '1Gi' } }), GIBIBYTE);
+    assert.equal(agentVolumeBytes({ storage: { size: '1Gi' } }), GIBIBYTE);
     assert.equal(
-      toldVolumeBytes({ storage: { size: '20Gi' } }, GIBIBYTE),
+      agentVolumeBytes({ storage: { size: '20Gi' } }, GIBIBYTE),
       GIBIBYTE,
       'while the volume is expanding',
     );
-    assert.equal(toldVolumeBytes({ etcd: { quotaBackendBytes: '8Gi' } }), 10 * GIBIBYTE);
+    assert.equal(agentVolumeBytes({ etcd: { quotaBackendBytes: '8Gi' } }), 10 * GIBIBYTE);
   });
 
   it('is always set for an emptyDir, which uses the node’s file system', () => {
-    assert.equal(toldVolumeBytes(ephemeral('100Gi')), 100 * GIBIBYTE);
+    assert.equal(agentVolumeBytes(ephemeral('100Gi')), 100 * GIBIBYTE);
   });
 
   it('does not exceed the Pod’s ephemeral-storage limit', () => {
-    assert.equal(toldVolumeBytes(ephemeral('4Gi', { 'ephemeral-storage': '1Gi' })), GIBIBYTE);
+    assert.equal(agentVolumeBytes(ephemeral('4Gi', { 'ephemeral-storage': '1Gi' })), GIBIBYTE);
   });
 });
 

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { compareRights, type Exceptions, type RightsFindings } from '../../scripts/rights/compare-rights.ts';
+import {
+  comparePermissions,
+  type PermissionExceptions,
+  type PermissionFindings,
+} from '../../scripts/rights/compare-rights.ts';
 import { type Call, permissionsOf } from '../../scripts/rights/permission.ts';
 
 const RULES = [
@@ -18,8 +22,11 @@ const get = aCall('get', 'apps', 'statefulsets', 'demo');
 const remove = aCall('delete', 'apps', 'statefulsets', 'demo');
 const limits = aCall('get', '', 'configmaps', 'limits');
 
-function findings(calls: readonly Call[], exceptions: Exceptions = {}): Partial<RightsFindings> {
-  const all = compareRights(permissionsOf(RULES), calls, exceptions);
+function findings(
+  calls: readonly Call[],
+  exceptions: PermissionExceptions = {},
+): Partial<PermissionFindings> {
+  const all = comparePermissions(permissionsOf(RULES), calls, exceptions);
   return Object.fromEntries(Object.entries(all).filter(([, found]) => found.length > 0));
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AuditedCall } from '../../scripts/rights/audit-log.ts';
-import { judgeRun, type RunOfCalls } from '../../scripts/rights/judge-run.ts';
+import { checkRunPermissions, type AuditedRun } from '../../scripts/rights/judge-run.ts';
 import { OPERATOR_EXCEPTIONS } from '../../scripts/rights/operator-exceptions.ts';
 import { permissionsOf } from '../../scripts/rights/permission.ts';
 import { anAuditedCall, OPERATOR } from './an-audited-call.ts';
@@ -28,8 +28,8 @@ const AGENTS = [
   byAgent({ resource: 'pods/eviction', name: 'my-etcd-2', verb: 'create' }),
 ];
 
-function problems(calls: readonly AuditedCall[], run: Partial<RunOfCalls> = {}): readonly string[] {
-  return judgeRun({
+function problems(calls: readonly AuditedCall[], run: Partial<AuditedRun> = {}): readonly string[] {
+  return checkRunPermissions({
     calls,
     isTestNamespace: (namespace) => namespace.startsWith('e2e-'),
     operator: { account: OPERATOR, granted: permissionsOf(RULES), optional: permissionsOf(SECRETS) },

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { pause, within } from '../../src/runtime/abort.ts';
+import { pause, signalWithTimeout } from '../../src/runtime/abort.ts';
 
 const VERY_LONG_MS = 1_000_000;
 
 describe('a signal with a timeout', () => {
   it('aborts with its parent signal', () => {
     const stop = new AbortController();
-    const bounded = within(stop.signal, VERY_LONG_MS);
+    const bounded = signalWithTimeout(stop.signal, VERY_LONG_MS);
     assert.equal(bounded.aborted, false);
     stop.abort();
     assert.equal(bounded.aborted, true);
   });
 
   it('aborts when the timeout expires', async (t) => {
-    await pause(VERY_LONG_MS, within(t.signal, 1));
+    await pause(VERY_LONG_MS, signalWithTimeout(t.signal, 1));
   });
 });
 

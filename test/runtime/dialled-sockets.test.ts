@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { describe, it } from 'node:test';
-import { holdDialledSockets } from '../../src/runtime/dialled-sockets.ts';
+import { trackOutboundSockets } from '../../src/runtime/dialled-sockets.ts';
 import { fullListener } from '../support/full-listener.ts';
 import { serveTcp } from '../support/http-origin.ts';
 
@@ -13,7 +13,7 @@ const LONG_MS = 60_000;
 describe('an outbound connection', () => {
   it('is aborted if connecting takes too long', async (t) => {
     const port = await fullListener(t, HOST);
-    using _tracker = holdDialledSockets();
+    using _tracker = trackOutboundSockets();
     t.mock.timers.enable({ apis: ['setTimeout'] });
     const socket = connect({ host: HOST, port });
     const failed = assert.rejects(once(socket, 'connect'), /aborted/);
@@ -23,7 +23,7 @@ describe('an outbound connection', () => {
 
   it('is not affected after it is established', async (t) => {
     const origin = await serveTcp(t, (accepted) => accepted.pipe(accepted));
-    using _tracker = holdDialledSockets();
+    using _tracker = trackOutboundSockets();
     t.mock.timers.enable({ apis: ['setTimeout'] });
     const socket = connect({ host: HOST, port: Number(new URL(origin).port) });
     await once(socket, 'connect');
@@ -34,7 +34,7 @@ describe('an outbound connection', () => {
   });
 
   it('is closed by end(), whether it is established, connecting, or opened later', async (t) => {
-    using tracker = holdDialledSockets();
+    using tracker = trackOutboundSockets();
     const port = Number(new URL(await serveTcp(t)).port);
     const made = connect({ host: HOST, port });
     await once(made, 'connect');
@@ -48,7 +48,7 @@ describe('an outbound connection', () => {
   });
 
   it('is not tracked after the tracker is disposed', async (t) => {
-    const tracker = holdDialledSockets();
+    const tracker = trackOutboundSockets();
     tracker.end();
     tracker[Symbol.dispose]();
     const socket = connect({ host: HOST, port: Number(new URL(await serveTcp(t)).port) });

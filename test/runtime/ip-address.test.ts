@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { canonicalAddress, isEveryAddress, urlHostOf } from '../../src/runtime/ip-address.ts';
+import { canonicalAddress, isWildcardAddress, urlHostOf } from '../../src/runtime/ip-address.ts';
 
 it('a URL host has brackets only for an IPv6 address', () => {
   assert.deepEqual(['fd71::1', '10.0.0.1', 'demo-0.local'].map(urlHostOf), [
@@ -18,6 +18,6 @@ it('an IPv6 address has one canonical form', () => {
 });
 
 it('the unspecified address of either family is a wildcard', () => {
-  assert.ok(['0.0.0.0', '::', '0::0'].every(isEveryAddress));
-  assert.ok(!['127.0.0.1', '::1', ''].some(isEveryAddress));
+  assert.ok(['0.0.0.0', '::', '0::0'].every(isWildcardAddress));
+  assert.ok(!['127.0.0.1', '::1', ''].some(isWildcardAddress));
 });

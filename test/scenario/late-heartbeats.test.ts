@@ -1,6 +1,6 @@
 /** A leader that gets too little processor time hands over before the others vote it out. */
 import { test } from 'node:test';
-import { PATIENCE_MS } from '../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../src/agent/decide/patience.ts';
 import { pause } from '../../src/runtime/abort.ts';
 import { aCluster } from './support/a-cluster.ts';
 import { aWriter } from './support/acknowledged-writer.ts';
@@ -14,12 +14,12 @@ const RUNNING_MS = 200;
 
 test('a leader that sends its heartbeats late hands over, and stays a voter', {
   skip: process.env['QUORATE_SOAK'] === '1' ? false : 'it has to lead for ten minutes first: make soak',
-  timeout: 2 * PATIENCE_MS.leadership,
+  timeout: 2 * TIMEOUTS_MS.leadership,
 }, async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   await untilWhole(scenario, 3);
   await moveLeaderTo(scenario, 1);
-  await pause(PATIENCE_MS.leadership, t.signal);
+  await pause(TIMEOUTS_MS.leadership, t.signal);
   const writer = aWriter(scenario);
   const relief = new AbortController();
   const starving = starve(scenario.local().killContainer(1, 'etcd', 'SIGCONT'), relief.signal);

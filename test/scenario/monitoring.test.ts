@@ -6,7 +6,7 @@ import { SECTIONS } from '../../scripts/monitoring/dashboard-panels.ts';
 import { NO_ARCHIVE } from '../../src/jobs/archive/archive-state.ts';
 import { archiveMetricsOf } from '../../src/jobs/archive/report-archive.ts';
 import { parseAgentStatus } from '../../src/model/agent-status.ts';
-import { clusterFigures } from '../../src/operator/cluster/status/cluster-figures.ts';
+import { computeClusterStats } from '../../src/operator/cluster/status/cluster-figures.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { pause } from '../../src/runtime/abort.ts';
@@ -36,7 +36,7 @@ async function operatorPage(t: TestContext, scenario: Scenario): Promise<string>
     seen = seen.pod(ordinal, { uid: status.podUid, agent });
   }
   const metrics = createOperatorMetrics(() => 0);
-  const figures = clusterFigures(seen.observed, seen.plan, seen.status);
+  const figures = computeClusterStats(seen.observed, seen.plan, seen.status);
   const learner = { name: 'demo-3', isLearner: true, serves: false, agentAnswers: true };
   const lastRun = { sizeBytes: 1, durationMs: 1 };
   const times = { createdAtMs: 0, lastSuccessMs: 0, lastVerifiedMs: 0 };

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { restoreSnapshot } from '../../src/adapters/etcd/etcdutl.ts';
 import { serveData } from '../../src/adapters/transfer/serve-data.ts';
-import { formatDataReturn, RETURN_KEY } from '../../src/model/data-return.ts';
+import { formatRollbackRecord, RETURN_KEY } from '../../src/model/data-return.ts';
 import {
   type FormationRecord,
   type FormedRecord,
@@ -154,7 +154,7 @@ async function giveUp(scenario: Scenario, { before, generation, notes }: Replace
   const dataReturn = { generation: next.generation, fromGeneration: before.generation };
   await writeFormation(scenario, formatFormationRecord(next), {
     ...notes,
-    [RETURN_KEY]: formatDataReturn(dataReturn),
+    [RETURN_KEY]: formatRollbackRecord(dataReturn),
   });
   const others = ORDINALS.filter(
     (ordinal) => scenario.journal.statuses.get(ordinal)?.etcd.clusterId !== before.clusterId,

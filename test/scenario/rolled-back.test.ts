@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { APPLIED_KEY, formatAppliedNote } from '../../src/model/applied-note.ts';
+import { APPLIED_KEY, formatAppliedIndexRecord } from '../../src/model/applied-note.ts';
 import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { aCluster, type Scenario, temporaryFolder } from './support/a-cluster.ts';
@@ -58,6 +58,6 @@ async function noteApplied(scenario: Scenario, entries: number, signal: AbortSig
   }
   const indexes = { [data.memberId]: etcd.raftAppliedIndex };
   await writeFormation(scenario, await readFormation(scenario), {
-    [APPLIED_KEY]: formatAppliedNote({ clusterId: data.clusterId, notedAt: '', indexes }),
+    [APPLIED_KEY]: formatAppliedIndexRecord({ clusterId: data.clusterId, notedAt: '', indexes }),
   });
 }

@@ -1,7 +1,7 @@
 /** An agent process: the shipped loop and hook over the ports of this world. */
 
 import type { AgentConfig } from '../../src/agent/config.ts';
-import { createLoop, type LoopPorts } from '../../src/agent/create-loop.ts';
+import { createLoop, type LoopDeps } from '../../src/agent/create-loop.ts';
 import { createAddressBook } from '../../src/agent/observe/address-book.ts';
 import { Waker } from '../../src/agent/waker.ts';
 import { DEFAULT_ETCD_OPTIONS } from '../../src/model/etcd-options.ts';
@@ -28,7 +28,7 @@ export const GRACE_SECONDS = 30;
 const RUNTIME_LAG_MS = 500;
 
 /** What an agent reaches the world through; mutants of the shell wrap some of it. */
-export type AgentPorts = Omit<LoopPorts, 'members'> & { readonly members: SimulatedMemberApi };
+export type AgentPorts = Omit<LoopDeps, 'members'> & { readonly members: SimulatedMemberApi };
 
 /** Starts an agent process in `pod`; it knows nothing of the one before. */
 export function runAgent(world: World, pod: Pod): void {
@@ -149,7 +149,7 @@ function configOf(world: World, { ordinal, uid, clusterUid, address }: Pod): Age
 }
 
 /** Its lines go to the trace. A turn that throws is a bug of the agent or of this world, and ends the run. */
-function createLog(world: World, { pod }: Agent): LoopPorts['logger'] {
+function createLog(world: World, { pod }: Agent): LoopDeps['logger'] {
   const say = (_fields: unknown, message?: string): void =>
     note(world, () => `m${pod.ordinal} ${message ?? ''}`);
   return {

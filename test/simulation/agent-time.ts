@@ -1,6 +1,6 @@
 /** How time passes for an agent process: what reaches it, how it waits, and where it stands still. */
 import type { Decision } from '../../src/model/decision.ts';
-import { stoppable } from '../../src/runtime/abort.ts';
+import { withAbortScope } from '../../src/runtime/abort.ts';
 import type { Clock } from '../../src/runtime/clock.ts';
 import type { Agent } from './agent-state.ts';
 import { note, schedule } from './base-world.ts';
@@ -60,7 +60,7 @@ export function createAgentClock(world: World, agent: Agent): Clock {
     timestamp: () => new Date(world.nowMs).toISOString(),
     pause: (ms, signal) => pause(world, agent, ms, signal),
     bounded: (ms, signal, work) =>
-      stoppable(signal, async (scope, stop) => {
+      withAbortScope(signal, async (scope, stop) => {
         const timer = agentStep(world, agent, ms, 'time is up', () => stop());
         try {
           return await work(scope);

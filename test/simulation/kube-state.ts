@@ -1,9 +1,9 @@
 /** Kubernetes as far as the set, its Pods, its volumes and three API calls go. */
-import type { AppliedNote } from '../../src/model/applied-note.ts';
-import type { ContainerEnd } from '../../src/model/container-end.ts';
-import type { DataReturn } from '../../src/model/data-return.ts';
+import type { AppliedIndexRecord } from '../../src/model/applied-note.ts';
+import type { ContainerTermination } from '../../src/model/container-end.ts';
+import type { RollbackRecord } from '../../src/model/data-return.ts';
 import type { FormationRecord } from '../../src/model/formation-record.ts';
-import type { HoldNote } from '../../src/model/hold-note.ts';
+import type { FenceRecord } from '../../src/model/hold-note.ts';
 import type { Marker } from '../../src/model/marker.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { ORDINAL_MAX } from '../../src/model/naming.ts';
@@ -61,7 +61,7 @@ export type ApiPod = {
   readonly address: number;
   readonly isRunning: boolean;
   readonly isDeleting: boolean;
-  readonly etcdEnd?: ContainerEnd;
+  readonly etcdEnd?: ContainerTermination;
 };
 
 /** Everything the API server holds, at one instant. */
@@ -75,9 +75,9 @@ export type ApiState = {
   readonly recordVersion: number;
   /** Noted beside the record. */
   readonly restore?: RestoreSource;
-  readonly dataReturn?: DataReturn;
-  readonly hold?: HoldNote | undefined;
-  readonly applied?: AppliedNote;
+  readonly dataReturn?: RollbackRecord;
+  readonly hold?: FenceRecord | undefined;
+  readonly applied?: AppliedIndexRecord;
   /** By ordinal. */
   readonly pods: readonly (ApiPod | null)[];
 };

@@ -1,5 +1,5 @@
 /** The Kubernetes API as one agent meets it. */
-import type { ClusterApi, SwapOutcome, WantedSet } from '../../src/agent/kubernetes/cluster-api.ts';
+import type { ClusterApi, SwapOutcome, DesiredStatefulSet } from '../../src/agent/kubernetes/cluster-api.ts';
 import type { VersionedRecord } from '../../src/model/formation-record.ts';
 import { type Known, known, unknown } from '../../src/model/known.ts';
 import { ordinalOfPodName } from '../../src/model/naming.ts';
@@ -61,7 +61,7 @@ export function createClusterApi(world: World, agent: Agent): ClusterApi {
   };
 }
 
-function wantedSetOf({ setUid: uid, replicas, isSetDeleting: deleting }: ApiState): WantedSet {
+function wantedSetOf({ setUid: uid, replicas, isSetDeleting: deleting }: ApiState): DesiredStatefulSet {
   return { uid, replicas, deleting };
 }
 

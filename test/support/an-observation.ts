@@ -3,7 +3,7 @@ import type { EtcdClusterStatus } from '../../src/api/types/cluster-status.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import type { Condition } from '../../src/api/types/kubernetes.ts';
 import type { Examination } from '../../src/plugin/inspect/examination.ts';
-import type { Happening, SeenPod } from '../../src/plugin/inspect/observation.ts';
+import type { TimelineEntry, InspectedPod } from '../../src/plugin/inspect/observation.ts';
 import { PLAIN } from '../../src/resources/tls-mode.ts';
 
 export const NOW_MS = Date.parse('2026-03-01T12:00:00Z');
@@ -13,7 +13,7 @@ export function ago(seconds: number): string {
   return new Date(NOW_MS - seconds * 1_000).toISOString();
 }
 
-export function aSeenPod(ordinal: number, more: Partial<SeenPod> = {}): SeenPod {
+export function aSeenPod(ordinal: number, more: Partial<InspectedPod> = {}): InspectedPod {
   return {
     name: `demo-${ordinal}`,
     ordinal,
@@ -46,7 +46,11 @@ export function aCondition(
   return { type, status, reason, message, lastTransitionTime: ago(600) };
 }
 
-export function aHappening(subject: string, reason: string, more: Partial<Happening> = {}): Happening {
+export function aHappening(
+  subject: string,
+  reason: string,
+  more: Partial<TimelineEntry> = {},
+): TimelineEntry {
   return {
     atMs: NOW_MS - 60_000,
     by: 'kubelet',

@@ -1,6 +1,6 @@
 /** An API server that answers anything, and notes what it was asked. */
 import { once } from 'node:events';
-import type { ApiAnswer, ApiRequest, ApiTransport } from '../../src/adapters/kube/api-transport.ts';
+import type { ApiResponse, ApiRequest, ApiTransport } from '../../src/adapters/kube/api-transport.ts';
 import fc from './fast-check.ts';
 import { resourceInPath } from './resource-in-path.ts';
 
@@ -60,7 +60,7 @@ const REFUSALS = {
   forbidden: [403, 'Forbidden'],
 } as const;
 
-function answerTo(request: ApiRequest, drawn: Fate, known: Known): ApiAnswer {
+function answerTo(request: ApiRequest, drawn: Fate, known: Known): ApiResponse {
   const isNew = drawn === 'new';
   const fate = isNew ? (request.method === 'GET' ? 'not-found' : 'done') : drawn;
   if (fate === 'silent') {

@@ -1,5 +1,5 @@
 import {
-  type ResourcePlace,
+  type ResourceLocation,
   type ResourceType,
   resourcePath,
 } from '../../src/adapters/kube/resource-type.ts';
@@ -9,18 +9,18 @@ import type { RealApiClient } from './real-api-server-client.ts';
 export type PlayedApi = {
   create(type: ResourceType, object: PlayedObject): Promise<unknown>;
   /** Merges `change` into the object, or into its status, if it still is the one with this UID. */
-  patch(type: ResourceType, place: ResourcePlace, uid: string, change: object): Promise<unknown>;
+  patch(type: ResourceType, place: ResourceLocation, uid: string, change: object): Promise<unknown>;
   /** Writes it whole, if it still has the resourceVersion that `object` says. */
   replace(type: ResourceType, object: PlayedObject): Promise<unknown>;
   /** `atOnce` is for what only a kubelet may say: the process has ended. */
   remove(
     type: ResourceType,
-    place: ResourcePlace,
+    place: ResourceLocation,
     uid: string,
     how: 'in order' | 'at once',
   ): Promise<unknown>;
   /** Removes this version of it and no later one, as the garbage collector does (Kubernetes 1.34). */
-  collect(type: ResourceType, place: ResourcePlace, version: ObjectVersion): Promise<unknown>;
+  collect(type: ResourceType, place: ResourceLocation, version: ObjectVersion): Promise<unknown>;
 };
 
 export type ObjectVersion = { readonly uid: string; readonly resourceVersion: string };

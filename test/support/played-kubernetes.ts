@@ -6,7 +6,7 @@
  */
 
 import { once } from 'node:events';
-import type { Kept } from '../../src/adapters/controller-runtime/cache/object-store.ts';
+import type { CachedObject } from '../../src/adapters/controller-runtime/cache/object-store.ts';
 import { createWorkQueue, type WorkQueue } from '../../src/adapters/controller-runtime/queue/work-queue.ts';
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
@@ -97,7 +97,7 @@ export async function playKubernetes(options: PlayedOptions): Promise<PlayedKube
       }
     },
   });
-  const garbage: Kept<unknown>[] = [];
+  const garbage: CachedObject<unknown>[] = [];
   const sweep = (cluster: string): void => {
     const owners = held.has(`${cluster} garbage`) ? [] : garbage.filter(({ key }) => key === cluster);
     for (const owner of owners) {
@@ -163,7 +163,7 @@ export async function playKubernetes(options: PlayedOptions): Promise<PlayedKube
 async function collect(
   reader: Pick<ReturnType<typeof createHttpObjectApi>, 'list'>,
   api: PlayedApi,
-  { key, uid }: Kept<unknown>,
+  { key, uid }: CachedObject<unknown>,
 ): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
   const query = { namespace, labelSelector: `${CLUSTER_LABEL}=${name}`, limit: 500 };

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
-import type { Change, Kept } from '../../src/adapters/controller-runtime/cache/object-store.ts';
+import type { Change, CachedObject } from '../../src/adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../src/adapters/controller-runtime/cache/reflector.ts';
 import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import type { ObjectReader } from '../../src/adapters/kube/object-api.ts';
@@ -106,7 +106,7 @@ export type PlayedViewsOptions = {
   /** Something of this cluster, `NAMESPACE/NAME`, has changed. */
   readonly onChange: (key: string) => void;
   /** An EtcdCluster is gone. */
-  readonly onOwnerGone: (owner: Kept<unknown>) => void;
+  readonly onOwnerGone: (owner: CachedObject<unknown>) => void;
 };
 
 export function createPlayedViews({ reader, onChange, onOwnerGone }: PlayedViewsOptions): PlayedViews {

@@ -1,7 +1,7 @@
 /** What Prometheus has after it scraped the operator's own metrics, and those of etcd, through the states of a cluster. */
 
 import { OwnWrites } from '../../src/operator/cluster/observe/own-writes.ts';
-import { report } from '../../src/operator/cluster/status/report-cluster.ts';
+import { reportClusterState } from '../../src/operator/cluster/status/report-cluster.ts';
 import { createOperatorMetrics, type OperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import type { Expiry } from '../../src/operator/tls/expiry.ts';
 import type { ObservedSchedule } from '../../src/resources/read/observed-cluster.ts';
@@ -85,7 +85,7 @@ async function reportOn(
     hasPodLeft: () => false,
   };
   metrics.leading.set(1);
-  await report(
+  await reportClusterState(
     {
       metrics,
       writer: { applyStatus: async () => ({ kind: 'failed', why: 'nobody writes here' }) as never },

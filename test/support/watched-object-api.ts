@@ -2,13 +2,13 @@ import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import type {
   ObjectReader,
   ObjectWriter,
-  RecordKeeper,
+  RecordClient,
   WatchEvent,
 } from '../../src/adapters/kube/object-api.ts';
 import type { Failure, Outcome } from '../../src/adapters/kube/outcome.ts';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 
-export type ObjectApi = ObjectReader & ObjectWriter & RecordKeeper;
+export type ObjectApi = ObjectReader & ObjectWriter & RecordClient;
 
 /** One call to the API server, as it was made. */
 export type ApiCall = {

@@ -18,7 +18,7 @@ type AnswerCache = {
 type Found = Extract<Lookup, { kind: 'found' }>;
 
 /** Creates an empty cache. `nowMs` is a monotonic clock in milliseconds. */
-export function answerCache(nowMs: () => number): AnswerCache {
+export function createAnswerCache(nowMs: () => number): AnswerCache {
   const entries = new Map<string, { readonly answer: Found; readonly usableUntilMs: number }>();
   return {
     find(name) {

@@ -1,10 +1,10 @@
 import { randomInt } from 'node:crypto';
 import { isIP } from 'node:net';
 import { canonicalAddress } from '../../runtime/ip-address.ts';
-import { answerCache } from './answer-cache.ts';
+import { createAnswerCache } from './answer-cache.ts';
 import { canonicalName } from './canonical-name.ts';
 import { type AddressType, encodeQuery, isReplyTo, isTruncated, readAddresses } from './dns-message.ts';
-import { askOverTcp, askOverUdp, type Exchange, type Request } from './exchange.ts';
+import { queryOverTcp, queryOverUdp, type Exchange, type Request } from './exchange.ts';
 import { formatServer, type NameServer } from './resolv-conf.ts';
 import type { Lookup, NotFound, Resolver } from './resolver.ts';
 
@@ -44,7 +44,7 @@ type DnsPacketResolverDeps = {
 export function dnsPacketResolver(deps: DnsPacketResolverDeps): Resolver {
   const types: Types = isIP(deps.ownAddress ?? '') === 6 ? ['AAAA', 'A'] : ['A', 'AAAA'];
   const lookUp = createLookup(deps.servers, types, deps.limits ?? RESOLVER_LIMITS);
-  const cache = answerCache(deps.nowMs);
+  const cache = createAnswerCache(deps.nowMs);
   return {
     addressesOf: async (text, signal, age) => {
       const address = text.replace(/^\[(.*)\]$/, '$1');
@@ -145,10 +145,10 @@ async function queryServer(
 ): Promise<Answered | Unknown> {
   const query = encodeQuery(randomInt(ID_COUNT), name, type);
   const request: Request = { server, query, isReply: (reply) => isReplyTo(query, name, reply) };
-  const udpOutcome = await withTimeout(timeoutMs, signal, (limited) => askOverUdp(request, limited));
+  const udpOutcome = await withTimeout(timeoutMs, signal, (limited) => queryOverUdp(request, limited));
   const needsTcp = udpOutcome.kind === 'answered' && isTruncated(udpOutcome.reply);
   const outcome = needsTcp
-    ? await withTimeout(timeoutMs, signal, (limited) => askOverTcp(request, limited))
+    ? await withTimeout(timeoutMs, signal, (limited) => queryOverTcp(request, limited))
     : udpOutcome;
   if (outcome.kind === 'answered' && isTruncated(outcome.reply)) {
     return { kind: 'unknown', why: 'its answer is truncated even over TCP' };

@@ -28,7 +28,7 @@ export type Request = {
  * Sends one datagram and waits for the answer. Ignores datagrams that do not match the query, so that a forged answer
  * cannot block the real one.
  */
-export function askOverUdp(request: Request, signal: AbortSignal): Promise<Exchange> {
+export function queryOverUdp(request: Request, signal: AbortSignal): Promise<Exchange> {
   const { server, query, isReply } = request;
   return untilSettled(signal, (settle) => {
     const socket = createSocket(isIPv6(server.address) ? 'udp6' : 'udp4');
@@ -46,7 +46,7 @@ export function askOverUdp(request: Request, signal: AbortSignal): Promise<Excha
 }
 
 /** Sends the query over a new TCP connection, for an answer that does not fit in a datagram (RFC 7766). */
-export function askOverTcp(request: Request, signal: AbortSignal): Promise<Exchange> {
+export function queryOverTcp(request: Request, signal: AbortSignal): Promise<Exchange> {
   const { server, query, isReply } = request;
   return untilSettled(signal, (settle) => {
     const socket = connect({ host: server.address, port: server.port });

@@ -6,7 +6,7 @@ import type { HttpClient } from '../../runtime/http-client.ts';
 import { readMetrics } from './boot-status.ts';
 
 /** Cumulative counters since this etcd started. */
-export type EtcdPace = {
+export type EtcdPerformanceCounters = {
   /** The number of WAL fsync calls. */
   readonly syncs: number;
   readonly syncSeconds: number;
@@ -15,13 +15,13 @@ export type EtcdPace = {
 };
 
 /** `read` returns undefined if etcd does not report the counters. */
-export type EtcdPaceApi = { read(signal: AbortSignal): Promise<EtcdPace | undefined> };
+export type EtcdPerformanceApi = { read(signal: AbortSignal): Promise<EtcdPerformanceCounters | undefined> };
 
 /** The response is 160 KB, and is generated from memory. */
 const METRICS_TIMEOUT_MS = 500;
 
 /** Creates a reader for the etcd with this metrics listener. */
-export function createEtcdPaceApi(http: HttpClient, metricsUrl: string): EtcdPaceApi {
+export function createEtcdPerformanceApi(http: HttpClient, metricsUrl: string): EtcdPerformanceApi {
   return {
     read: async (signal) => {
       const answer = await http.send({ url: `${metricsUrl}/metrics`, timeoutMs: METRICS_TIMEOUT_MS }, signal);

@@ -6,7 +6,7 @@ import type { AuthApi, AuthStatus, PasswordVerdict } from './auth-api.ts';
 import { callOnce } from './etcd3-call.ts';
 import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';
 import type { Answer } from './member-api.ts';
-import { passwordVerdictIn, saysNotThere } from './refusal.ts';
+import { passwordVerdictIn, isUserOrRoleNotFound } from './refusal.ts';
 
 /** Every call, including reads, is a raft log entry (3.5–3.7). Measured: 2 to 3 ms. */
 const CALL_DEADLINE_MS = 2_000;
@@ -109,7 +109,7 @@ async function fetchDetails<T>(
   for (const name of names.value) {
     const answer = requested.has(name) ? await get(name) : undefined;
     if (answer?.kind === 'unknown') {
-      if (saysNotThere(answer.why)) {
+      if (isUserOrRoleNotFound(answer.why)) {
         continue;
       }
       return answer;

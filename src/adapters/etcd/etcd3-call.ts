@@ -1,5 +1,5 @@
 import type { CallOptions } from '@grpc/grpc-js';
-import { within } from '../../runtime/abort.ts';
+import { signalWithTimeout } from '../../runtime/abort.ts';
 import { errorText } from '../../runtime/error-text.ts';
 
 /** The result of one unary call. On failure, `text` is the error message from etcd or gRPC. */
@@ -35,7 +35,7 @@ export async function callOnce<T>(
 async function settle<T>(call: Call<T>, deadlineMs: number, signal: AbortSignal): Promise<CallResult<T>> {
   try {
     const options = { deadline: Date.now() + deadlineMs };
-    return { ok: true, value: await call(options, within(signal, deadlineMs)) };
+    return { ok: true, value: await call(options, signalWithTimeout(signal, deadlineMs)) };
   } catch (error) {
     return { ok: false, text: errorText(error) };
   }

@@ -21,7 +21,7 @@ export type Etcd3Clients = {
 };
 
 /** Returns the URL to dial for `clientUrl`. Rejects if it cannot be resolved. */
-export type Whereabouts = (clientUrl: string, signal: AbortSignal) => Promise<string>;
+export type DialUrlResolver = (clientUrl: string, signal: AbortSignal) => Promise<string>;
 
 type WatchStream = AsyncIterable<IWatchResponse> & {
   write(request: IWatchRequest): boolean;
@@ -74,7 +74,7 @@ const RECONNECT_MS_MAX = 500;
  * unanswered lookup blocks a file I/O thread, and keeps the process from exiting, for 20 s or more (glibc 2.36).
  */
 export function createEtcd3Clients(
-  find: Whereabouts = async (url) => url,
+  find: DialUrlResolver = async (url) => url,
   identity: () => TlsMaterial | undefined = () => undefined,
   grpcOptions: ChannelOptions = {},
 ): Etcd3Clients {

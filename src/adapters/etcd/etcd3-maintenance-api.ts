@@ -1,7 +1,7 @@
 import type { CallOptions } from '@grpc/grpc-js';
 import type { EtcdStatus } from '../../model/local-etcd.ts';
 import { decimalOf, etcdIdOfDecimal } from '../../model/member.ts';
-import { STAND_STILL_SECONDS_MAX } from '../../model/stand-still.ts';
+import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/stand-still.ts';
 import { type CallResult, callOnce } from './etcd3-call.ts';
 import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';
 import type { Answer, HashKv, MaintenanceApi } from './member-api.ts';
@@ -11,7 +11,7 @@ const STATUS_DEADLINE_MS = 500;
 /** Callers read the revision before a hash or a restore, so they can wait for a busy member. */
 const REVISION_DEADLINE_MS = 60_000;
 /** Hashing and defragmentation read the entire database, and etcd continues even if the caller aborts. */
-const FULL_SCAN_DEADLINE_MS = STAND_STILL_SECONDS_MAX * 1_000;
+const FULL_SCAN_DEADLINE_MS = DEFRAG_BLOCKED_SECONDS_MAX * 1_000;
 /** Raising or disarming an alarm is one raft proposal. */
 const ALARM_DEADLINE_MS = 5_000;
 

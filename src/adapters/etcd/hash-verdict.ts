@@ -15,7 +15,7 @@ export function hashVerdictOf(
 }
 
 /** Returns one hash that differs from the majority, or undefined if there is none or no majority agrees. */
-export function oddOneIn<T extends Pick<HashKv, 'hash'>>(hashes: readonly T[]): T | undefined {
+export function findHashOutlier<T extends Pick<HashKv, 'hash'>>(hashes: readonly T[]): T | undefined {
   const groups = Map.groupBy(hashes, ({ hash }) => hash);
   const majority = [...groups.values()].find((group) => group.length >= quorumOf(hashes.length));
   return majority && hashes.find((each) => !majority.includes(each));

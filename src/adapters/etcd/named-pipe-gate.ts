@@ -10,11 +10,11 @@
  * incomplete JSON object, which makes etcd 3.5, 3.6 and 3.7 exit before they touch a disk or a port.
  */
 import { closeSync } from 'node:fs';
-import { within } from '../../runtime/abort.ts';
+import { signalWithTimeout } from '../../runtime/abort.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { type EtcdGate, type GateAnswer, type GateState, GateUnusableError } from './etcd-gate.ts';
 import { writeAll, writeSome } from './named-pipe.ts';
-import { SparedPipe } from './spared-pipe.ts';
+import { PerReaderPipe } from './spared-pipe.ts';
 
 type NamedPipeGateDeps = {
   /** etcd's `--config-file`. The gate also creates `PATH.spare`. */
@@ -62,7 +62,7 @@ type Reader = { readonly fd: number; readonly sinceMs: number; readonly beatMs: 
 
 export class NamedPipeGate implements EtcdGate {
   readonly #deps: NamedPipeGateDeps;
-  readonly #pipe: SparedPipe;
+  readonly #pipe: PerReaderPipe;
   #signal: AbortSignal = AbortSignal.abort();
   #timer: NodeJS.Timeout | undefined;
   #ticking = false;
@@ -73,7 +73,7 @@ export class NamedPipeGate implements EtcdGate {
 
   constructor(deps: NamedPipeGateDeps) {
     this.#deps = deps;
-    this.#pipe = new SparedPipe(deps.path, deps.onWarning);
+    this.#pipe = new PerReaderPipe(deps.path, deps.onWarning);
   }
 
   async start(signal: AbortSignal): Promise<void> {
@@ -189,7 +189,7 @@ export class NamedPipeGate implements EtcdGate {
   async #writeRest(fd: number, document: string): Promise<boolean> {
     const rest = Buffer.from(document.slice(OPENING.length) + ENDING);
     try {
-      return await writeAll(fd, rest, within(this.#signal, DRAIN_LIMIT_MS));
+      return await writeAll(fd, rest, signalWithTimeout(this.#signal, DRAIN_LIMIT_MS));
     } finally {
       closeSync(fd);
     }

@@ -6,7 +6,7 @@ import * as v from 'valibot';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { type EtcdId, etcdIdOfDecimal, etcdIdOfHex, type Member } from '../../model/member.ts';
 import type { PeerContact } from '../../model/voters-report.ts';
-import type { HttpAnswer, HttpClient } from '../../runtime/http-client.ts';
+import type { HttpClientResult, HttpClient } from '../../runtime/http-client.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { Answer, MemberList } from './member-api.ts';
 
@@ -41,7 +41,7 @@ const membersSchema = v.array(
 
 /** Creates an HTTP client for peer ports. */
 export function createPeerHttp(http: HttpClient): PeerHttp {
-  const get = (url: string, signal: AbortSignal): Promise<HttpAnswer> =>
+  const get = (url: string, signal: AbortSignal): Promise<HttpClientResult> =>
     http.send({ url, timeoutMs: PEER_TIMEOUT_MS }, signal);
   return {
     contact: async (peerUrl, signal) => contactOf(await get(`${peerUrl}/version`, signal)),
@@ -50,7 +50,7 @@ export function createPeerHttp(http: HttpClient): PeerHttp {
   };
 }
 
-function contactOf(answer: HttpAnswer): PeerContact {
+function contactOf(answer: HttpClientResult): PeerContact {
   switch (answer.kind) {
     case 'refused':
       return { kind: 'refuses' };
@@ -73,12 +73,12 @@ function contactOf(answer: HttpAnswer): PeerContact {
 }
 
 /** Returns undefined while etcd has no cluster version and reports `not_decided` (3.5–3.7). */
-function clusterVersionOf(answer: HttpAnswer): EtcdVersion | undefined {
+function clusterVersionOf(answer: HttpClientResult): EtcdVersion | undefined {
   const parsed = answer.kind === 'answered' ? v.safeParse(versionSchema, parseJson(answer.body)) : undefined;
   return parsed?.success === true ? parseEtcdVersion(parsed.output.etcdcluster) : undefined;
 }
 
-function membersOf(answer: HttpAnswer): Answer<MemberList> {
+function membersOf(answer: HttpClientResult): Answer<MemberList> {
   if (answer.kind !== 'answered') {
     return { kind: 'unknown', why: answer.kind === 'refused' ? 'connection refused' : answer.why };
   }

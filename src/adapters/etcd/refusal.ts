@@ -47,6 +47,6 @@ export function passwordVerdictIn(text: string): PasswordVerdict | undefined {
 }
 
 /** Returns whether the error message says that the user or role does not exist. */
-export function saysNotThere(text: string): boolean {
+export function isUserOrRoleNotFound(text: string): boolean {
   return /\b(?:user|role) name not found\b/.test(text);
 }

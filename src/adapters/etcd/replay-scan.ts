@@ -1,6 +1,6 @@
 import type { LogTail } from '../../model/log-tail.ts';
 import { decodeProtobufFields, type ProtobufFields } from './protobuf-fields.ts';
-import { isChecksumRight, RECORD_TYPE, type WalRecord } from './wal-record.ts';
+import { isWalChecksumValid, RECORD_TYPE, type WalRecord } from './wal-record.ts';
 
 /** A snapshot that is recorded in the WAL. */
 export type SnapshotRecord = { readonly index: bigint; readonly term: bigint };
@@ -93,7 +93,7 @@ export class ReplayScan {
       return 'an entry is corrupt';
     }
     const kind = type === ENTRY_NORMAL ? kindOfRequest(data) : 'none';
-    if (kind === 'garbled' || (kind === 'v2' && !isChecksumRight(previousCrc, record))) {
+    if (kind === 'garbled' || (kind === 'v2' && !isWalChecksumValid(previousCrc, record))) {
       return `the entry at index ${index} is corrupt`;
     }
     this.#advanceTo(index);

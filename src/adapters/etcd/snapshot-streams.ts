@@ -12,14 +12,14 @@ export async function isSendingSnapshot(
   signal: AbortSignal,
 ): Promise<boolean> {
   const answer = await http.send({ url: `${metricsUrl}/metrics`, timeoutMs: RESPONSE_MS_MAX }, signal);
-  return answer.kind === 'answered' && snapshotsUnderWay(answer.body) > 0;
+  return answer.kind === 'answered' && countSnapshotsInProgress(answer.body) > 0;
 }
 
 /**
  * Counts the snapshots in progress from etcd's metrics (3.5 to 3.7): client streams started, minus client streams
  * finished, plus in-flight transfers to members.
  */
-export function snapshotsUnderWay(metricsText: string): number {
+export function countSnapshotsInProgress(metricsText: string): number {
   const sum = (pattern: RegExp): number =>
     [...metricsText.matchAll(pattern)].reduce((total, [, value]) => total + Number(value), 0);
   return (

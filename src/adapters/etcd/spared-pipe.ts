@@ -6,7 +6,7 @@
 import { closeSync, renameSync } from 'node:fs';
 import { makePipe, moveAside, openForReader } from './named-pipe.ts';
 
-export class SparedPipe {
+export class PerReaderPipe {
   readonly #path: string;
   readonly #sparePath: string;
   readonly #onWarning: (message: string) => void;

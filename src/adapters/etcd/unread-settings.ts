@@ -13,7 +13,10 @@ type Settings = {
 const PEER_NAME_SINCE_PATCH = 14;
 
 /** Returns a warning for each setting that etcd `version` ignores, with the first release that supports it. */
-export function unreadSettings(version: EtcdVersion, { extraArgs, peerName }: Settings): readonly string[] {
+export function describeIgnoredSettings(
+  version: EtcdVersion,
+  { extraArgs, peerName }: Settings,
+): readonly string[] {
   const isOlder = (patch: number): boolean => version.minor === 5 && version.patch < patch;
   const etcd = `etcd ${formatEtcdVersion(version)}`;
   return [

@@ -22,7 +22,7 @@ const QUIET_POLLS = 5;
  * @returns the revision that the store reached
  * @throws ReplayStalledError
  */
-export async function untilApplied(
+export async function waitUntilApplied(
   http: HttpClient,
   clock: Pick<Clock, 'nowMs' | 'pause'>,
   metricsUrl: string,
@@ -59,7 +59,11 @@ export async function untilApplied(
  * Returns whether etcd rejects writes because of an alarm. Alarms are stored in the data, and disarming one requires
  * the ID of the member that raised it.
  */
-export async function isAlarmed(http: HttpClient, metricsUrl: string, signal: AbortSignal): Promise<boolean> {
+export async function hasActiveAlarm(
+  http: HttpClient,
+  metricsUrl: string,
+  signal: AbortSignal,
+): Promise<boolean> {
   const answer = await http.send({ url: `${metricsUrl}/health`, timeoutMs: RESPONSE_MS_MAX }, signal);
   return answer.kind === 'answered' && answer.body.includes('ALARM');
 }

@@ -13,7 +13,7 @@ const ALARMS = 'exclude=NOSPACE&exclude=CORRUPT';
  * Polls `/health` on the client or metrics listener at `url`. The endpoint needs no credentials, even if authentication
  * is enabled. Resolves to undefined once etcd serves, or after ten minutes to a clause that describes the failure.
  */
-export async function untilServing(
+export async function waitUntilEtcdServes(
   http: HttpClient,
   clock: Pick<Clock, 'nowMs' | 'pause'>,
   url: string,

@@ -1,6 +1,6 @@
 import {
   FRAME_BYTES,
-  isChecksumRight,
+  isWalChecksumValid,
   RECORD_TYPE,
   readRecord,
   SECTOR_BYTES,
@@ -119,7 +119,7 @@ export class WalDecoder {
       if (previousCrc !== 0 && record.crc !== previousCrc) {
         return this.#damaged('its checksum does not continue from the previous segment');
       }
-    } else if ((isSuspect || record.type !== RECORD_TYPE.entry) && !isChecksumRight(previousCrc, record)) {
+    } else if ((isSuspect || record.type !== RECORD_TYPE.entry) && !isWalChecksumValid(previousCrc, record)) {
       return isSuspect ? 'over' : this.#damaged('the checksum of a record is wrong');
     }
     const why = this.#onRecord(record, previousCrc);

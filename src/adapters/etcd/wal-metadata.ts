@@ -1,7 +1,7 @@
 import type { EtcdId } from '../../model/member.ts';
 import { etcdIdOfInteger } from '../../model/member.ts';
 import { decodeProtobufFields } from './protobuf-fields.ts';
-import { FRAME_BYTES, isChecksumRight, RECORD_TYPE, readRecord, type WalRecord } from './wal-record.ts';
+import { FRAME_BYTES, isWalChecksumValid, RECORD_TYPE, readRecord, type WalRecord } from './wal-record.ts';
 
 /** The cluster and member that a WAL segment belongs to, or a clause that explains why they cannot be read. */
 export type WalMetadata =
@@ -30,7 +30,7 @@ export function decodeWalMetadata(head: Uint8Array): WalMetadata {
     const why = `its second record is of type ${second.record.type}, not metadata (${RECORD_TYPE.metadata})`;
     return { kind: 'damaged', why };
   }
-  if (!isChecksumRight(first.record.crc, second.record)) {
+  if (!isWalChecksumValid(first.record.crc, second.record)) {
     return { kind: 'damaged', why: 'the checksum of its metadata record is wrong' };
   }
   return decodeIdentity(second.record.data);

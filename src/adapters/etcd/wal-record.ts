@@ -60,7 +60,7 @@ export function readRecord(bytes: Uint8Array, offset: number): WalReading {
 }
 
 /** Returns whether the checksum of `record` continues the previous record's checksum. */
-export function isChecksumRight(previousCrc: number, record: WalRecord): boolean {
+export function isWalChecksumValid(previousCrc: number, record: WalRecord): boolean {
   return crc32c(previousCrc, record.data) === record.crc;
 }
 

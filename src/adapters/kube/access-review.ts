@@ -3,7 +3,7 @@ import type { ApiTransport } from './api-transport.ts';
 import { type Outcome, outcomeOf } from './outcome.ts';
 
 /** An action to check, in the terms of an RBAC rule. */
-export type Wish = {
+export type AccessReviewRequest = {
   readonly verb: string;
   /** Empty for the core group. */
   readonly group: string;
@@ -21,9 +21,9 @@ const PATH = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
 const reviewSchema = v.object({ status: v.object({ allowed: v.boolean() }) });
 
 /** Returns whether the current user may perform the action, like `kubectl auth can-i`. */
-export async function mayDo(
+export async function checkAccess(
   transport: Pick<ApiTransport, 'exchange'>,
-  { verb, group, resource: path, namespace }: Wish,
+  { verb, group, resource: path, namespace }: AccessReviewRequest,
   signal: AbortSignal,
 ): Promise<Outcome<boolean>> {
   const [resource, subresource] = path.split('/');

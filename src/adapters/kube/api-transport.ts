@@ -13,7 +13,7 @@ export type ApiRequest = {
   readonly bodyBytesMax: number;
 };
 
-export type ApiAnswer =
+export type ApiResponse =
   | {
       readonly kind: 'answered';
       readonly status: number;
@@ -29,12 +29,12 @@ type ApiStream = { readonly kind: 'streaming'; readonly chunks: AsyncIterable<Ui
 
 export type ApiTransport = {
   /** Sends a request and waits for the complete response. Never rejects. */
-  exchange(request: ApiRequest, signal: AbortSignal): Promise<ApiAnswer>;
+  exchange(request: ApiRequest, signal: AbortSignal): Promise<ApiResponse>;
   /**
    * Returns a stream if the status is 200, and the response otherwise. Never rejects. The stream lasts until `signal`
    * fires.
    */
-  stream(request: ApiRequest, signal: AbortSignal): Promise<ApiStream | ApiAnswer>;
+  stream(request: ApiRequest, signal: AbortSignal): Promise<ApiStream | ApiResponse>;
   /** Aborts all requests in progress. */
   close(): Promise<void>;
 };

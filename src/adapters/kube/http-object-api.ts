@@ -5,16 +5,16 @@ import type {
   ObjectName,
   ObjectPage,
   ObjectReader,
-  ObjectRehearser,
+  ObjectDryRunner,
   ObjectScope,
   ObjectWriter,
   PodEvictor,
-  RecordKeeper,
+  RecordClient,
   RemoveOptions,
 } from './object-api.ts';
 import { type Outcome, outcomeOf } from './outcome.ts';
 import { readWatch } from './read-watch.ts';
-import { POD, type ResourcePlace, type ResourceType, resourcePath } from './resource-type.ts';
+import { POD, type ResourceLocation, type ResourceType, resourcePath } from './resource-type.ts';
 
 type HttpObjectApiOptions = {
   readonly transport: ApiTransport;
@@ -36,7 +36,7 @@ const PAGE_BYTES_MAX = 32 * 1024 * 1024;
 /** Creates an HTTP client for the Kubernetes API: reads, server-side apply, and create and update for small objects. */
 export function createHttpObjectApi(
   options: HttpObjectApiOptions,
-): ObjectReader & ObjectWriter & RecordKeeper & ObjectRehearser & PodEvictor {
+): ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner & PodEvictor {
   const { transport } = options;
   const send = async (call: Call, signal: AbortSignal): Promise<Outcome<LiveObject>> =>
     outcomeOf(await transport.exchange(requestOf(call), signal), liveObjectOf);
@@ -44,7 +44,7 @@ export function createHttpObjectApi(
   const apply = (
     type: ResourceType,
     object: KubeObject,
-    place: ResourcePlace,
+    place: ResourceLocation,
     signal: AbortSignal,
     fieldManager = options.fieldManager,
   ): Promise<Outcome<LiveObject>> => {
@@ -160,7 +160,7 @@ function requestOf(call: Call): ApiRequest {
 
 function pathOf(
   type: ResourceType,
-  place: ResourcePlace,
+  place: ResourceLocation,
   query: Readonly<Record<string, string | undefined>> = {},
 ): string {
   const parameters = new URLSearchParams();

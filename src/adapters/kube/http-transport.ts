@@ -1,10 +1,15 @@
 import { type IncomingMessage, request as openPlain, Agent as PlainAgent } from 'node:http';
 import { request as openSecure, Agent as SecureAgent } from 'node:https';
-import { pause, within } from '../../runtime/abort.ts';
-import { answerTo, readAnswer, retryAfterMsOf, whyUnanswered } from '../../runtime/http-answer.ts';
+import { pause, signalWithTimeout } from '../../runtime/abort.ts';
+import {
+  sendHttpRequest,
+  readResponseText,
+  retryAfterMsOf,
+  noResponseText,
+} from '../../runtime/http-answer.ts';
 import { trustAnchors } from '../../runtime/trust-anchors.ts';
 import type { ApiCredentials, Credentials } from './api-credentials.ts';
-import type { ApiAnswer, ApiRequest, ApiTransport } from './api-transport.ts';
+import type { ApiResponse, ApiRequest, ApiTransport } from './api-transport.ts';
 
 /** Enough for all workers and a few concurrent lists. More requests would only queue at the API server. */
 const CALLS_MAX = 8;
@@ -55,16 +60,16 @@ export function createHttpTransport(credentials: ApiCredentials): ApiTransport {
       signal,
     });
     exchange.on('socket', (socket) => socket.setKeepAlive(true, KEEP_ALIVE_DELAY_MS));
-    const response = await answerTo(exchange, request.body, signal);
+    const response = await sendHttpRequest(exchange, request.body, signal);
     if (response.statusCode !== 401 || after === 'refusal') {
       return { response, sentHeaders: headers };
     }
-    await readAnswer(ERROR_BYTES_MAX, response);
+    await readResponseText(ERROR_BYTES_MAX, response);
     return send(use, request, 'refusal', signal);
   };
   return {
     exchange: async (request, signal) => {
-      const bounded = within(signal, request.timeoutMs);
+      const bounded = signalWithTimeout(signal, request.timeoutMs);
       try {
         return await retryWhileThrottled(request.timeoutMs, bounded, async () =>
           answerOf(await send('calls', request, 'nothing', bounded), request.bodyBytesMax),
@@ -106,10 +111,10 @@ function headersOf(request: ApiRequest): Readonly<Record<string, string | number
   };
 }
 
-async function answerOf({ response, sentHeaders }: PendingResponse, bytesMax: number): Promise<ApiAnswer> {
+async function answerOf({ response, sentHeaders }: PendingResponse, bytesMax: number): Promise<ApiResponse> {
   const { statusCode: status = 0 } = response;
   const retryAfterMs = retryAfterMsOf(response.headers['retry-after']);
-  const body = await readAnswer(bytesMax, response);
+  const body = await readResponseText(bytesMax, response);
   return {
     kind: 'answered',
     status,
@@ -125,8 +130,8 @@ async function answerOf({ response, sentHeaders }: PendingResponse, bytesMax: nu
 async function retryWhileThrottled(
   timeoutMs: number,
   signal: AbortSignal,
-  attempt: () => Promise<ApiAnswer>,
-): Promise<ApiAnswer> {
+  attempt: () => Promise<ApiResponse>,
+): Promise<ApiResponse> {
   const endMs = performance.now() + timeoutMs;
   for (;;) {
     const answer = await attempt();
@@ -148,6 +153,6 @@ function timeout(): DOMException {
   return new DOMException('the request timed out', 'TimeoutError');
 }
 
-function unknownAfter(error: unknown): ApiAnswer {
-  return { kind: 'unknown', why: whyUnanswered(error) };
+function unknownAfter(error: unknown): ApiResponse {
+  return { kind: 'unknown', why: noResponseText(error) };
 }

@@ -1,7 +1,7 @@
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { errorText } from '../../runtime/error-text.ts';
 import type { ApiCredentials, Credentials, TlsIdentity } from './api-credentials.ts';
-import { rememberCredentials } from './remember-credentials.ts';
+import { cacheCredentials } from './remember-credentials.ts';
 
 /** Where to load the kubeconfig from. */
 type KubeConfigSource =
@@ -42,7 +42,7 @@ export async function findCredentials(
       credentials: {
         server: config.getCurrentCluster()?.server ?? '',
         namespace: config.getContextObject(config.getCurrentContext())?.namespace,
-        read: rememberCredentials({ load, readCredentials, nowMs }),
+        read: cacheCredentials({ load, readCredentials, nowMs }),
       },
     };
   } catch (error) {

@@ -9,7 +9,7 @@ type LineSplitter = {
 const LINE_FEED = 0x0a;
 
 /** Creates a splitter for lines of up to `bytesMax` bytes. It never buffers more than that plus one chunk. */
-export function createLineCutter(bytesMax: number): LineSplitter {
+export function createLineSplitter(bytesMax: number): LineSplitter {
   let buffered: Uint8Array[] = [];
   let bufferedBytes = 0;
   return {

@@ -117,13 +117,13 @@ export type PodEvictor = {
   evict(pod: ObjectName, uid: string, signal: AbortSignal): Promise<Outcome<'accepted'>>;
 };
 
-export type ObjectRehearser = {
+export type ObjectDryRunner = {
   /** Checks whether `create` would succeed. Schema validation, quotas and admission run, but nothing is stored. */
   dryRunCreate(type: ResourceType, object: KubeObject, signal: AbortSignal): Promise<Outcome<'accepted'>>;
 };
 
 /** A client for small objects that are replaced entirely on each write, such as Leases and Events. */
-export type RecordKeeper = {
+export type RecordClient = {
   read(type: ResourceType, name: ObjectName, signal: AbortSignal): Promise<Outcome<LiveObject>>;
   /** Returns `conflict` with reason `AlreadyExists` if the name is taken. */
   create(type: ResourceType, object: KubeObject, signal: AbortSignal): Promise<Outcome<LiveObject>>;

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { parseJson } from '../../runtime/parse-json.ts';
-import type { ApiAnswer } from './api-transport.ts';
+import type { ApiResponse } from './api-transport.ts';
 
 /** Why an API call failed. Failures are values, not exceptions, because they are expected. */
 export type Failure =
@@ -29,7 +29,7 @@ export type Outcome<T> = { readonly kind: 'done'; readonly value: T } | Failure;
 /**
  * Returns the outcome of a request. `read` parses the body of a 2xx response, and returns undefined if it is invalid.
  */
-export function outcomeOf<T>(answer: ApiAnswer, read: (json: unknown) => T | undefined): Outcome<T> {
+export function outcomeOf<T>(answer: ApiResponse, read: (json: unknown) => T | undefined): Outcome<T> {
   if (answer.kind === 'unknown') {
     return answer;
   }

@@ -1,6 +1,6 @@
 import { errorText } from '../../runtime/error-text.ts';
 import type { ApiRequest, ApiTransport } from './api-transport.ts';
-import { createLineCutter } from './line-cutter.ts';
+import { createLineSplitter } from './line-cutter.ts';
 import type { WatchEnd, WatchEvent } from './object-api.ts';
 import { type Outcome, outcomeOf } from './outcome.ts';
 import { parseWatchLine } from './watch-line.ts';
@@ -29,7 +29,7 @@ export async function* readWatch(
     }
     timer.refresh();
     yield { kind: 'opened' };
-    const splitter = createLineCutter(LINE_BYTES_MAX);
+    const splitter = createLineSplitter(LINE_BYTES_MAX);
     for await (const chunk of stream.chunks) {
       timer.refresh();
       const lines = splitter.push(chunk);

@@ -19,7 +19,7 @@ const RELOAD_INTERVAL_MS = 2_000;
 const READ_MS_MAX = 60_000;
 
 /** Returns a function that reads credentials through a cache. Concurrent callers share one read. */
-export function rememberCredentials<Config>(options: CacheOptions<Config>): ApiCredentials['read'] {
+export function cacheCredentials<Config>(options: CacheOptions<Config>): ApiCredentials['read'] {
   const { load, readCredentials, nowMs } = options;
   let config: Config | undefined;
   let loadedAtMs = Number.NEGATIVE_INFINITY;

@@ -12,7 +12,7 @@ export const POD: ResourceType = { apiVersion: 'v1', kind: 'Pod', plural: 'pods'
 /**
  * Identifies an object or a collection. Without a namespace, it is cluster-wide; without a name, it is the collection.
  */
-export type ResourcePlace = {
+export type ResourceLocation = {
   readonly namespace?: string | undefined;
   readonly name?: string | undefined;
   readonly subresource?: 'status' | 'eviction';
@@ -28,7 +28,7 @@ const INVALID_PATH_SEGMENT = /^\.{1,2}$|[/%]|^$/;
  * Returns the path of an object or a collection (Kubernetes API concepts, "Resource URIs").
  * @throws Error if a name would change the meaning of the path
  */
-export function resourcePath(type: ResourceType, location: ResourcePlace): string {
+export function resourcePath(type: ResourceType, location: ResourceLocation): string {
   const root = type.apiVersion.includes('/') ? '/apis' : '/api';
   const parts = [
     ...type.apiVersion.split('/'),

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { type BackOffRule, backOffDelayMs } from '../../runtime/back-off.ts';
+import { type BackoffRule, backoffDelayMs } from '../../runtime/back-off.ts';
 import type { ApiTransport } from './api-transport.ts';
 
 const versionSchema = v.object({ major: v.literal('1'), minor: v.pipe(v.string(), v.regex(/^[0-9]+/)) });
@@ -17,7 +17,7 @@ const KUBELET_LAG_MAX = 3;
 export const NATIVE_SIDECARS_SINCE = NATIVE_SIDECARS_OF_KUBELETS_SINCE + KUBELET_LAG_MAX;
 
 /** The API server may be restarting, and the operator should start soon after it. */
-const RETRY_BACKOFF: BackOffRule = { baseMs: 500, capMs: 10_000 };
+const RETRY_BACKOFF: BackoffRule = { baseMs: 500, capMs: 10_000 };
 
 type RetryOptions = {
   readonly random: () => number;
@@ -30,7 +30,7 @@ type RetryOptions = {
  * Returns the minor version of the API server, such as 34 for 1.34. Retries until it succeeds, and rejects when
  * `signal` fires.
  */
-export async function untilServerMinor(
+export async function waitForServerMinor(
   transport: Pick<ApiTransport, 'exchange'>,
   { random, pause, onFailure }: RetryOptions,
   signal: AbortSignal,
@@ -42,7 +42,7 @@ export async function untilServerMinor(
     }
     signal.throwIfAborted();
     onFailure(minor.unknown);
-    await pause(backOffDelayMs(RETRY_BACKOFF, failures, random), signal);
+    await pause(backoffDelayMs(RETRY_BACKOFF, failures, random), signal);
   }
 }
 

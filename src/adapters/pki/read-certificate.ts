@@ -63,7 +63,7 @@ export function isSignedBy(pem: string, bundle: string): boolean {
  * in `chain`. As in etcd (Go, crypto/x509), everything in `bundle` is trusted, including an intermediate CA without its
  * root and a self-signed certificate.
  */
-export function leadsTo(chain: string, bundle: string): boolean {
+export function chainsTo(chain: string, bundle: string): boolean {
   const [first = '', ...others] = certificatesIn(chain);
   const trusted = certificatesIn(bundle);
   // The array grows during the iteration.

@@ -25,7 +25,7 @@ const FILE_BYTES_MAX = 256 * 1024;
 const SWAPPED_LINK = '..data';
 
 /** Reads the current files of the Secret that is mounted at `directory`. Never throws. */
-export async function readTlsFolder(directory: string, signal: AbortSignal): Promise<TlsReading> {
+export async function readTlsDirectory(directory: string, signal: AbortSignal): Promise<TlsReading> {
   try {
     const resolved = await realpath(join(directory, SWAPPED_LINK)).catch(() => directory);
     // Read sequentially, so that the error always names the same missing file.

@@ -1,4 +1,4 @@
-import { type MountedTls, readTlsFolder, type TlsReading } from './tls-folder.ts';
+import { type MountedTls, readTlsDirectory, type TlsReading } from './tls-folder.ts';
 
 type TlsWatchOptions = {
   readonly directory: string;
@@ -31,7 +31,7 @@ export class TlsWatch {
   async refresh(signal: AbortSignal): Promise<MountedTls | undefined> {
     const { directory: folder, nowMs } = this.#options;
     if (this.#last === undefined || nowMs() - this.#last.atMs >= REFRESH_MS) {
-      this.#take(await readTlsFolder(folder, signal), nowMs());
+      this.#take(await readTlsDirectory(folder, signal), nowMs());
     }
     return this.#material;
   }

@@ -1,13 +1,13 @@
-import type { Verdict } from './remote-error.ts';
+import type { StoreErrorMapping } from './remote-error.ts';
 import { ARCHIVED, LOCKED, noIdentity, remoteErrorOf } from './remote-error.ts';
 import type { AzureSettings } from './store-settings.ts';
 
-const DENIED: Verdict = [
+const DENIED: StoreErrorMapping = [
   'STORE_FORBIDDEN',
   'the store denies access; grant the role Storage Blob Data Contributor, or a SAS with the permissions rwdl',
 ];
 
-const BY_ERROR_NAME: Readonly<Record<string, Verdict>> = {
+const BY_ERROR_NAME: Readonly<Record<string, StoreErrorMapping>> = {
   ContainerNotFound: [
     'STORE_PLACE_MISSING',
     'the container does not exist; create it, or correct azure.container',

@@ -6,7 +6,7 @@ import type { BackupStore, StoredObject } from './backup-store.ts';
 import { mapErrors } from './map-errors.ts';
 import { type PrefixedNames, prefixedNames } from './prefixed-names.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
-import { stallGuardedStore, withGuard } from './stall-guard.ts';
+import { stallGuardedStore, withStallTimeout } from './stall-guard.ts';
 import type { AzureSettings } from './store-settings.ts';
 
 /** Azure allows 50,000 blocks per blob, which is 195 GiB at this size. */
@@ -45,7 +45,7 @@ export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX):
         );
       const { readableStreamBody, contentLength, etag } = await get(0, undefined, signal);
       const reopen = (offset: number): Promise<Readable> =>
-        withGuard(
+        withStallTimeout(
           idleMs,
           name,
           async (guard) =>

@@ -11,7 +11,7 @@ export type StoredObject = {
 };
 
 /** Limits a cleanup to old, interrupted writes of objects that quorate owns. */
-export type TidyScope = {
+export type IncompleteWriteScope = {
   readonly prefix: string;
   readonly isOwn: (name: string) => boolean;
   readonly olderThanMs: number;
@@ -33,6 +33,6 @@ export type BackupStore = {
   /** Deletes an object. A missing object is not an error. @throws StoreError */
   remove(name: string, signal: AbortSignal): Promise<void>;
   /** Deletes the data that interrupted writes left behind, which `list` does not show. @throws StoreError */
-  removeIncompleteWrites(scope: TidyScope, signal: AbortSignal): Promise<void>;
+  removeIncompleteWrites(scope: IncompleteWriteScope, signal: AbortSignal): Promise<void>;
   close(): Promise<void>;
 };

@@ -3,10 +3,10 @@ import { link, open, readdir, rename, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
-import { makeFolder } from '../../runtime/make-folder.ts';
-import type { BackupStore, StoredObject, TidyScope } from './backup-store.ts';
+import { ensureDirectory } from '../../runtime/make-folder.ts';
+import type { BackupStore, StoredObject, IncompleteWriteScope } from './backup-store.ts';
 import { mapErrors } from './map-errors.ts';
-import type { Verdict } from './remote-error.ts';
+import type { StoreErrorMapping } from './remote-error.ts';
 import { StoreError, type StoreErrorCode } from './store-error.ts';
 
 /** The suffix of a file that is still being written. */
@@ -50,7 +50,7 @@ async function writeAtomically(
   hardLink: typeof link,
   signal: AbortSignal,
 ): Promise<void> {
-  makeFolder(dirname(path), FOLDER_MODE);
+  ensureDirectory(dirname(path), FOLDER_MODE);
   const temporary = `${path}.${crypto.randomUUID()}${PARTIAL_SUFFIX}`;
   try {
     const file = await open(temporary, 'wx', FILE_MODE);
@@ -143,7 +143,7 @@ async function* listObjects(
 
 async function removePartialFiles(
   folder: string,
-  { prefix, isOwn, olderThanMs }: TidyScope,
+  { prefix, isOwn, olderThanMs }: IncompleteWriteScope,
   signal: AbortSignal,
 ): Promise<void> {
   for (const name of await listFiles(folder, prefix)) {
@@ -183,7 +183,7 @@ async function listFiles(folder: string, prefix: string, directory = ''): Promis
   return lists.flat().toSorted();
 }
 
-const DENIED: Verdict = [
+const DENIED: StoreErrorMapping = [
   'STORE_FORBIDDEN',
   'the user of this process has no read and write permission on the directory; change the owner of the directory, or securityContext in podTemplate',
 ];

@@ -1,9 +1,9 @@
-import type { Verdict } from './remote-error.ts';
+import type { StoreErrorMapping } from './remote-error.ts';
 import { LOCKED, noIdentity, remoteErrorOf } from './remote-error.ts';
 import type { GcsSettings } from './store-settings.ts';
 
 /** The Google Cloud Storage client has no error names, so these keys are substrings of its messages. */
-const BY_MESSAGE_PART: Readonly<Record<string, Verdict>> = {
+const BY_MESSAGE_PART: Readonly<Record<string, StoreErrorMapping>> = {
   invalid_grant: [
     'STORE_FORBIDDEN',
     'Google rejects the service account key, or the clock of the node is wrong; correct the Secret of gcs.credentialsSecret',

@@ -10,7 +10,7 @@ type MultipartUpload = {
  * Lists the multipart uploads that were neither completed nor aborted. They incur charges, but object listings omit
  * them.
  */
-export async function* multipartUploads(
+export async function* listMultipartUploads(
   client: S3Client,
   Bucket: string,
   Prefix: string,

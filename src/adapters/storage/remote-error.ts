@@ -8,9 +8,9 @@ import type { StoreErrorCode } from './store-error.ts';
 import { StoreError } from './store-error.ts';
 
 /** An error code and a message. The message states the cause, and the field or setting to change. */
-export type Verdict = readonly [code: StoreErrorCode, text: string];
+export type StoreErrorMapping = readonly [code: StoreErrorCode, text: string];
 
-export type Asked = {
+export type FailedStoreRequest = {
   /** The object or prefix of the request, such as `s3://bucket/name`. */
   readonly url: string;
   /** The part of the spec that describes the store. */
@@ -20,29 +20,32 @@ export type Asked = {
   /** The store's name for the error, and the HTTP status of the response. */
   readonly errorName: string;
   readonly status: number | undefined;
-  readonly byErrorName: Readonly<Record<string, Verdict>>;
+  readonly byErrorName: Readonly<Record<string, StoreErrorMapping>>;
 };
 
-export const LOCKED: Verdict = [
+export const LOCKED: StoreErrorMapping = [
   'STORE_OBJECT_LOCKED',
   'a retention lock or a legal hold protects the object',
 ];
 
-export const ARCHIVED: Verdict = [
+export const ARCHIVED: StoreErrorMapping = [
   'STORE_OBJECT_ARCHIVED',
   'the object is in an archive storage class; first retrieve it with the tools of the storage provider',
 ];
 
-export function noIdentity(field: Asked['field']): Verdict {
+export function noIdentity(field: FailedStoreRequest['field']): StoreErrorMapping {
   return [
     'STORE_FORBIDDEN',
     `the Pod has no working cloud identity; set ${field}.credentialsSecret, or set serviceAccountName to an account that is bound to a cloud identity`,
   ];
 }
 
-function mapHttpStatus(status: number | undefined, field: Asked['field']): Verdict | undefined {
+function mapHttpStatus(
+  status: number | undefined,
+  field: FailedStoreRequest['field'],
+): StoreErrorMapping | undefined {
   const identity = `${field}.credentialsSecret or serviceAccountName`;
-  const mappings: Readonly<Record<number, Verdict>> = {
+  const mappings: Readonly<Record<number, StoreErrorMapping>> = {
     401: ['STORE_FORBIDDEN', `the store does not accept the credentials; correct ${identity}`],
     403: [
       'STORE_FORBIDDEN',
@@ -67,7 +70,7 @@ const SYSTEM_CODES = /^E(AI_)?[A-Z]+$/;
 const CERTIFICATE_CODES = /CERT|SELF_SIGNED|UNABLE_TO_/;
 
 /** Translates an error into a StoreError. Aborts and errors from the data source are returned unchanged. */
-export function remoteErrorOf(error: unknown, request: Asked): unknown {
+export function remoteErrorOf(error: unknown, request: FailedStoreRequest): unknown {
   if (!(error instanceof Error) || error instanceof StoreError || error.name === 'AbortError') {
     return error;
   }
@@ -87,7 +90,10 @@ export function remoteErrorOf(error: unknown, request: Asked): unknown {
     : new StoreError('STORE_REFUSED', `the store rejects the request: ${detail} (${url})`, error);
 }
 
-function mapSystemError(error: Error, { field, endpoint }: Asked): Verdict | undefined {
+function mapSystemError(
+  error: Error,
+  { field, endpoint }: FailedStoreRequest,
+): StoreErrorMapping | undefined {
   const target = endpoint ?? 'the store';
   const code = errorCode(error) ?? '';
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {

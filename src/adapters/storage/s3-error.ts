@@ -1,20 +1,23 @@
 import { errorCode } from '../../runtime/error-text.ts';
-import type { Verdict } from './remote-error.ts';
+import type { StoreErrorMapping } from './remote-error.ts';
 import { ARCHIVED, LOCKED, noIdentity, remoteErrorOf } from './remote-error.ts';
 import type { S3Settings } from './store-settings.ts';
 
-const WRONG_REGION: Verdict = ['STORE_PLACE_MISSING', 'the bucket is in another region; correct s3.region'];
-const EXPIRED: Verdict = [
+const WRONG_REGION: StoreErrorMapping = [
+  'STORE_PLACE_MISSING',
+  'the bucket is in another region; correct s3.region',
+];
+const EXPIRED: StoreErrorMapping = [
   'STORE_FORBIDDEN',
   'the session token is invalid or has expired; renew the Secret of s3.credentialsSecret',
 ];
-const KMS: Verdict = [
+const KMS: StoreErrorMapping = [
   'STORE_FORBIDDEN',
   'the KMS key cannot be used; correct s3.kmsKeyID, or the policy of that key',
 ];
 
 /** Keyed by the error names of S3 and S3-compatible stores. */
-const BY_ERROR_NAME: Readonly<Record<string, Verdict>> = {
+const BY_ERROR_NAME: Readonly<Record<string, StoreErrorMapping>> = {
   NoSuchBucket: ['STORE_PLACE_MISSING', 'the bucket does not exist; create it, or correct s3.bucket'],
   InvalidBucketName: [
     'STORE_PLACE_MISSING',
@@ -70,7 +73,7 @@ export function s3ErrorOf(error: unknown, settings: S3Settings, name: string): u
 function mapErrorMessage(
   error: Error,
   { bucket, endpoint, forcePathStyle, encryption }: S3Settings,
-): Verdict | undefined {
+): StoreErrorMapping | undefined {
   const { name, message } = error;
   if (/^kms[.:]/i.test(name) || /\bkms:\w+|KMS is not configured/.test(message)) {
     return KMS;

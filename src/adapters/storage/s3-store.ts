@@ -12,11 +12,11 @@ import {
 } from '@aws-sdk/client-s3';
 import type { BackupStore, StoredObject } from './backup-store.ts';
 import { mapErrors } from './map-errors.ts';
-import { multipartUploads } from './multipart-uploads.ts';
+import { listMultipartUploads } from './multipart-uploads.ts';
 import { type PrefixedNames, prefixedNames } from './prefixed-names.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { s3ErrorOf, statusOf } from './s3-error.ts';
-import type { S3Place } from './s3-upload.ts';
+import type { S3ObjectLocation } from './s3-upload.ts';
 import { S3Uploader } from './s3-upload.ts';
 import { StoreError } from './store-error.ts';
 import type { S3Settings } from './store-settings.ts';
@@ -57,7 +57,7 @@ export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): Ba
       mapped(name, () => removeUnlessLocked(client, { Bucket, Key: names.keyOf(name) }, signal)),
     removeIncompleteWrites: ({ prefix, isOwn, olderThanMs }, abortSignal) =>
       mapped(prefix, async () => {
-        for await (const { Key, UploadId, startedAtMs } of multipartUploads(
+        for await (const { Key, UploadId, startedAtMs } of listMultipartUploads(
           client,
           Bucket,
           names.keyOf(prefix),
@@ -76,7 +76,11 @@ export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): Ba
  * Deletes an object unless it is locked. S3 would accept the deletion of a locked object by adding a delete marker,
  * which would hide the backup from restores.
  */
-async function removeUnlessLocked(client: S3Client, place: S3Place, abortSignal: AbortSignal): Promise<void> {
+async function removeUnlessLocked(
+  client: S3Client,
+  place: S3ObjectLocation,
+  abortSignal: AbortSignal,
+): Promise<void> {
   const head = await client.send(new HeadObjectCommand(place), { abortSignal }).catch((error: unknown) => {
     if (statusOf(error) !== 404) {
       throw error;

@@ -15,12 +15,12 @@ import {
   UploadPartCommand,
 } from '@aws-sdk/client-s3';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
-import { piecesOf } from '../../runtime/pieces.ts';
+import { splitStreamIntoParts } from '../../runtime/pieces.ts';
 import { statusOf } from './s3-error.ts';
 import { StoreError } from './store-error.ts';
 import type { S3Settings } from './store-settings.ts';
 
-export type S3Place = { readonly Bucket: string; readonly Key: string };
+export type S3ObjectLocation = { readonly Bucket: string; readonly Key: string };
 
 /** The minimum part size in S3, to keep memory use low. 10,000 parts are 48 GiB, six times etcd's largest quota. */
 const PART_BYTES = 5 * 1_024 * 1_024;
@@ -50,12 +50,12 @@ export class S3Uploader {
   }
 
   /** Uploads an object. Rejects with the first error, in which case no part of the object is visible. */
-  async upload(location: S3Place, bytes: ByteStream, abortSignal: AbortSignal): Promise<void> {
+  async upload(location: S3ObjectLocation, bytes: ByteStream, abortSignal: AbortSignal): Promise<void> {
     const client = this.#client;
     const object = { ...location, ...this.#encryption };
     let upload: MultipartUpload | undefined;
     try {
-      for await (const { bytes: Body, index, isLast } of piecesOf(bytes, () => PART_BYTES)) {
+      for await (const { bytes: Body, index, isLast } of splitStreamIntoParts(bytes, () => PART_BYTES)) {
         abortSignal.throwIfAborted();
         if (index === 0 && isLast) {
           const put = { ...object, Body, ...(await digestOf(client, Body)) };
@@ -79,7 +79,7 @@ export class S3Uploader {
    * name first, which is sufficient because names are unique.
    */
   async #create(
-    location: S3Place,
+    location: S3ObjectLocation,
     abortSignal: AbortSignal,
     write: (condition: Condition) => Promise<unknown>,
   ): Promise<void> {
@@ -122,7 +122,7 @@ async function digestOf(client: S3Client, body: Buffer): Promise<{ readonly Cont
 
 class MultipartUpload {
   readonly #client: S3Client;
-  readonly #upload: S3Place & { readonly UploadId: string | undefined };
+  readonly #upload: S3ObjectLocation & { readonly UploadId: string | undefined };
   readonly #signal: AbortSignal;
   /** Each lane is either sending a part or idle. */
   readonly #lanes = Array.from({ length: CONCURRENT_PARTS }, () => ({
@@ -133,7 +133,7 @@ class MultipartUpload {
 
   private constructor(
     client: S3Client,
-    upload: S3Place & { readonly UploadId: string | undefined },
+    upload: S3ObjectLocation & { readonly UploadId: string | undefined },
     signal: AbortSignal,
   ) {
     this.#client = client;
@@ -143,7 +143,7 @@ class MultipartUpload {
 
   static async begin(
     client: S3Client,
-    location: S3Place,
+    location: S3ObjectLocation,
     abortSignal: AbortSignal,
   ): Promise<MultipartUpload> {
     // The SDK adds a checksum to each part under the same condition, and S3 requires the algorithm in advance.

@@ -10,7 +10,7 @@ const IDLE_PERIODS = 4;
 export function stallGuardedStore(store: BackupStore, idleMs: number): BackupStore {
   const limitMs = IDLE_PERIODS * idleMs;
   const guarded = <T>(name: string, work: (guard: Guard) => Promise<T>): Promise<T> =>
-    withGuard(limitMs, `${store.place}${name}`, work);
+    withStallTimeout(limitMs, `${store.place}${name}`, work);
   return {
     ...store,
     write: (name, bytes, signal) =>
@@ -45,7 +45,7 @@ type Guard = {
 };
 
 /** Rejects after `limitMs` without progress, even if `work` ignores its signal. */
-export async function withGuard<T>(
+export async function withStallTimeout<T>(
   limitMs: number,
   url: string,
   work: (guard: Guard) => Promise<T>,

@@ -8,13 +8,13 @@ type Environment = Readonly<Record<string, string | undefined>>;
  * Returns undefined if `text` is a URL with an unknown scheme. Credentials come from the providers' standard
  * environment variables.
  */
-export function storeOfUrl(text: string, environment: Environment): StoreSettings | undefined {
+export function parseStoreUrl(text: string, environment: Environment): StoreSettings | undefined {
   const [, scheme, host = '', path = ''] = /^(\w+):\/\/([^/]*)\/?(.*)$/.exec(text) ?? [];
   switch (scheme) {
     case undefined:
       return { kind: 'folder', folder: resolve(text) };
     case 's3':
-      return host === '' ? undefined : bucketOf(host, path, environment);
+      return host === '' ? undefined : s3SettingsOf(host, path, environment);
     case 'gs':
       return { kind: 'gcs', bucket: host, path, endpoint: undefined, serviceAccount: undefined };
     case 'azure': {
@@ -31,7 +31,7 @@ export function storeOfUrl(text: string, environment: Environment): StoreSetting
   }
 }
 
-export function bucketOf(bucket: string, path: string, environment: Environment): StoreSettings {
+export function s3SettingsOf(bucket: string, path: string, environment: Environment): StoreSettings {
   const endpoint = environment['AWS_ENDPOINT_URL_S3'] ?? environment['AWS_ENDPOINT_URL'];
   return {
     ...{ kind: 's3', bucket, path, region: environment['AWS_REGION'], endpoint },

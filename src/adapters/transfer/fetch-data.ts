@@ -7,7 +7,7 @@ import { request as openSecure } from 'node:https';
 import { dirname, join } from 'node:path';
 import type { ConnectionOptions, PeerCertificate } from 'node:tls';
 import { parseRestoredFiles, type RestoredFile } from '../../model/restore-source.ts';
-import { answerTo, readAnswer } from '../../runtime/http-answer.ts';
+import { sendHttpRequest, readResponseText } from '../../runtime/http-answer.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { readCertificate } from '../pki/read-certificate.ts';
 import { flushDirectory } from '../volume/write-file-durably.ts';
@@ -49,7 +49,7 @@ export async function fetchData(
 ): Promise<string | undefined> {
   // Delete anything left by an interrupted download, because it uses space that this download needs.
   await rm(directory, { recursive: true, force: true });
-  const list = await readAnswer(LIST_BYTES_MAX, await sendRequest(source, 'list', options, signal));
+  const list = await readResponseText(LIST_BYTES_MAX, await sendRequest(source, 'list', options, signal));
   const digest = createHash('sha256').update(list).digest('hex');
   if (digest !== (source.listSha256 ?? digest)) {
     throw new Error(
@@ -94,7 +94,7 @@ async function sendRequest(
     // Destroy the response if it has started. Otherwise its error would only say "aborted".
     (response ?? request).destroy(new Error(`${target} sent no data for ${idleMsMax / 1_000} s`));
   });
-  response = await answerTo(request, undefined, signal);
+  response = await sendHttpRequest(request, undefined, signal);
   if (response.statusCode !== 200) {
     response.resume();
     throw new Error(`${target} returned HTTP ${response.statusCode}`);

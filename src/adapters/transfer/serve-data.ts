@@ -35,7 +35,7 @@ type ServeOptions = ListenAddress & {
 /** Serves `/list`, and each listed file under `/files/`. Resolves once the server is listening. */
 export async function serveData(dataDirectory: string, options: ServeOptions): Promise<ServedData> {
   const { identity } = options;
-  const endpoints = await dataPages(dataDirectory);
+  const endpoints = await createDataEndpoints(dataDirectory);
   const answer: RequestListener = (request, response) => {
     if (isAllowed(request, identity)) {
       endpoints.answer(request.url ?? '', response);
@@ -61,12 +61,12 @@ export async function serveData(dataDirectory: string, options: ServeOptions): P
 }
 
 /** The same endpoints, for use in an existing server. */
-export type DataPages = Omit<ServedData, 'server'> & {
+export type DataEndpoints = Omit<ServedData, 'server'> & {
   readonly answer: (path: string, response: ServerResponse) => void;
 };
 
 /** Lists and hashes all files in `dataDirectory`. The files must not change while they are served. */
-export async function dataPages(dataDirectory: string): Promise<DataPages> {
+export async function createDataEndpoints(dataDirectory: string): Promise<DataEndpoints> {
   const files = await listFiles(dataDirectory);
   const list = JSON.stringify(files);
   const served = new Map(files.map(({ path }) => [`/files/${path}`, join(dataDirectory, path)]));

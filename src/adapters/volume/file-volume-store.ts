@@ -19,12 +19,12 @@ import {
   fileTime,
   QUARANTINE,
   quarantineData,
-  quarantineOf,
-  takeBack,
-  takeIn,
+  ensureQuarantineDirectory,
+  restoreQuarantinedData,
+  moveToDataDirectory,
 } from './move-data.ts';
-import { discardedIn, ownCopiesIn, pruneOwnCopies } from './own-copies.ts';
-import { findPlainData, type PlainData } from './plain-data.ts';
+import { findDiscardedCopies, findPrunableCopies, pruneOldCopies } from './own-copies.ts';
+import { findUnmanagedData, type UnmanagedData } from './plain-data.ts';
 import { type CopyReader, createCopyReader } from './quarantined-copies.ts';
 import { type VolumeStore, VolumeUnwritableError } from './volume-store.ts';
 import { writeFileDurably } from './write-file-durably.ts';
@@ -52,9 +52,9 @@ export function createFileVolumeStore(root: string, clock: Clock, requestedBytes
           ...(generation === undefined ? {} : { generation }),
         }),
       ).finally(copies.clearCache),
-    adoptData: (place) => wrapWriteErrors(root, () => takeIn(root, place)),
+    adoptData: (place) => wrapWriteErrors(root, () => moveToDataDirectory(root, place)),
     restoreDiscardedData: (place) =>
-      wrapWriteErrors(root, () => takeBack(root, clock, place)).finally(copies.clearCache),
+      wrapWriteErrors(root, () => restoreQuarantinedData(root, clock, place)).finally(copies.clearCache),
     pruneQuarantine: (keep) =>
       wrapWriteErrors(root, () => prune(root, markerPath, copies, keep)).finally(copies.clearCache),
   };
@@ -77,8 +77,8 @@ async function readVolume(
       return { kind: 'unreadable', why, holdsData: true };
     }
     const quarantined = await copies.list(signal);
-    const prunable = ownCopiesIn(quarantined, clusterIn(marker)).length;
-    const discarded = discardedIn(quarantined);
+    const prunable = findPrunableCopies(quarantined, clusterIn(marker)).length;
+    const discarded = findDiscardedCopies(quarantined);
     const discardedField = discarded.length === 0 ? {} : { discarded };
     return {
       kind: 'readable',
@@ -111,9 +111,9 @@ async function peersOf(root: string, wal: Wal): Promise<{ readonly peers?: Reado
  * Finds the WAL. An agent only puts data in `data/`, so other directories are searched only if the volume has no
  * marker.
  */
-async function findWal(root: string, marker: MarkerFinding, signal: AbortSignal): Promise<PlainData> {
+async function findWal(root: string, marker: MarkerFinding, signal: AbortSignal): Promise<UnmanagedData> {
   const wal = await readWal(dataDirectoryOf(root), signal);
-  return wal.kind === 'none' && marker.kind === 'none' ? findPlainData(root, signal) : wal;
+  return wal.kind === 'none' && marker.kind === 'none' ? findUnmanagedData(root, signal) : wal;
 }
 
 async function replaceMarker(
@@ -134,7 +134,7 @@ async function replaceMarker(
 }
 
 async function quarantineInvalidMarker(root: string, markerPath: string, clock: Clock): Promise<void> {
-  const directory = await quarantineOf(root);
+  const directory = await ensureQuarantineDirectory(root);
   await rename(markerPath, join(directory, `${fileTime(clock)}-quorate.json`));
 }
 
@@ -144,7 +144,7 @@ const PRUNE_SCAN_MS_MAX = 10_000;
 async function prune(root: string, markerPath: string, copies: CopyReader, keep: number): Promise<number> {
   const own = clusterIn(await readMarker(markerPath));
   const quarantined = await copies.list(AbortSignal.timeout(PRUNE_SCAN_MS_MAX));
-  return pruneOwnCopies(join(root, QUARANTINE), ownCopiesIn(quarantined, own), keep);
+  return pruneOldCopies(join(root, QUARANTINE), findPrunableCopies(quarantined, own), keep);
 }
 
 /** Returns the ID of the cluster that this volume is known to belong to. */

@@ -32,7 +32,7 @@ export async function quarantineData(
   from: string | undefined,
   cause: QuarantineCause,
 ): Promise<string> {
-  const place = join(await quarantineOf(root), `${fileTime(clock)}-${cause.reason}`);
+  const place = join(await ensureQuarantineDirectory(root), `${fileTime(clock)}-${cause.reason}`);
   await mkdir(place);
   const record = { ...cause, setAsideAt: clock.timestamp() };
   await writeFileDurably(join(place, NOTE_FILE), `${JSON.stringify(record, null, 2)}\n`);
@@ -55,13 +55,13 @@ async function copyMarker(root: string, place: string): Promise<void> {
 }
 
 /** Moves the data at `place` to `data/`. */
-export async function takeIn(root: string, place: string): Promise<void> {
+export async function moveToDataDirectory(root: string, place: string): Promise<void> {
   await moveDataDirectory(join(root, place), dataDirectoryOf(root), place === ROOT_PLACE);
   await flushDirectory(root);
 }
 
 /** Moves the quarantined copy at `place` back to `data/`, and removes the rest of its directory. */
-export async function takeBack(root: string, clock: Clock, place: string): Promise<void> {
+export async function restoreQuarantinedData(root: string, clock: Clock, place: string): Promise<void> {
   const copyDirectory = join(root, place);
   await access(join(copyDirectory, DATA));
   await quarantineLeftovers(root, clock);
@@ -110,7 +110,7 @@ async function moveDataDirectory(from: string, to: string, isRoot: boolean): Pro
 /**
  * Creates `quarantine/` if needed. Never creates the root: a missing mount point would then look like an empty volume.
  */
-export async function quarantineOf(root: string): Promise<string> {
+export async function ensureQuarantineDirectory(root: string): Promise<string> {
   const directory = join(root, QUARANTINE);
   await makeDirectory(directory);
   return directory;

@@ -12,7 +12,7 @@ const PRUNABLE_NAME = /-(RemovedData|DataUnusable|DataRolledBack|DataTooOld)$/;
  * Returns the `copies` of `clusterId` that are safe to delete. Each copy's own cluster ID is checked, because a volume
  * can outlive a cluster, and a copy from an earlier cluster may be the last one.
  */
-export function ownCopiesIn(
+export function findPrunableCopies(
   copies: readonly QuarantinedCopy[],
   clusterId: EtcdId | null,
 ): readonly QuarantinedCopy[] {
@@ -20,7 +20,7 @@ export function ownCopiesIn(
 }
 
 /** Deletes all `own` copies except the newest `keep`, and returns the number deleted. */
-export async function pruneOwnCopies(
+export async function pruneOldCopies(
   quarantine: string,
   own: readonly QuarantinedCopy[],
   keep: number,
@@ -33,7 +33,7 @@ export async function pruneOwnCopies(
 }
 
 /** Returns the copies that a restore quarantined, with their paths relative to the volume root. */
-export function discardedIn(copies: readonly QuarantinedCopy[]): readonly DiscardedCopy[] {
+export function findDiscardedCopies(copies: readonly QuarantinedCopy[]): readonly DiscardedCopy[] {
   return copies.flatMap(({ name, clusterId, memberId, discarded }) =>
     discarded === undefined ? [] : [{ place: `${QUARANTINE}/${name}`, clusterId, memberId, ...discarded }],
   );

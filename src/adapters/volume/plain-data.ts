@@ -5,7 +5,7 @@ import { errorCode } from '../../runtime/error-text.ts';
 import { readWal } from '../etcd/wal.ts';
 
 /** The data that an unmanaged etcd left on a volume that no agent has written to. */
-export type PlainData = Wal | { readonly kind: 'several'; readonly places: readonly string[] };
+export type UnmanagedData = Wal | { readonly kind: 'several'; readonly places: readonly string[] };
 
 /** The volume root as a data directory: etcd's `member/` is directly at the root. */
 export const ROOT_PLACE = '.';
@@ -27,7 +27,7 @@ const RESERVED_DIRECTORIES: ReadonlySet<string> = new Set([
  * is `NAME.etcd`, and Helm charts differ. The caller has checked that `data/` has no WAL.
  * @throws {VolumeUnreadableError} or a file system error, because an unreadable directory does not count as empty
  */
-export async function findPlainData(root: string, signal: AbortSignal): Promise<PlainData> {
+export async function findUnmanagedData(root: string, signal: AbortSignal): Promise<UnmanagedData> {
   const found: { readonly place: string; readonly wal: Exclude<Wal, { kind: 'none' }> }[] = [];
   const names = (await readdir(root)).filter((name) => !RESERVED_DIRECTORIES.has(name)).toSorted();
   for (const place of [ROOT_PLACE, ...names]) {

@@ -5,7 +5,7 @@ import type { Reason } from '../../model/reason.ts';
  * The result of an action. `failed` needs time or manual intervention; the effect of any other result shows in the next
  * view.
  */
-export type Performed =
+export type ActionResult =
   | { readonly kind: 'done' }
   | { readonly kind: 'answered-gate' }
   /** etcd rejected the request for a temporary reason. An immediate retry would be rejected too. */

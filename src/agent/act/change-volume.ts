@@ -3,13 +3,13 @@ import { assertNever } from '../../model/assert-never.ts';
 import type { DecisionOf } from '../../model/decision.ts';
 import type { RestoreSource } from '../../model/restore-source.ts';
 import type { Log } from '../../runtime/logger.ts';
-import type { Performed } from './action-result.ts';
-import type { Fetched } from './fetch-restored.ts';
+import type { ActionResult } from './action-result.ts';
+import type { FetchRestoredResult } from './fetch-restored.ts';
 
 export type ChangeVolumeDeps = {
   readonly volume: VolumeStore;
   /** Downloads the files of a restored cluster to the volume. The download succeeds only if it is complete. */
-  readonly fetchRestored: (source: RestoreSource, signal: AbortSignal) => Promise<Fetched>;
+  readonly fetchRestored: (source: RestoreSource, signal: AbortSignal) => Promise<FetchRestoredResult>;
   readonly logger: Log;
 };
 
@@ -30,7 +30,7 @@ export async function changeVolume(
   deps: ChangeVolumeDeps,
   decision: VolumeDecision,
   signal: AbortSignal,
-): Promise<Performed> {
+): Promise<ActionResult> {
   const { volume, logger } = deps;
   switch (decision.kind) {
     case 'write-marker':
@@ -69,7 +69,7 @@ async function installRestoredData(
   { fetchRestored, volume, logger }: ChangeVolumeDeps,
   source: RestoreSource,
   signal: AbortSignal,
-): Promise<Performed> {
+): Promise<ActionResult> {
   const fetched = await fetchRestored(source, signal);
   if (fetched.kind === 'no-room') {
     return { kind: 'failed', reason: 'RestoreLacksRoom', why: fetched.why };

@@ -6,7 +6,7 @@ import type { RestoreSource } from '../../model/restore-source.ts';
 /** `volume` is the mount path of the volume. */
 type FetchOptions = FetchDataOptions & { readonly volume: string };
 
-export type Fetched =
+export type FetchRestoredResult =
   /** All files match the file list and are flushed to disk. */
   | { readonly kind: 'fetched'; readonly place: string }
   /** The volume has too little free space. Nothing was written. */
@@ -20,7 +20,7 @@ export async function fetchRestored(
   source: RestoreSource,
   { volume, ...options }: FetchOptions,
   signal: AbortSignal,
-): Promise<Fetched> {
+): Promise<FetchRestoredResult> {
   const why = await fetchData(source, join(volume, FETCHED_PLACE), options, signal);
   return why === undefined ? { kind: 'fetched', place: FETCHED_PLACE } : { kind: 'no-room', why };
 }

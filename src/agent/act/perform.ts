@@ -8,19 +8,19 @@ import type { Decision, DecisionOf } from '../../model/decision.ts';
 import type { EtcdOptions } from '../../model/etcd-options.ts';
 import type { MemberView } from '../../model/member-view.ts';
 import { clientUrlOf } from '../../model/naming.ts';
-import { optionsOn } from '../../model/space-budget.ts';
+import { fitOptionsToVolume } from '../../model/space-budget.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { AgentConfig } from '../config.ts';
 import type { Rules } from '../decide/rules.ts';
-import { budgetedSpace } from '../decide/space/budgeted-space.ts';
+import { quotaInputsOf } from '../decide/space/budgeted-space.ts';
 import { markerOf } from '../decide/startup/ownership.ts';
 import type { ClusterApi, SwapOutcome } from '../kubernetes/cluster-api.ts';
 import type { HashComparison } from '../observe/hash-comparison.ts';
 import { etcdTlsOf } from '../tls/etcd-tls.ts';
 import type { MemberCertificates } from '../tls/member-certificates.ts';
-import { unlessAsked } from '../unless-asked.ts';
-import type { Performed } from './action-result.ts';
+import { abortOnEtcdRestart } from '../unless-asked.ts';
+import type { ActionResult } from './action-result.ts';
 import { type ChangeVolumeDeps, changeVolume } from './change-volume.ts';
 import type { MembershipCalls } from './membership-calls.ts';
 
@@ -47,7 +47,7 @@ export async function perform(
   view: MemberView,
   decision: Decision,
   signal: AbortSignal,
-): Promise<Performed> {
+): Promise<ActionResult> {
   try {
     return checkOutdated(deps, view) ?? (await applyDecision(deps, view, decision, signal));
   } catch (error) {
@@ -58,7 +58,7 @@ export async function perform(
   }
 }
 
-function checkOutdated({ rules, clock }: PerformDeps, { askedAtMs }: MemberView): Performed | undefined {
+function checkOutdated({ rules, clock }: PerformDeps, { askedAtMs }: MemberView): ActionResult | undefined {
   const nowMs = clock.nowMs();
   return rules.isOutdated(askedAtMs, nowMs) ? { kind: 'outdated', ageMs: nowMs - askedAtMs } : undefined;
 }
@@ -68,7 +68,7 @@ async function applyDecision(
   view: MemberView,
   decision: Decision,
   signal: AbortSignal,
-): Promise<Performed> {
+): Promise<ActionResult> {
   const { config } = deps;
   switch (decision.kind) {
     case 'wait':
@@ -107,7 +107,9 @@ async function applyDecision(
       return { kind: 'done' };
     case 'defragment':
       return resultOfAnswer(
-        await unlessAsked(deps, signal, (scope) => deps.maintenance.defragment(decision.clientUrl, scope)),
+        await abortOnEtcdRestart(deps, signal, (scope) =>
+          deps.maintenance.defragment(decision.clientUrl, scope),
+        ),
       );
     case 'raise-space-alarm':
       return resultOfAnswer(
@@ -130,7 +132,7 @@ function ownUrlOf({ names, ordinal }: AgentConfig): string {
  * Reports an unsuccessful swap as a failure, so that it is not retried immediately: either the API has a problem, or
  * another client wrote first.
  */
-function resultOfSwap(outcome: SwapOutcome): Performed {
+function resultOfSwap(outcome: SwapOutcome): ActionResult {
   switch (outcome.kind) {
     case 'written':
       return { kind: 'done' };
@@ -141,7 +143,7 @@ function resultOfSwap(outcome: SwapOutcome): Performed {
   }
 }
 
-function recordWriteFailure(why: string): Performed {
+function recordWriteFailure(why: string): ActionResult {
   return {
     kind: 'failed',
     reason: 'FormationUnwritable',
@@ -152,7 +154,11 @@ function recordWriteFailure(why: string): Performed {
 type StartDecision = DecisionOf<'resume'> | DecisionOf<'seed'> | DecisionOf<'start-joined'>;
 
 /** Starts etcd by answering the gate. First marks the volume as used, because the member may vote from then on. */
-async function answerGate(deps: PerformDeps, view: MemberView, decision: StartDecision): Promise<Performed> {
+async function answerGate(
+  deps: PerformDeps,
+  view: MemberView,
+  decision: StartDecision,
+): Promise<ActionResult> {
   const { config } = deps;
   const marker = markerOf(view);
   const options = optionsFor(view, config);
@@ -191,8 +197,8 @@ async function answerGate(deps: PerformDeps, view: MemberView, decision: StartDe
 
 /** Returns the user's etcd options, limited to what the volume can hold. */
 function optionsFor(view: MemberView, { etcdOptions, etcdVersion }: AgentConfig): EtcdOptions {
-  const space = budgetedSpace(view);
-  return space === undefined ? etcdOptions : optionsOn(space, etcdOptions, etcdVersion.minor);
+  const space = quotaInputsOf(view);
+  return space === undefined ? etcdOptions : fitOptionsToVolume(space, etcdOptions, etcdVersion.minor);
 }
 
 function startOf(decision: StartDecision): EtcdStart {
@@ -229,7 +235,7 @@ async function changeMembership(
   deps: PerformDeps,
   decision: MembershipDecision,
   signal: AbortSignal,
-): Promise<Performed> {
+): Promise<ActionResult> {
   const outcome = await sendMembershipCall(deps, decision, signal);
   switch (outcome.kind) {
     case 'done':
@@ -275,6 +281,6 @@ function sendMembershipCall(
   }
 }
 
-function resultOfAnswer(answer: Answer<void>): Performed {
+function resultOfAnswer(answer: Answer<void>): ActionResult {
   return answer.kind === 'answered' ? { kind: 'done' } : { kind: 'failed', why: answer.why };
 }

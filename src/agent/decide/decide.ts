@@ -29,12 +29,12 @@ import { isOwnPodStaying, type MemberView, type Self } from '../../model/member-
 import type { Denial, Volume } from '../../model/volume.ts';
 import { stayOut, wait } from './because.ts';
 import { stopForRestore } from './restore/restore-steps.ts';
-import { decideTakingBack } from './restore/taking-back.ts';
+import { decideRestoreRollback } from './restore/taking-back.ts';
 import { decideRunning } from './running/running.ts';
 import { decideForming, decideUnformed } from './startup/at-gate-forming.ts';
 import { decideJoining } from './startup/at-gate-joining.ts';
 import { decideUnreadableData, decideWithData } from './startup/at-gate-with-data.ts';
-import { markerOf, sawItFormed } from './startup/ownership.ts';
+import { markerOf, isMarkedAsFormed } from './startup/ownership.ts';
 import { decideStarting } from './startup/starting.ts';
 
 /** Returns the agent's next decision for `view`. */
@@ -170,7 +170,7 @@ function decideEmpty(view: MemberView): Decision {
   if (record.phase === 'Blocked') {
     return wait('gated', 'FormationBlocked', record.message);
   }
-  const rollback = decideTakingBack(view);
+  const rollback = decideRestoreRollback(view);
   if (rollback !== undefined) {
     return rollback;
   }
@@ -201,7 +201,7 @@ function decideEmpty(view: MemberView): Decision {
   if (record.phase === 'Formed') {
     return decideJoining(view, record, marker);
   }
-  if (sawItFormed(marker, record)) {
+  if (isMarkedAsFormed(marker, record)) {
     return wait(
       'gated',
       'FormationUnknown',

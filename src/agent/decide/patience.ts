@@ -3,7 +3,7 @@
  * never unsafe, because etcd and the confirmation step guard against that. It only costs the time that each comment
  * states.
  */
-export const PATIENCE_MS = {
+export const TIMEOUTS_MS = {
   /** If ordinal 0 does not run, a higher ordinal claims the seed after this time multiplied by its ordinal. */
   seedPerOrdinal: 10_000,
   /**

@@ -1,6 +1,6 @@
 import type { Decision } from '../../model/decision.ts';
 import { type EtcdId, isStarted } from '../../model/member.ts';
-import { type History, isBesideLeader, type MemberView } from '../../model/member-view.ts';
+import { type History, isLocalEtcdLeader, type MemberView } from '../../model/member-view.ts';
 import type { ContactedMember } from '../../model/voters-report.ts';
 import { isCorrupt, membershipKeyOf } from './data/differing-data.ts';
 import { startDefragAfter, startsWithoutHashes } from './startup/defrag-at-start.ts';
@@ -23,7 +23,7 @@ export function emptyHistory(nowMs: number): History {
 }
 
 /** Returns the history after `decision` was made for `view`. */
-export function remember(view: MemberView, decision: Decision): History {
+export function updateHistory(view: MemberView, decision: Decision): History {
   const { history } = view;
   return {
     stage: decision.stage,
@@ -35,7 +35,7 @@ export function remember(view: MemberView, decision: Decision): History {
     startDefrag: startDefragAfter(view, decision),
     registeringSinceMs:
       decision.kind === 'join-as-learner' ? (history.registeringSinceMs ?? view.nowMs) : null,
-    leadingSinceMs: trueSince(view, isBesideLeader(view), history.leadingSinceMs),
+    leadingSinceMs: trueSince(view, isLocalEtcdLeader(view), history.leadingSinceMs),
     // The next alarm needs its own hash comparison, even if etcd is never observed without an alarm in between.
     corruptSinceMs:
       decision.kind === 'disarm-corrupt-alarm'
@@ -82,5 +82,5 @@ function idleSince(view: MemberView): ReadonlyMap<EtcdId, number> {
 
 /** Only the leader's agent probes the members. To any other agent, all members appear unresponsive. */
 function isUnresponsiveLearner(view: MemberView, member: ContactedMember): boolean {
-  return isBesideLeader(view) && member.isLearner && member.contact.kind !== 'answers';
+  return isLocalEtcdLeader(view) && member.isLearner && member.contact.kind !== 'answers';
 }

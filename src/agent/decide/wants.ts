@@ -1,14 +1,14 @@
 import type { Marker } from '../../model/marker.ts';
 import { isStarted, votersOf } from '../../model/member.ts';
-import { isBesideLeader, type MemberView } from '../../model/member-view.ts';
-import { isTooOld } from './data/old-log.ts';
-import { isNotedAsRemoved } from './data/removed-data.ts';
+import { isLocalEtcdLeader, type MemberView } from '../../model/member-view.ts';
+import { isLogTooOld } from './data/old-log.ts';
+import { isMarkedAsRemoved } from './data/removed-data.ts';
 import { decideRolledBack } from './data/rolled-back.ts';
 import { isListedElsewhere } from './membership/peer-url.ts';
-import { wantsHealthierLeader } from './running/late-heartbeats.ts';
-import { wantsQuickerDisk } from './running/slow-disk.ts';
+import { needsHealthierLeader } from './running/late-heartbeats.ts';
+import { needsFasterLeaderDisk } from './running/slow-disk.ts';
 import { isQuotaTooLarge } from './space/budgeted-space.ts';
-import { lacksRoom } from './space/room.ts';
+import { lacksFreeSpace } from './space/room.ts';
 import { isSpaceExhausted } from './space/space.ts';
 import { isOwnWithoutRecord, markerOf } from './startup/ownership.ts';
 
@@ -16,7 +16,7 @@ import { isOwnWithoutRecord, markerOf } from './startup/ownership.ts';
  * What the agent must query for the next view. Every query causes load, so a settled member queries only its local
  * etcd, and never the Kubernetes API.
  */
-export type Wants = {
+export type ObservationPlan = {
   /** The StatefulSet, the formation record and this Pod. */
   readonly api: boolean;
   /** The source of the member list: the local etcd, or the peers. */
@@ -40,7 +40,7 @@ export type Wants = {
   readonly brief: boolean;
 };
 
-const NOTHING: Wants = {
+const NOTHING: ObservationPlan = {
   api: false,
   voters: 'none',
   contacts: false,
@@ -56,7 +56,7 @@ const NOTHING: Wants = {
  * Returns what to query, based on the local facts in `view` (volume, etcd, WAL, history) and its last query results. If
  * `confirming` is set, everything that a destructive decision depends on is queried again.
  */
-export function planObservation(view: MemberView, confirming: boolean): Wants {
+export function planObservation(view: MemberView, confirming: boolean): ObservationPlan {
   switch (view.etcd.kind) {
     case 'absent':
     case 'unresponsive':
@@ -70,7 +70,7 @@ export function planObservation(view: MemberView, confirming: boolean): Wants {
   }
 }
 
-function planAtGate(view: MemberView, confirming: boolean): Wants {
+function planAtGate(view: MemberView, confirming: boolean): ObservationPlan {
   const brief = !confirming && mayStartImmediately(view);
   return {
     api: true,
@@ -85,17 +85,17 @@ function planAtGate(view: MemberView, confirming: boolean): Wants {
   };
 }
 
-function planForLearner(): Wants {
+function planForLearner(): ObservationPlan {
   return { ...NOTHING, api: true, voters: 'peers', siblings: true, siblingPods: true, reach: true };
 }
 
-function planForVoter(view: MemberView, confirming: boolean): Wants {
+function planForVoter(view: MemberView, confirming: boolean): ObservationPlan {
   const marker = markerOf(view);
   const isMarkerCurrent =
     marker?.released === true &&
     marker.clusterId !== null &&
     marker.clusterUid === expectedMarkerUid(view, marker);
-  const leads = isBesideLeader(view);
+  const leads = isLocalEtcdLeader(view);
   const hasSpaceAlarm = leads && view.etcd.kind === 'running' && isSpaceExhausted(view.etcd.status);
   const api = !isMarkerCurrent || confirming || (leads && isUnsettled(view));
   return {
@@ -103,7 +103,8 @@ function planForVoter(view: MemberView, confirming: boolean): Wants {
     api,
     voters: 'own',
     contacts: leads,
-    siblings: hasSpaceAlarm || lacksRoom(view) || wantsQuickerDisk(view) || wantsHealthierLeader(view),
+    siblings:
+      hasSpaceAlarm || lacksFreeSpace(view) || needsFasterLeaderDisk(view) || needsHealthierLeader(view),
     siblingPods: leads && api,
     voterStatuses: hasSpaceAlarm,
     ownName: isListedElsewhere(view),
@@ -148,8 +149,8 @@ function mayStartImmediately(view: MemberView): boolean {
     marker !== undefined &&
     isOwnWithoutRecord(view, marker, wal) &&
     wal.isBlank !== true &&
-    !isNotedAsRemoved(marker, wal.memberId) &&
-    !isTooOld(view) &&
+    !isMarkedAsRemoved(marker, wal.memberId) &&
+    !isLogTooOld(view) &&
     decideRolledBack(view) === undefined &&
     view.etcd.kind === 'at-gate' &&
     view.etcd.failedStarts === 0

@@ -1,10 +1,10 @@
 import type { ServerResponse } from 'node:http';
-import { type DataPages, dataPages } from '../../adapters/transfer/serve-data.ts';
+import { type DataEndpoints, createDataEndpoints } from '../../adapters/transfer/serve-data.ts';
 
 /** Serves the member's data to a recovery Job while etcd is prevented from writing to that data. */
-export class HeldData {
+export class RecoveryDataEndpoints {
   #directory: string | undefined;
-  #endpoints: Promise<DataPages> | undefined;
+  #endpoints: Promise<DataEndpoints> | undefined;
 
   /** Sets the data directory to serve. Undefined stops serving. */
   offer(directory: string | undefined): void {
@@ -21,7 +21,7 @@ export class HeldData {
       response.end('this member serves its data only during a recovery\n');
       return;
     }
-    this.#endpoints ??= dataPages(this.#directory);
+    this.#endpoints ??= createDataEndpoints(this.#directory);
     try {
       (await this.#endpoints).answer(path, response);
     } catch (error) {

@@ -1,7 +1,7 @@
 import type { Server } from 'node:http';
 import type { Server as SecureServer } from 'node:https';
 import type { Server as AnyServer } from 'node:net';
-import { showTo } from '../../runtime/bounded-server.ts';
+import { setServerTlsMaterial } from '../../runtime/bounded-server.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { listenAt } from '../../runtime/listen-address.ts';
@@ -27,7 +27,7 @@ const AGENT_NAME = 'root';
 const OPERATOR_NAME = 'quorate-operator';
 
 /** The agent's HTTP listeners. Public endpoints always use plain HTTP; the others use TLS if the agent channel does. */
-export class Pages {
+export class AgentListeners {
   readonly #deps: AgentListenersDeps;
   readonly #plain: Server;
   /** A separate listener for metrics scrapers, which may not have access to the other endpoints. */
@@ -64,7 +64,7 @@ export class Pages {
     }
     this.#presented = material;
     if (this.#secure !== undefined) {
-      showTo(this.#secure, material);
+      setServerTlsMaterial(this.#secure, material);
       return;
     }
     this.#secure = createSecureStatusServer(this.#deps, material, [AGENT_NAME, OPERATOR_NAME]);

@@ -8,7 +8,7 @@ type Readiness = { readonly ready: boolean; readonly why: string };
  * Checks readiness. A member is ready if it is a voter of a formed cluster and a linearizable read through it succeeds
  * now.
  */
-export async function readinessOf(
+export async function checkMemberReadiness(
   status: AgentStatus,
   members: MemberApi,
   clientUrl: string,

@@ -5,7 +5,7 @@ import { refusalIn } from '../../adapters/etcd/refusal.ts';
  * Returns whether clients may be sent to an etcd that gave this response on its client port. An etcd that rejects its
  * agent also counts as serving: a user enabled authentication manually, and the agent cannot change that.
  */
-export function mayTakeClients(answer: Answer<unknown>, isDefragDue: boolean): boolean {
+export function canAcceptClients(answer: Answer<unknown>, isDefragDue: boolean): boolean {
   if (answer.kind === 'answered') {
     return !isDefragDue;
   }

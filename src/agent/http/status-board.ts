@@ -7,18 +7,18 @@ import { type EtcdId, isStarted, type Member } from '../../model/member.ts';
 import type { MemberView, Self } from '../../model/member-view.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/naming.ts';
 import type { Volume } from '../../model/volume.ts';
-import { stoppable } from '../../runtime/abort.ts';
+import { withAbortScope } from '../../runtime/abort.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { originOfCopy } from '../decide/data/copied-data.ts';
-import { isNoted } from '../decide/data/log-note.ts';
-import { roomIn } from '../decide/space/room.ts';
+import { isLogMarkedClean } from '../decide/data/log-note.ts';
+import { reportedFreeSpace } from '../decide/space/room.ts';
 import { markerOf, recordOf } from '../decide/startup/ownership.ts';
 
 /** The maximum number of concurrent long polls. Only the operator and a few users are expected. */
 const WAITERS_MAX = 32;
 
 /** Holds the agent's latest status, and the long polls that wait for the next one. */
-export class StatusBoard {
+export class StatusPublisher {
   readonly #clock: Clock;
   #content: StatusContent;
   /** Built on demand, and cached until the next update. */
@@ -58,7 +58,7 @@ export class StatusBoard {
     if (this.status.etag !== etag || this.#waiters.size >= WAITERS_MAX) {
       return this.status;
     }
-    await stoppable(signal, async (scope, stop) => {
+    await withAbortScope(signal, async (scope, stop) => {
       const notify = (): void => stop();
       this.#waiters.add(notify);
       await this.#clock.pause(waitMs, scope);
@@ -122,7 +122,7 @@ function statusOf(
     isCopy: _isCopy,
     ...earlier
   } = before;
-  const room = roomIn(view);
+  const room = reportedFreeSpace(view);
   return {
     ...earlier,
     observedAt: clock.timestamp(),
@@ -173,7 +173,9 @@ function logOf(view: MemberView): Pick<AgentStatus, 'log'> {
   if (log.kind === 'read' && log.lastV2Index !== null) {
     return { log: 'old' };
   }
-  return self.etcdVersion.minor >= CONVERTS_MINOR && isNoted(view, markerOf(view)) ? { log: 'clean' } : {};
+  return self.etcdVersion.minor >= CONVERTS_MINOR && isLogMarkedClean(view, markerOf(view))
+    ? { log: 'clean' }
+    : {};
 }
 
 function lastEntryOf({ logEnd }: MemberView): Pick<AgentStatus, 'lastEntry'> {
@@ -200,7 +202,7 @@ function etcdStatusOf(view: MemberView | undefined, self: Self): AgentStatus['et
     ...(running?.revision === undefined ? {} : { revision: String(running.revision) }),
     dbSizeBytes: running?.dbSizeBytes ?? 0,
     dbSizeInUseBytes: running?.dbSizeInUseBytes ?? 0,
-    quotaBytes: (view && roomIn(view)?.quotaBytes) ?? self.quotaBytes,
+    quotaBytes: (view && reportedFreeSpace(view)?.quotaBytes) ?? self.quotaBytes,
     errors: [...(running?.errors ?? [])],
   };
 }

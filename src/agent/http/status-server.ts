@@ -6,17 +6,17 @@ import { ORDINAL_MAX } from '../../model/naming.ts';
 import {
   createBoundedSecureServer,
   createBoundedServer,
-  type Patience,
+  type HttpServerTimeouts,
 } from '../../runtime/bounded-server.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import type { LeaveVerdict } from '../decide/leave/leave-verdict.ts';
-import type { HeldData } from './held-data.ts';
-import type { StatusBoard } from './status-board.ts';
+import type { RecoveryDataEndpoints } from './held-data.ts';
+import type { StatusPublisher } from './status-board.ts';
 
 export type StatusServerDeps = {
-  readonly board: StatusBoard;
+  readonly board: StatusPublisher;
   readonly registry: Registry;
   readonly logger: Logger;
   /** Checks whether a linearizable read through the local etcd succeeds now. */
@@ -30,7 +30,7 @@ export type StatusServerDeps = {
   /** Runs the preStop hook. Concurrent calls share one verdict. */
   readonly leave: () => Promise<LeaveVerdict>;
   /** Omitted if the data would be sent in plain text while the rest of the cluster's traffic is encrypted. */
-  readonly heldData?: Pick<HeldData, 'answer'> | undefined;
+  readonly heldData?: Pick<RecoveryDataEndpoints, 'answer'> | undefined;
   readonly signal: AbortSignal;
 };
 
@@ -63,7 +63,7 @@ type Route = (url: URL, signal: AbortSignal) => Promise<Reply>;
 export function createStatusServer(
   deps: StatusServerDeps,
   endpoints: EndpointSet = 'all',
-  timeouts?: Patience,
+  timeouts?: HttpServerTimeouts,
 ): Server {
   return createBoundedServer(CONNECTION_LIMITS, listenerOf(deps, endpoints), timeouts);
 }
@@ -73,7 +73,7 @@ export function createSecureStatusServer(
   deps: StatusServerDeps,
   material: TlsMaterial,
   names: readonly string[],
-  timeouts?: Patience,
+  timeouts?: HttpServerTimeouts,
 ): SecureServer {
   const listener = listenerOf(deps, 'all');
   const guarded: RequestListener = (request, response) => {

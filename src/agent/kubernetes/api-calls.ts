@@ -2,7 +2,7 @@
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { retryAfterMsOf } from '../../runtime/http-answer.ts';
-import type { HttpAnswer, HttpClient } from '../../runtime/http-client.ts';
+import type { HttpClientResult, HttpClient } from '../../runtime/http-client.ts';
 
 /** The agent's token and the CAs that verify the API server. Each is omitted if it is not configured. */
 export type ApiAccess = { readonly token?: string; readonly ca?: string };
@@ -19,7 +19,7 @@ type CallApi = (
   url: string,
   signal: AbortSignal,
   body?: string,
-) => Promise<HttpAnswer>;
+) => Promise<HttpClientResult>;
 
 /** A healthy API server responds in milliseconds. Retrying on the next observation is better than waiting. */
 const API_TIMEOUT_MS = 1_500;
@@ -28,7 +28,7 @@ const TOO_MANY_REQUESTS = 429;
 const RETRY_AFTER_MS_MAX = 5_000;
 
 /** Returns a function that calls the API and never rejects. Every failure is treated as a missing response. */
-export function apiCalls({ http, clock, readAccess }: ApiCallsDeps): CallApi {
+export function createApiCaller({ http, clock, readAccess }: ApiCallsDeps): CallApi {
   let backoffUntilMs = Number.NEGATIVE_INFINITY;
   return async (method, url, signal, body) => {
     if (clock.nowMs() < backoffUntilMs) {

@@ -5,7 +5,7 @@ import type { Known } from '../../model/known.ts';
 import type { SiblingPod } from '../../model/sibling.ts';
 
 /** The desired state from the StatefulSet. */
-export type WantedSet = {
+export type DesiredStatefulSet = {
   readonly uid: string;
   readonly replicas: number;
   readonly deleting: boolean;
@@ -22,7 +22,7 @@ export type SwapOutcome =
 
 /** Any result may be unknown. An unknown result never means that the object does not exist. */
 export type ClusterApi = {
-  readStatefulSet(signal: AbortSignal): Promise<Known<WantedSet>>;
+  readStatefulSet(signal: AbortSignal): Promise<Known<DesiredStatefulSet>>;
   readRecord(signal: AbortSignal): Promise<Known<VersionedRecord | 'absent'>>;
   swapRecord(record: FormationRecord, resourceVersion: string, signal: AbortSignal): Promise<SwapOutcome>;
   readPod(podName: string, signal: AbortSignal): Promise<Known<SiblingPod>>;

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { APPLIED_KEY, appliedNoteIn } from '../../model/applied-note.ts';
-import { parseDataReturn, RETURN_KEY } from '../../model/data-return.ts';
+import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-note.ts';
+import { parseRollbackRecord, RETURN_KEY } from '../../model/data-return.ts';
 import { DEFRAG_ANNOTATION, freeRatioIn } from '../../model/defrag-start.ts';
 import {
   FORM_WITHOUT_KEY,
@@ -9,14 +9,14 @@ import {
   parseFormWithout,
   type VersionedRecord,
 } from '../../model/formation-record.ts';
-import { HOLD_KEY, parseHoldNote } from '../../model/hold-note.ts';
+import { HOLD_KEY, parseFenceRecord } from '../../model/hold-note.ts';
 import { type Known, known, unknown } from '../../model/known.ts';
 import { parseRestoreSource, RESTORE_KEY } from '../../model/restore-source.ts';
 import type { SiblingPod } from '../../model/sibling.ts';
-import type { HttpAnswer } from '../../runtime/http-client.ts';
+import type { HttpClientResult } from '../../runtime/http-client.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
-import { type ApiCallsDeps, apiCalls } from './api-calls.ts';
-import type { ClusterApi, SwapOutcome, WantedSet } from './cluster-api.ts';
+import { type ApiCallsDeps, createApiCaller } from './api-calls.ts';
+import type { ClusterApi, SwapOutcome, DesiredStatefulSet } from './cluster-api.ts';
 
 type HttpClusterApiOptions = ApiCallsDeps & {
   /** For example, `https://10.96.0.1:443`. */
@@ -98,7 +98,7 @@ export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi
   const base = `${options.apiUrl}/api/v1/namespaces/${options.namespace}`;
   const setUrl = `${options.apiUrl}/apis/apps/v1/namespaces/${options.namespace}/statefulsets/${options.statefulSet}`;
   const recordUrl = `${base}/configmaps/${options.recordConfigMap}`;
-  const call = apiCalls(options);
+  const call = createApiCaller(options);
   const now = (): number => options.clock.nowMs();
   return {
     readStatefulSet: async (signal) => parseStatefulSet(await call('GET', setUrl, signal), now()),
@@ -127,14 +127,14 @@ export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi
  * Parses the StatefulSet. A missing StatefulSet counts as unknown, not as size 0: its absence must never affect data or
  * membership (F84).
  */
-function parseStatefulSet(answer: HttpAnswer, nowMs: number): Known<WantedSet> {
+function parseStatefulSet(answer: HttpClientResult, nowMs: number): Known<DesiredStatefulSet> {
   const parsed = parseAs(statefulSetSchema, answer);
   if (!parsed.known) {
     return parsed;
   }
   const { metadata, spec, status } = parsed.value;
   const freeRatio = freeRatioIn(metadata.annotations[DEFRAG_ANNOTATION]);
-  const set: WantedSet = {
+  const set: DesiredStatefulSet = {
     uid: metadata.uid,
     replicas: spec.replicas,
     deleting: metadata.deletionTimestamp !== undefined,
@@ -143,7 +143,7 @@ function parseStatefulSet(answer: HttpAnswer, nowMs: number): Known<WantedSet> {
   return known(set, nowMs);
 }
 
-function parseRecord(answer: HttpAnswer, nowMs: number): Known<VersionedRecord | 'absent'> {
+function parseRecord(answer: HttpClientResult, nowMs: number): Known<VersionedRecord | 'absent'> {
   if (isNotFound(answer)) {
     return known('absent', nowMs);
   }
@@ -169,7 +169,7 @@ function parseRecord(answer: HttpAnswer, nowMs: number): Known<VersionedRecord |
     );
   }
   const returnText = data[RETURN_KEY];
-  const dataReturn = returnText === undefined ? undefined : parseDataReturn(returnText);
+  const dataReturn = returnText === undefined ? undefined : parseRollbackRecord(returnText);
   if (dataReturn !== undefined && 'invalid' in dataReturn) {
     // Ignoring this entry would let the members quarantine the only valid data.
     return unknown(
@@ -177,7 +177,7 @@ function parseRecord(answer: HttpAnswer, nowMs: number): Known<VersionedRecord |
     );
   }
   const holdText = data[HOLD_KEY];
-  const hold = holdText === undefined ? undefined : parseHoldNote(holdText);
+  const hold = holdText === undefined ? undefined : parseFenceRecord(holdText);
   if (hold !== undefined && 'invalid' in hold) {
     // Ignoring this entry would let etcd write to data that is being read.
     return unknown(`the "${HOLD_KEY}" entry in the formation ConfigMap cannot be parsed (${hold.invalid})`);
@@ -192,13 +192,13 @@ function parseRecord(answer: HttpAnswer, nowMs: number): Known<VersionedRecord |
       ...(restore === undefined ? {} : { restore }),
       ...(dataReturn === undefined ? {} : { dataReturn }),
       ...(hold === undefined ? {} : { hold }),
-      ...appliedNoteIn(data[APPLIED_KEY]),
+      ...parseAppliedIndexRecord(data[APPLIED_KEY]),
     },
     nowMs,
   );
 }
 
-function parsePod(answer: HttpAnswer, nowMs: number): Known<SiblingPod> {
+function parsePod(answer: HttpClientResult, nowMs: number): Known<SiblingPod> {
   if (isNotFound(answer)) {
     return known({ kind: 'absent' }, nowMs);
   }
@@ -222,11 +222,11 @@ function parsePod(answer: HttpAnswer, nowMs: number): Known<SiblingPod> {
 }
 
 /** Returns whether the API server itself reported NotFound. A proxy or a wrong address can also return 404. */
-function isNotFound(answer: HttpAnswer): boolean {
+function isNotFound(answer: HttpClientResult): boolean {
   return answer.kind === 'answered' && answer.status === 404 && parseBody(notFoundSchema, answer.body).known;
 }
 
-function swapOutcomeOf(answer: HttpAnswer): SwapOutcome {
+function swapOutcomeOf(answer: HttpClientResult): SwapOutcome {
   if (answer.kind === 'answered' && answer.status === 200) {
     return { kind: 'written' };
   }
@@ -236,7 +236,7 @@ function swapOutcomeOf(answer: HttpAnswer): SwapOutcome {
 }
 
 /** Describes why a request failed. Quotes the API server's explanation, if there is one, because users need it. */
-function describeFailure(answer: HttpAnswer): string {
+function describeFailure(answer: HttpClientResult): string {
   switch (answer.kind) {
     case 'refused':
       return 'the API server is refusing connections';
@@ -250,7 +250,7 @@ function describeFailure(answer: HttpAnswer): string {
   }
 }
 
-function parseAs<S extends v.GenericSchema>(schema: S, answer: HttpAnswer): Known<v.InferOutput<S>> {
+function parseAs<S extends v.GenericSchema>(schema: S, answer: HttpClientResult): Known<v.InferOutput<S>> {
   return answer.kind === 'answered' && answer.status === 200
     ? parseBody(schema, answer.body)
     : unknown(describeFailure(answer));

@@ -22,7 +22,7 @@ const POLL_MS = 50;
  * instant makes containerd's stop fail (`ttrpc: closed`, seen with 1.6). After that error, the kubelet leaves the
  * native sidecar running for the entire grace period (`KillContainerError`, seen with 1.34).
  */
-export async function waitForEnd(
+export async function waitForEtcdExit(
   deps: WaitForExitDeps,
   verdict: LeaveVerdict,
   signal: AbortSignal,

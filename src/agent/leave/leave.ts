@@ -11,8 +11,8 @@ import { errorText } from '../../runtime/error-text.ts';
 import type { Log } from '../../runtime/logger.ts';
 import type { MembershipCalls } from '../act/membership-calls.ts';
 import { leaveBudgetMs } from '../decide/leave/decide-leave.ts';
-import type { LeaveAsked, LeaveVerdict, LeaveView } from '../decide/leave/leave-verdict.ts';
-import { whoListsMembers } from '../decide/leave/who-lists-members.ts';
+import type { LeaveRequests, LeaveVerdict, LeaveView } from '../decide/leave/leave-verdict.ts';
+import { memberListSources } from '../decide/leave/who-lists-members.ts';
 import type { Rules } from '../decide/rules.ts';
 import type { ClusterApi } from '../kubernetes/cluster-api.ts';
 import type { LocalEtcdProbe } from '../observe/local-etcd-probe.ts';
@@ -116,7 +116,7 @@ async function leaveWithin(deps: LeaveDeps, budgetMs: number, bounded: AbortSign
 }
 
 /** The state that one call of the hook keeps between observations. */
-type HookState = LeaveAsked & Pick<LeaveView, 'calledAtMs' | 'deadlineMs' | 'intent'>;
+type HookState = LeaveRequests & Pick<LeaveView, 'calledAtMs' | 'deadlineMs' | 'intent'>;
 
 const NOT_QUERIED = unknown('the Kubernetes API was not queried');
 
@@ -167,7 +167,7 @@ async function queryVoters(
   isLeaving: boolean,
   signal: AbortSignal,
 ): Promise<VotersReport> {
-  const ordinals = whoListsMembers(deps.self.ordinal, etcd, isLeaving);
+  const ordinals = memberListSources(deps.self.ordinal, etcd, isLeaving);
   const wal = volume.kind === 'readable' ? volume.wal : undefined;
   const clusterIdOnDisk = wal?.kind === 'present' ? wal.clusterId : null;
   const clusterId = etcd.kind === 'running' ? etcd.status.clusterId : clusterIdOnDisk;

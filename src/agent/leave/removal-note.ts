@@ -6,7 +6,7 @@ import type { EtcdId } from '../../model/member.ts';
  * quorum has confirmed the removal, because the next start trusts the marker. `onWritten` is called after a write.
  * @throws {VolumeUnwritableError}
  */
-export function removalNote(
+export function createRemovalRecorder(
   volume: VolumeStore,
   onWritten: () => void,
   signal: AbortSignal,

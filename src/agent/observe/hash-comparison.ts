@@ -1,4 +1,4 @@
-import { hashVerdictOf, oddOneIn } from '../../adapters/etcd/hash-verdict.ts';
+import { hashVerdictOf, findHashOutlier } from '../../adapters/etcd/hash-verdict.ts';
 import type { HashKv, MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { HashCheck } from '../../model/member-view.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -106,6 +106,6 @@ export async function compareHashes(
     known.push({ url, ...answer.value });
   }
   const verdict = hashVerdictOf(known);
-  const odd = verdict === 'unequal' ? oddOneIn(known) : undefined;
+  const odd = verdict === 'unequal' ? findHashOutlier(known) : undefined;
   return odd === undefined ? { verdict } : { verdict, odd: odd.url };
 }

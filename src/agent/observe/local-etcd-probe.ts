@@ -2,8 +2,8 @@ import type { BootStatus, BootStatusApi } from '../../adapters/etcd/boot-status.
 import type { EtcdGate } from '../../adapters/etcd/etcd-gate.ts';
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { EtcdStatus, LocalEtcd } from '../../model/local-etcd.ts';
-import { STAND_STILL_SECONDS_MAX } from '../../model/stand-still.ts';
-import { stoppable } from '../../runtime/abort.ts';
+import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/stand-still.ts';
+import { withAbortScope } from '../../runtime/abort.ts';
 import type { Clock } from '../../runtime/clock.ts';
 
 type LocalEtcdProbeDeps = {
@@ -24,7 +24,7 @@ type AtGate = Extract<LocalEtcd, { kind: 'at-gate' }>;
  * A started process counts as gone if it neither waits at the gate nor responds for this long. etcd defragments and
  * hashes its database before it opens its metrics port.
  */
-const STARTING_MS_MAX = STAND_STILL_SECONDS_MAX * 1_000;
+const STARTING_MS_MAX = DEFRAG_BLOCKED_SECONDS_MAX * 1_000;
 /** A serving etcd responds within this time, even on a busy machine. */
 const STATUS_LATE_MS = 60;
 /** The metrics response is 160 KB, so it is not fetched on every observation during startup. */
@@ -78,7 +78,7 @@ export class LocalEtcdProbe {
    * accepts connections but does not respond, which would delay a learner by half a second on every observation.
    */
   #query(signal: AbortSignal): Promise<ProbeResult> {
-    return stoppable(signal, (querySignal, stop) =>
+    return withAbortScope(signal, (querySignal, stop) =>
       this.#queryUntilConclusive(signal, querySignal).finally(() => stop()),
     );
   }

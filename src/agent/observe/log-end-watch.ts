@@ -3,7 +3,7 @@ import type { LogEnd } from '../../model/last-entry.ts';
 import { phaseOf } from '../../model/local-etcd.ts';
 import type { MemberView } from '../../model/member-view.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { isLogEndWanted } from '../decide/restore/held-data.ts';
+import { needsLogEnd } from '../decide/restore/held-data.ts';
 
 type WalEndMonitorDeps = { readonly volume: VolumeStore; readonly clock: Clock };
 
@@ -13,7 +13,7 @@ type WalEndMonitorDeps = { readonly volume: VolumeStore; readonly clock: Clock }
 const REFRESH_MS = 15_000;
 
 /** Reads the last WAL entry if a decision depends on it, and caches the result between observations. */
-export class LogEndWatch {
+export class WalEndMonitor {
   readonly #deps: WalEndMonitorDeps;
   #cached: { readonly end: LogEnd; readonly phase: string; readonly readAtMs: number } | undefined;
 
@@ -22,7 +22,7 @@ export class LogEndWatch {
   }
 
   async observe(view: MemberView, signal: AbortSignal): Promise<Pick<MemberView, 'logEnd'>> {
-    if (!isLogEndWanted(view)) {
+    if (!needsLogEnd(view)) {
       this.#cached = undefined;
       return {};
     }

@@ -5,8 +5,8 @@ import type { LogTail } from '../../model/log-tail.ts';
 import type { MemberView } from '../../model/member-view.ts';
 import { peerUrlOf } from '../../model/naming.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { isLogToBeNoted } from '../decide/data/log-note.ts';
-import { isLogInQuestion } from '../decide/data/old-log.ts';
+import { needsCleanLogMark } from '../decide/data/log-note.ts';
+import { needsLogScan } from '../decide/data/old-log.ts';
 
 type WalMonitorDeps = {
   readonly volume: VolumeStore;
@@ -25,7 +25,7 @@ type CachedFacts = { readonly finding: WalFacts; readonly phase: string; readonl
 const UNREAD: WalFacts = { log: { kind: 'unread' }, clusterMinor: null };
 
 /** Scans the WAL if a decision depends on it, but no more often than the result can change. */
-export class LogWatch {
+export class WalMonitor {
   readonly #deps: WalMonitorDeps;
   #cached: CachedFacts | undefined;
 
@@ -35,10 +35,10 @@ export class LogWatch {
 
   /** Returns the facts about the WAL that `decide` needs, based on the local facts in `view`. */
   async observe(view: MemberView, confirming: boolean, signal: AbortSignal): Promise<WalFacts> {
-    if (isLogInQuestion(view)) {
+    if (needsLogScan(view)) {
       return this.#observeAtGate(view, confirming, signal);
     }
-    if (isLogToBeNoted(view)) {
+    if (needsCleanLogMark(view)) {
       return this.#observeWhileRunning(view, signal);
     }
     this.#cached = undefined;

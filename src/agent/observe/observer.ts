@@ -1,5 +1,5 @@
 import type { Resolver } from '../../adapters/dns/resolver.ts';
-import type { EtcdPaceApi } from '../../adapters/etcd/etcd-pace.ts';
+import type { EtcdPerformanceApi } from '../../adapters/etcd/etcd-pace.ts';
 import type { VolumeStore } from '../../adapters/volume/volume-store.ts';
 import type { CertificatesFinding } from '../../model/certificates.ts';
 import type { VersionedRecord } from '../../model/formation-record.ts';
@@ -13,17 +13,17 @@ import type { Volume } from '../../model/volume.ts';
 import type { VotersReport } from '../../model/voters-report.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { AgentConfig } from '../config.ts';
-import { listedOrdinals, ordinalsToAsk } from '../decide/membership/whom-to-ask.ts';
+import { listedOrdinals, peerOrdinalsToQuery } from '../decide/membership/whom-to-ask.ts';
 import type { Rules } from '../decide/rules.ts';
 import { markerOf, recordOf } from '../decide/startup/ownership.ts';
-import type { Wants } from '../decide/wants.ts';
+import type { ObservationPlan } from '../decide/wants.ts';
 import type { ClusterApi } from '../kubernetes/cluster-api.ts';
 import type { PodAddresses } from '../pod-addresses.ts';
 import type { MemberCertificates } from '../tls/member-certificates.ts';
 import type { LocalEtcdProbe } from './local-etcd-probe.ts';
-import { LogEndWatch } from './log-end-watch.ts';
-import { LogWatch } from './log-watch.ts';
-import { PaceWatch } from './pace-watch.ts';
+import { WalEndMonitor } from './log-end-watch.ts';
+import { WalMonitor } from './log-watch.ts';
+import { EtcdPerformanceMonitor } from './pace-watch.ts';
 import { readIntent } from './read-intent.ts';
 import { type SiblingSurveyDeps, surveySiblings } from './sibling-survey.ts';
 import { statusesOfVoters } from './voter-statuses.ts';
@@ -41,7 +41,7 @@ export type ObserverDeps = VotersSurveyDeps &
     readonly etcd: LocalEtcdProbe;
     readonly api: ClusterApi;
     readonly resolver: Resolver;
-    readonly etcdPace: EtcdPaceApi;
+    readonly etcdPace: EtcdPerformanceApi;
   };
 
 /**
@@ -63,9 +63,9 @@ const NOT_QUERIED: Known<never> = unknown('the Kubernetes API was not queried');
 export class Observer {
   readonly #deps: ObserverDeps;
   readonly #self: Self;
-  readonly #logs: LogWatch;
-  readonly #logEnds: LogEndWatch;
-  readonly #pace: PaceWatch;
+  readonly #logs: WalMonitor;
+  readonly #logEnds: WalEndMonitor;
+  readonly #pace: EtcdPerformanceMonitor;
   /** The cached formation record. Only a formed record is cached, because it never changes within a generation. */
   #formed: Known<VersionedRecord> = NOT_QUERIED;
   #last: MemberView | undefined;
@@ -73,9 +73,9 @@ export class Observer {
 
   constructor(deps: ObserverDeps) {
     this.#deps = deps;
-    this.#logs = new LogWatch(deps);
-    this.#logEnds = new LogEndWatch(deps);
-    this.#pace = new PaceWatch(deps);
+    this.#logs = new WalMonitor(deps);
+    this.#logEnds = new WalEndMonitor(deps);
+    this.#pace = new EtcdPerformanceMonitor(deps);
     const { clusterUid, formCommand } = deps.config;
     this.#self = {
       ...deps.self,
@@ -121,7 +121,11 @@ export class Observer {
     return { ...bare, ...log, ...pace, askedAtMs: this.#deps.clock.nowMs() };
   }
 
-  async #observeRemote(local: MemberView, queries: Wants, viewSignal: AbortSignal): Promise<MemberView> {
+  async #observeRemote(
+    local: MemberView,
+    queries: ObservationPlan,
+    viewSignal: AbortSignal,
+  ): Promise<MemberView> {
     const { clock } = this.#deps;
     const query = <T>(shortTimeoutMs: number, run: (scope: AbortSignal) => Promise<T>): Promise<T> =>
       queries.brief ? clock.bounded(shortTimeoutMs, viewSignal, run) : run(viewSignal);
@@ -134,7 +138,7 @@ export class Observer {
     return query(SHORT_TIMEOUT_MS, (scope) => this.#queryOthers(known, queries, scope));
   }
 
-  async #queryOthers(view: MemberView, queries: Wants, signal: AbortSignal): Promise<MemberView> {
+  async #queryOthers(view: MemberView, queries: ObservationPlan, signal: AbortSignal): Promise<MemberView> {
     const [voters, ownName] = await Promise.all([
       this.#queryVoters(view, queries, signal),
       queries.ownName ? this.#readOwnName(signal) : ('unasked' as const),
@@ -208,7 +212,7 @@ export class Observer {
     return record;
   }
 
-  async #queryVoters(view: MemberView, queries: Wants, signal: AbortSignal): Promise<VotersReport> {
+  async #queryVoters(view: MemberView, queries: ObservationPlan, signal: AbortSignal): Promise<VotersReport> {
     if (queries.voters === 'none') {
       return { kind: 'unasked' };
     }
@@ -216,7 +220,8 @@ export class Observer {
     if (clusterId === null && queries.voters === 'peers') {
       return { kind: 'unasked' };
     }
-    const ordinals = queries.voters === 'own' ? [view.self.ordinal] : ordinalsToAsk(view, this.#last?.voters);
+    const ordinals =
+      queries.voters === 'own' ? [view.self.ordinal] : peerOrdinalsToQuery(view, this.#last?.voters);
     return surveyVoters(this.#deps, { ordinals, clusterId, contacts: queries.contacts }, signal);
   }
 
@@ -245,7 +250,7 @@ export class Observer {
   async #querySiblings(
     view: MemberView,
     voters: VotersReport,
-    queries: Wants,
+    queries: ObservationPlan,
     signal: AbortSignal,
   ): Promise<readonly Sibling[]> {
     if (!queries.siblings && !queries.siblingPods) {

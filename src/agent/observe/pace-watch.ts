@@ -1,8 +1,8 @@
-import type { EtcdPace, EtcdPaceApi } from '../../adapters/etcd/etcd-pace.ts';
+import type { EtcdPerformanceCounters, EtcdPerformanceApi } from '../../adapters/etcd/etcd-pace.ts';
 import type { MemberView } from '../../model/member-view.ts';
 import type { Clock } from '../../runtime/clock.ts';
 
-type PerformanceMonitorDeps = { readonly etcdPace: EtcdPaceApi; readonly clock: Clock };
+type PerformanceMonitorDeps = { readonly etcdPace: EtcdPerformanceApi; readonly clock: Clock };
 
 type Sample = { readonly syncMs: number | undefined; readonly lateHeartbeats: number };
 
@@ -12,9 +12,9 @@ const SAMPLE_MS = 10_000;
 const SYNCS_MIN = 5;
 
 /** Measures etcd's performance from its WAL fsync latency and its late heartbeats. */
-export class PaceWatch {
+export class EtcdPerformanceMonitor {
   readonly #deps: PerformanceMonitorDeps;
-  #before: (EtcdPace & { readonly readAtMs: number }) | undefined;
+  #before: (EtcdPerformanceCounters & { readonly readAtMs: number }) | undefined;
   #samples: readonly Sample[] = [];
 
   constructor(deps: PerformanceMonitorDeps) {
@@ -61,7 +61,10 @@ function summaryOf(samples: readonly Sample[]): Pick<MemberView, 'diskPace' | 'l
 }
 
 /** Returns the sample between two readings, or undefined for the first reading and after an etcd restart. */
-function sampleBetween(before: EtcdPace | undefined, after: EtcdPace): Sample | undefined {
+function sampleBetween(
+  before: EtcdPerformanceCounters | undefined,
+  after: EtcdPerformanceCounters,
+): Sample | undefined {
   if (before === undefined || after.syncs < before.syncs) {
     return undefined;
   }

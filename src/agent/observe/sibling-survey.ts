@@ -17,7 +17,7 @@ export type SiblingSurveyDeps = {
   readonly ordinal: number;
 };
 
-export type SiblingQuestion = {
+export type SiblingQuery = {
   readonly ordinals: readonly number[];
   readonly pods: boolean;
   readonly agents: boolean;
@@ -27,7 +27,7 @@ export type SiblingQuestion = {
 /** Queries the Kubernetes API and the other agents about the other Pods of the StatefulSet. */
 export async function surveySiblings(
   deps: SiblingSurveyDeps,
-  query: SiblingQuestion,
+  query: SiblingQuery,
   signal: AbortSignal,
 ): Promise<readonly Sibling[]> {
   return Promise.all(query.ordinals.map((ordinal) => surveySibling(deps, ordinal, query, signal)));
@@ -36,7 +36,7 @@ export async function surveySiblings(
 async function surveySibling(
   deps: SiblingSurveyDeps,
   ordinal: number,
-  query: SiblingQuestion,
+  query: SiblingQuery,
   signal: AbortSignal,
 ): Promise<Sibling> {
   const pod: Known<SiblingPod> = query.pods

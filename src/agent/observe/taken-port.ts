@@ -7,7 +7,7 @@ import { listenOptionsOf } from '../../runtime/listen-address.ts';
  * Returns the first of `ports` that is in use on `address`, such as `127.0.0.1:2379`, or undefined if all are free. The
  * check briefly listens on each port, so call it only while etcd is not running.
  */
-export async function takenPort(address: string, ports: readonly number[]): Promise<string | undefined> {
+export async function findPortInUse(address: string, ports: readonly number[]): Promise<string | undefined> {
   for (const port of ports) {
     if (await isInUse(address, port)) {
       return `${urlHostOf(address)}:${port}`;

@@ -4,7 +4,7 @@ import type { EtcdStatus } from '../../model/local-etcd.ts';
 import type { EtcdId, Member } from '../../model/member.ts';
 import { type ClusterNames, clientUrlOf, peerUrlOf } from '../../model/naming.ts';
 import type { ContactedMember, LeaderReport, PeerContact, VotersReport } from '../../model/voters-report.ts';
-import { stoppable } from '../../runtime/abort.ts';
+import { withAbortScope } from '../../runtime/abort.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { AddressBook } from './address-book.ts';
 
@@ -19,7 +19,7 @@ export type VotersSurveyDeps = {
 };
 
 /** Which members to query, and which responses to trust. */
-export type SurveyQuestion = {
+export type VotersQuery = {
   /** The ordinals to query for the member list. A voter queries only itself. */
   readonly ordinals: readonly number[];
   /** Only responses from this cluster are trusted. Null trusts any cluster, which is safe only for the local etcd. */
@@ -31,7 +31,7 @@ export type SurveyQuestion = {
 /** Queries the voters for the cluster's membership. */
 export async function surveyVoters(
   deps: VotersSurveyDeps,
-  query: SurveyQuestion,
+  query: VotersQuery,
   signal: AbortSignal,
 ): Promise<VotersReport> {
   const answers = await queryMembers(deps, query, signal);
@@ -67,10 +67,10 @@ type MemberAnswer = {
  */
 function queryMembers(
   deps: VotersSurveyDeps,
-  query: SurveyQuestion,
+  query: VotersQuery,
   signal: AbortSignal,
 ): Promise<readonly MemberAnswer[]> {
-  return stoppable(signal, async (querySignal, stop) => {
+  return withAbortScope(signal, async (querySignal, stop) => {
     const answers: MemberAnswer[] = [];
     const requests = query.ordinals.map(async (ordinal) => {
       const answer = await queryMember(deps, ordinal, querySignal);
@@ -103,11 +103,11 @@ async function queryMember(
 }
 
 /** A linearizable list and a known leader are conclusive, so there is no need to wait for members that are down. */
-function isConclusive(answer: MemberAnswer, query: SurveyQuestion): boolean {
+function isConclusive(answer: MemberAnswer, query: VotersQuery): boolean {
   return isTrusted(answer.list, query) && answer.status !== undefined && answer.status.leaderId !== null;
 }
 
-function isTrusted(list: MemberList | undefined, query: SurveyQuestion): boolean {
+function isTrusted(list: MemberList | undefined, query: VotersQuery): boolean {
   return list !== undefined && (query.clusterId === null || list.clusterId === query.clusterId);
 }
 
@@ -117,7 +117,7 @@ function isTrusted(list: MemberList | undefined, query: SurveyQuestion): boolean
  */
 async function localReport(
   deps: VotersSurveyDeps,
-  query: SurveyQuestion,
+  query: VotersQuery,
   answers: readonly MemberAnswer[],
   signal: AbortSignal,
 ): Promise<VotersReport> {

@@ -1,6 +1,6 @@
 import type { MemberApi } from '../../adapters/etcd/member-api.ts';
 import type { Decision } from '../../model/decision.ts';
-import { isBesideLeader, type MemberView } from '../../model/member-view.ts';
+import { isLocalEtcdLeader, type MemberView } from '../../model/member-view.ts';
 import type { Clock } from '../../runtime/clock.ts';
 
 type WriteProbeDeps = {
@@ -32,7 +32,7 @@ export class WriteProbe {
 
   /** Must be called with every decision. Resolves when any due probe has finished; callers do not need to wait. */
   async onDecision(view: MemberView, decision: Decision, signal: AbortSignal): Promise<void> {
-    if (!shouldProbe(decision) || !isBesideLeader(view)) {
+    if (!shouldProbe(decision) || !isLocalEtcdLeader(view)) {
       this.#nextMs = undefined;
       return;
     }

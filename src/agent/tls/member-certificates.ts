@@ -6,7 +6,7 @@ import { type CertificatesFinding, SIDES, type Side } from '../../model/certific
 import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
-import { readStartedNote, type StartedNote, writeStartedNote } from './started-note.ts';
+import { readLoadedCas, type LoadedCas, writeLoadedCas } from './started-note.ts';
 import type { TlsSettings } from './tls-settings.ts';
 
 type MemberCertificatesOptions = {
@@ -27,7 +27,7 @@ export class MemberCertificates {
   readonly #options: MemberCertificatesOptions;
   readonly #watches: ReadonlyMap<Side, TlsWatch>;
   readonly #unreadable = new Map<Side, string>();
-  #started: StartedNote | undefined;
+  #started: LoadedCas | undefined;
   #isRecordRead = false;
   #towardsEtcd: TlsMaterial | undefined;
   #firstCheckMs: number | undefined;
@@ -85,7 +85,7 @@ export class MemberCertificates {
     this.#firstCheckMs ??= this.#options.clock.nowMs();
     await Promise.all([...this.#watches.values()].map((watch) => watch.refresh(signal)));
     if (!this.#isRecordRead) {
-      this.#started = await readStartedNote(this.#options.loadedCasPath, signal);
+      this.#started = await readLoadedCas(this.#options.loadedCasPath, signal);
       this.#isRecordRead = true;
     }
     const missing = [...this.#watches.keys()].filter((side) => this.materialOf(side) === undefined);
@@ -106,7 +106,7 @@ export class MemberCertificates {
     const client = this.materialOf('client')?.caDigest;
     const peer = this.materialOf('peer')?.caDigest;
     this.#started = { ...(client === undefined ? {} : { client }), ...(peer === undefined ? {} : { peer }) };
-    await writeStartedNote(this.#options.loadedCasPath, this.#started);
+    await writeLoadedCas(this.#options.loadedCasPath, this.#started);
   }
 
   /** Returns the mounted certificates, their expiry times, and the CAs that etcd loaded at startup. */

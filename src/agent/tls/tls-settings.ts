@@ -71,7 +71,9 @@ const REQUIREMENTS: readonly Requirement[] = [
 ];
 
 /** Returns one sentence for each side that has TLS enabled but no certificate directory. */
-export function missingFolders(environment: Readonly<Record<string, string | undefined>>): readonly string[] {
+export function findMissingTlsDirectories(
+  environment: Readonly<Record<string, string | undefined>>,
+): readonly string[] {
   return REQUIREMENTS.filter(
     ({ variable, values, folder: needed }) =>
       values.includes(environment[variable] ?? '') && (environment[needed] ?? '') === '',

@@ -1,10 +1,10 @@
 /** The validation rules for an EtcdBackup. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { celDouble, celNumberOf, numberOf } from '../quantity.ts';
+import { celDouble, celQuantity, parseQuantity } from '../quantity.ts';
 import type { EtcdBackupSpec } from '../types/etcd-backup.ts';
-import { unchanged } from './cel.ts';
-import { nameIsShort, sameNamespace } from './name-rules.ts';
+import { celUnchanged } from './cel.ts';
+import { nameLengthRule, sameNamespaceRule } from './name-rules.ts';
 import { requestsWithinLimits } from './resource-rules.ts';
 import type { Rule, Transition } from './rule.ts';
 import { storeRules } from './store-rules.ts';
@@ -27,8 +27,8 @@ const IMMUTABLE_FIELDS = [
 ] as const;
 
 export const BACKUP_RULES: readonly Rule<EtcdBackupSpec>[] = [
-  nameIsShort('EtcdBackup'),
-  sameNamespace('clusterNamespace', (spec) => spec.clusterNamespace),
+  nameLengthRule('EtcdBackup'),
+  sameNamespaceRule('clusterNamespace', (spec) => spec.clusterNamespace),
   ...storeRules<EtcdBackupSpec>('spec', (spec) => spec),
   ...requestsWithinLimits<EtcdBackupSpec>('resources', ({ resources }) => resources),
   ...cronRules<EtcdBackupSpec>('schedule', 'schedule', ({ schedule }) => schedule),
@@ -47,9 +47,9 @@ export const BACKUP_RULES: readonly Rule<EtcdBackupSpec>[] = [
   {
     name: 'rate-limit-at-least',
     field: 'spec',
-    cel: `!has(self.rateLimit) || ${celNumberOf('self.rateLimit')} >= ${celDouble(RATE_BYTES_MIN)}`,
+    cel: `!has(self.rateLimit) || ${celQuantity('self.rateLimit')} >= ${celDouble(RATE_BYTES_MIN)}`,
     isSatisfied: ({ spec }) =>
-      spec.rateLimit === undefined || Number(numberOf(spec.rateLimit)) >= RATE_BYTES_MIN,
+      spec.rateLimit === undefined || Number(parseQuantity(spec.rateLimit)) >= RATE_BYTES_MIN,
     message:
       'rateLimit must be at least 1Mi, or a large backup cannot finish within its six-hour deadline: set it to 1Mi or more',
   },
@@ -95,7 +95,7 @@ export const BACKUP_TRANSITIONS: readonly Transition<EtcdBackupSpec>[] = [
   {
     name: 'single-backup-stays',
     field: 'spec',
-    cel: `has(oldSelf.schedule) || (${IMMUTABLE_FIELDS.map(unchanged).join(' && ')})`,
+    cel: `has(oldSelf.schedule) || (${IMMUTABLE_FIELDS.map(celUnchanged).join(' && ')})`,
     isSatisfied: (next, before) =>
       before.spec.schedule !== undefined ||
       IMMUTABLE_FIELDS.every((name) => isDeepStrictEqual(next.spec[name], before.spec[name])),

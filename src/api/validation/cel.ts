@@ -3,33 +3,33 @@
 /**
  * Returns CEL that tests whether the field at `path`, such as `self.storage.size`, is set. Each level needs `has()`.
  */
-export function given(path: string): string {
+export function celHas(path: string): string {
   const [root = '', ...names] = path.split('.');
   return names.map((_, depth) => `has(${[root, ...names.slice(0, depth + 1)].join('.')})`).join(' && ');
 }
 
 /** Returns CEL that evaluates to `then` if the field at `path` is set, and to `otherwise` if it is not. */
-export function ifGiven(path: string, then: string, otherwise: string): string {
-  return `(${given(path)} ? ${then} : ${otherwise})`;
+export function celIfSet(path: string, then: string, otherwise: string): string {
+  return `(${celHas(path)} ? ${then} : ${otherwise})`;
 }
 
 /** Returns CEL that tests whether `path` is equal in `self` and `oldSelf`, or is absent from both. */
-export function unchanged(path: string): string {
+export function celUnchanged(path: string): string {
   const [next, before] = [`self.${path}`, `oldSelf.${path}`];
-  return `(${given(next)} ? ${given(before)} && ${next} == ${before} : !(${given(before)}))`;
+  return `(${celHas(next)} ? ${celHas(before)} && ${next} == ${before} : !(${celHas(before)}))`;
 }
 
 /** Formats a CEL list of strings. */
-export function texts(values: readonly string[]): string {
-  return `[${values.map(text).join(', ')}]`;
+export function celStringList(values: readonly string[]): string {
+  return `[${values.map(celString).join(', ')}]`;
 }
 
 /** Formats a CEL string literal. CEL supports all JSON escape sequences. */
-export function text(value: string): string {
+export function celString(value: string): string {
   return `'${JSON.stringify(value).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
 }
 
 /** Returns CEL that tests whether `path` matches `pattern`. The pattern must mean the same in RE2 and JavaScript. */
-export function matches(path: string, pattern: RegExp): string {
-  return `${path}.matches(${text(pattern.source)})`;
+export function celMatches(path: string, pattern: RegExp): string {
+  return `${path}.matches(${celString(pattern.source)})`;
 }

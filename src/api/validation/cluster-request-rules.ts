@@ -1,10 +1,10 @@
 /** The admission request rules for an EtcdCluster. */
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION, PROTECTION_ANNOTATION } from '../annotations.ts';
-import { celNumberOf, numberOf, QUANTITY_PATTERN } from '../quantity.ts';
+import { celQuantity, parseQuantity, QUANTITY_PATTERN } from '../quantity.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
-import { matches } from './cel.ts';
-import type { Asked, RequestRule } from './request-rule.ts';
-import type { Judged } from './rule.ts';
+import { celMatches } from './cel.ts';
+import type { AdmissionInput, RequestRule } from './request-rule.ts';
+import type { RuleSubject } from './rule.ts';
 import { volumeSizeOf } from './storage-rules.ts';
 
 /** The limits that an administrator can set. A name with the prefix `NAMESPACE.` applies only to that namespace. */
@@ -38,7 +38,7 @@ export const CLUSTER_REQUEST_RULES: readonly RequestRule<EtcdClusterSpec>[] = [
   {
     name: 'size-within-limit',
     field: 'spec.size',
-    policyCel: `variables.maxSize == '' || (oldObject != null && variables.size <= variables.oldSize) || (${matches('variables.maxSize', INTEGER)} && variables.size <= int(variables.maxSize))`,
+    policyCel: `variables.maxSize == '' || (oldObject != null && variables.size <= variables.oldSize) || (${celMatches('variables.maxSize', INTEGER)} && variables.size <= int(variables.maxSize))`,
     isAboutLimits: true,
     isSatisfied: (request) =>
       isWithin(request, LIMITS.size, sizeOf, (limit) => (INTEGER.test(limit) ? Number(limit) : undefined)),
@@ -47,10 +47,15 @@ export const CLUSTER_REQUEST_RULES: readonly RequestRule<EtcdClusterSpec>[] = [
   {
     name: 'volume-size-within-limit',
     field: 'spec.storage',
-    policyCel: `variables.maxVolumeSize == '' || (oldObject != null && variables.volumeSize <= variables.oldVolumeSize) || (${matches('variables.maxVolumeSize', QUANTITY)} && variables.volumeSize <= ${celNumberOf('variables.maxVolumeSize')})`,
+    policyCel: `variables.maxVolumeSize == '' || (oldObject != null && variables.volumeSize <= variables.oldVolumeSize) || (${celMatches('variables.maxVolumeSize', QUANTITY)} && variables.volumeSize <= ${celQuantity('variables.maxVolumeSize')})`,
     isAboutLimits: true,
     isSatisfied: (request) =>
-      isWithin(request, LIMITS.volumeSize, ({ storage }) => numberOf(volumeSizeOf(storage)), numberOf),
+      isWithin(
+        request,
+        LIMITS.volumeSize,
+        ({ storage }) => parseQuantity(volumeSizeOf(storage)),
+        parseQuantity,
+      ),
     message: `storage.size (default 10Gi) must not exceed the limit that an administrator set for this namespace (${LIMITS.volumeSize}, a quantity): choose a smaller volume size, or ask for a higher limit`,
   },
 ];
@@ -64,7 +69,7 @@ function sizeOf({ size = SIZE_DEFAULT }: EtcdClusterSpec): number {
  * limit was lowered. A limit that cannot be parsed denies every increase.
  */
 function isWithin(
-  { next, before, limits }: Asked<EtcdClusterSpec>,
+  { next, before, limits }: AdmissionInput<EtcdClusterSpec>,
   name: string,
   amountOf: (spec: EtcdClusterSpec) => number | undefined,
   read: (limit: string) => number | undefined,
@@ -80,14 +85,14 @@ function isWithin(
 
 /** Returns the limit that applies to a namespace, or an empty string if no limit is set. */
 function limitIn(
-  limits: Asked<EtcdClusterSpec>['limits'],
+  limits: AdmissionInput<EtcdClusterSpec>['limits'],
   namespace: string | undefined,
   name: string,
 ): string {
   return limits[`${namespace}.${name}`] ?? limits[name] ?? '';
 }
 
-function hasBothAnnotations(object: Judged<EtcdClusterSpec> | undefined): boolean {
+function hasBothAnnotations(object: RuleSubject<EtcdClusterSpec> | undefined): boolean {
   const annotations = object?.metadata.annotations;
   return annotations?.[ADOPT_ANNOTATION] !== undefined && annotations[DISCARD_ANNOTATION] !== undefined;
 }

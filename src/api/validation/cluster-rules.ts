@@ -2,10 +2,10 @@
 
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { Labels } from '../types/kubernetes.ts';
-import { matches, texts } from './cel.ts';
+import { celMatches, celStringList } from './cel.ts';
 import { ETCD_OPTION_RULES } from './etcd-option-rules.ts';
 import { IMAGE_RULES } from './image-rules.ts';
-import { nameIsShort, nameOfServices } from './name-rules.ts';
+import { nameLengthRule, serviceNameRule } from './name-rules.ts';
 import { POD_RULES } from './pod-rules.ts';
 import { requestsWithinLimits } from './resource-rules.ts';
 import type { Rule, Transition } from './rule.ts';
@@ -23,8 +23,8 @@ const RESERVED_LABELS = ['name', 'instance', 'component', 'managed-by', 'version
 const RESERVED_LABEL_PREFIX = 'etcd.etcd.io/';
 
 export const CLUSTER_RULES: readonly Rule<EtcdClusterSpec>[] = [
-  nameIsShort('EtcdCluster'),
-  nameOfServices(),
+  nameLengthRule('EtcdCluster'),
+  serviceNameRule(),
   {
     name: 'odd-size',
     field: 'spec.size',
@@ -36,7 +36,7 @@ export const CLUSTER_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'supported-version',
     field: 'spec.version',
-    cel: matches('self', SUPPORTED),
+    cel: celMatches('self', SUPPORTED),
     isSatisfied: ({ spec: { version } }) => version === undefined || SUPPORTED.test(version),
     message:
       'version must be 3.5, 3.6 or 3.7: upgrade an older cluster to 3.5 before you migrate it to this operator',
@@ -92,7 +92,7 @@ function reservedLabelsRule(
   return {
     name: `labels-of-the-operator-${field.split('.')[0]}`,
     field: `spec.${field}`,
-    cel: `self.all(name, !name.startsWith('${RESERVED_LABEL_PREFIX}') && !(name in ${texts(RESERVED_LABELS)}))`,
+    cel: `self.all(name, !name.startsWith('${RESERVED_LABEL_PREFIX}') && !(name in ${celStringList(RESERVED_LABELS)}))`,
     isSatisfied: ({ spec }) =>
       Object.keys(labelsIn(spec) ?? {}).every(
         (name) => !name.startsWith(RESERVED_LABEL_PREFIX) && !RESERVED_LABELS.includes(name),

@@ -1,10 +1,10 @@
 /** Validation rules for etcd options, so that etcd never starts with an option that it would reject or ignore. */
 import { EXTRA_ARGS } from '../../model/etcd-extra-args.ts';
-import { celDouble, celNumberOf, numberOf } from '../quantity.ts';
+import { celDouble, celQuantity, parseQuantity } from '../quantity.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { EtcdOptionsSpec } from '../types/etcd-options-spec.ts';
-import { given, ifGiven, matches, texts } from './cel.ts';
-import { type Rule, rulesAbout } from './rule.ts';
+import { celHas, celIfSet, celMatches, celStringList } from './cel.ts';
+import { type Rule, ruleFactoryFor } from './rule.ts';
 
 /** etcd's defaults (`embed.NewConfig`, 3.5 to 3.7). */
 const ELECTION_TIMEOUT_MS_DEFAULT = 1_000;
@@ -41,18 +41,18 @@ const NAMES_WITH_CHOICES = NAMES.flatMap((name) => {
 });
 const NAMES_NOT_IN_MINOR_5 = NAMES.filter((name) => EXTRA_ARGS.get(name)?.keyOnMinor5 === null);
 
-const ELECTION = ifGiven(
+const ELECTION = celIfSet(
   'self.electionTimeoutMs',
   'self.electionTimeoutMs',
   `${ELECTION_TIMEOUT_MS_DEFAULT}`,
 );
-const HEARTBEAT = ifGiven(
+const HEARTBEAT = celIfSet(
   'self.heartbeatIntervalMs',
   'self.heartbeatIntervalMs',
   `${HEARTBEAT_INTERVAL_MS_DEFAULT}`,
 );
 
-const optionRule = rulesAbout<EtcdClusterSpec, EtcdOptionsSpec>('spec.etcd', ({ etcd }) => etcd);
+const optionRule = ruleFactoryFor<EtcdClusterSpec, EtcdOptionsSpec>('spec.etcd', ({ etcd }) => etcd);
 
 export const ETCD_OPTION_RULES: readonly Rule<EtcdClusterSpec>[] = [
   optionRule({
@@ -66,13 +66,13 @@ export const ETCD_OPTION_RULES: readonly Rule<EtcdClusterSpec>[] = [
   }),
   optionRule({
     name: 'some-quota',
-    cel: ifGiven(
+    cel: celIfSet(
       'self.quotaBackendBytes',
-      `${celNumberOf('self.quotaBackendBytes')} >= ${celDouble(QUOTA_BYTES_MIN)}`,
+      `${celQuantity('self.quotaBackendBytes')} >= ${celDouble(QUOTA_BYTES_MIN)}`,
       'true',
     ),
     isSatisfied: ({ quotaBackendBytes: quota }) =>
-      quota === undefined || (numberOf(quota) ?? Number.NaN) >= QUOTA_BYTES_MIN,
+      quota === undefined || (parseQuantity(quota) ?? Number.NaN) >= QUOTA_BYTES_MIN,
     message:
       'etcd.quotaBackendBytes must be at least 1Mi: increase it, or omit it to use the largest quota that fits the volume, up to 2Gi',
   }),
@@ -86,7 +86,7 @@ export const ETCD_OPTION_RULES: readonly Rule<EtcdClusterSpec>[] = [
   }),
   optionRule({
     name: 'retention-of-the-mode',
-    cel: `!has(self.autoCompactionRetention) || (has(self.autoCompactionMode) && self.autoCompactionMode == 'revision' ? ${matches('self.autoCompactionRetention', REVISIONS)} : ${matches('self.autoCompactionRetention', HOURS_OR_DURATION)})`,
+    cel: `!has(self.autoCompactionRetention) || (has(self.autoCompactionMode) && self.autoCompactionMode == 'revision' ? ${celMatches('self.autoCompactionRetention', REVISIONS)} : ${celMatches('self.autoCompactionRetention', HOURS_OR_DURATION)})`,
     isSatisfied: ({ autoCompactionMode: mode, autoCompactionRetention: retention }) =>
       retention === undefined || (mode === 'revision' ? REVISIONS : HOURS_OR_DURATION).test(retention),
     message:
@@ -94,7 +94,7 @@ export const ETCD_OPTION_RULES: readonly Rule<EtcdClusterSpec>[] = [
   }),
   extraArgsRule({
     name: 'known-extra-args',
-    cel: `self.all(name, name in ${texts(NAMES)})`,
+    cel: `self.all(name, name in ${celStringList(NAMES)})`,
     isSatisfied: (name) => NAMES.includes(name),
     message: `etcd.extraArgs supports only ${NAMES.join(', ')}; any other option is managed by the agent, has its own field, or is unknown to etcd: remove the unsupported option`,
   }),
@@ -102,7 +102,7 @@ export const ETCD_OPTION_RULES: readonly Rule<EtcdClusterSpec>[] = [
   extraArgsRule({
     name: 'extra-args-of-choices',
     cel: NAMES_WITH_CHOICES.map(
-      ({ name, choices }) => `(!('${name}' in self) || self['${name}'] in ${texts(choices)})`,
+      ({ name, choices }) => `(!('${name}' in self) || self['${name}'] in ${celStringList(choices)})`,
     ).join(' && '),
     isSatisfied: (name, value) => EXTRA_ARGS.get(name)?.choices?.includes(value) !== false,
     message: `in etcd.extraArgs, ${NAMES_WITH_CHOICES.map(({ name, choices }) => `${name} must be one of ${choices.join(', ')}`).join('; ')}: correct the value`,
@@ -110,7 +110,7 @@ export const ETCD_OPTION_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'extra-args-of-the-version',
     field: 'spec',
-    cel: `!has(self.version) || !${matches('self.version', MINOR_5)} || !(${given('self.etcd.extraArgs')}) || ${texts(NAMES_NOT_IN_MINOR_5)}.all(name, !(name in self.etcd.extraArgs))`,
+    cel: `!has(self.version) || !${celMatches('self.version', MINOR_5)} || !(${celHas('self.etcd.extraArgs')}) || ${celStringList(NAMES_NOT_IN_MINOR_5)}.all(name, !(name in self.etcd.extraArgs))`,
     isSatisfied: ({ spec }) =>
       !MINOR_5.test(spec.version ?? '') ||
       NAMES_NOT_IN_MINOR_5.every((name) => spec.etcd?.extraArgs?.[name] === undefined),
@@ -122,7 +122,7 @@ function extraArgsOfType(type: string, form: RegExp, expected: string): Rule<Etc
   const names = NAMES.filter((name) => EXTRA_ARGS.get(name)?.type === type);
   return extraArgsRule({
     name: `extra-args-of-type-${type}`,
-    cel: `self.all(name, !(name in ${texts(names)}) || ${matches('self[name]', form)})`,
+    cel: `self.all(name, !(name in ${celStringList(names)}) || ${celMatches('self[name]', form)})`,
     isSatisfied: (name, value) => !names.includes(name) || form.test(value),
     message: `in etcd.extraArgs, the value of ${names.join(', ')} must be ${expected}: correct the value`,
   });

@@ -1,7 +1,7 @@
 /** Validation rules for the etcd image: it is specified in only one way, and its tag matches `spec.version`. */
 import { DEFAULT_ETCD_VERSION } from '../../model/etcd-version.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
-import { ifGiven, matches, text } from './cel.ts';
+import { celIfSet, celMatches, celString } from './cel.ts';
 import type { Rule } from './rule.ts';
 
 /** The schema default of `spec.repository`. */
@@ -27,7 +27,7 @@ export const IMAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'repository-without-tag',
     field: 'spec.repository',
-    cel: `!${matches('self', TAG_OR_DIGEST)}`,
+    cel: `!${celMatches('self', TAG_OR_DIGEST)}`,
     isSatisfied: ({ spec: { repository } }) => repository === undefined || !TAG_OR_DIGEST.test(repository),
     message:
       'repository must not include a tag or digest, because version selects the tag: remove the tag or digest and set version, or use image for a full image reference',
@@ -35,7 +35,7 @@ export const IMAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'image-is-a-reference',
     field: 'spec.image',
-    cel: matches('self', REFERENCE),
+    cel: celMatches('self', REFERENCE),
     isSatisfied: ({ spec: { image } }) => image === undefined || REFERENCE.test(image),
     message:
       'image is not a valid image reference: use a reference such as registry.example:5000/mirror/etcd:v3.6.16, or one that ends with @sha256: and the digest',
@@ -43,7 +43,7 @@ export const IMAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'image-or-repository',
     field: 'spec',
-    cel: `!has(self.image) || !has(self.repository) || self.repository == ${text(REPOSITORY_DEFAULT)}`,
+    cel: `!has(self.image) || !has(self.repository) || self.repository == ${celString(REPOSITORY_DEFAULT)}`,
     isSatisfied: ({ spec: { image, repository = REPOSITORY_DEFAULT } }) =>
       image === undefined || repository === REPOSITORY_DEFAULT,
     message:
@@ -52,7 +52,7 @@ export const IMAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'image-of-the-version',
     field: 'spec',
-    cel: `!has(self.image) || !${matches('self.image', VERSION_TAG)} || ${celVersionIn(`self.image.find(${text(VERSION_TAG.source)})`)} == ${celVersionIn(ifGiven('self.version', 'self.version', text(DEFAULT_ETCD_VERSION)))}`,
+    cel: `!has(self.image) || !${celMatches('self.image', VERSION_TAG)} || ${celVersionIn(`self.image.find(${celString(VERSION_TAG.source)})`)} == ${celVersionIn(celIfSet('self.version', 'self.version', celString(DEFAULT_ETCD_VERSION)))}`,
     isSatisfied: ({ spec: { image, version = DEFAULT_ETCD_VERSION } }) =>
       image === undefined || matchesVersion(image, version),
     message:
@@ -67,5 +67,5 @@ function matchesVersion(image: string, version: string): boolean {
 }
 
 function celVersionIn(path: string): string {
-  return `${path}.find(${text(VERSION.source)})`;
+  return `${path}.find(${celString(VERSION.source)})`;
 }

@@ -1,5 +1,5 @@
 /** Validation rules for object names, so that the names derived from them are also valid. */
-import { given, matches } from './cel.ts';
+import { celHas, celMatches } from './cel.ts';
 import type { Rule } from './rule.ts';
 
 /**
@@ -12,7 +12,7 @@ const NAME_CHARS_MAX = 52;
 const SERVICE_NAME = /^[a-z]([-a-z0-9]*[a-z0-9])?$/;
 
 /** Returns the rule that limits the length of an object's name. */
-export function nameIsShort<Spec>(kind: string): Rule<Spec> {
+export function nameLengthRule<Spec>(kind: string): Rule<Spec> {
   return {
     name: 'name-is-short',
     field: 'metadata.name',
@@ -23,11 +23,11 @@ export function nameIsShort<Spec>(kind: string): Rule<Spec> {
 }
 
 /** Returns the rule that a cluster name must be a valid Service name. */
-export function nameOfServices<Spec>(): Rule<Spec> {
+export function serviceNameRule<Spec>(): Rule<Spec> {
   return {
     name: 'name-of-services',
     field: 'metadata.name',
-    cel: matches('self.metadata.name', SERVICE_NAME),
+    cel: celMatches('self.metadata.name', SERVICE_NAME),
     isSatisfied: ({ metadata }) => SERVICE_NAME.test(metadata.name),
     message:
       'the name of an EtcdCluster must start with a letter and contain only lowercase letters, digits and hyphens, because its Services are named after it: choose another name',
@@ -38,17 +38,17 @@ export function nameOfServices<Spec>(): Rule<Spec> {
  * Returns the rule that a namespace field must equal the object's own namespace. The rule needs an admission policy,
  * because CEL in a schema cannot read `metadata.namespace`.
  */
-export function sameNamespace<Spec>(
+export function sameNamespaceRule<Spec>(
   field: string,
   namespaceIn: (spec: Spec) => string | undefined,
 ): Rule<Spec> {
   const [next, before] = [`object.spec.${field}`, `oldObject.spec.${field}`];
-  const isUnchanged = `(oldObject != null && ${given(before)} && ${next} == ${before})`;
+  const isUnchanged = `(oldObject != null && ${celHas(before)} && ${next} == ${before})`;
   return {
     name: 'same-namespace',
     field: `spec.${field}`,
     cel: undefined,
-    policyCel: `!(${given(next)}) || ${next} == request.namespace || ${isUnchanged}`,
+    policyCel: `!(${celHas(next)}) || ${next} == request.namespace || ${isUnchanged}`,
     isSatisfied: ({ metadata, spec }) => (namespaceIn(spec) ?? metadata.namespace) === metadata.namespace,
     message: `${field} must be the namespace of this object, because cross-namespace references are not supported: remove ${field}, or create this object in that namespace`,
   };

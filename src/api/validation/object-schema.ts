@@ -32,7 +32,7 @@ export type SchemaFault = {
 };
 
 /** The valid fields of a value, and its first schema violation. */
-export type FittingFields = {
+export type ValidFields = {
   readonly fields: Readonly<Record<string, unknown>>;
   readonly fault: SchemaFault | undefined;
 };
@@ -44,11 +44,11 @@ const KEY_CHARS_MAX = 64;
  * Returns the valid fields of `part`, such as `spec`, and the first violation. A value that is not an object has no
  * valid fields.
  */
-export function fittingFields(schema: ObjectSchema, part: string, value: unknown): FittingFields {
+export function pickValidFields(schema: ObjectSchema, part: string, value: unknown): ValidFields {
   const fields = Object.entries(isObject(value) ? value : {}).filter(
-    ([name, each]) => schemaFault(schema, each, pathOf(schema, part, name)) === undefined,
+    ([name, each]) => findSchemaFault(schema, each, pathOf(schema, part, name)) === undefined,
   );
-  return { fields: Object.fromEntries(fields), fault: schemaFault(schema, value, part) };
+  return { fields: Object.fromEntries(fields), fault: findSchemaFault(schema, value, part) };
 }
 
 /**
@@ -57,7 +57,7 @@ export function fittingFields(schema: ObjectSchema, part: string, value: unknown
  * @param path the path in the schema
  * @param field the actual path in the object
  */
-export function schemaFault(
+export function findSchemaFault(
   schema: ObjectSchema,
   value: unknown,
   path: string,
@@ -75,7 +75,7 @@ export function schemaFault(
     return (
       rangeFault(field, value.length, fieldSchema.minItems, fieldSchema.maxItems, ' items long') ??
       firstOf(value.entries(), ([index, item]) =>
-        schemaFault(schema, item, `${path}[]`, `${field}[${index}]`),
+        findSchemaFault(schema, item, `${path}[]`, `${field}[${index}]`),
       )
     );
   }
@@ -100,7 +100,7 @@ function objectFault(
     rangeFault(field, names.length, undefined, fieldSchema.maxProperties, ' entries long') ??
     firstOf(names, (name) => {
       const part = `${field}.${name.slice(0, KEY_CHARS_MAX)}`;
-      return schemaFault(schema, value[name], pathOf(schema, path, name), part);
+      return findSchemaFault(schema, value[name], pathOf(schema, path, name), part);
     })
   );
 }

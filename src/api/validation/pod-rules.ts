@@ -5,22 +5,27 @@
 
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { PassThrough } from '../types/kubernetes.ts';
-import { given, texts } from './cel.ts';
-import { CONTAINER_FIELDS, MEMBERS_CONTAINERS, MEMBERS_VOLUMES, POD_FIELDS } from './members-pods.ts';
-import { type Rule, rulesAbout } from './rule.ts';
+import { celHas, celStringList } from './cel.ts';
+import {
+  PROTECTED_CONTAINER_FIELDS,
+  MEMBER_CONTAINERS,
+  MEMBER_VOLUMES,
+  PROTECTED_POD_FIELDS,
+} from './members-pods.ts';
+import { type Rule, ruleFactoryFor } from './rule.ts';
 
 const PATCH_PATH = 'spec.podTemplate.spec';
-const ruleForPatch = rulesAbout<EtcdClusterSpec, PassThrough>(
+const ruleForPatch = ruleFactoryFor<EtcdClusterSpec, PassThrough>(
   PATCH_PATH,
   ({ podTemplate }) => podTemplate?.spec,
 );
-const podFields = Object.keys(POD_FIELDS);
-const containerFields = Object.keys(CONTAINER_FIELDS).filter((path) => !path.includes('.'));
+const podFields = Object.keys(PROTECTED_POD_FIELDS);
+const containerFields = Object.keys(PROTECTED_CONTAINER_FIELDS).filter((path) => !path.includes('.'));
 
 export const POD_RULES: readonly Rule<EtcdClusterSpec>[] = [
   patchRule({
     name: 'pod-fields-of-members',
-    policyCel: `${texts(podFields)}.all(name, !(name in object.${PATCH_PATH}))`,
+    policyCel: `${celStringList(podFields)}.all(name, !(name in object.${PATCH_PATH}))`,
     isSatisfied: (patch) => podFields.every((name) => !Object.hasOwn(patch, name)),
     message: `podTemplate.spec must not set ${podFields.join(', ')}, because these fields control how members are discovered, stopped and restarted: remove them; you can set podTemplate.terminationGracePeriodSeconds and podTemplate.spec.serviceAccountName instead`,
   }),
@@ -30,24 +35,24 @@ export const POD_RULES: readonly Rule<EtcdClusterSpec>[] = [
       .map((list) =>
         everyItem(
           list,
-          `!(item.name in ${texts(MEMBERS_CONTAINERS)}) || ${texts(containerFields)}.all(name, !(name in item))`,
+          `!(item.name in ${celStringList(MEMBER_CONTAINERS)}) || ${celStringList(containerFields)}.all(name, !(name in item))`,
         ),
       )
       .join(' && '),
     isSatisfied: (patch) =>
       [...itemsIn(patch, 'containers'), ...itemsIn(patch, 'initContainers')].every(
         (item) =>
-          !MEMBERS_CONTAINERS.includes(String(item['name'])) ||
+          !MEMBER_CONTAINERS.includes(String(item['name'])) ||
           containerFields.every((name) => !Object.hasOwn(item, name)),
       ),
-    message: `podTemplate.spec must not set ${containerFields.join(', ')} on the containers ${MEMBERS_CONTAINERS.join(', ')}, because the agent must control how etcd starts: remove these fields, and use spec.image for the etcd image and spec.etcd for etcd options`,
+    message: `podTemplate.spec must not set ${containerFields.join(', ')} on the containers ${MEMBER_CONTAINERS.join(', ')}, because the agent must control how etcd starts: remove these fields, and use spec.image for the etcd image and spec.etcd for etcd options`,
   }),
   patchRule({
     name: 'volumes-of-members',
-    policyCel: everyItem('volumes', `!(item.name in ${texts(MEMBERS_VOLUMES)})`),
+    policyCel: everyItem('volumes', `!(item.name in ${celStringList(MEMBER_VOLUMES)})`),
     isSatisfied: (patch) =>
-      itemsIn(patch, 'volumes').every(({ name }) => !MEMBERS_VOLUMES.includes(String(name))),
-    message: `podTemplate.spec.volumes must not use the reserved names ${MEMBERS_VOLUMES.join(', ')}: choose other volume names`,
+      itemsIn(patch, 'volumes').every(({ name }) => !MEMBER_VOLUMES.includes(String(name))),
+    message: `podTemplate.spec.volumes must not use the reserved names ${MEMBER_VOLUMES.join(', ')}: choose other volume names`,
   }),
 ];
 
@@ -74,6 +79,6 @@ function patchRule(rule: {
     ...rule,
     cel: undefined,
     // An object that had this patch before the policy was installed can still be updated if the patch is unchanged.
-    policyCel: `!(${given(`object.${PATCH_PATH}`)}) || (oldObject != null && ${given(`oldObject.${PATCH_PATH}`)} && oldObject.${PATCH_PATH} == object.${PATCH_PATH}) || (${rule.policyCel})`,
+    policyCel: `!(${celHas(`object.${PATCH_PATH}`)}) || (oldObject != null && ${celHas(`oldObject.${PATCH_PATH}`)} && oldObject.${PATCH_PATH} == object.${PATCH_PATH}) || (${rule.policyCel})`,
   });
 }

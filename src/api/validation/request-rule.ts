@@ -3,21 +3,21 @@
  * is written in CEL for a ValidatingAdmissionPolicy (Kubernetes 1.30), and in TypeScript for the webhook.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Judged, Rule, RuleText, Transition } from './rule.ts';
+import type { RuleSubject, Rule, RuleDefinition, Transition } from './rule.ts';
 import { valueAt } from './value-at.ts';
 
 /** An admission request, and the limits that an administrator has set. */
-export type Asked<Spec> = {
+export type AdmissionInput<Spec> = {
   /** The new object. Undefined for a deletion. */
-  readonly next: Judged<Spec> | undefined;
+  readonly next: RuleSubject<Spec> | undefined;
   /** The existing object. Undefined for a creation. */
-  readonly before: Judged<Spec> | undefined;
+  readonly before: RuleSubject<Spec> | undefined;
   /** The limits by name, such as `max-size` or `NAMESPACE.max-size`. Empty if no limits are set. */
   readonly limits: Readonly<Record<string, string>>;
 };
 
 /** A rule that validates an admission request. */
-export type RequestRule<Spec> = Omit<RuleText, 'cel' | 'policyCel'> & {
+export type RequestRule<Spec> = Omit<RuleDefinition, 'cel' | 'policyCel'> & {
   /**
    * A CEL expression that is true if the request is valid. It can use `object` (null for a deletion), `oldObject` (null
    * for a creation) and `request`. A rule about limits can also use the `variables` that
@@ -26,7 +26,7 @@ export type RequestRule<Spec> = Omit<RuleText, 'cel' | 'policyCel'> & {
   readonly policyCel: string;
   /** Whether the rule checks limits. Such a rule also applies to the `scale` subresource. */
   readonly isAboutLimits: boolean;
-  readonly isSatisfied: (request: Asked<Spec>) => boolean;
+  readonly isSatisfied: (request: AdmissionInput<Spec>) => boolean;
 };
 
 /** All validation rules of one kind. */
@@ -37,13 +37,16 @@ export type KindRules<Spec> = {
 };
 
 /** The rule that denied a request, with its field and message. */
-export type Refusal = Pick<RuleText, 'name' | 'field' | 'message'>;
+export type RuleViolation = Pick<RuleDefinition, 'name' | 'field' | 'message'>;
 
 /**
  * Returns why a request is denied, or undefined if it is allowed. As with validation ratcheting in Kubernetes 1.30, an
  * object rule is skipped if its field is unchanged, so an object that predates the rule can still be updated and fixed.
  */
-export function refusalOf<Spec>(kind: KindRules<Spec>, request: Asked<Spec>): Refusal | undefined {
+export function validateRequest<Spec>(
+  kind: KindRules<Spec>,
+  request: AdmissionInput<Spec>,
+): RuleViolation | undefined {
   const { next, before } = request;
   if (next === undefined) {
     return findViolatedRequestRule(kind, request);
@@ -64,16 +67,19 @@ export function refusalOf<Spec>(kind: KindRules<Spec>, request: Asked<Spec>): Re
 }
 
 /** Returns why a request that sets only the size, as `kubectl scale` does, is denied, or undefined if it is allowed. */
-export function refusalOfScale<Spec>(kind: KindRules<Spec>, request: Asked<Spec>): Refusal | undefined {
+export function validateScaleRequest<Spec>(
+  kind: KindRules<Spec>,
+  request: AdmissionInput<Spec>,
+): RuleViolation | undefined {
   const rules = kind.rules.filter(({ field }) => field === 'spec.size');
   const requests = kind.requests.filter(({ isAboutLimits }) => isAboutLimits);
-  return refusalOf({ rules, transitions: [], requests }, request);
+  return validateRequest({ rules, transitions: [], requests }, request);
 }
 
 function findViolatedRequestRule<Spec>(
   { requests }: KindRules<Spec>,
-  request: Asked<Spec>,
-): Refusal | undefined {
+  request: AdmissionInput<Spec>,
+): RuleViolation | undefined {
   return requests.find((rule) => !rule.isSatisfied(request));
 }
 

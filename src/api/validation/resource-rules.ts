@@ -1,6 +1,6 @@
 /** Validation rules for compute resources. Values that Kubernetes would reject in a Pod are rejected up front. */
 
-import { celNumberOf, numberOf } from '../quantity.ts';
+import { celQuantity, parseQuantity } from '../quantity.ts';
 import type { ResourceRequirements } from '../types/kubernetes.ts';
 import type { Rule } from './rule.ts';
 
@@ -22,14 +22,14 @@ export function requestsWithinLimits<Spec>(
     return {
       name: `${prefix}${resource}-request-within-limit`,
       field: `spec.${field}`,
-      cel: `!(${bothSet}) || ${celNumberOf(request)} <= ${celNumberOf(limit)}`,
+      cel: `!(${bothSet}) || ${celQuantity(request)} <= ${celQuantity(limit)}`,
       isSatisfied: ({ spec }) => {
         const { requests = {}, limits = {} } = resourcesIn(spec) ?? {};
         const [requested, allowed] = [requests[resource], limits[resource]];
         return (
           requested === undefined ||
           allowed === undefined ||
-          (numberOf(requested) ?? 0) <= (numberOf(allowed) ?? 0)
+          (parseQuantity(requested) ?? 0) <= (parseQuantity(allowed) ?? 0)
         );
       },
       message: `${field}.requests.${resource} must not exceed ${field}.limits.${resource}, or Kubernetes cannot create the Pod: increase the limit, or decrease the request`,

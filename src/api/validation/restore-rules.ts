@@ -3,14 +3,14 @@ import { isDeepStrictEqual } from 'node:util';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../types/etcd-restore.ts';
 import { CLUSTER_RULES } from './cluster-rules.ts';
-import { nameIsShort, sameNamespace } from './name-rules.ts';
+import { nameLengthRule, sameNamespaceRule } from './name-rules.ts';
 import { requestsWithinLimits } from './resource-rules.ts';
 import type { Rule, Transition } from './rule.ts';
 import { storeRules } from './store-rules.ts';
 
 export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
-  nameIsShort('EtcdRestore'),
-  sameNamespace('backupNamespace', (spec) => spec.backupNamespace),
+  nameLengthRule('EtcdRestore'),
+  sameNamespaceRule('backupNamespace', (spec) => spec.backupNamespace),
   {
     name: 'one-backup',
     field: 'spec',

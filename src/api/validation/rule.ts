@@ -5,7 +5,7 @@
  */
 
 /** The parts of an object that rules validate. */
-export type Judged<Spec> = {
+export type RuleSubject<Spec> = {
   readonly metadata: {
     readonly name: string;
     readonly namespace?: string | undefined;
@@ -17,19 +17,19 @@ export type Judged<Spec> = {
 };
 
 /** A rule that validates a single object. */
-export type Rule<Spec> = RuleText & {
-  readonly isSatisfied: (object: Judged<Spec>) => boolean;
+export type Rule<Spec> = RuleDefinition & {
+  readonly isSatisfied: (object: RuleSubject<Spec>) => boolean;
 };
 
 /** A rule that compares an updated object with its previous version. */
-export type Transition<Spec> = RuleText & {
+export type Transition<Spec> = RuleDefinition & {
   /** The rule applies only after the cluster has formed, so that earlier mistakes can be corrected. */
   readonly afterFormationOnly?: true;
-  readonly isSatisfied: (next: Judged<Spec>, before: Judged<Spec>) => boolean;
+  readonly isSatisfied: (next: RuleSubject<Spec>, before: RuleSubject<Spec>) => boolean;
 };
 
 /** The name, field, CEL expression and message of a rule. */
-export type RuleText = {
+export type RuleDefinition = {
   /** A stable name, for tests, logs and documentation. */
   readonly name: string;
   /**
@@ -54,10 +54,10 @@ export type RuleText = {
 };
 
 /** Returns a factory of rules for the part of a spec at `field`. An absent part satisfies every rule. */
-export function rulesAbout<Spec, Part>(
+export function ruleFactoryFor<Spec, Part>(
   field: string,
   partIn: (spec: Spec) => Part | undefined,
-): (rule: Omit<RuleText, 'field'> & { readonly isSatisfied: (part: Part) => boolean }) => Rule<Spec> {
+): (rule: Omit<RuleDefinition, 'field'> & { readonly isSatisfied: (part: Part) => boolean }) => Rule<Spec> {
   return (rule) => ({
     ...rule,
     field,
@@ -69,15 +69,18 @@ export function rulesAbout<Spec, Part>(
 }
 
 /** Returns the first rule that `object` violates, or undefined if the object is valid. */
-export function brokenRule<Spec>(rules: readonly Rule<Spec>[], object: Judged<Spec>): Rule<Spec> | undefined {
+export function findViolatedRule<Spec>(
+  rules: readonly Rule<Spec>[],
+  object: RuleSubject<Spec>,
+): Rule<Spec> | undefined {
   return rules.find((rule) => !rule.isSatisfied(object));
 }
 
 /** Returns the first rule that the update from `before` to `next` violates, or undefined if the update is valid. */
-export function brokenTransition<Spec>(
+export function findViolatedTransition<Spec>(
   transitions: readonly Transition<Spec>[],
-  next: Judged<Spec>,
-  before: Judged<Spec>,
+  next: RuleSubject<Spec>,
+  before: RuleSubject<Spec>,
 ): Transition<Spec> | undefined {
   return transitions.find((transition) => !transition.isSatisfied(next, before));
 }

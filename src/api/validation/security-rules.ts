@@ -2,9 +2,9 @@
 import { ROOT } from '../../model/etcd-auth.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { SecuritySpec, TlsSpec } from '../types/security-spec.ts';
-import { given, matches, text, texts } from './cel.ts';
+import { celHas, celMatches, celString, celStringList } from './cel.ts';
 import { IPV4, IPV6 } from './ip-address.ts';
-import { type Rule, rulesAbout } from './rule.ts';
+import { type Rule, ruleFactoryFor } from './rule.ts';
 
 /** Returns whether the spec enables TLS for client traffic. */
 export function isClientTlsOn(security: SecuritySpec | undefined): boolean {
@@ -33,7 +33,10 @@ const SUBJECT = new RegExp(
 const CERT_MANAGER = 'cert-manager.io';
 const ISSUER_KINDS = ['Issuer', 'ClusterIssuer'];
 
-const tlsRule = rulesAbout<EtcdClusterSpec, TlsSpec>('spec.security.tls', ({ security }) => security?.tls);
+const tlsRule = ruleFactoryFor<EtcdClusterSpec, TlsSpec>(
+  'spec.security.tls',
+  ({ security }) => security?.tls,
+);
 
 const TLS_RULES: readonly Rule<EtcdClusterSpec>[] = [
   tlsRule({
@@ -81,7 +84,7 @@ const TLS_RULES: readonly Rule<EtcdClusterSpec>[] = [
   }),
   tlsRule({
     name: 'kind-of-the-issuers-group',
-    cel: `!has(self.issuerRef) || (has(self.issuerRef.group) && self.issuerRef.group != ${text(CERT_MANAGER)}) || !has(self.issuerRef.kind) || self.issuerRef.kind in ${texts(ISSUER_KINDS)}`,
+    cel: `!has(self.issuerRef) || (has(self.issuerRef.group) && self.issuerRef.group != ${celString(CERT_MANAGER)}) || !has(self.issuerRef.kind) || self.issuerRef.kind in ${celStringList(ISSUER_KINDS)}`,
     isSatisfied: ({ issuerRef: { group = CERT_MANAGER, kind = 'Issuer' } = { name: '' } }) =>
       group !== CERT_MANAGER || ISSUER_KINDS.includes(kind),
     message:
@@ -89,7 +92,7 @@ const TLS_RULES: readonly Rule<EtcdClusterSpec>[] = [
   }),
   tlsRule({
     name: 'extra-names-are-names',
-    cel: `!has(self.extraSANs) || self.extraSANs.all(name, ${matches('name', SUBJECT)})`,
+    cel: `!has(self.extraSANs) || self.extraSANs.all(name, ${celMatches('name', SUBJECT)})`,
     isSatisfied: ({ extraSANs = [] }) => extraSANs.every((name) => SUBJECT.test(name)),
     message:
       'security.tls.extraSANs must contain only DNS names such as etcd.example.com or *.example.com, and IP addresses such as 192.0.2.7 or 2001:db8::7, without a port or scheme: correct the invalid entries',
@@ -116,7 +119,7 @@ const AUTH_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'auth-over-tls',
     field: 'spec.security',
-    cel: `!(${given('self.auth.enabled')}) || !self.auth.enabled || (has(self.tls) && (!has(self.tls.enabled) || self.tls.enabled) && (!has(self.tls.clientTLSEnabled) || self.tls.clientTLSEnabled))`,
+    cel: `!(${celHas('self.auth.enabled')}) || !self.auth.enabled || (has(self.tls) && (!has(self.tls.enabled) || self.tls.enabled) && (!has(self.tls.clientTLSEnabled) || self.tls.clientTLSEnabled))`,
     isSatisfied: ({ spec: { security } }) => security?.auth?.enabled !== true || isClientTlsOn(security),
     message:
       'security.auth.enabled requires client TLS, because passwords would be sent in plain text and agents authenticate as root with a certificate: set security.tls (autoTLS: true issues all certificates), or set security.auth.enabled to false',

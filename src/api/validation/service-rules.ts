@@ -2,16 +2,16 @@
 
 import type { ClientServiceSpec } from '../types/client-service-spec.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
-import { matches, unchanged } from './cel.ts';
+import { celMatches, celUnchanged } from './cel.ts';
 import { IPV4, IPV6 } from './ip-address.ts';
-import { type Rule, rulesAbout, type Transition } from './rule.ts';
+import { type Rule, ruleFactoryFor, type Transition } from './rule.ts';
 
 const NETWORK = new RegExp(`^(${IPV4}/(3[0-2]|[12]?[0-9])|${IPV6}/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))$`);
 
 /** Matches a label key, which is the format that Kubernetes requires for a load balancer class. */
 const CLASS = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 
-const serviceRule = rulesAbout<EtcdClusterSpec, ClientServiceSpec>(
+const serviceRule = ruleFactoryFor<EtcdClusterSpec, ClientServiceSpec>(
   'spec.clientService',
   ({ clientService }) => clientService,
 );
@@ -34,14 +34,14 @@ export const SERVICE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   }),
   serviceRule({
     name: 'load-balancer-class-is-a-name',
-    cel: `!has(self.loadBalancerClass) || ${matches('self.loadBalancerClass', CLASS)}`,
+    cel: `!has(self.loadBalancerClass) || ${celMatches('self.loadBalancerClass', CLASS)}`,
     isSatisfied: ({ loadBalancerClass }) => loadBalancerClass === undefined || CLASS.test(loadBalancerClass),
     message:
       'clientService.loadBalancerClass must have the format of a label key, such as service.k8s.aws/nlb: correct the value',
   }),
   serviceRule({
     name: 'source-ranges-are-networks',
-    cel: `!has(self.loadBalancerSourceRanges) || self.loadBalancerSourceRanges.all(range, ${matches('range', NETWORK)})`,
+    cel: `!has(self.loadBalancerSourceRanges) || self.loadBalancerSourceRanges.all(range, ${celMatches('range', NETWORK)})`,
     isSatisfied: ({ loadBalancerSourceRanges = [] }) =>
       loadBalancerSourceRanges.every((range) => NETWORK.test(range)),
     message:
@@ -62,7 +62,7 @@ export const SERVICE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
   {
     name: 'load-balancer-class-stays',
     field: 'spec.clientService',
-    cel: `self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || ${unchanged('loadBalancerClass')}`,
+    cel: `self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || ${celUnchanged('loadBalancerClass')}`,
     isSatisfied: ({ spec: { clientService: next } }, { spec: { clientService: before } }) =>
       next?.type !== 'LoadBalancer' ||
       before?.type !== 'LoadBalancer' ||

@@ -7,11 +7,11 @@ import {
   USABLE_SHARE,
   VOLUME_BYTES_MIN,
 } from '../../model/space-budget.ts';
-import { celDouble, celNumberOf, numberOf } from '../quantity.ts';
+import { celDouble, celQuantity, parseQuantity } from '../quantity.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { Quantity } from '../types/kubernetes.ts';
 import type { StorageSpec } from '../types/storage-spec.ts';
-import { given, ifGiven, unchanged } from './cel.ts';
+import { celHas, celIfSet, celUnchanged } from './cel.ts';
 import type { Rule, Transition } from './rule.ts';
 
 /** The volume size if the spec does not set one. */
@@ -36,9 +36,9 @@ export function storageClassOf(storage: StorageSpec | undefined): string | undef
 /** Returns CEL for `volumeSizeOf`, in bytes. `root` is the path of a spec. */
 export function celVolumeSize(root: string): string {
   const [size, requests] = [`${root}.storage.size`, `${root}.${TEMPLATE_SIZE}`];
-  const requested = `${given(requests)} && 'storage' in ${requests}`;
-  const otherwise = `(${requested} ? ${celNumberOf(`${requests}['storage']`)} : ${celDouble(bytesOf(VOLUME_SIZE_DEFAULT))})`;
-  return ifGiven(size, celNumberOf(size), otherwise);
+  const requested = `${celHas(requests)} && 'storage' in ${requests}`;
+  const otherwise = `(${requested} ? ${celQuantity(`${requests}['storage']`)} : ${celDouble(bytesOf(VOLUME_SIZE_DEFAULT))})`;
+  return celIfSet(size, celQuantity(size), otherwise);
 }
 
 /** Returns CEL for `storageClassOf`, as a list with zero or one item. */
@@ -47,19 +47,19 @@ function celStorageClass(root: 'self' | 'oldSelf'): string {
     `${root}.storage.storageClassName`,
     `${root}.storage.volumeClaimTemplate.spec.storageClassName`,
   ];
-  return ifGiven(own, `[${own}]`, ifGiven(template, `[${template}]`, '[]'));
+  return celIfSet(own, `[${own}]`, celIfSet(template, `[${template}]`, '[]'));
 }
 
 /** Returns CEL that tests whether the quota fits the volume. An omitted quota is derived from the volume size. */
 function celQuotaFits(): string {
   const quota = 'self.etcd.quotaBackendBytes';
   const usable = `${celVolumeSize('self')} * ${celDouble(USABLE_SHARE)} - ${celDouble(LOG_BYTES_MIN)}`;
-  return ifGiven(quota, `${usable} >= 2.0 * ${celNumberOf(quota)}`, 'true');
+  return celIfSet(quota, `${usable} >= 2.0 * ${celQuantity(quota)}`, 'true');
 }
 
 /** Returns CEL that tests whether the resources at `path` have an ephemeral-storage limit. */
 function celHasEphemeralLimit(path: string): string {
-  return `${given(`${path}.limits`)} && 'ephemeral-storage' in ${path}.limits`;
+  return `${celHas(`${path}.limits`)} && 'ephemeral-storage' in ${path}.limits`;
 }
 
 function quotaFits({ storage, etcd }: EtcdClusterSpec): boolean {
@@ -92,7 +92,7 @@ export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
     name: 'ephemeral-storage-holds-volume',
     field: 'spec',
     onCreateOnly: true,
-    cel: `!(${given('self.storage.medium')} && self.storage.medium == 'Ephemeral' && ${celHasEphemeralLimit('self.resources')}) || ${celNumberOf("self.resources.limits['ephemeral-storage']")} >= ${celVolumeSize('self')} + ${celDouble(LOG_AHEAD_BYTES)}`,
+    cel: `!(${celHas('self.storage.medium')} && self.storage.medium == 'Ephemeral' && ${celHasEphemeralLimit('self.resources')}) || ${celQuantity("self.resources.limits['ephemeral-storage']")} >= ${celVolumeSize('self')} + ${celDouble(LOG_AHEAD_BYTES)}`,
     isSatisfied: ({ spec: { storage, resources } }) => {
       const limit = resources?.limits?.['ephemeral-storage'];
       return (
@@ -107,7 +107,7 @@ export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'ephemeral-storage-of-both',
     field: 'spec',
-    cel: `!(${given('self.storage.medium')} && self.storage.medium == 'Ephemeral' && ${celHasEphemeralLimit('self.agent.resources')}) || (${celHasEphemeralLimit('self.resources')})`,
+    cel: `!(${celHas('self.storage.medium')} && self.storage.medium == 'Ephemeral' && ${celHasEphemeralLimit('self.agent.resources')}) || (${celHasEphemeralLimit('self.resources')})`,
     isSatisfied: ({ spec: { storage, resources, agent } }) =>
       storage?.medium !== 'Ephemeral' ||
       agent?.resources?.limits?.['ephemeral-storage'] === undefined ||
@@ -143,7 +143,7 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
     field: 'spec',
     // The API server limits the cost of a rule, and each number that is parsed from a string uses a third of that
     // budget.
-    cel: `${unchanged('etcd.quotaBackendBytes')} || ${celQuotaFits()}`,
+    cel: `${celUnchanged('etcd.quotaBackendBytes')} || ${celQuotaFits()}`,
     isSatisfied: (next, before) =>
       isDeepStrictEqual(next.spec.etcd?.quotaBackendBytes, before.spec.etcd?.quotaBackendBytes) ||
       quotaFits(next.spec),
@@ -163,7 +163,7 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
     name: 'medium-stays',
     field: 'spec',
     afterFormationOnly: true,
-    cel: `${ifGiven('self.storage.medium', 'self.storage.medium', "'Persistent'")} == ${ifGiven('oldSelf.storage.medium', 'oldSelf.storage.medium', "'Persistent'")}`,
+    cel: `${celIfSet('self.storage.medium', 'self.storage.medium', "'Persistent'")} == ${celIfSet('oldSelf.storage.medium', 'oldSelf.storage.medium', "'Persistent'")}`,
     isSatisfied: (next, before) =>
       (next.spec.storage?.medium ?? 'Persistent') === (before.spec.storage?.medium ?? 'Persistent'),
     message:
@@ -182,7 +182,9 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
     name: 'claim-template-stays',
     field: 'spec',
     afterFormationOnly: true,
-    cel: FIXED_CLAIM_FIELDS.map((name) => unchanged(`storage.volumeClaimTemplate.spec.${name}`)).join(' && '),
+    cel: FIXED_CLAIM_FIELDS.map((name) => celUnchanged(`storage.volumeClaimTemplate.spec.${name}`)).join(
+      ' && ',
+    ),
     isSatisfied: (next, before) =>
       FIXED_CLAIM_FIELDS.every((name) =>
         isDeepStrictEqual(
@@ -200,5 +202,5 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
  * rule.
  */
 function bytesOf(quantity: Quantity): number {
-  return numberOf(quantity) ?? Number.NaN;
+  return parseQuantity(quantity) ?? Number.NaN;
 }

@@ -1,7 +1,7 @@
 /** Validation rules for a backup store, shared by all specs that contain one. */
 
 import type { BackupStore } from '../types/backup-store.ts';
-import { matches } from './cel.ts';
+import { celMatches } from './cel.ts';
 import type { Rule } from './rule.ts';
 import { valueAt } from './value-at.ts';
 
@@ -46,7 +46,7 @@ function patternRule(
   return {
     name: `${part}-${name}-is-valid`,
     part,
-    cel: `!has(self.${name}) || ${matches(`self.${name}`, pattern)}`,
+    cel: `!has(self.${name}) || ${celMatches(`self.${name}`, pattern)}`,
     isSatisfied: (store) => {
       const value = valueAt(store, `${part}.${name}`);
       return typeof value !== 'string' || pattern.test(value);
@@ -72,7 +72,7 @@ const REMOTE_RULES = (['s3', 'gcs', 'azure'] as const).flatMap((part): readonly 
     part,
     // Existing backups might be stored under such a path, so only a new EtcdBackup is rejected.
     onCreateOnly: true,
-    cel: `!has(self.path) || !${matches('self.path', BAD_PREFIX)}`,
+    cel: `!has(self.path) || !${celMatches('self.path', BAD_PREFIX)}`,
     isSatisfied: (store) => !BAD_PREFIX.test(store[part]?.path ?? ''),
     message: `${part}.path must be a prefix inside the bucket or container, such as etcd/production: remove any URL, "." or ".." segments, and double slashes`,
   },

@@ -3,13 +3,13 @@
  * each can have a helpful message.
  */
 
-import { matches, text } from './cel.ts';
+import { celMatches, celString } from './cel.ts';
 import { CRON_PATTERNS } from './cron-line.ts';
 import type { Rule } from './rule.ts';
-import { rulesAbout } from './rule.ts';
+import { ruleFactoryFor } from './rule.ts';
 
 const celMatchesIgnoringCase = (path: string, pattern: string): string =>
-  `${path}.matches(${text(`(?i)${pattern}`)})`;
+  `${path}.matches(${celString(`(?i)${pattern}`)})`;
 const matchesIgnoringCase = (line: string, pattern: string): boolean => new RegExp(pattern, 'i').test(line);
 
 /** The API server reports an unknown zone as an evaluation error, followed by the message of the rule. */
@@ -36,7 +36,7 @@ export function cronRules<Spec>(
   id: string,
   lineIn: (spec: Spec) => string | undefined,
 ): readonly Rule<Spec>[] {
-  const rule = rulesAbout(`spec.${name}`, lineIn);
+  const rule = ruleFactoryFor(`spec.${name}`, lineIn);
   const { shape, fiveFields, values, never } = CRON_PATTERNS;
   return [
     rule({
@@ -67,12 +67,12 @@ export function cronRules<Spec>(
 }
 
 export function timeZoneRule<Spec>(name: string, zoneIn: (spec: Spec) => string | undefined): Rule<Spec> {
-  return rulesAbout(
+  return ruleFactoryFor(
     `spec.${name}`,
     zoneIn,
   )({
     name: 'time-zone-exists',
-    cel: `${matches('self', ZONE)} && self != 'Local' && ${celIsKnownZone('self')}`,
+    cel: `${celMatches('self', ZONE)} && self != 'Local' && ${celIsKnownZone('self')}`,
     isSatisfied: isKnownZone,
     message: `${name} must be ${ZONE_ADVICE}: correct the time zone`,
   });
@@ -85,12 +85,12 @@ export function timeSpanRule<Spec>(
   id: string,
   spanIn: (spec: Spec) => string | undefined,
 ): Rule<Spec> {
-  return rulesAbout(
+  return ruleFactoryFor(
     `spec.${name}`,
     spanIn,
   )({
     name: `${id}-is-a-time-span`,
-    cel: matches('self', SPAN),
+    cel: celMatches('self', SPAN),
     isSatisfied: (span) => SPAN.test(span),
     message: `${name} must be a duration of integers with the units s, m, h, d or w, such as 30s, 1h30m or 90d: use 365d for a year, and 30d for a month`,
   });

@@ -1,5 +1,5 @@
 /** The state of an archive, derived from its notifications. */
-import type { ArchiveNews } from './record-changes.ts';
+import type { ArchiveNotification } from './record-changes.ts';
 
 export type ArchiveState = {
   /** The ID of the history that the archive writes to. */
@@ -29,7 +29,10 @@ export const NO_ARCHIVE: ArchiveState = {
   isSnapshotting: false,
 };
 
-export function afterNews(state: ArchiveState, notification: ArchiveNews): ArchiveState {
+export function applyArchiveNotification(
+  state: ArchiveState,
+  notification: ArchiveNotification,
+): ArchiveState {
   switch (notification.kind) {
     case 'follows': {
       const { history, from } = notification;

@@ -9,11 +9,11 @@ import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import { chainOf } from '../../catalog/change-chain.ts';
 import type { History, StoredSnapshot, UsableSnapshot } from '../../catalog/history.ts';
-import { isUsable, mayOpen, newestRevisionOf } from '../../catalog/history.ts';
+import { isUsable, mayDecrypt, newestRevisionOf } from '../../catalog/history.ts';
 import { rangesOf } from '../../catalog/ranges.ts';
 import type { Segment } from '../../catalog/segment-names.ts';
 import type { EtcdId } from '../../model/member.ts';
-import { stoppable, within } from '../../runtime/abort.ts';
+import { withAbortScope, signalWithTimeout } from '../../runtime/abort.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import type { Change } from '../format/change.ts';
 import { encodeChange } from '../format/change-codec.ts';
@@ -67,7 +67,7 @@ export async function continuityOf(
   if (revision < newestRevisionOf(history)) {
     return diverged;
   }
-  const tail = tailOf(history.segments.filter(({ keyId }) => mayOpen(keyIdsOf(deps.key), keyId)));
+  const tail = tailOf(history.segments.filter(({ keyId }) => mayDecrypt(keyIdsOf(deps.key), keyId)));
   const changes = await compareChanges(deps, clientUrl, clusterId, tail, signal);
   const hashes = new Map<StoredSnapshot, Comparison>();
   for (const snapshot of history.snapshots.filter(isUsable).slice(tail.length === 0 ? -1 : -HASHES_MAX)) {
@@ -152,7 +152,7 @@ async function compareChanges(
   const end = tail.at(-1)?.last ?? 0n;
   for (let from = (tail[0]?.first ?? 1n) - 1n; from < end; ) {
     try {
-      return await stoppable(within(signal, COMPARISON_MS_MAX), async (scope, stop) => {
+      return await withAbortScope(signalWithTimeout(signal, COMPARISON_MS_MAX), async (scope, stop) => {
         using _watch = { [Symbol.dispose]: stop };
         const stored = readChanges(
           deps,

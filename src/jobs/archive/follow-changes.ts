@@ -1,7 +1,7 @@
 /** Watches one member, and groups its changes into segments. */
 
 import type { ChangesApi, WatchedChange } from '../../adapters/etcd/changes-api.ts';
-import { stoppable } from '../../runtime/abort.ts';
+import { withAbortScope } from '../../runtime/abort.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { FALLBACK_TTL_SECONDS, leaseIdsIn } from '../format/lease-grants.ts';
 import { CHECKPOINT_EVERY_MS, Checkpoints } from './checkpoints.ts';
@@ -38,7 +38,7 @@ export function followChanges(
   first: bigint,
   signal: AbortSignal,
 ): Promise<void> {
-  return stoppable(signal, async (scope, stop) => {
+  return withAbortScope(signal, async (scope, stop) => {
     const follower = new Follower(deps, clientUrl, first);
     try {
       await follower.checkpoint(scope);

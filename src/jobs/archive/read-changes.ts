@@ -1,13 +1,13 @@
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
-import { mayOpen } from '../../catalog/history.ts';
+import { mayDecrypt } from '../../catalog/history.ts';
 import { BackupKeyError } from '../../catalog/routes.ts';
 import type { Segment } from '../../catalog/segment-names.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Change } from '../format/change.ts';
 import { ChangesUnreadableError, decodeChanges } from '../format/change-codec.ts';
-import { decompressed, isDecompressionError } from '../format/compression.ts';
-import { DecryptionError, decrypted } from '../format/encryption.ts';
+import { decompressStream, isDecompressionError } from '../format/compression.ts';
+import { DecryptionError, decryptStream } from '../format/encryption.ts';
 import type { BackupKey } from '../format/key.ts';
 import { keysOf } from '../format/key.ts';
 import { LeaseGrants } from '../format/lease-grants.ts';
@@ -53,7 +53,7 @@ async function* readSegment(
   signal: AbortSignal,
 ): AsyncGenerator<Change, void, undefined> {
   const { name, keyId } = segment;
-  const keys = keyId === null ? [undefined] : keysOf(key).filter(({ id }) => mayOpen([id], keyId));
+  const keys = keyId === null ? [undefined] : keysOf(key).filter(({ id }) => mayDecrypt([id], keyId));
   if (keys.length === 0) {
     throw new BackupKeyError(
       `${name} is encrypted with a key that was not provided; specify the Secret that contains the required key`,
@@ -63,7 +63,7 @@ async function* readSegment(
     const stored = await store.read(name, signal);
     try {
       yield* decodeChanges(
-        decompressed(each === undefined ? stored : decrypted(stored, each.bytes)),
+        decompressStream(each === undefined ? stored : decryptStream(stored, each.bytes)),
         clusterId,
       );
       return;

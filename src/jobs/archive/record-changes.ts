@@ -15,8 +15,8 @@ import { readCatalog } from '../../catalog/read-catalog.ts';
 import type { Segment } from '../../catalog/segment-names.ts';
 import { segmentNameOf } from '../../catalog/segment-names.ts';
 import type { EtcdId } from '../../model/member.ts';
-import type { BackOffRule } from '../../runtime/back-off.ts';
-import { backOffDelayMs } from '../../runtime/back-off.ts';
+import type { BackoffRule } from '../../runtime/back-off.ts';
+import { backoffDelayMs } from '../../runtime/back-off.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { ContinuityDeps } from './continuity.ts';
@@ -38,12 +38,12 @@ export type RecordDeps = Omit<FollowDeps, 'store' | 'onConfirmed' | 'clock'> &
       timeline: number,
       signal: AbortSignal,
     ) => Promise<BackupManifest>;
-    readonly onNotification: (news: ArchiveNews) => void;
+    readonly onNotification: (news: ArchiveNotification) => void;
   };
 
 type FollowedMember = { readonly clientUrl: string; readonly clusterId: EtcdId };
 
-export type ArchiveNews =
+export type ArchiveNotification =
   /** The archive continues `history` after the revision `from`. `histories` is the catalog at that time. */
   | {
       readonly kind: 'follows';
@@ -62,7 +62,7 @@ export type ArchiveNews =
   /** The archive retries, possibly with another member. */
   | { readonly kind: 'interrupted'; readonly why: string };
 
-const RETRY: BackOffRule = { baseMs: 500, capMs: 15_000 };
+const RETRY: BackoffRule = { baseMs: 500, capMs: 15_000 };
 
 /** Kubernetes gives a Pod 30 seconds to stop. Changes that were already received are stored within that time. */
 const LAST_WRITE_MS = 20_000;
@@ -99,7 +99,7 @@ export async function recordChanges(
         throw error;
       }
       failures += 1;
-      await clock.pause(backOffDelayMs(RETRY, failures, random), signal);
+      await clock.pause(backoffDelayMs(RETRY, failures, random), signal);
     }
   }
 }
@@ -109,7 +109,7 @@ async function findStart(
   cluster: NamedCluster,
   { cache, isCompacted }: { readonly cache: ManifestCache; readonly isCompacted: boolean },
   signal: AbortSignal,
-): Promise<Extract<ArchiveNews, { readonly kind: 'follows' }>> {
+): Promise<Extract<ArchiveNotification, { readonly kind: 'follows' }>> {
   const { store, onNotification } = deps;
   const member = await deps.findMember(signal);
   const before = await readCatalog(store, folderOf(cluster), signal, cache);
@@ -180,7 +180,7 @@ async function storeSegment(
       }
       // Nothing is lost as long as etcd retains the revisions. After a compaction, a new snapshot starts a new chain.
       onNotification({ kind: 'interrupted', why: errorText(error) });
-      await clock.pause(backOffDelayMs(RETRY, failures, random), signal);
+      await clock.pause(backoffDelayMs(RETRY, failures, random), signal);
     }
   }
 }

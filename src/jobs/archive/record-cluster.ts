@@ -3,11 +3,11 @@
 import type { ChangesApi } from '../../adapters/etcd/changes-api.ts';
 import { snapshotNameOf } from '../../catalog/backup-names.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import type { Source } from '../backup/find-member.ts';
+import type { SnapshotMember } from '../backup/find-member.ts';
 import { findMember } from '../backup/find-member.ts';
 import type { BackedUpCluster, TakeBackupDeps } from '../backup/take-backup.ts';
 import { takeBackup } from '../backup/take-backup.ts';
-import type { ArchiveNews, RecordDeps } from './record-changes.ts';
+import type { ArchiveNotification, RecordDeps } from './record-changes.ts';
 import { recordChanges } from './record-changes.ts';
 
 type RecordClusterDeps = Pick<
@@ -18,11 +18,11 @@ type RecordClusterDeps = Pick<
   readonly maxLagMs: number;
   /** Returns the client URLs at which members might currently be reachable. */
   readonly clientUrls: (signal: AbortSignal) => Promise<readonly string[]>;
-  readonly onNotification: (news: ArchiveNews) => void;
+  readonly onNotification: (news: ArchiveNotification) => void;
 };
 
 /** Archives the cluster until `signal` fires. @throws StoreError if the error is permanent */
-export function recordCluster(
+export function archiveCluster(
   deps: RecordClusterDeps,
   cluster: Omit<BackedUpCluster, 'clientUrls'>,
   signal: AbortSignal,
@@ -40,7 +40,7 @@ export function recordCluster(
       ...time,
       findMember: async (scope) => findMember(deps, await clientUrls(scope), scope),
       takeSnapshot: async ({ clusterId }, timeline, scope) => {
-        const timelineOf = async (source: Source): Promise<number> =>
+        const timelineOf = async (source: SnapshotMember): Promise<number> =>
           source.clusterId === clusterId ? timeline : 1;
         const options = { ...deps, ...noCallbacks, timelineOf, nameOf: snapshotNameOf, nowMs: time.wallMs };
         return takeBackup(

@@ -9,12 +9,12 @@ import type { ObjectWriter } from '../../adapters/kube/object-api.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
-import type { BackupOrder } from '../../resources/backup/backup-order.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-order.ts';
 import {
   ARCHIVE_PORT,
   ARCHIVE_REPORT_MS,
-  ORDER_VARIABLE,
-  parseBackupOrder,
+  BACKUP_CONFIG_VARIABLE,
+  parseBackupJobConfig,
   STATUS_OWNERS,
 } from '../../resources/backup/backup-order.ts';
 import { createBoundedServer } from '../../runtime/bounded-server.ts';
@@ -24,14 +24,14 @@ import type { Logger } from '../../runtime/logger.ts';
 import type { Environment } from '../job/job-status.ts';
 import { openJobStatus } from '../job/job-status.ts';
 import { openCluster } from '../job/open-cluster.ts';
-import { openOrderedStore } from '../job/open-ordered-store.ts';
+import { openJobStore } from '../job/open-ordered-store.ts';
 import type { Secrets } from '../job/read-secrets.ts';
 import { readSecrets } from '../job/read-secrets.ts';
 import { catalogStatusOf } from '../job/report-catalog.ts';
 import type { ArchiveState } from './archive-state.ts';
-import { afterNews, NO_ARCHIVE } from './archive-state.ts';
-import type { ArchiveNews } from './record-changes.ts';
-import { recordCluster } from './record-cluster.ts';
+import { applyArchiveNotification, NO_ARCHIVE } from './archive-state.ts';
+import type { ArchiveNotification } from './record-changes.ts';
+import { archiveCluster } from './record-cluster.ts';
 import { archiveMetricsOf, archiveStatusOf } from './report-archive.ts';
 
 /** The first report comes early, because the operator waits for it. */
@@ -49,7 +49,7 @@ export async function runArchive(
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  const config = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
+  const config = parseBackupJobConfig(environment[BACKUP_CONFIG_VARIABLE] ?? '');
   await using status = openJobStatus(environment, logger);
   let state = NO_ARCHIVE;
   const server = createBoundedServer(
@@ -58,8 +58,8 @@ export async function runArchive(
   ).listen(ARCHIVE_PORT);
   const stopped = new AbortController();
   const reporting = reportPeriodically(status.api, config, () => state, logger, stopped.signal);
-  const onNotification = (notification: ArchiveNews, location: string): void => {
-    state = afterNews(state, notification);
+  const onNotification = (notification: ArchiveNotification, location: string): void => {
+    state = applyArchiveNotification(state, notification);
     logNotification(logger, notification);
     if (notification.kind === 'follows') {
       const catalog = catalogStatusOf(config, {
@@ -91,12 +91,12 @@ export async function runArchive(
  * key.
  */
 async function archiveUntilSecretsChange(
-  config: BackupOrder,
-  onNotification: (notification: ArchiveNews, location: string) => void,
+  config: BackupJobConfig,
+  onNotification: (notification: ArchiveNotification, location: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const secrets = readSecrets(config.secrets);
-  await using opened = await openOrderedStore(config, secrets);
+  await using opened = await openJobStore(config, secrets);
   const cluster = await openCluster(config);
   const changed = new AbortController();
   using _watch = setInterval(() => {
@@ -105,7 +105,7 @@ async function archiveUntilSecretsChange(
     }
   }, ARCHIVE_REPORT_MS);
   try {
-    await recordCluster(
+    await archiveCluster(
       {
         ...{ ...cluster, store: opened.store, key: opened.key, maxLagMs: config.schedule?.maxLagMs ?? 0 },
         compression: config.compression ? 'zstd' : 'none',
@@ -123,7 +123,7 @@ async function archiveUntilSecretsChange(
   }
 }
 
-function haveSecretsChanged(config: BackupOrder, secrets: Secrets): boolean {
+function haveSecretsChanged(config: BackupJobConfig, secrets: Secrets): boolean {
   try {
     return !isDeepStrictEqual(readSecrets(config.secrets), secrets);
   } catch {
@@ -131,7 +131,7 @@ function haveSecretsChanged(config: BackupOrder, secrets: Secrets): boolean {
   }
 }
 
-function logNotification(logger: Logger, notification: ArchiveNews): void {
+function logNotification(logger: Logger, notification: ArchiveNotification): void {
   if (notification.kind === 'follows') {
     logger.info(
       {
@@ -168,7 +168,7 @@ function endpointsOf(getState: () => ArchiveState): RequestListener {
 /** Reports the status periodically until `signal` fires, and then one last time. */
 async function reportPeriodically(
   api: Pick<ObjectWriter, 'applyStatus'>,
-  { backup: { generation, ...metadata } }: BackupOrder,
+  { backup: { generation, ...metadata } }: BackupJobConfig,
   getState: () => ArchiveState,
   logger: Logger,
   signal: AbortSignal,

@@ -2,10 +2,10 @@ import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import type { Segment } from '../../catalog/segment-names.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { errorCode } from '../../runtime/error-text.ts';
-import { storeWhole } from '../backup/store-whole.ts';
+import { storeAndVerify } from '../backup/store-whole.ts';
 import { encodeHeader } from '../format/change-codec.ts';
-import { compressed } from '../format/compression.ts';
-import { encrypted } from '../format/encryption.ts';
+import { compressStream } from '../format/compression.ts';
+import { encryptStream } from '../format/encryption.ts';
 import type { BackupKey } from '../format/key.ts';
 import { readChanges } from './read-changes.ts';
 
@@ -20,9 +20,14 @@ export async function writeSegment(
   signal: AbortSignal,
 ): Promise<void> {
   const { store, key } = deps;
-  const packed = compressed(chunksOf([encodeHeader(clusterId), ...changes]));
+  const packed = compressStream(chunksOf([encodeHeader(clusterId), ...changes]));
   try {
-    await storeWhole(store, segment.name, key === undefined ? packed : encrypted(packed, key.bytes), signal);
+    await storeAndVerify(
+      store,
+      segment.name,
+      key === undefined ? packed : encryptStream(packed, key.bytes),
+      signal,
+    );
   } catch (error) {
     if (errorCode(error) !== 'STORE_OBJECT_EXISTS') {
       throw error;

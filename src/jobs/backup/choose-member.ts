@@ -4,7 +4,7 @@ import type { Member } from '../../model/member.ts';
 /** A voter and its etcd status. The status is undefined if the voter does not respond. */
 export type Candidate = { readonly member: Member; readonly status: EtcdStatus | undefined };
 
-export type Chosen = { readonly member: Member; readonly status: EtcdStatus };
+export type ChosenMember = { readonly member: Member; readonly status: EtcdStatus };
 
 /**
  * How many raft entries a voter can lag behind. A healthy voter lags by a few, and the backup lacks what the voter
@@ -19,8 +19,10 @@ const CORRUPT = 'CORRUPT';
  * Chooses the voter to take a snapshot from, or explains why no voter is suitable. Prefers the most up-to-date
  * follower, because a snapshot halves the throughput of the leader's clients (measured). Falls back to the leader.
  */
-export function chooseMember(candidates: readonly Candidate[]): Chosen | { readonly problem: string } {
-  const responding = candidates.filter((candidate): candidate is Chosen => candidate.status !== undefined);
+export function chooseMember(candidates: readonly Candidate[]): ChosenMember | { readonly problem: string } {
+  const responding = candidates.filter(
+    (candidate): candidate is ChosenMember => candidate.status !== undefined,
+  );
   const newest = responding.reduce((most, { status }) => max(most, status.raftIndex), 0n);
   const reasons = responding.map((candidate) => [candidate, whyUnsuitable(candidate, newest)] as const);
   const [best] = reasons
@@ -41,7 +43,7 @@ export function chooseMember(candidates: readonly Candidate[]): Chosen | { reado
   };
 }
 
-function whyUnsuitable({ status }: Chosen, newest: bigint): string | undefined {
+function whyUnsuitable({ status }: ChosenMember, newest: bigint): string | undefined {
   if (status.errors.some((error) => error.includes(CORRUPT))) {
     return 'reports corrupted data';
   }
@@ -52,7 +54,7 @@ function whyUnsuitable({ status }: Chosen, newest: bigint): string | undefined {
   return lag > LAG_ENTRIES_MAX ? `is ${lag} entries behind` : undefined;
 }
 
-function rankOf({ status }: Chosen): number {
+function rankOf({ status }: ChosenMember): number {
   return status.leaderId === status.memberId ? 1 : 0;
 }
 

@@ -1,6 +1,6 @@
 import type { MaintenanceApi, MemberApi, MemberList } from '../../adapters/etcd/member-api.ts';
 import { type EtcdId, isStarted, votersOf } from '../../model/member.ts';
-import { type Chosen, chooseMember } from './choose-member.ts';
+import { type ChosenMember, chooseMember } from './choose-member.ts';
 
 export type FindMemberDeps = {
   readonly members: Pick<MemberApi, 'listMembers'>;
@@ -13,15 +13,15 @@ export class NoMemberError extends Error {
 }
 
 /** The member to take a snapshot from. */
-export type Source = Chosen & { readonly clusterId: EtcdId; readonly clientUrl: string };
+export type SnapshotMember = ChosenMember & { readonly clusterId: EtcdId; readonly clientUrl: string };
 
 /** Finds the member to back up, using the first of `clientUrls` that responds. @throws NoMemberError */
 export async function findMember(
   { members, maintenance }: FindMemberDeps,
   clientUrls: readonly string[],
   signal: AbortSignal,
-): Promise<Source> {
-  const { clusterId, members: listed } = await confirmedList(members, clientUrls, signal);
+): Promise<SnapshotMember> {
+  const { clusterId, members: listed } = await listConfirmedMembers(members, clientUrls, signal);
   const voters = votersOf(listed).filter(isStarted);
   const candidates = await Promise.all(
     voters.map(async (member) => {
@@ -37,7 +37,7 @@ export async function findMember(
 }
 
 /** Returns a member list that a quorum has confirmed. A partitioned member could otherwise return an outdated list. */
-export async function confirmedList(
+export async function listConfirmedMembers(
   members: FindMemberDeps['members'],
   clientUrls: readonly string[],
   signal: AbortSignal,

@@ -4,11 +4,11 @@ import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import type { BackupManifest } from '../../catalog/manifest.ts';
 import type { ManifestCache } from '../../catalog/read-catalog.ts';
 import { isBackupObject } from '../../catalog/read-catalog.ts';
-import type { BackupOrder } from '../../resources/backup/backup-order.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-order.ts';
 import {
   JOB_VARIABLE,
-  ORDER_VARIABLE,
-  parseBackupOrder,
+  BACKUP_CONFIG_VARIABLE,
+  parseBackupJobConfig,
   STATUS_OWNERS,
 } from '../../resources/backup/backup-order.ts';
 import { errorText } from '../../runtime/error-text.ts';
@@ -19,8 +19,8 @@ import type { Environment } from '../job/job-status.ts';
 import { openJobStatus } from '../job/job-status.ts';
 import { openCluster } from '../job/open-cluster.ts';
 import type { OpenedStore } from '../job/open-ordered-store.ts';
-import { openOrderedStore } from '../job/open-ordered-store.ts';
-import { catalogStatusOf, folderOfOrder, listStore, ownerOf } from '../job/report-catalog.ts';
+import { openJobStore } from '../job/open-ordered-store.ts';
+import { catalogStatusOf, backupFolderOf, listStore, ownerOf } from '../job/report-catalog.ts';
 import { LEFTOVER_AGE_MS } from '../retention/plan-retention.ts';
 import { pruneBackups } from '../retention/prune-backups.ts';
 import { completedStatus, failedStatus, runningStatus } from './report-backup.ts';
@@ -32,7 +32,7 @@ export async function runBackupJob(
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  const config = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
+  const config = parseBackupJobConfig(environment[BACKUP_CONFIG_VARIABLE] ?? '');
   await using status = openJobStatus(environment, logger);
   const run = await beginRun(status.api, config, environment[JOB_VARIABLE] ?? '', signal);
   const writer = status.writerOf(run, STATUS_OWNERS.backup);
@@ -41,7 +41,7 @@ export async function runBackupJob(
   await using cleanUps = new AsyncDisposableStack();
   let store: BackupStore;
   try {
-    const opened = cleanUps.use(await openOrderedStore(config));
+    const opened = cleanUps.use(await openJobStore(config));
     store = opened.store;
     const onProgress = (member: string, bytes: number): void =>
       writer.writeProgress(() => runningStatus(start, member, bytes), signal);
@@ -74,7 +74,11 @@ type BackUpDeps = Pick<OpenedStore, 'store' | 'key'> & {
   readonly cache: ManifestCache;
 };
 
-async function backUp(config: BackupOrder, deps: BackUpDeps, signal: AbortSignal): Promise<BackupManifest> {
+async function backUp(
+  config: BackupJobConfig,
+  deps: BackUpDeps,
+  signal: AbortSignal,
+): Promise<BackupManifest> {
   const { store, key, onProgress, cache } = deps;
   const { backup, schedule } = config;
   const cluster = await openCluster(config);
@@ -105,12 +109,12 @@ async function backUp(config: BackupOrder, deps: BackUpDeps, signal: AbortSignal
 /** Applies the retention policy and deletes interrupted uploads. Returns why expired backups remain, if any do. */
 async function cleanUp(
   store: BackupStore,
-  config: BackupOrder,
+  config: BackupJobConfig,
   cache: ManifestCache,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const folder = folderOfOrder(config);
+  const folder = backupFolderOf(config);
   const { maxBackups, maxAgeMs, keep } = config.schedule?.retention ?? {};
   const owner = { ...ownerOf(config), schedule: config.schedule === null ? null : config.backup.name };
   const { removed, refused } = await pruneBackups(

@@ -5,13 +5,13 @@
 
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import { BACKUP_FORMAT, type BackupManifest, formatManifest } from '../../catalog/manifest.ts';
-import type { ByteStream, StreamFacts } from '../../runtime/byte-stream.ts';
-import { compressed } from '../format/compression.ts';
-import { encrypted } from '../format/encryption.ts';
+import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
+import { compressStream } from '../format/compression.ts';
+import { encryptStream } from '../format/encryption.ts';
 import { type BackupKey, cipherOf } from '../format/key.ts';
-import { measured } from '../format/measured.ts';
-import { wholeSnapshot } from '../format/whole-snapshot.ts';
-import { storeWhole } from './store-whole.ts';
+import { measureStream } from '../format/measured.ts';
+import { verifySnapshotStream } from '../format/whole-snapshot.ts';
+import { storeAndVerify } from './store-whole.ts';
 
 /** The manifest fields that are known before the first byte of the snapshot arrives. */
 export type SnapshotOrigin = Pick<BackupManifest, 'takenAt' | 'cluster' | 'schedule' | 'continuous' | 'etcd'>;
@@ -35,11 +35,11 @@ export async function storeSnapshot(
 ): Promise<BackupManifest> {
   const { store, key, compression, onProgress } = deps;
   const file = `${name}.db${compression === 'zstd' ? '.zst' : ''}${key === undefined ? '' : '.enc'}`;
-  const plain = Promise.withResolvers<StreamFacts>();
-  const checked = measured(wholeSnapshot(reportProgress(snapshot, onProgress)), plain.resolve);
-  const packed = compression === 'zstd' ? compressed(checked) : checked;
-  const sealed = key === undefined ? packed : encrypted(packed, key.bytes);
-  const stored = await storeWhole(store, file, sealed, signal);
+  const plain = Promise.withResolvers<StreamDigest>();
+  const checked = measureStream(verifySnapshotStream(reportProgress(snapshot, onProgress)), plain.resolve);
+  const packed = compression === 'zstd' ? compressStream(checked) : checked;
+  const sealed = key === undefined ? packed : encryptStream(packed, key.bytes);
+  const stored = await storeAndVerify(store, file, sealed, signal);
   const manifest: BackupManifest = {
     format: BACKUP_FORMAT,
     ...origin,
@@ -48,7 +48,7 @@ export async function storeSnapshot(
     compression,
     encryption: key === undefined ? null : cipherOf(key),
   };
-  await storeWhole(store, `${name}.json`, oneChunk(formatManifest(manifest)), signal);
+  await storeAndVerify(store, `${name}.json`, oneChunk(formatManifest(manifest)), signal);
   return manifest;
 }
 

@@ -1,7 +1,7 @@
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import { StoreError, type StoreErrorCode } from '../../adapters/storage/store-error.ts';
-import type { ByteStream, StreamFacts } from '../../runtime/byte-stream.ts';
-import { measured } from '../format/measured.ts';
+import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
+import { measureStream } from '../format/measured.ts';
 
 /** The data that was read back from the store differs from the data that was written. */
 class StoredDifferentlyError extends Error {
@@ -15,14 +15,14 @@ class StoredDifferentlyError extends Error {
 const LOST_RESPONSE_CODES: readonly StoreErrorCode[] = ['STORE_OBJECT_EXISTS', 'STORE_OBJECT_MISSING'];
 
 /** Stores `bytes` as `name`, and reads the object back to verify it. @throws StoredDifferentlyError, StoreError */
-export async function storeWhole(
+export async function storeAndVerify(
   store: BackupStore,
   name: string,
   bytes: ByteStream,
   signal: AbortSignal,
-): Promise<StreamFacts> {
-  let sent: StreamFacts | undefined;
-  const sending = measured(bytes, (facts) => {
+): Promise<StreamDigest> {
+  let sent: StreamDigest | undefined;
+  const sending = measureStream(bytes, (facts) => {
     sent = facts;
   });
   try {
@@ -50,7 +50,7 @@ export async function storeWhole(
 async function isStored(
   store: BackupStore,
   name: string,
-  sent: StreamFacts,
+  sent: StreamDigest,
   signal: AbortSignal,
 ): Promise<boolean> {
   try {
@@ -66,14 +66,14 @@ async function isStored(
 /**
  * Reads an object back, and returns its size and hash. Otherwise, a faulty upload would go unnoticed until a restore.
  */
-async function measureObject(store: BackupStore, name: string, signal: AbortSignal): Promise<StreamFacts> {
-  const readBack = Promise.withResolvers<StreamFacts>();
-  for await (const _ of measured(await store.read(name, signal), readBack.resolve)) {
+async function measureObject(store: BackupStore, name: string, signal: AbortSignal): Promise<StreamDigest> {
+  const readBack = Promise.withResolvers<StreamDigest>();
+  for await (const _ of measureStream(await store.read(name, signal), readBack.resolve)) {
     signal.throwIfAborted();
   }
   return readBack.promise;
 }
 
-function areSame(one: StreamFacts, other: StreamFacts): boolean {
+function areSame(one: StreamDigest, other: StreamDigest): boolean {
   return one.bytes === other.bytes && one.sha256 === other.sha256;
 }

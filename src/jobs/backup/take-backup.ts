@@ -5,7 +5,7 @@ import type { SnapshotApi } from '../../adapters/etcd/snapshot-api.ts';
 import type { BackupManifest } from '../../catalog/manifest.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import { type FindMemberDeps, findMember, NoMemberError, type Source } from './find-member.ts';
+import { type FindMemberDeps, findMember, NoMemberError, type SnapshotMember } from './find-member.ts';
 import { type SnapshotOrigin, type StoreSnapshotDeps, storeSnapshot } from './store-snapshot.ts';
 
 export type TakeBackupDeps = FindMemberDeps &
@@ -15,11 +15,11 @@ export type TakeBackupDeps = FindMemberDeps &
     /** Returns the name of the backup; see `snapshotNameOf`. */
     readonly nameOf: (origin: SnapshotOrigin) => string;
     /** Returns the timeline that the backup belongs to. Without it, the timeline is 1. */
-    readonly timelineOf?: (source: Source) => Promise<number>;
+    readonly timelineOf?: (source: SnapshotMember) => Promise<number>;
     /** The wall clock. */
     readonly nowMs: () => number;
     /** Called with the chosen member before the snapshot starts. */
-    readonly onMember: (source: Source) => void;
+    readonly onMember: (source: SnapshotMember) => void;
   };
 
 /** What is known about the cluster before any member is contacted. */

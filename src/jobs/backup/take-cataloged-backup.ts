@@ -4,7 +4,7 @@ import type { BackupManifest } from '../../catalog/manifest.ts';
 import type { ManifestCache } from '../../catalog/read-catalog.ts';
 import { readCatalog } from '../../catalog/read-catalog.ts';
 import { continuityOf } from '../archive/continuity.ts';
-import type { Source } from './find-member.ts';
+import type { SnapshotMember } from './find-member.ts';
 import type { BackedUpCluster, TakeBackupDeps } from './take-backup.ts';
 import { takeBackup } from './take-backup.ts';
 
@@ -18,7 +18,7 @@ export async function takeCatalogedBackup(
   cache?: ManifestCache,
 ): Promise<BackupManifest> {
   const { histories } = await readCatalog(deps.store, folderOf(cluster), signal, cache);
-  const timelineOf = async (source: Source): Promise<number> =>
+  const timelineOf = async (source: SnapshotMember): Promise<number> =>
     (await continuityOf(deps, histories, source, signal)).timeline;
   return takeBackup({ ...deps, nameOf: snapshotNameOf, timelineOf }, cluster, signal);
 }

@@ -4,7 +4,7 @@
  */
 import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { ObjectName, PodEvictor, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { ObjectName, PodEvictor, RecordClient } from '../../adapters/kube/object-api.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { pause } from '../../runtime/abort.ts';
@@ -26,7 +26,7 @@ const readySchema = v.object({
 
 /** Evicts a Pod, and resolves when its replacement is ready or `waitMsMax` after the eviction. */
 export async function replacePod(
-  api: PodEvictor & Pick<RecordKeeper, 'read'>,
+  api: PodEvictor & Pick<RecordClient, 'read'>,
   pod: ObjectName,
   waitMsMax: number,
   signal: AbortSignal,

@@ -5,21 +5,21 @@
 import { isSendingSnapshot } from '../../adapters/etcd/snapshot-streams.ts';
 import { createHttpObjectApi } from '../../adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
-import type { PodEvictor, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { PodEvictor, RecordClient } from '../../adapters/kube/object-api.ts';
 import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
 import { type EtcdId, isStarted, type Member, votersOf } from '../../model/member.ts';
-import { type AskedVoter, type DefragStep, planDefrag } from '../../model/plan-defrag.ts';
+import { type DefragCandidate, type DefragStep, planDefrag } from '../../model/plan-defrag.ts';
 import {
-  DEFRAG_ORDER_VARIABLE,
-  type DefragOrder,
-  parseDefragOrder,
+  DEFRAG_CONFIG_VARIABLE,
+  type DefragJobConfig,
+  parseDefragJobConfig,
 } from '../../resources/maintenance/defrag-order.ts';
 import { API_ACCESS_PATH } from '../../resources/paths.ts';
 import { PORTS } from '../../resources/ports.ts';
 import { pause } from '../../runtime/abort.ts';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { confirmedList } from '../backup/find-member.ts';
+import { listConfirmedMembers } from '../backup/find-member.ts';
 import { type ClusterAccess, openCluster } from '../job/open-cluster.ts';
 import { replacePod } from './replace-pod.ts';
 
@@ -38,7 +38,7 @@ export async function runDefrag(
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  const config = parseDefragOrder(environment[DEFRAG_ORDER_VARIABLE] ?? '');
+  const config = parseDefragJobConfig(environment[DEFRAG_CONFIG_VARIABLE] ?? '');
   const { cluster, namespace, members } = config;
   const access = await openCluster({ cluster: { name: cluster }, backup: { namespace }, members });
   const http = createHttpClient();
@@ -53,10 +53,10 @@ export async function runDefrag(
 }
 
 type DefragRunDeps = {
-  readonly config: DefragOrder;
+  readonly config: DefragJobConfig;
   readonly access: ClusterAccess;
   readonly http: HttpClient;
-  readonly api: PodEvictor & Pick<RecordKeeper, 'read'>;
+  readonly api: PodEvictor & Pick<RecordClient, 'read'>;
   readonly logger: Logger;
 };
 
@@ -155,8 +155,8 @@ async function queryVoters(
   { members, maintenance, clientUrls }: ClusterAccess,
   http: HttpClient,
   signal: AbortSignal,
-): Promise<readonly AskedVoter[]> {
-  const { members: listed } = await confirmedList(members, clientUrls, signal);
+): Promise<readonly DefragCandidate[]> {
+  const { members: listed } = await listConfirmedMembers(members, clientUrls, signal);
   return Promise.all(
     votersOf(listed)
       .filter(isStarted)

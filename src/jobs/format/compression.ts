@@ -15,7 +15,7 @@ const LEVEL = 1;
 const CHUNK_BYTES = 65_536;
 
 /** Compresses a stream with zstd. Any zstd tool can decompress the result. */
-export function compressed(bytes: ByteStream): ByteStream {
+export function compressStream(bytes: ByteStream): ByteStream {
   const params = {
     [constants.ZSTD_c_compressionLevel]: LEVEL,
     [constants.ZSTD_c_checksumFlag]: 1,
@@ -33,7 +33,7 @@ export function compressed(bytes: ByteStream): ByteStream {
  * still fail the stream. This matters because Node 24 often writes an empty frame after the data, and stops reading
  * before that frame.
  */
-export async function* decompressed(bytes: ByteStream): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* decompressStream(bytes: ByteStream): AsyncGenerator<Uint8Array, void, undefined> {
   const zstd = createZstdDecompress({ chunkSize: CHUNK_BYTES });
   const done = new AbortController();
   const fed = feed(zstd, bytes, done.signal);

@@ -11,7 +11,7 @@
  */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
-import { piecesOf } from '../../runtime/pieces.ts';
+import { splitStreamIntoParts } from '../../runtime/pieces.ts';
 
 /** 1 MiB segments would use 37 MB more memory, and no less CPU time (measured with Node 24). */
 const SEGMENT_BYTES = 65_536;
@@ -29,7 +29,7 @@ export class DecryptionError extends Error {
 }
 
 /** Encrypts a stream. `key` consists of 32 random bytes. */
-export async function* encrypted(
+export async function* encryptStream(
   plain: ByteStream,
   key: Uint8Array,
 ): AsyncGenerator<Uint8Array, void, undefined> {
@@ -37,7 +37,10 @@ export async function* encrypted(
   const prefix = randomBytes(PREFIX_BYTES);
   yield Buffer.concat([Buffer.of(HEADER_BYTES), salt, prefix]);
   const segmentKey = segmentKeyOf(key, salt);
-  for await (const { bytes, index, isLast } of piecesOf(plain, (at) => sealedBytesOf(at) - TAG_BYTES)) {
+  for await (const { bytes, index, isLast } of splitStreamIntoParts(
+    plain,
+    (at) => sealedBytesOf(at) - TAG_BYTES,
+  )) {
     const cipher = createCipheriv(CIPHER, segmentKey, nonceOf(prefix, index, isLast));
     const sealed = cipher.update(bytes);
     cipher.final();
@@ -46,13 +49,13 @@ export async function* encrypted(
 }
 
 /** Decrypts a stream from `encryptStream`. @throws DecryptionError as soon as a segment fails authentication */
-export async function* decrypted(
+export async function* decryptStream(
   sealed: ByteStream,
   key: Uint8Array,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   let header: { readonly prefix: Buffer; readonly segmentKey: Buffer } | undefined;
   const sizeOf = (at: number): number => (at === 0 ? HEADER_BYTES : sealedBytesOf(at - 1));
-  for await (const { bytes, index, isLast } of piecesOf(sealed, sizeOf)) {
+  for await (const { bytes, index, isLast } of splitStreamIntoParts(sealed, sizeOf)) {
     if (header === undefined) {
       if (bytes.length < HEADER_BYTES || isLast || bytes[0] !== HEADER_BYTES) {
         throw new DecryptionError('it does not start with a valid encryption header');

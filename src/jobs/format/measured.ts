@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import type { ByteStream, StreamFacts } from '../../runtime/byte-stream.ts';
+import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
 
 /** Passes a stream through unchanged, and calls `onEnd` with its size and SHA-256 hash after the last byte. */
-export async function* measured(
+export async function* measureStream(
   bytes: ByteStream,
-  onEnd: (facts: StreamFacts) => void,
+  onEnd: (facts: StreamDigest) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const hash = createHash('sha256');
   let count = 0;

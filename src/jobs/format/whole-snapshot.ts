@@ -13,7 +13,7 @@ class SnapshotDamagedError extends Error {
  * Passes a stream through unchanged, and verifies that it is a complete etcd snapshot.
  * @throws SnapshotDamagedError at the end of the stream
  */
-export async function* wholeSnapshot(bytes: ByteStream): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* verifySnapshotStream(bytes: ByteStream): AsyncGenerator<Uint8Array, void, undefined> {
   const hash = createHash('sha256');
   // The most recent bytes are held back from the hash, because they might be the trailing hash itself.
   let tail = Buffer.alloc(0);

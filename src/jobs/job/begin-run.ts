@@ -1,23 +1,23 @@
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { RecordClient } from '../../adapters/kube/object-api.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
-import { type BackupOrder, JOB_ANNOTATION, SCHEDULE_LABEL } from '../../resources/backup/backup-order.ts';
+import { type BackupJobConfig, JOB_ANNOTATION, SCHEDULE_LABEL } from '../../resources/backup/backup-order.ts';
 import { runNameOf } from '../../resources/backup/run-name.ts';
 
 /** The EtcdBackup whose status reports the progress of this run. */
-export type Reported = BackupOrder['backup'];
+export type BackupRunRef = BackupJobConfig['backup'];
 
 /**
  * Returns the EtcdBackup for this run. An on-demand backup uses the object that the user created. A schedule gets a new
  * EtcdBackup that is named after the Job, so that the replacement of a killed Pod continues with the same object.
  */
 export async function beginRun(
-  api: Pick<RecordKeeper, 'create' | 'read'>,
-  { backup, schedule }: BackupOrder,
+  api: Pick<RecordClient, 'create' | 'read'>,
+  { backup, schedule }: BackupJobConfig,
   job: string,
   signal: AbortSignal,
-): Promise<Reported> {
+): Promise<BackupRunRef> {
   if (schedule === null) {
     return backup;
   }
@@ -48,6 +48,6 @@ export async function beginRun(
   throw new Error(`failed to create the EtcdBackup for this run: ${failureText(created)}`);
 }
 
-function referenceOf({ metadata }: LiveObject, namespace: string): Reported {
+function referenceOf({ metadata }: LiveObject, namespace: string): BackupRunRef {
   return { name: metadata.name, namespace, uid: metadata.uid, generation: metadata.generation ?? 1 };
 }

@@ -2,20 +2,20 @@
 
 import { createHttpObjectApi } from '../../adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
-import type { ObjectWriter, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-api.ts';
 import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
-import type { BackupOrder } from '../../resources/backup/backup-order.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-order.ts';
 import { STATUS_OWNERS } from '../../resources/backup/backup-order.ts';
 import { API_ACCESS_PATH } from '../../resources/paths.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { StatusWriter } from './status-writer.ts';
 
 type JobStatus = AsyncDisposable & {
-  readonly api: ObjectWriter & RecordKeeper;
+  readonly api: ObjectWriter & RecordClient;
   /** Returns a writer for the status fields of `backup` that the field manager `owner` owns. */
-  readonly writerOf: (backup: BackupOrder['backup'], owner: string) => StatusWriter<EtcdBackupStatus>;
+  readonly writerOf: (backup: BackupJobConfig['backup'], owner: string) => StatusWriter<EtcdBackupStatus>;
 };
 
 export type Environment = Readonly<Record<string, string | undefined>>;

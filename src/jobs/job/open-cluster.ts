@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { dialledUrlOf } from '../../adapters/dns/dialled-url.ts';
+import { resolveUrlHost } from '../../adapters/dns/dialled-url.ts';
 import { dnsPacketResolver } from '../../adapters/dns/dns-packet-resolver.ts';
 import { parseResolvConf } from '../../adapters/dns/resolv-conf.ts';
 import type { ChangesApi } from '../../adapters/etcd/changes-api.ts';
@@ -10,7 +10,7 @@ import { openBackupApis } from '../../adapters/etcd/etcd3-backup-apis.ts';
 import type { MaintenanceApi, MemberApi } from '../../adapters/etcd/member-api.ts';
 import { TLS_FILES } from '../../adapters/pki/tls-folder.ts';
 import { type ClusterNames, clientUrlOf, ORDINAL_MAX } from '../../model/naming.ts';
-import type { BackupOrder } from '../../resources/backup/backup-order.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-order.ts';
 import { TLS_PATH } from '../../resources/paths.ts';
 import { PORTS } from '../../resources/ports.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
@@ -28,19 +28,19 @@ export type ClusterAccess = Pick<TakeBackupDeps, 'snapshots'> & {
 };
 
 /** Identifies a cluster, and describes how to reach its members. */
-export type ClusterPlace = {
+export type ClusterAddress = {
   readonly cluster: { readonly name: string };
   readonly backup: { readonly namespace: string };
-  readonly members: BackupOrder['members'];
+  readonly members: BackupJobConfig['members'];
 };
 
-export async function openCluster(config: ClusterPlace): Promise<ClusterAccess> {
+export async function openCluster(config: ClusterAddress): Promise<ClusterAccess> {
   const names = namesOf(config);
   const servers = parseResolvConf(await readFile('/etc/resolv.conf', 'utf8'));
   const resolver = dnsPacketResolver({ servers, nowMs: () => performance.now() });
   let material = names.clientScheme === 'https' ? await readTlsMaterial() : undefined;
   const apis = openBackupApis(
-    (url, signal) => dialledUrlOf(resolver, url, signal),
+    (url, signal) => resolveUrlHost(resolver, url, signal),
     () => material,
   );
   return {
@@ -53,7 +53,7 @@ export async function openCluster(config: ClusterPlace): Promise<ClusterAccess> 
   };
 }
 
-function namesOf({ cluster, backup, members }: ClusterPlace): ClusterNames {
+function namesOf({ cluster, backup, members }: ClusterAddress): ClusterNames {
   return {
     ...members,
     cluster: cluster.name,

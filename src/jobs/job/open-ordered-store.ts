@@ -1,12 +1,12 @@
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import { openStore } from '../../adapters/storage/open-store.ts';
 import { rateLimitedStore } from '../../adapters/storage/rate-limited-store.ts';
-import type { BackupOrder } from '../../resources/backup/backup-order.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-order.ts';
 import type { BackupKey } from '../format/key.ts';
-import { keyIn, readSecrets } from './read-secrets.ts';
+import { encryptionKeyOf, readSecrets } from './read-secrets.ts';
 import { storeSettingsOf } from './store-settings-of.ts';
 
-type JobStoreConfig = Pick<BackupOrder, 'store' | 'secrets' | 'isEncrypted' | 'bytesPerSecond'>;
+type JobStoreConfig = Pick<BackupJobConfig, 'store' | 'secrets' | 'isEncrypted' | 'bytesPerSecond'>;
 
 export type OpenedStore = AsyncDisposable & {
   readonly store: BackupStore;
@@ -14,11 +14,11 @@ export type OpenedStore = AsyncDisposable & {
 };
 
 /** Opens the store of a Job, using the Secrets that are mounted in its Pod. */
-export async function openOrderedStore(
+export async function openJobStore(
   config: JobStoreConfig,
   secrets = readSecrets(config.secrets),
 ): Promise<OpenedStore> {
-  const key = config.isEncrypted ? keyIn(secrets) : undefined;
+  const key = config.isEncrypted ? encryptionKeyOf(secrets) : undefined;
   const store = await openStore(storeSettingsOf(config.store, secrets));
   return {
     store: config.bytesPerSecond === undefined ? store : rateLimitedStore(store, config.bytesPerSecond),

@@ -1,13 +1,13 @@
-import type { ObjectName, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { ObjectName, RecordClient } from '../../adapters/kube/object-api.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
 import { ETCD_BACKUP_SCHEMA } from '../../api/generated/etcd-backup-schema.ts';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
-import { fittingFields } from '../../api/validation/object-schema.ts';
+import { pickValidFields } from '../../api/validation/object-schema.ts';
 
 /** Returns the current status of an EtcdBackup. @throws Error if it cannot be read */
 export async function readBackupStatus(
-  api: Pick<RecordKeeper, 'read'>,
+  api: Pick<RecordClient, 'read'>,
   { name, namespace }: ObjectName,
   signal: AbortSignal,
 ): Promise<EtcdBackupStatus> {
@@ -15,5 +15,5 @@ export async function readBackupStatus(
   if (found.kind !== 'done') {
     throw new Error(`failed to read the EtcdBackup ${name}: ${failureText(found)}`);
   }
-  return fittingFields(ETCD_BACKUP_SCHEMA, 'status', found.value['status']).fields as EtcdBackupStatus;
+  return pickValidFields(ETCD_BACKUP_SCHEMA, 'status', found.value['status']).fields as EtcdBackupStatus;
 }

@@ -57,7 +57,7 @@ function readValue(path: string): string | undefined {
 }
 
 /** @throws BackupKeyUnusableError */
-export function keyIn(secrets: Secrets): BackupKey {
+export function encryptionKeyOf(secrets: Secrets): BackupKey {
   const key = parseBackupKey(secrets.key ?? '');
   if ('invalid' in key) {
     throw new BackupKeyUnusableError(`the Secret in encryption.keySecret has no usable key: ${key.invalid}`);

@@ -10,7 +10,7 @@ import { ownLineageOf, predecessorOf } from '../../catalog/lineage.ts';
 import type { ManifestCache } from '../../catalog/read-catalog.ts';
 import { readCatalog } from '../../catalog/read-catalog.ts';
 import { summaryOf } from '../../catalog/summary.ts';
-import type { BackupOrder } from '../../resources/backup/backup-order.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-order.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 
 /** These limits keep the status below 50 KB. */
@@ -25,7 +25,7 @@ type Listing = {
   readonly retentionError?: string | undefined;
 };
 
-export function catalogStatusOf({ backup, cluster }: BackupOrder, listing: Listing): BackupCatalog {
+export function catalogStatusOf({ backup, cluster }: BackupJobConfig, listing: Listing): BackupCatalog {
   const { location, histories, atMs, retentionError } = listing;
   const newest = ownLineageOf(histories, ownerOf({ cluster }))
     .flatMap(({ snapshots }) => snapshots.filter(isUsable))
@@ -44,22 +44,22 @@ export function catalogStatusOf({ backup, cluster }: BackupOrder, listing: Listi
   };
 }
 
-export function ownerOf({ cluster }: Pick<BackupOrder, 'cluster'>): ClusterIdentity {
+export function ownerOf({ cluster }: Pick<BackupJobConfig, 'cluster'>): ClusterIdentity {
   return { uid: cluster.uid, clusterId: cluster.id, parent: cluster.parent };
 }
 
-export function folderOfOrder({ backup, cluster }: BackupOrder): string {
+export function backupFolderOf({ backup, cluster }: BackupJobConfig): string {
   return folderOf({ namespace: backup.namespace, name: cluster.name });
 }
 
 /** Lists the histories in the store's directory for the Job's cluster. */
 export async function listStore(
   store: BackupStore,
-  config: BackupOrder,
+  config: BackupJobConfig,
   signal: AbortSignal,
   cache?: ManifestCache,
 ): Promise<Listing> {
   const atMs = Date.now();
-  const { histories } = await readCatalog(store, folderOfOrder(config), signal, cache);
+  const { histories } = await readCatalog(store, backupFolderOf(config), signal, cache);
   return { location: store.place, histories, atMs };
 }

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import type { StoreSettings } from '../../adapters/storage/store-settings.ts';
-import type { OrderedStore } from '../../resources/backup/backup-order.ts';
+import type { StoreConfig } from '../../resources/backup/backup-order.ts';
 import { BACKUPS_PATH } from '../../resources/backup/secret-files.ts';
 import type { Secrets } from './read-secrets.ts';
 
 /** Returns the settings of a Job's store. */
-export function storeSettingsOf(store: OrderedStore, secrets: Secrets): StoreSettings {
+export function storeSettingsOf(store: StoreConfig, secrets: Secrets): StoreSettings {
   switch (store.storageType) {
     case 'S3': {
       const { bucket, region, endpoint, path = '', forcePathStyle = false, kmsKeyID } = store.s3;

@@ -26,7 +26,7 @@ export type BuildDataDeps = {
   readonly hasher: string | undefined;
 };
 
-export type DataWish = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' | 'revision'> & {
+export type BuildDataOptions = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' | 'revision'> & {
   readonly version: EtcdVersion;
 };
 
@@ -41,7 +41,7 @@ export type DataWish = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' | 'revisi
 export async function buildData(
   deps: BuildDataDeps,
   manifest: BackupManifest,
-  options: DataWish,
+  options: BuildDataOptions,
   workFolder: string,
   signal: AbortSignal,
   replay?: Replay,

@@ -6,7 +6,7 @@
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { restoreSnapshot, revisionIn, type SnapshotRestore } from '../../adapters/etcd/etcdutl.ts';
-import { untilServing } from '../../adapters/etcd/until-serving.ts';
+import { waitUntilEtcdServes } from '../../adapters/etcd/until-serving.ts';
 import { openWalAppender } from '../../adapters/etcd/wal-appender.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
@@ -65,7 +65,7 @@ export async function buildFromSurvivor(
 /** Runs etcd until it has applied its entire WAL to its database. */
 async function applyWal(etcd: PrivateEtcd, dataDirectory: string, signal: AbortSignal): Promise<void> {
   const use = (http: HttpClient, metricsUrl: string, scope: AbortSignal): Promise<string | undefined> =>
-    untilServing(http, systemClock, metricsUrl, scope);
+    waitUntilEtcdServes(http, systemClock, metricsUrl, scope);
   const why = await withPrivateEtcd(etcd, dataDirectory, use, signal);
   if (why !== undefined) {
     throw new SurvivorUnusableError(`failed to start etcd on the data of the surviving member: ${why}`);

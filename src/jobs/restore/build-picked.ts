@@ -1,16 +1,16 @@
 /** Builds the data directory for the backup or point in time that a restore selects. */
 
-import { ENDINGS, historyIdOf, MANIFEST_ENDING } from '../../catalog/backup-names.ts';
+import { BACKUP_EXTENSIONS, historyIdOf, MANIFEST_EXTENSION } from '../../catalog/backup-names.ts';
 import type { BackupManifest } from '../../catalog/manifest.ts';
 import { NoBackupError, readManifest } from '../../catalog/read-manifest.ts';
 import type { BackupPick } from '../../resources/restore/restore-order.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import { readChanges } from '../archive/read-changes.ts';
-import type { BuildDataDeps, DataWish } from './build-data.ts';
+import type { BuildDataDeps, BuildDataOptions } from './build-data.ts';
 import { buildData } from './build-data.ts';
 import { planSource } from './plan-source.ts';
 import type { Replay } from './replay-changes.ts';
-import { resolvePick } from './resolve-pick.ts';
+import { resolveBackupPath } from './resolve-pick.ts';
 
 type BuildSelectedDeps = BuildDataDeps & Pick<Replay, 'etcd' | 'batchBytes'>;
 
@@ -25,17 +25,21 @@ export type BuiltData = {
 const SNAPSHOT_ERRORS = ['BACKUP_UNFIT', 'BACKUP_DAMAGED', 'SNAPSHOT_UNUSABLE', 'STORE_OBJECT_MISSING'];
 
 /** Builds the data from a named backup, or from a restore point that the catalog resolves. */
-export async function buildPicked(
+export async function buildSelectedData(
   deps: BuildSelectedDeps,
   requested: BackupPick,
-  options: DataWish,
+  options: BuildDataOptions,
   workFolder: string,
   signal: AbortSignal,
 ): Promise<BuiltData> {
   const { store, etcd, batchBytes } = deps;
-  const pick = await resolvePick(store, requested, signal);
+  const pick = await resolveBackupPath(store, requested, signal);
   if (pick.kind === 'named') {
-    const manifest = await readManifest(store, `${pick.name.replace(ENDINGS, '')}${MANIFEST_ENDING}`, signal);
+    const manifest = await readManifest(
+      store,
+      `${pick.name.replace(BACKUP_EXTENSIONS, '')}${MANIFEST_EXTENSION}`,
+      signal,
+    );
     const history = historyIdOf(manifest.cluster);
     if (pick.history !== undefined && pick.history.toLowerCase() !== history) {
       throw new NoBackupError(

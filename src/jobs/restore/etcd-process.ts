@@ -75,7 +75,7 @@ export function startEtcd(
 /**
  * Returns a port that is currently free. etcd cannot be given port 0, because it does not reveal the port that it gets.
  */
-export async function freePort(): Promise<number> {
+export async function findFreePort(): Promise<number> {
   const server = createServer().listen(0, HOST);
   await once(server, 'listening');
   const address = server.address();

@@ -17,7 +17,10 @@ const WAIT_MS_MAX = 5 * 60_000;
 const POLL_MS = 200;
 
 /** Waits for the etcd container, and returns the paths of its binaries. @throws EtcdProgramsMissingError */
-export async function findEtcdPrograms(signal: AbortSignal, processes = '/proc'): Promise<EtcdBinaryPaths> {
+export async function findEtcdContainerBinaries(
+  signal: AbortSignal,
+  processes = '/proc',
+): Promise<EtcdBinaryPaths> {
   for (let waitedMs = 0; waitedMs < WAIT_MS_MAX && !signal.aborted; waitedMs += POLL_MS) {
     for (const pid of (await readdir(processes)).filter((name) => /^\d+$/.test(name))) {
       if (await isEtcdContainerProcess(join(processes, pid))) {

@@ -2,7 +2,7 @@
 
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import type { History } from '../../catalog/history.ts';
-import { describeHistory, isUsable, keyIdOf, mayOpen, newestRevisionOf } from '../../catalog/history.ts';
+import { describeHistory, isUsable, keyIdOf, mayDecrypt, newestRevisionOf } from '../../catalog/history.ts';
 import { locateTime } from '../../catalog/locate-time.ts';
 import { readCatalog } from '../../catalog/read-catalog.ts';
 import { NoBackupError } from '../../catalog/read-manifest.ts';
@@ -122,9 +122,9 @@ function latestRevision(history: History, schedule: string | undefined, keyIds: 
     return newestRevisionOf(history);
   }
   const snapshots = history.snapshots.filter(
-    (each) => each.schedule === schedule || (isUsable(each) && mayOpen(keyIds, keyIdOf(each))),
+    (each) => each.schedule === schedule || (isUsable(each) && mayDecrypt(keyIds, keyIdOf(each))),
   );
   const ownKeys = snapshots.filter(isUsable).flatMap((each) => keyIdOf(each) ?? []);
-  const segments = history.segments.filter(({ keyId }) => mayOpen([...keyIds, ...ownKeys], keyId));
+  const segments = history.segments.filter(({ keyId }) => mayDecrypt([...keyIds, ...ownKeys], keyId));
   return newestRevisionOf({ snapshots, segments }) || newestRevisionOf(history);
 }

@@ -8,15 +8,15 @@ import { fetchData } from '../../adapters/transfer/fetch-data.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { startRevisionOf } from '../../model/revision-bump.ts';
-import { type BackupPick, type RestoreOrder, WORK_PATH } from '../../resources/restore/restore-order.ts';
+import { type BackupPick, type RestoreJobConfig, WORK_PATH } from '../../resources/restore/restore-order.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
-import { openOrderedStore } from '../job/open-ordered-store.ts';
-import type { DataWish } from './build-data.ts';
+import { openJobStore } from '../job/open-ordered-store.ts';
+import type { BuildDataOptions } from './build-data.ts';
 import { buildFromSurvivor } from './build-from-survivor.ts';
 import type { BuiltData } from './build-picked.ts';
-import { buildPicked } from './build-picked.ts';
-import { findEtcdPrograms } from './etcd-programs.ts';
-import { loneEtcd, spawnedEtcd } from './spawn-private-etcd.ts';
+import { buildSelectedData } from './build-picked.ts';
+import { findEtcdContainerBinaries } from './etcd-programs.ts';
+import { createSurvivorEtcd, createPrivateEtcd } from './spawn-private-etcd.ts';
 
 export type PreparedCopy = {
   /** Undefined if the source is a surviving member. */
@@ -30,7 +30,7 @@ export type PreparedCopy = {
 };
 
 export async function prepareCopy(
-  config: RestoreOrder,
+  config: RestoreJobConfig,
   token: string,
   identity: TlsMaterial | undefined,
   signal: AbortSignal,
@@ -43,7 +43,7 @@ export async function prepareCopy(
   const dataDirectory = join(WORK_PATH, 'data');
   // A restarted container may have left files.
   await rm(dataDirectory, { recursive: true, force: true });
-  const binaries = await findEtcdPrograms(signal);
+  const binaries = await findEtcdContainerBinaries(signal);
   const data = { ...target, token, version, dataDirectory };
   const built =
     config.pick.kind === 'survivor'
@@ -58,27 +58,27 @@ export async function prepareCopy(
   return { manifest: built.manifest, revision, startRevision, clusterId, dataDirectory };
 }
 
-type Binaries = Awaited<ReturnType<typeof findEtcdPrograms>>;
-type SurvivorPick = Exclude<RestoreOrder['pick'], BackupPick>;
+type Binaries = Awaited<ReturnType<typeof findEtcdContainerBinaries>>;
+type SurvivorPick = Exclude<RestoreJobConfig['pick'], BackupPick>;
 
 async function prepareFromBackup(
   { etcd, etcdutl }: Binaries,
-  config: RestoreOrder & { readonly pick: BackupPick },
-  data: DataWish,
+  config: RestoreJobConfig & { readonly pick: BackupPick },
+  data: BuildDataOptions,
   signal: AbortSignal,
 ): Promise<BuiltData> {
   if (config.store === null) {
     throw new Error('the job config from the operator does not specify a backup store');
   }
-  await using opened = await openOrderedStore({ ...config, store: config.store });
-  const deps = { ...opened, etcdutl, hasher: hasherOf(etcdutl, data.version), etcd: spawnedEtcd(etcd) };
-  return await buildPicked(deps, config.pick, data, join(WORK_PATH, 'fetched'), signal);
+  await using opened = await openJobStore({ ...config, store: config.store });
+  const deps = { ...opened, etcdutl, hasher: hasherOf(etcdutl, data.version), etcd: createPrivateEtcd(etcd) };
+  return await buildSelectedData(deps, config.pick, data, join(WORK_PATH, 'fetched'), signal);
 }
 
 function prepareFromSurvivor(
   { etcd, etcdutl }: Binaries,
   { url, maxLearners }: SurvivorPick,
-  { version, ...data }: DataWish,
+  { version, ...data }: BuildDataOptions,
   identity: TlsMaterial | undefined,
   signal: AbortSignal,
 ): Promise<bigint> {
@@ -86,6 +86,6 @@ function prepareFromSurvivor(
     // Skip the free space check: the volume is as large as a member's volume, and a write fails if it is too small.
     await fetchData({ url }, folder, { identity, checkFreeSpace: async () => undefined }, signal);
   };
-  const deps = { etcdutl, etcd: loneEtcd(etcd, { ...version, maxLearners }) };
+  const deps = { etcdutl, etcd: createSurvivorEtcd(etcd, { ...version, maxLearners }) };
   return buildFromSurvivor(deps, copyData, data, join(WORK_PATH, 'fetched'), signal);
 }

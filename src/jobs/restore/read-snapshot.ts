@@ -4,13 +4,13 @@ import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import type { BackupManifest } from '../../catalog/manifest.ts';
 import { BackupDamagedError } from '../../catalog/read-manifest.ts';
 import { BackupKeyError } from '../../catalog/routes.ts';
-import type { ByteStream, StreamFacts } from '../../runtime/byte-stream.ts';
+import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { decompressed, isDecompressionError } from '../format/compression.ts';
-import { DecryptionError, decrypted } from '../format/encryption.ts';
+import { decompressStream, isDecompressionError } from '../format/compression.ts';
+import { DecryptionError, decryptStream } from '../format/encryption.ts';
 import type { BackupKey } from '../format/key.ts';
 import { keysOf } from '../format/key.ts';
-import { measured } from '../format/measured.ts';
+import { measureStream } from '../format/measured.ts';
 
 /**
  * Returns the snapshot as etcd sent it. Do not use any of the data before the stream has ended, because a mismatch is
@@ -32,8 +32,8 @@ export async function readSnapshot(
     );
   }
   const sealed = verifyStream(await store.read(stored.name, signal), stored, stored.name);
-  const packed = encryption === null || key === undefined ? sealed : decrypted(sealed, key.bytes);
-  const plain = compression === 'zstd' ? decompressed(packed) : packed;
+  const packed = encryption === null || key === undefined ? sealed : decryptStream(sealed, key.bytes);
+  const plain = compression === 'zstd' ? decompressStream(packed) : packed;
   const verified = verifyStream(plain, snapshot, `the snapshot in ${stored.name}`);
   return mapDamageErrors(verified, stored.name);
 }
@@ -54,11 +54,11 @@ async function* mapDamageErrors(
 
 async function* verifyStream(
   bytes: ByteStream,
-  expected: StreamFacts,
+  expected: StreamDigest,
   what: string,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const actual = Promise.withResolvers<StreamFacts>();
-  yield* measured(bytes, actual.resolve);
+  const actual = Promise.withResolvers<StreamDigest>();
+  yield* measureStream(bytes, actual.resolve);
   const { bytes: count, sha256 } = await actual.promise;
   if (count !== expected.bytes || sha256 !== expected.sha256) {
     const problem =

@@ -5,7 +5,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { restoreSnapshot, revisionIn } from '../../adapters/etcd/etcdutl.ts';
-import { isAlarmed, untilApplied } from '../../adapters/etcd/until-applied.ts';
+import { hasActiveAlarm, waitUntilApplied } from '../../adapters/etcd/until-applied.ts';
 import { openWalAppender } from '../../adapters/etcd/wal-appender.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
@@ -90,7 +90,7 @@ export async function replayChanges(
 }
 
 async function rejectIfAlarmed(http: HttpClient, metricsUrl: string, signal: AbortSignal): Promise<void> {
-  if (await isAlarmed(http, metricsUrl, signal)) {
+  if (await hasActiveAlarm(http, metricsUrl, signal)) {
     throw new BackupUnfitError(
       'the backup was taken while an alarm, such as NOSPACE, made etcd reject writes, so etcd would also reject the replayed changes; choose a point in time before that backup or after the next backup',
     );
@@ -157,7 +157,7 @@ function runUntilRevision(
   check: (http: HttpClient, metricsUrl: string, reached: bigint) => Promise<void> = async () => {},
 ): Promise<bigint> {
   const use = async (http: HttpClient, metricsUrl: string, scope: AbortSignal): Promise<bigint> => {
-    const reached = await untilApplied(http, systemClock, metricsUrl, revision, scope);
+    const reached = await waitUntilApplied(http, systemClock, metricsUrl, revision, scope);
     await check(http, metricsUrl, reached);
     return reached;
   };

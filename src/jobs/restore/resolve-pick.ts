@@ -4,12 +4,12 @@
  */
 
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
-import { ENDINGS, readSnapshotName } from '../../catalog/backup-names.ts';
+import { BACKUP_EXTENSIONS, readSnapshotName } from '../../catalog/backup-names.ts';
 import { NoBackupError } from '../../catalog/read-manifest.ts';
 import type { BackupPick } from '../../resources/restore/restore-order.ts';
 
 /** Returns `pick` with a path relative to the store. A directory selects the newest backup in that directory. */
-export async function resolvePick(
+export async function resolveBackupPath(
   store: BackupStore,
   pick: BackupPick,
   signal: AbortSignal,
@@ -18,7 +18,7 @@ export async function resolvePick(
     return { ...pick, folder: asFolder(relativePath(store, pick.folder)) };
   }
   const name = relativePath(store, pick.name);
-  return !ENDINGS.test(name) && (await holdsBackups(store, asFolder(name), signal))
+  return !BACKUP_EXTENSIONS.test(name) && (await holdsBackups(store, asFolder(name), signal))
     ? {
         kind: 'newest',
         folder: asFolder(name),

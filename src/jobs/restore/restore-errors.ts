@@ -1,6 +1,6 @@
 /** Builds the report for a failed restore. If a retry cannot fix the error, the report names the field to change. */
 import type { RestoreJobReport } from '../../api/types/etcd-restore.ts';
-import type { RestoreOrder } from '../../resources/restore/restore-order.ts';
+import type { RestoreJobConfig } from '../../resources/restore/restore-order.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import { isPermanent, problemOf } from '../job/job-errors.ts';
 
@@ -29,7 +29,7 @@ const FIELDS: Readonly<Record<string, string>> = {
 
 export function errorReportOf(
   error: unknown,
-  { replaces }: Pick<RestoreOrder, 'replaces'>,
+  { replaces }: Pick<RestoreJobConfig, 'replaces'>,
 ): RestoreJobReport {
   const report = { ...problemOf(error), isError: true };
   const field = FIELDS[errorCode(error) ?? ''];

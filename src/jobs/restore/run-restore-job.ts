@@ -15,19 +15,19 @@ import { API_ACCESS_PATH, TLS_PATH } from '../../resources/paths.ts';
 import {
   POD_ADDRESS_VARIABLE,
   POD_UID_VARIABLE,
-  parseRestoreOrder,
-  RESTORE_ORDER_VARIABLE,
+  parseRestoreJobConfig,
+  RESTORE_CONFIG_VARIABLE,
   RESTORE_PORT,
-  type RestoreOrder,
+  type RestoreJobConfig,
 } from '../../resources/restore/restore-order.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { Environment } from '../job/job-status.ts';
-import { readIdentity } from '../job/read-identity.ts';
+import { readAgentTlsIdentity } from '../job/read-identity.ts';
 import { StatusWriter } from '../job/status-writer.ts';
 import { type PreparedCopy, prepareCopy } from './prepare-copy.ts';
 import { errorReportOf } from './restore-errors.ts';
-import { whatIsLost } from './what-is-lost.ts';
+import { describeDataLoss } from './what-is-lost.ts';
 
 /**
  * Runs the Job, and never resolves: the operator deletes the Job when the data is no longer needed. An evicted Pod must
@@ -38,7 +38,7 @@ export async function runRestoreJob(
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  const config = parseRestoreOrder(environment[RESTORE_ORDER_VARIABLE] ?? '');
+  const config = parseRestoreJobConfig(environment[RESTORE_CONFIG_VARIABLE] ?? '');
   const { generation: _unused, ...object } = config.restore;
   const podUID = environment[POD_UID_VARIABLE] ?? '';
   const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
@@ -51,7 +51,7 @@ export async function runRestoreJob(
   };
   try {
     await status.writeResult({ job: downloading }, signal);
-    const identity = config.isSecure ? await readIdentity(`${TLS_PATH}/agent`) : undefined;
+    const identity = config.isSecure ? await readAgentTlsIdentity(`${TLS_PATH}/agent`) : undefined;
     // Each Pod produces a different cluster ID, so the ID shows which Pod's data the seed downloaded.
     const copy = await prepareCopy(config, `${config.target.token}-${podUID}`, identity, signal);
     const served = await serveData(copy.dataDirectory, { host: '0.0.0.0', port: RESTORE_PORT, identity });
@@ -83,7 +83,7 @@ export async function runRestoreJob(
 }
 
 async function summaryOf(
-  { pick, replaces, restore }: RestoreOrder,
+  { pick, replaces, restore }: RestoreJobConfig,
   { manifest, revision }: PreparedCopy,
   signal: AbortSignal,
 ): Promise<string> {
@@ -100,5 +100,5 @@ async function summaryOf(
     backup: { namespace: restore.namespace },
     members: replaces.members,
   };
-  return `${ready} ${await whatIsLost(address, manifest, BigInt(revision), signal)}`;
+  return `${ready} ${await describeDataLoss(address, manifest, BigInt(revision), signal)}`;
 }

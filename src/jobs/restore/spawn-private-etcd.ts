@@ -1,10 +1,10 @@
-import { freePort, HOST, startEtcd } from './etcd-process.ts';
+import { findFreePort, HOST, startEtcd } from './etcd-process.ts';
 import type { PrivateEtcd } from './private-etcd.ts';
 
 const UNREACHABLE_PROXY = `http://${HOST}:1`;
 
 /** Returns a private etcd that runs the binary `program` as a child process. */
-export function spawnedEtcd(program: string): PrivateEtcd {
+export function createPrivateEtcd(program: string): PrivateEtcd {
   return createChildEtcd(program, {}, {});
 }
 
@@ -14,7 +14,7 @@ export function spawnedEtcd(program: string): PrivateEtcd {
  * that, etcd dials through `proxy`, an address on which nothing listens. Loopback addresses bypass the proxy, so for a
  * local cluster the caller must first stop the other members.
  */
-export function loneEtcd(
+export function createSurvivorEtcd(
   program: string,
   { minor, maxLearners }: { readonly minor: number; readonly maxLearners: number },
   proxy: string = UNREACHABLE_PROXY,
@@ -39,7 +39,7 @@ function createChildEtcd(
   return {
     run: async (dataDirectory, signal) => {
       signal.throwIfAborted();
-      const metricsUrl = `http://${HOST}:${await freePort()}`;
+      const metricsUrl = `http://${HOST}:${await findFreePort()}`;
       const flags = {
         'listen-metrics-urls': metricsUrl,
         // Use Unix sockets in the data directory, because no other process needs to connect.

@@ -1,13 +1,13 @@
 import type { BackupManifest } from '../../catalog/manifest.ts';
 import { findMember } from '../backup/find-member.ts';
-import { type ClusterPlace, openCluster } from '../job/open-cluster.ts';
+import { type ClusterAddress, openCluster } from '../job/open-cluster.ts';
 
 /**
  * Returns a sentence that describes the data that the cluster loses if it is restored to `revision`. An unreachable
  * cluster is not an error, because the outage might be the reason for the restore.
  */
-export async function whatIsLost(
-  address: ClusterPlace,
+export async function describeDataLoss(
+  address: ClusterAddress,
   manifest: BackupManifest,
   revision: bigint,
   signal: AbortSignal,

@@ -4,7 +4,7 @@
  */
 
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
-import { MANIFEST_ENDING } from '../../catalog/backup-names.ts';
+import { MANIFEST_EXTENSION } from '../../catalog/backup-names.ts';
 import type { StoredSnapshot } from '../../catalog/history.ts';
 import type { ManifestCache } from '../../catalog/read-catalog.ts';
 import { readCatalog } from '../../catalog/read-catalog.ts';
@@ -13,7 +13,7 @@ import type { RetentionPolicy } from './expired-backups.ts';
 import type { RetentionOwner } from './plan-retention.ts';
 import { expiredSnapshots, leftoversOf, obsoleteSegments } from './plan-retention.ts';
 
-export type Pruned = {
+export type PruneResult = {
   /** The stems of deleted snapshots, and the names of other deleted objects. */
   readonly removed: readonly string[];
   /** Why expired objects remain, such as an object lock. */
@@ -32,7 +32,7 @@ export async function pruneBackups(
   nowMs: number,
   signal: AbortSignal,
   cache?: ManifestCache,
-): Promise<Pruned> {
+): Promise<PruneResult> {
   const removed: string[] = [];
   let refused: string | undefined;
   // A locked object does not prevent the deletion of other objects.
@@ -57,7 +57,7 @@ export async function pruneBackups(
     for (const snapshot of expiredSnapshots(catalog, owner, policy, nowMs)) {
       // Delete the manifest first. If the data remains, a later run removes it as a leftover.
       if (
-        await remove(snapshot.stem, [`${snapshot.stem}${MANIFEST_ENDING}`, snapshot.manifest.stored.name])
+        await remove(snapshot.stem, [`${snapshot.stem}${MANIFEST_EXTENSION}`, snapshot.manifest.stored.name])
       ) {
         deleted.add(snapshot);
       }

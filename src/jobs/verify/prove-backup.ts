@@ -5,8 +5,8 @@ import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../adapters/etcd/etcd3-maintenance-api.ts';
 import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
-import { untilApplied } from '../../adapters/etcd/until-applied.ts';
-import { untilServing } from '../../adapters/etcd/until-serving.ts';
+import { waitUntilApplied } from '../../adapters/etcd/until-applied.ts';
+import { waitUntilEtcdServes } from '../../adapters/etcd/until-serving.ts';
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import type { BackupManifest } from '../../catalog/manifest.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
@@ -15,9 +15,9 @@ import type { Clock } from '../../runtime/clock.ts';
 import { createHttpClient } from '../../runtime/http-client.ts';
 import type { BackupKey } from '../format/key.ts';
 import type { BuiltData } from '../restore/build-picked.ts';
-import { buildPicked } from '../restore/build-picked.ts';
-import { freePort, HOST, startEtcd } from '../restore/etcd-process.ts';
-import { spawnedEtcd } from '../restore/spawn-private-etcd.ts';
+import { buildSelectedData } from '../restore/build-picked.ts';
+import { findFreePort, HOST, startEtcd } from '../restore/etcd-process.ts';
+import { createPrivateEtcd } from '../restore/spawn-private-etcd.ts';
 
 /** The restored etcd does not serve requests, or its keys differ from the keys that the cluster had. */
 class RestoreTestFailedError extends Error {
@@ -35,7 +35,7 @@ type VerifyBackupDeps = {
  * Builds the data as a restore does, for the cluster's etcd version, and verifies the result.
  * @throws RestoreTestFailedError, and the errors of a restore
  */
-export async function proveBackup(
+export async function verifyBackup(
   { store, key, programs, clock }: VerifyBackupDeps,
   pick: BackupPick,
   etcdVersion: string,
@@ -46,13 +46,13 @@ export async function proveBackup(
   if (version === undefined) {
     throw new RestoreTestFailedError(`"${etcdVersion}" is not an etcd version`);
   }
-  const [client, peer] = [await freePort(), await freePort()];
+  const [client, peer] = [await findFreePort(), await findFreePort()];
   const [clientUrl, peerUrl] = [`http://${HOST}:${client}`, `http://${HOST}:${peer}`];
   const dataDirectory = join(workFolder, 'data');
   const options = { version, dataDirectory, memberName: 'm0', peerUrl, token: 'drill', bumpsRevision: false };
   const hasher = hasherOf(programs.etcdutl, version);
-  const deps = { store, key, etcdutl: programs.etcdutl, hasher, etcd: spawnedEtcd(programs.etcd) };
-  const built = await buildPicked(deps, pick, options, join(workFolder, 'fetched'), signal);
+  const deps = { store, key, etcdutl: programs.etcdutl, hasher, etcd: createPrivateEtcd(programs.etcd) };
+  const built = await buildSelectedData(deps, pick, options, join(workFolder, 'fetched'), signal);
   const flags = {
     'listen-client-urls': clientUrl,
     'advertise-client-urls': clientUrl,
@@ -62,13 +62,13 @@ export async function proveBackup(
   const clients = createEtcd3Clients();
   const http = createHttpClient();
   try {
-    const why = await Promise.race([untilServing(http, clock, clientUrl, signal), etcd.failed]);
+    const why = await Promise.race([waitUntilEtcdServes(http, clock, clientUrl, signal), etcd.failed]);
     if (why !== undefined) {
       throw new RestoreTestFailedError(`failed to start etcd on the restored data: ${why}`);
     }
     await compareHash(createEtcd3MaintenanceApi(clients), clientUrl, built.manifest, signal);
     // The metrics are served even if the data requires authentication.
-    await untilApplied(http, clock, clientUrl, built.revision, signal);
+    await waitUntilApplied(http, clock, clientUrl, built.revision, signal);
     return built;
   } finally {
     clients.close();

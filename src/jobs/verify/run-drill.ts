@@ -7,8 +7,12 @@ import { transitionTime } from '../../api/transition-time.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import type { Problem } from '../../model/problem.ts';
-import type { BackupOrder } from '../../resources/backup/backup-order.ts';
-import { ORDER_VARIABLE, parseBackupOrder, STATUS_OWNERS } from '../../resources/backup/backup-order.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-order.ts';
+import {
+  BACKUP_CONFIG_VARIABLE,
+  parseBackupJobConfig,
+  STATUS_OWNERS,
+} from '../../resources/backup/backup-order.ts';
 import { schedulePickOf, WORK_PATH } from '../../resources/restore/restore-order.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { errorCode } from '../../runtime/error-text.ts';
@@ -17,15 +21,19 @@ import { timestampOf } from '../../runtime/timestamp.ts';
 import { problemOf } from '../job/job-errors.ts';
 import type { Environment } from '../job/job-status.ts';
 import { openJobStatus } from '../job/job-status.ts';
-import { openOrderedStore } from '../job/open-ordered-store.ts';
+import { openJobStore } from '../job/open-ordered-store.ts';
 import { readBackupStatus } from '../job/read-backup-status.ts';
-import { folderOfOrder } from '../job/report-catalog.ts';
-import { findEtcdPrograms } from '../restore/etcd-programs.ts';
-import { proveBackup } from './prove-backup.ts';
+import { backupFolderOf } from '../job/report-catalog.ts';
+import { findEtcdContainerBinaries } from '../restore/etcd-programs.ts';
+import { verifyBackup } from './prove-backup.ts';
 
 /** Runs the Job. On failure, reports the error in the status and then rejects. */
-export async function runDrill(environment: Environment, logger: Logger, signal: AbortSignal): Promise<void> {
-  const config = parseBackupOrder(environment[ORDER_VARIABLE] ?? '');
+export async function runRestoreTest(
+  environment: Environment,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const config = parseBackupJobConfig(environment[BACKUP_CONFIG_VARIABLE] ?? '');
   await using status = openJobStatus(environment, logger);
   const before = await readBackupStatus(status.api, config.backup, signal);
   const report = (
@@ -61,18 +69,18 @@ export async function runDrill(environment: Environment, logger: Logger, signal:
 }
 
 async function testRestore(
-  config: BackupOrder,
+  config: BackupJobConfig,
   status: EtcdBackupStatus,
   signal: AbortSignal,
 ): Promise<string> {
-  await using opened = await openOrderedStore(config);
-  const programs = await findEtcdPrograms(signal);
+  await using opened = await openJobStore(config);
+  const programs = await findEtcdContainerBinaries(signal);
   const pick = {
-    ...schedulePickOf(folderOfOrder(config), config.backup.name, status),
+    ...schedulePickOf(backupFolderOf(config), config.backup.name, status),
     clusterUid: config.cluster.uid,
   };
   const deps = { ...opened, programs, clock: systemClock };
-  const { manifest, revision } = await proveBackup(deps, pick, config.cluster.version, WORK_PATH, signal);
+  const { manifest, revision } = await verifyBackup(deps, pick, config.cluster.version, WORK_PATH, signal);
   const replayed = revision - BigInt(manifest.etcd.revision);
   const changes = replayed === 0n ? '' : `, and ${replayed} later revisions were replayed`;
   return `The backup of ${manifest.takenAt} was restored into a separate etcd${changes}. That etcd served revision ${revision}.`;

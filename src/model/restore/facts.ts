@@ -1,7 +1,7 @@
 /** The input and the output of the restore state machine. The operator and the playground both provide these facts. */
-import type { DataReturn } from '../data-return.ts';
+import type { RollbackRecord } from '../data-return.ts';
 import type { FormationRecord } from '../formation-record.ts';
-import type { HoldNote } from '../hold-note.ts';
+import type { FenceRecord } from '../hold-note.ts';
 import type { EtcdId } from '../member.ts';
 import type { Problem } from '../problem.ts';
 import type { FinishedRestore, PreparedData, RestoreRecord, Transaction } from '../restore-record.ts';
@@ -37,8 +37,8 @@ export type StoredState = {
   /** Undefined if no restore has run since the upgrade from format 1. */
   readonly restores: RestoreRecord | undefined;
   readonly source: RestoreSource | undefined;
-  readonly dataReturn: DataReturn | undefined;
-  readonly hold: HoldNote | undefined;
+  readonly dataReturn: RollbackRecord | undefined;
+  readonly hold: FenceRecord | undefined;
 };
 
 export type MemberFacts = {
@@ -107,7 +107,7 @@ export type StateChange = {
   readonly restores: RestoreRecord;
   readonly formation?: FormationRecord;
   readonly source?: RestoreSource;
-  readonly dataReturn?: DataReturn;
+  readonly dataReturn?: RollbackRecord;
 };
 
 /** The one action to take next. The caller then gathers the facts again. */

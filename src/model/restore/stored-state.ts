@@ -1,7 +1,7 @@
 /** Converts between the data of the formation ConfigMap and the state machine's view of it. */
-import { formatDataReturn, parseDataReturn, RETURN_KEY } from '../data-return.ts';
+import { formatRollbackRecord, parseRollbackRecord, RETURN_KEY } from '../data-return.ts';
 import { formatFormationRecord, parseFormationRecord } from '../formation-record.ts';
-import { formatHoldNote, HOLD_KEY, type HoldNote, parseHoldNote } from '../hold-note.ts';
+import { formatFenceRecord, HOLD_KEY, type FenceRecord, parseFenceRecord } from '../hold-note.ts';
 import {
   formatRestoreRecord,
   parseRestoreRecord,
@@ -29,8 +29,8 @@ export function readStoredState(data: ConfigMapData): StoredState | Invalid {
     formation,
     restores,
     source: validOrAbsent(parseRestoreSource(data[RESTORE_KEY] ?? '')),
-    dataReturn: validOrAbsent(parseDataReturn(data[RETURN_KEY] ?? '')),
-    hold: validOrAbsent(parseHoldNote(data[HOLD_KEY] ?? '')),
+    dataReturn: validOrAbsent(parseRollbackRecord(data[RETURN_KEY] ?? '')),
+    hold: validOrAbsent(parseFenceRecord(data[HOLD_KEY] ?? '')),
   };
 }
 
@@ -44,13 +44,13 @@ export function applyStateChange(data: ConfigMapData, change: StateChange): Conf
     [RESTORES_KEY]: formatRestoreRecord(restores),
     ...(formation === undefined ? {} : { record: formatFormationRecord(formation, data['record']) }),
     ...(source === undefined ? {} : { [RESTORE_KEY]: formatRestoreSource(source) }),
-    ...(dataReturn === undefined ? {} : { [RETURN_KEY]: formatDataReturn(dataReturn) }),
-    ...(hold === undefined ? {} : { [HOLD_KEY]: formatHoldNote(hold) }),
+    ...(dataReturn === undefined ? {} : { [RETURN_KEY]: formatRollbackRecord(dataReturn) }),
+    ...(hold === undefined ? {} : { [HOLD_KEY]: formatFenceRecord(hold) }),
   };
 }
 
 /** Members are fenced for exactly as long as a recovery is running and has not reached its cutover. */
-function holdOf(active: Transaction | undefined): HoldNote | undefined {
+function holdOf(active: Transaction | undefined): FenceRecord | undefined {
   return active?.fenced === undefined || active.from === undefined || active.cutover !== undefined
     ? undefined
     : { generation: active.from.generation, by: active.uid, members: active.fenced };

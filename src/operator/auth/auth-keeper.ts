@@ -1,13 +1,18 @@
 /** Reconciles etcd's authentication, users and roles with the spec of each cluster. */
 import type { AuthApi } from '../../adapters/etcd/auth-api.ts';
-import type { RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { RecordClient } from '../../adapters/kube/object-api.ts';
 import type { AuthChange } from '../../model/etcd-auth.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { SecretsError, type SecretsFailure } from '../objects/cluster-secrets.ts';
-import { AuthMemory } from './auth-memory.ts';
-import { type PasswordProblem, type Passwords, type PasswordsOf, readPasswords } from './read-passwords.ts';
-import { type AuthVisit, type VisitEnd, visitAuth } from './visit-auth.ts';
+import { AuthCache } from './auth-memory.ts';
+import {
+  type PasswordProblem,
+  type Passwords,
+  type PasswordRequest,
+  readPasswords,
+} from './read-passwords.ts';
+import { type AuthSyncOptions, type AuthSyncOutcome, syncAuth } from './visit-auth.ts';
 
 /** A member that the operator can send authentication requests to. */
 export type AuthMember = {
@@ -18,20 +23,20 @@ export type AuthMember = {
 };
 
 /** Connects to the etcd of one cluster. It is injected because the client library is large. */
-export type OpenAuthDoor = (
+export type OpenAuthClient = (
   members: readonly AuthMember[],
   identity: TlsMaterial,
 ) => Promise<{ readonly api: AuthApi; readonly close: () => void }>;
 
 type AuthReconcilerDeps = {
-  readonly secrets: RecordKeeper;
-  readonly open: OpenAuthDoor;
+  readonly secrets: RecordClient;
+  readonly open: OpenAuthClient;
   /** Wall clock. */
   readonly nowMs: () => number;
 };
 
-export type AuthOf = Omit<PasswordsOf, 'auth'> &
-  Pick<AuthVisit, 'auth' | 'mayEnable'> & {
+export type AuthReconcileRequest = Omit<PasswordRequest, 'auth'> &
+  Pick<AuthSyncOptions, 'auth' | 'mayEnable'> & {
     /** `namespace/name`. */
     readonly key: string;
     readonly clusterId: string;
@@ -42,16 +47,16 @@ export type AuthOf = Omit<PasswordsOf, 'auth'> &
   };
 
 /** The outcome of a reconcile. For `on`, `problems` lists the passwords that could not be read. */
-export type AuthEnd =
-  | Exclude<VisitEnd, { kind: 'on' | 'unanswered' }>
-  | (Extract<VisitEnd, { kind: 'on' }> & { readonly problems: readonly PasswordProblem[] })
+export type AuthOutcome =
+  | Exclude<AuthSyncOutcome, { kind: 'on' | 'unanswered' }>
+  | (Extract<AuthSyncOutcome, { kind: 'on' }> & { readonly problems: readonly PasswordProblem[] })
   /** The reconcile failed, but has not been failing for long enough to be reported. */
   | { readonly kind: 'unknown' }
   | { readonly kind: 'delayed'; readonly why: string }
   | Extract<SecretsFailure, { kind: 'forbidden' | 'name-taken' }>;
 
-export type AuthKept = {
-  readonly outcome: AuthEnd;
+export type AuthReconcileResult = {
+  readonly outcome: AuthOutcome;
   /** The changes that this reconcile applied. */
   readonly changes: readonly AuthChange[];
   readonly againAtMs: number;
@@ -69,15 +74,15 @@ const FAILURE_GRACE_MS = 30_000;
 const NO_PASSWORDS: Passwords = { byUser: new Map(), problems: [] };
 
 type ClusterState = {
-  readonly cache: AuthMemory;
+  readonly cache: AuthCache;
   /** The last result, which is reused for the same request until `againAtMs`. */
   lastResult:
-    | { readonly requestKey: string; readonly outcome: AuthEnd; readonly againAtMs: number }
+    | { readonly requestKey: string; readonly outcome: AuthOutcome; readonly againAtMs: number }
     | undefined;
   failingSinceMs: number | undefined;
 };
 
-export class AuthKeeper {
+export class AuthReconciler {
   readonly #deps: AuthReconcilerDeps;
   readonly #states = new Map<string, ClusterState>();
 
@@ -89,7 +94,7 @@ export class AuthKeeper {
    * Makes the users, roles and authentication of one cluster match the spec, using a limited number of calls. Never
    * throws. Once everything matches, etcd is checked again after a minute, or when the request changes.
    */
-  async reconcile(cluster: AuthOf, signal: AbortSignal): Promise<AuthKept> {
+  async reconcile(cluster: AuthReconcileRequest, signal: AbortSignal): Promise<AuthReconcileResult> {
     const state = this.#stateOf(cluster);
     const { lastResult } = state;
     const requestKey = JSON.stringify([cluster.auth ?? null, cluster.mayEnable]);
@@ -114,22 +119,22 @@ export class AuthKeeper {
     this.#states.delete(key);
   }
 
-  #stateOf({ key, clusterId }: AuthOf): ClusterState {
+  #stateOf({ key, clusterId }: AuthReconcileRequest): ClusterState {
     const known = this.#states.get(key);
     if (known?.cache.clusterId === clusterId) {
       return known;
     }
-    const fresh = { cache: new AuthMemory(clusterId), lastResult: undefined, failingSinceMs: undefined };
+    const fresh = { cache: new AuthCache(clusterId), lastResult: undefined, failingSinceMs: undefined };
     this.#states.set(key, fresh);
     return fresh;
   }
 
   async #tryReconcile(
-    cluster: AuthOf,
-    cache: AuthMemory,
+    cluster: AuthReconcileRequest,
+    cache: AuthCache,
     changes: AuthChange[],
     signal: AbortSignal,
-  ): Promise<AuthEnd> {
+  ): Promise<AuthOutcome> {
     try {
       return await this.#reconcileOnce(cluster, cache, changes, signal);
     } catch (error) {
@@ -140,11 +145,11 @@ export class AuthKeeper {
   }
 
   async #reconcileOnce(
-    cluster: AuthOf,
-    cache: AuthMemory,
+    cluster: AuthReconcileRequest,
+    cache: AuthCache,
     changes: AuthChange[],
     signal: AbortSignal,
-  ): Promise<AuthEnd> {
+  ): Promise<AuthOutcome> {
     const { auth, members, mayEnable } = cluster;
     const passwords =
       auth === undefined
@@ -155,14 +160,14 @@ export class AuthKeeper {
       const clientUrls = members.map(({ clientUrl }) => clientUrl);
       const onChange = (change: AuthChange): void => void changes.push(change);
       const options = { api: client.api, clientUrls, auth, passwords, mayEnable, cache, onChange };
-      return authOutcomeOf(await visitAuth(options, signal), passwords);
+      return authOutcomeOf(await syncAuth(options, signal), passwords);
     } finally {
       client.close();
     }
   }
 
   /** Hides a failure until it has lasted for `FAILURE_GRACE_MS`. */
-  #applyGracePeriod(state: ClusterState, outcome: AuthEnd): AuthEnd {
+  #applyGracePeriod(state: ClusterState, outcome: AuthOutcome): AuthOutcome {
     if (outcome.kind !== 'delayed') {
       state.failingSinceMs = undefined;
       return outcome;
@@ -173,7 +178,7 @@ export class AuthKeeper {
   }
 }
 
-const REQUEUE_MS: Readonly<Record<AuthEnd['kind'], number>> = {
+const REQUEUE_MS: Readonly<Record<AuthOutcome['kind'], number>> = {
   on: POLL_MS,
   off: POLL_MS,
   forbidden: POLL_MS,
@@ -184,7 +189,7 @@ const REQUEUE_MS: Readonly<Record<AuthEnd['kind'], number>> = {
   unfinished: 0,
 };
 
-function authOutcomeOf(outcome: VisitEnd, { problems }: Passwords): AuthEnd {
+function authOutcomeOf(outcome: AuthSyncOutcome, { problems }: Passwords): AuthOutcome {
   switch (outcome.kind) {
     case 'on':
       return { ...outcome, problems };

@@ -3,7 +3,7 @@ import type { AuthChange } from '../../model/etcd-auth.ts';
 import { KnownCredentials } from './known-credentials.ts';
 
 /** Caches what is known about one cluster's users and roles. If the cache is lost, they are read from etcd again. */
-export class AuthMemory {
+export class AuthCache {
   /** The ID of the etcd cluster that this cache belongs to. */
   readonly clusterId: string;
   readonly known = new KnownCredentials();

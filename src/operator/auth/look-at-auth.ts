@@ -3,14 +3,14 @@ import type { Answer } from '../../adapters/etcd/member-api.ts';
 import type { KnownCredentials } from './known-credentials.ts';
 import type { CredentialsVerdict, ObservedAuth, ObservedUser } from './plan-auth.ts';
 import { newPassword } from './read-passwords.ts';
-import type { WantedAuth, WantedUser } from './wanted-auth.ts';
+import type { DesiredAuth, DesiredUser } from './wanted-auth.ts';
 
 /** The member to query, the desired state to compare with, and the credentials that are already verified. */
 type ObserveAuthOptions = {
   readonly api: AuthApi;
   readonly clientUrl: string;
   readonly enabled: boolean;
-  readonly desired: WantedAuth;
+  readonly desired: DesiredAuth;
   readonly passwords: ReadonlyMap<string, string>;
   /** Credentials that match are added to this cache. */
   readonly known: KnownCredentials;
@@ -20,7 +20,7 @@ type ObserveAuthOptions = {
  * Reads etcd's users and roles and compares them with the desired ones. This takes two calls, plus one for each
  * declared role and user, plus one for each user whose credentials are not verified yet.
  */
-export async function lookAtAuth(
+export async function observeAuth(
   options: ObserveAuthOptions,
   signal: AbortSignal,
 ): Promise<Answer<ObservedAuth>> {
@@ -49,7 +49,7 @@ const MATCHES: Answer<CredentialsVerdict> = { kind: 'answered', value: 'matches'
 
 async function checkCredentials(
   { api, clientUrl, enabled, passwords, known }: ObserveAuthOptions,
-  { name, credentials }: WantedUser,
+  { name, credentials }: DesiredUser,
   signal: AbortSignal,
 ): Promise<Answer<CredentialsVerdict>> {
   const password = passwords.get(name);

@@ -3,7 +3,7 @@
  * the remaining changes.
  */
 import { type AuthChange, type EtcdRole, type Permission, ROOT } from '../../model/etcd-auth.ts';
-import { rangeName, type WantedAuth, type WantedUser } from './wanted-auth.ts';
+import { rangeName, type DesiredAuth, type DesiredUser } from './wanted-auth.ts';
 
 /**
  * `other-kind`: the user has a password but should have none, or the reverse. etcd cannot change this in place.
@@ -33,7 +33,7 @@ export type ObservedAuth = {
  * re-created, because no other user could repair anything.
  */
 export function planAuth(
-  { roles, users, unmanaged }: WantedAuth,
+  { roles, users, unmanaged }: DesiredAuth,
   observed: ObservedAuth,
 ): readonly AuthChange[] {
   const rest = unmanaged === 'Remove' ? observed : NO_USERS_OR_ROLES;
@@ -102,7 +102,7 @@ function regrantChanges(
 }
 
 function changesOfUser(
-  { name: user, roles, credentials }: WantedUser,
+  { name: user, roles, credentials }: DesiredUser,
   observed: ObservedAuth,
 ): readonly AuthChange[] {
   const known = observed.users.get(user);
@@ -131,12 +131,12 @@ function changesOfUser(
  * Returns whether the user must be deleted and added again. Passwords cannot be checked while authentication is
  * disabled, and an old password must not be valid once it is enabled.
  */
-function needsRecreation({ credentials }: ObservedUser, desired: WantedUser['credentials']): boolean {
+function needsRecreation({ credentials }: ObservedUser, desired: DesiredUser['credentials']): boolean {
   return desired !== 'withheld' && (credentials === 'other-kind' || credentials === 'unchecked');
 }
 
 /** Returns whether the password must be set. This includes an unchecked root user, because root is never re-created. */
-function needsPasswordChange({ credentials }: ObservedUser, desired: WantedUser['credentials']): boolean {
+function needsPasswordChange({ credentials }: ObservedUser, desired: DesiredUser['credentials']): boolean {
   return desired === 'password' && (credentials === 'other-password' || credentials === 'unchecked');
 }
 

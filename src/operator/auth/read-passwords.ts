@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { RecordClient } from '../../adapters/kube/object-api.ts';
 import type { AuthSpec } from '../../api/types/security-spec.ts';
 import { ROOT } from '../../model/etcd-auth.ts';
 import type { Problem } from '../../model/problem.ts';
@@ -19,7 +19,7 @@ export type Passwords = {
   readonly problems: readonly PasswordProblem[];
 };
 
-export type PasswordsOf = {
+export type PasswordRequest = {
   readonly namespace: string;
   readonly names: ObjectNames;
   readonly auth: AuthSpec;
@@ -39,8 +39,8 @@ const CONCURRENT_READS_MAX = 8;
 
 /** Reads all passwords. @throws SecretsError if a Secret cannot be read, or root's Secret belongs to another owner */
 export async function readPasswords(
-  secrets: RecordKeeper,
-  cluster: PasswordsOf,
+  secrets: RecordClient,
+  cluster: PasswordRequest,
   signal: AbortSignal,
 ): Promise<Passwords> {
   const { users = [], rootPasswordSecret } = cluster.auth;
@@ -77,8 +77,8 @@ export function newPassword(): string {
 
 /** Returns the password in the operator-managed Secret for root, and generates one if there is none. */
 async function ensureRootPassword(
-  secrets: RecordKeeper,
-  { namespace, names, metadataOf }: PasswordsOf,
+  secrets: RecordClient,
+  { namespace, names, metadataOf }: PasswordRequest,
   signal: AbortSignal,
 ): Promise<string> {
   const own = new ClusterSecrets(secrets, { namespace, name: names.cluster });
@@ -95,7 +95,7 @@ async function ensureRootPassword(
 }
 
 async function readAll(
-  secrets: RecordKeeper,
+  secrets: RecordClient,
   namespace: string,
   names: ReadonlySet<string>,
   signal: AbortSignal,

@@ -4,13 +4,13 @@ import type { AuthApi, AuthStatus } from '../../adapters/etcd/auth-api.ts';
 import type { Answer } from '../../adapters/etcd/member-api.ts';
 import type { AuthSpec } from '../../api/types/security-spec.ts';
 import { type AuthChange, ROOT } from '../../model/etcd-auth.ts';
-import type { AuthMemory } from './auth-memory.ts';
-import { lookAtAuth } from './look-at-auth.ts';
+import type { AuthCache } from './auth-memory.ts';
+import { observeAuth } from './look-at-auth.ts';
 import { planAuth } from './plan-auth.ts';
 import { newPassword, type Passwords } from './read-passwords.ts';
-import { type WantedAuth, wantedAuth } from './wanted-auth.ts';
+import { type DesiredAuth, desiredAuthOf } from './wanted-auth.ts';
 
-export type AuthVisit = {
+export type AuthSyncOptions = {
   readonly api: AuthApi;
   /** URLs of healthy voters, the leader's first. */
   readonly clientUrls: readonly string[];
@@ -19,12 +19,12 @@ export type AuthVisit = {
   readonly passwords: Passwords;
   /** Whether authentication may be enabled if it is disabled. */
   readonly mayEnable: boolean;
-  readonly cache: AuthMemory;
+  readonly cache: AuthCache;
   /** Called after each change. */
   readonly onChange: (applyChanges: AuthChange) => void;
 };
 
-export type VisitEnd =
+export type AuthSyncOutcome =
   | { readonly kind: 'off' }
   /** Authentication is enabled, and users and roles match the spec. */
   | { readonly kind: 'on'; readonly rootHasNoPassword: boolean }
@@ -44,7 +44,7 @@ const CHANGES_MAX = 200;
 /** All members give the same response. If three do not respond, trying the rest does not help. */
 const MEMBERS_TRIED_MAX = 3;
 
-export async function visitAuth(options: AuthVisit, signal: AbortSignal): Promise<VisitEnd> {
+export async function syncAuth(options: AuthSyncOptions, signal: AbortSignal): Promise<AuthSyncOutcome> {
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const found = await findRespondingMember(options, signal);
     const outcome =
@@ -59,7 +59,7 @@ export async function visitAuth(options: AuthVisit, signal: AbortSignal): Promis
 type MemberStatus = { readonly clientUrl: string; readonly status: AuthStatus };
 
 async function findRespondingMember(
-  { api, clientUrls, cache }: AuthVisit,
+  { api, clientUrls, cache }: AuthSyncOptions,
   signal: AbortSignal,
 ): Promise<Answer<MemberStatus>> {
   let why = 'no member is serving clients';
@@ -77,7 +77,11 @@ async function findRespondingMember(
 }
 
 /** Runs one round. Returns `unfinished` after any change. */
-async function syncOnce(options: AuthVisit, member: MemberStatus, signal: AbortSignal): Promise<VisitEnd> {
+async function syncOnce(
+  options: AuthSyncOptions,
+  member: MemberStatus,
+  signal: AbortSignal,
+): Promise<AuthSyncOutcome> {
   const { auth, cache, mayEnable, passwords } = options;
   const { clientUrl, status } = member;
   const confirmed = cache.updateFrom(status);
@@ -90,7 +94,7 @@ async function syncOnce(options: AuthVisit, member: MemberStatus, signal: AbortS
   if (!status.enabled && !mayEnable) {
     return { kind: 'held' };
   }
-  const desired = wantedAuth(auth, new Set(passwords.problems.map(({ user }) => user)));
+  const desired = desiredAuthOf(auth, new Set(passwords.problems.map(({ user }) => user)));
   return status.enabled &&
     cache.isSettled(JSON.stringify(desired)) &&
     areCredentialsVerified(desired, options)
@@ -99,14 +103,14 @@ async function syncOnce(options: AuthVisit, member: MemberStatus, signal: AbortS
 }
 
 async function planAndApply(
-  options: AuthVisit,
+  options: AuthSyncOptions,
   { clientUrl, status: { enabled } }: MemberStatus,
-  desired: WantedAuth,
+  desired: DesiredAuth,
   signal: AbortSignal,
-): Promise<VisitEnd> {
+): Promise<AuthSyncOutcome> {
   const { api, cache, passwords } = options;
   const query = { api, clientUrl, enabled, desired, passwords: passwords.byUser, known: cache.known };
-  const observed = await lookAtAuth(query, signal);
+  const observed = await observeAuth(query, signal);
   if (observed.kind === 'unknown') {
     return unanswered(observed.why);
   }
@@ -118,7 +122,7 @@ async function planAndApply(
   return { kind: 'on', rootHasNoPassword: observed.value.users.get(ROOT)?.credentials === 'other-kind' };
 }
 
-function areCredentialsVerified({ users }: WantedAuth, { cache, passwords }: AuthVisit): boolean {
+function areCredentialsVerified({ users }: DesiredAuth, { cache, passwords }: AuthSyncOptions): boolean {
   return users.every(
     ({ name, credentials }) =>
       credentials === 'withheld' || cache.known.has(name, passwords.byUser.get(name)),
@@ -126,11 +130,11 @@ function areCredentialsVerified({ users }: WantedAuth, { cache, passwords }: Aut
 }
 
 async function applyChanges(
-  { api, cache, passwords, onChange }: AuthVisit,
+  { api, cache, passwords, onChange }: AuthSyncOptions,
   clientUrl: string,
   changes: readonly AuthChange[],
   signal: AbortSignal,
-): Promise<VisitEnd> {
+): Promise<AuthSyncOutcome> {
   for (const each of changes.slice(0, CHANGES_MAX)) {
     const password = passwordFor(each, passwords);
     const answer = await api.change(clientUrl, each, password, signal);
@@ -155,6 +159,6 @@ function passwordFor(each: AuthChange, { byUser }: Passwords): string | undefine
   return byUser.get(each.user) ?? (each.user === ROOT ? newPassword() : undefined);
 }
 
-function unanswered(why: string): VisitEnd {
+function unanswered(why: string): AuthSyncOutcome {
   return { kind: 'unanswered', why };
 }

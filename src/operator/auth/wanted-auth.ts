@@ -2,7 +2,7 @@
 import type { AuthPermission, AuthSpec } from '../../api/types/security-spec.ts';
 import { type EtcdRole, type KeyRange, type Permission, ROOT } from '../../model/etcd-auth.ts';
 
-export type WantedUser = {
+export type DesiredUser = {
   readonly name: string;
   readonly roles: readonly string[];
   /** How the user authenticates. `withheld` means with a password that cannot be read at the moment. */
@@ -10,9 +10,9 @@ export type WantedUser = {
 };
 
 /** The users and roles that should exist, including root. */
-export type WantedAuth = {
+export type DesiredAuth = {
   readonly roles: readonly EtcdRole[];
-  readonly users: readonly WantedUser[];
+  readonly users: readonly DesiredUser[];
   /** What to do with users and roles that are not declared. */
   readonly unmanaged: 'Remove' | 'Keep';
 };
@@ -21,11 +21,11 @@ export type WantedAuth = {
 const ALL_KEYS: KeyRange = { key: '00', rangeEnd: '00' };
 
 /** Returns the users and roles that the spec declares. `withheld` lists the users whose passwords cannot be read. */
-export function wantedAuth(
+export function desiredAuthOf(
   { users = [], roles = [], unmanaged = 'Remove' }: AuthSpec,
   withheld: ReadonlySet<string>,
-): WantedAuth {
-  const byPassword = (name: string): WantedUser['credentials'] =>
+): DesiredAuth {
+  const byPassword = (name: string): DesiredUser['credentials'] =>
     withheld.has(name) ? 'withheld' : 'password';
   return {
     unmanaged,

@@ -5,14 +5,14 @@ import type { Problem } from '../../model/problem.ts';
 import type { AppliedObject } from '../../resources/applied-object.ts';
 import { appliedKindOf, CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kinds.ts';
 import { MANAGED_BY } from '../../resources/labels.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import type { BackupDeps, Workloads } from './backup-deps.ts';
 import { sentenceOf } from './workload-problems.ts';
 
 const WORKLOADS = [JOB, CRON_JOB, DEPLOYMENT];
 
 /** Returns a writer that refuses to take over a Job, a CronJob or a Deployment of another owner. */
-export function carefulWriter(
+export function ownerCheckingWriter(
   reader: Pick<ObjectReader, 'read'>,
   writer: Pick<ObjectWriter, 'apply'>,
 ): Pick<ObjectWriter, 'apply'> {
@@ -47,7 +47,7 @@ export function carefulWriter(
 /** Applies every object that is missing or has changed. Returns the first failure. */
 export async function applyOwned(
   { applied, childOf }: BackupDeps,
-  { uid, namespace }: KeptBackup,
+  { uid, namespace }: CachedBackup,
   objects: readonly AppliedObject[],
   { jobs, deploymentOf }: Workloads,
   signal: AbortSignal,

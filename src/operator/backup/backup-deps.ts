@@ -7,14 +7,14 @@ import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { KnownSchedules } from '../cluster/observe/known-schedules.ts';
 import type { Warnings } from '../cluster/observe/warnings.ts';
 import type { AppliedObjects } from '../objects/applied-objects.ts';
-import type { LiveMark } from '../objects/live-mark.ts';
+import type { VersionMark } from '../objects/live-mark.ts';
 import type { CachedDeployment, CachedJob, CachedJobPod } from './read-workloads.ts';
 
 export type BackupOptions = {
@@ -24,7 +24,7 @@ export type BackupOptions = {
   /** Returns the cluster `namespace/name` if it can be backed up. */
   readonly clusterOf: (key: string) => ResolvedBackup['cluster'] | undefined;
   /** Returns the cached version mark of a CronJob, ServiceAccount, Role or RoleBinding. */
-  readonly childOf: (type: ResourceType, namespace: string, name: string) => LiveMark | undefined;
+  readonly childOf: (type: ResourceType, namespace: string, name: string) => VersionMark | undefined;
   /** Receives the health of each schedule, for the status and the metrics of its cluster. */
   readonly schedules: Pick<KnownSchedules, 'record' | 'forget'>;
   readonly events: Pick<EventRecorder, 'record'>;
@@ -39,7 +39,7 @@ export type BackupDeps = BackupOptions & {
 
 /** The cached backups and backup workloads of one cluster. */
 export type Workloads = {
-  readonly backups: readonly KeptBackup[];
+  readonly backups: readonly CachedBackup[];
   readonly jobs: readonly CachedJob[];
   readonly pods: readonly CachedJobPod[];
   readonly deploymentOf: (name: string) => CachedDeployment | undefined;
@@ -51,7 +51,7 @@ export const POLL: WorkResult = { kind: 'again', afterMs: 10_000 };
 /** Writes the status unless the object has changed, and reports a new problem in an Event and in the log. */
 export async function writeStatus(
   { writer, events, logger }: BackupDeps,
-  backup: KeptBackup,
+  backup: CachedBackup,
   status: EtcdBackupStatus,
   signal: AbortSignal,
 ): Promise<void> {

@@ -4,7 +4,7 @@ import type { RestoreRecord } from '../../model/restore-record.ts';
 import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
-import { specOfVersion } from '../../resources/spec-of-version.ts';
+import { specForVersion } from '../../resources/spec-of-version.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 
 /** Returns what a backup needs to know about its cluster, or undefined while the cluster has nothing to back up. */
@@ -21,7 +21,7 @@ export function clusterToBackUp(
     return undefined;
   }
   const { namespace } = observed;
-  const spec = specOfVersion(cluster.spec, version, statefulSet.templateImage);
+  const spec = specForVersion(cluster.spec, version, statefulSet.templateImage);
   const resolved = resolveSpec({ name, namespace, uid, spec }, settings, 'plain');
   return 'reason' in resolved
     ? undefined

@@ -1,8 +1,8 @@
 /** Watches EtcdBackups and the workloads that they own, and reconciles each backup. */
 
-import type { FollowNews } from '../../adapters/controller-runtime/cache/follow-scope.ts';
+import type { ReflectorNotification } from '../../adapters/controller-runtime/cache/follow-scope.ts';
 import type { Change } from '../../adapters/controller-runtime/cache/object-store.ts';
-import type { QueueNews, WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import type { QueueNotification, WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import { createWorkQueue } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
@@ -10,16 +10,16 @@ import { POD } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
 import { DEPLOYMENT, JOB } from '../../resources/kinds.ts';
 import { CLUSTER_LABEL, MANAGED_BY, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { readBackup } from '../../resources/read/read-backup.ts';
 import { Warnings } from '../cluster/observe/warnings.ts';
 import { AppliedObjects } from '../objects/applied-objects.ts';
-import { carefulWriter } from './apply-owned.ts';
+import { ownerCheckingWriter } from './apply-owned.ts';
 import type { BackupOptions, Workloads } from './backup-deps.ts';
 import type { OfCluster } from './cluster-index.ts';
 import { ClusterIndex, clusterKeyOf } from './cluster-index.ts';
 import { finishJob } from './finish-jobs.ts';
-import type { ScheduleMemory } from './observe-schedule.ts';
+import type { ScheduleCache } from './observe-schedule.ts';
 import { readDeployment, readJob, readJobPod } from './read-workloads.ts';
 import { reconcileSchedule } from './reconcile-schedule.ts';
 import { reconcileSingle } from './reconcile-single.ts';
@@ -28,8 +28,8 @@ type BackupControllerOptions = BackupOptions & {
   /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly random: () => number;
-  readonly onNotification: (type: ResourceType, notification: FollowNews) => void;
-  readonly onQueueNotification: (notification: QueueNews) => void;
+  readonly onNotification: (type: ResourceType, notification: ReflectorNotification) => void;
+  readonly onQueueNotification: (notification: QueueNotification) => void;
 };
 
 type BackupController = {
@@ -125,18 +125,18 @@ function createReconciler(options: BackupOptions) {
   const { reader, writer, clock, schedules } = options;
   const deps = {
     ...options,
-    applied: new AppliedObjects(carefulWriter(reader, writer)),
+    applied: new AppliedObjects(ownerCheckingWriter(reader, writer)),
     warnings: new Warnings(reader, clock),
   };
-  const scheduleCaches = new Map<string, ScheduleMemory>();
-  const forget = (backup: KeptBackup): void => {
+  const scheduleCaches = new Map<string, ScheduleCache>();
+  const forget = (backup: CachedBackup): void => {
     schedules.forget(clusterKeyOf(backup), backup.name);
     deps.applied.forget(backup.uid);
     deps.warnings.forget(backup.uid);
     scheduleCaches.delete(backup.uid);
   };
   const reconcile = async (
-    backup: KeptBackup,
+    backup: CachedBackup,
     workloads: Workloads,
     signal: AbortSignal,
   ): Promise<WorkResult> => {

@@ -4,7 +4,7 @@ import type { WorkResult } from '../../adapters/controller-runtime/queue/work-qu
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { PERMANENT_EXIT_CODE } from '../../resources/backup/job-pod.ts';
 import { JOB } from '../../resources/kinds.ts';
-import { KNOWN_SINCE } from '../../resources/resource-settings.ts';
+import { SUPPORTED_SINCE_MINOR } from '../../resources/resource-settings.ts';
 import type { BackupDeps } from './backup-deps.ts';
 import { throwUnlessChanged } from './backup-deps.ts';
 import { nowMsOf } from './observe-schedule.ts';
@@ -23,7 +23,8 @@ export function planCleanup(pod: CachedJobPod, kubernetesMinor: number, nowMs: n
   // An ordinary sidecar keeps the Pod running after the main container has exited.
   const isHeldBySidecar = exit !== undefined && phase === 'Running';
   const isPermanent =
-    exit?.code === PERMANENT_EXIT_CODE && (isHeldBySidecar || kubernetesMinor < KNOWN_SINCE.podFailurePolicy);
+    exit?.code === PERMANENT_EXIT_CODE &&
+    (isHeldBySidecar || kubernetesMinor < SUPPORTED_SINCE_MINOR.podFailurePolicy);
   if (
     job === undefined ||
     isDeleted ||

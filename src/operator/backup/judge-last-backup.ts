@@ -2,20 +2,20 @@
 
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 
-export type LastBackup =
+export type SafetyBackupStatus =
   | { readonly kind: 'complete' }
   | { readonly kind: 'under-way' }
   /** The waiting operation proceeds without the backup. `why` is a clause. */
   | { readonly kind: 'given-up'; readonly why: string };
 
 /** The wait is limited, so that an unavailable store cannot block a cluster indefinitely. */
-export const LAST_BACKUP_MS_MAX = 15 * 60_000;
+export const SAFETY_BACKUP_MS_MAX = 15 * 60_000;
 
-export function judgeLastBackup(
+export function safetyBackupStatusOf(
   { phase, conditions = [] }: EtcdBackupStatus,
   createdAtMs: number,
   nowMs: number,
-): LastBackup {
+): SafetyBackupStatus {
   if (phase === 'Completed') {
     return { kind: 'complete' };
   }
@@ -23,11 +23,11 @@ export function judgeLastBackup(
   if (phase === 'Failed') {
     return { kind: 'given-up', why: message };
   }
-  return nowMs - createdAtMs < LAST_BACKUP_MS_MAX
+  return nowMs - createdAtMs < SAFETY_BACKUP_MS_MAX
     ? { kind: 'under-way' }
     : {
         kind: 'given-up',
-        why: `the backup did not complete within ${LAST_BACKUP_MS_MAX / 60_000} minutes: ${message}`,
+        why: `the backup did not complete within ${SAFETY_BACKUP_MS_MAX / 60_000} minutes: ${message}`,
       };
 }
 
@@ -35,6 +35,6 @@ export function judgeLastBackup(
 const UID_CHARS = 8;
 
 /** Returns an ID for a one-time operation on the object with this UID, such as `end-1a2b3c4d`. */
-export function occasionOf(what: string, uid: string): string {
+export function operationIdOf(what: string, uid: string): string {
   return `${what}-${uid.slice(0, UID_CHARS)}`;
 }

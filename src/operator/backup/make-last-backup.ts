@@ -4,17 +4,17 @@
  */
 
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { ObjectReader, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { ObjectReader, RecordClient } from '../../adapters/kube/object-api.ts';
 import { type Failure, failureText, type Outcome } from '../../adapters/kube/outcome.ts';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
-import { lastBackupName, onceLike } from '../../resources/backup/one-off-backup.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import { safetyBackupName, oneOffBackupSpec } from '../../resources/backup/one-off-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { readBackup } from '../../resources/read/read-backup.ts';
-import { judgeLastBackup, type LastBackup } from './judge-last-backup.ts';
+import { safetyBackupStatusOf, type SafetyBackupStatus } from './judge-last-backup.ts';
 
-export type LastBackupDeps = {
+export type SafetyBackupDeps = {
   readonly reader: Pick<ObjectReader, 'read' | 'list'>;
-  readonly records: Pick<RecordKeeper, 'create'>;
+  readonly records: Pick<RecordClient, 'create'>;
 };
 
 type SafetyBackupRequest = {
@@ -37,16 +37,16 @@ type SafetyBackupRequest = {
 const BACKUPS_MAX = 500;
 
 /** Creates the backup if it does not exist, and returns its status. Returns undefined if no store is known. */
-export async function makeLastBackup(
-  { reader, records }: LastBackupDeps,
+export async function ensureSafetyBackup(
+  { reader, records }: SafetyBackupDeps,
   { namespace, cluster, operationId, templateName, nowMs }: SafetyBackupRequest,
   signal: AbortSignal,
-): Promise<LastBackup | undefined> {
-  const name = lastBackupName(cluster, operationId);
+): Promise<SafetyBackupStatus | undefined> {
+  const name = safetyBackupName(cluster, operationId);
   const found = await reader.read(ETCD_BACKUP, { namespace, name }, signal);
   if (found.kind === 'done') {
     const createdAtMs = Date.parse(found.value.metadata.creationTimestamp ?? '');
-    return judgeLastBackup(readBackup(found.value).status, createdAtMs, nowMs);
+    return safetyBackupStatusOf(readBackup(found.value).status, createdAtMs, nowMs);
   }
   if (found.kind !== 'not-found') {
     return statusAfterFailure(found);
@@ -56,7 +56,12 @@ export async function makeLastBackup(
     return template;
   }
   const { apiVersion, kind } = ETCD_BACKUP;
-  const object = { apiVersion, kind, metadata: { name, namespace }, spec: onceLike(template, cluster) };
+  const object = {
+    apiVersion,
+    kind,
+    metadata: { name, namespace },
+    spec: oneOffBackupSpec(template, cluster),
+  };
   const created = await records.create(ETCD_BACKUP, object, signal);
   return created.kind === 'done' || created.kind === 'conflict'
     ? { kind: 'under-way' }
@@ -64,17 +69,17 @@ export async function makeLastBackup(
 }
 
 /** Abandons the backup if the API server rejected the request, for example because the namespace is being deleted. */
-function statusAfterFailure(failure: Failure): LastBackup {
+function statusAfterFailure(failure: Failure): SafetyBackupStatus {
   return failure.kind === 'refused'
     ? { kind: 'given-up', why: `failed to create an EtcdBackup: ${failureText(failure)}` }
     : { kind: 'under-way' };
 }
 
 async function findTemplate(
-  reader: LastBackupDeps['reader'],
+  reader: SafetyBackupDeps['reader'],
   { namespace, cluster, templateName }: Pick<SafetyBackupRequest, 'namespace' | 'cluster' | 'templateName'>,
   signal: AbortSignal,
-): Promise<KeptBackup | LastBackup | undefined> {
+): Promise<CachedBackup | SafetyBackupStatus | undefined> {
   if (templateName !== undefined) {
     const found = await reader.read(ETCD_BACKUP, { namespace, name: templateName }, signal);
     return found.kind === 'not-found'
@@ -99,7 +104,7 @@ async function findTemplate(
     );
 }
 
-function templateIn(found: Outcome<LiveObject>): KeptBackup | LastBackup {
+function templateIn(found: Outcome<LiveObject>): CachedBackup | SafetyBackupStatus {
   if (found.kind !== 'done') {
     return statusAfterFailure(found);
   }

@@ -1,6 +1,6 @@
 /** Reads the state of the Job of a backup or a restore, and of its Pods. */
 import * as v from 'valibot';
-import { maybe, podStatusSchema, problemIn } from '../../resources/read/pod-problem.ts';
+import { maybe, podStatusSchema, findPodProblem } from '../../resources/read/pod-problem.ts';
 
 const jobSchema = v.object({
   status: maybe(
@@ -33,7 +33,7 @@ export function trueConditionOf(job: unknown, conditionType: string) {
 export function obstacleIn(pods: readonly unknown[]): string | undefined {
   for (const pod of pods) {
     const status = statusOfPod(pod);
-    const problem = status == null || status.phase === 'Failed' ? undefined : problemIn(status);
+    const problem = status == null || status.phase === 'Failed' ? undefined : findPodProblem(status);
     if (problem !== undefined) {
       return `${problem.reason}: ${problem.message}`;
     }

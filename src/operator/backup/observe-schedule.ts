@@ -4,7 +4,7 @@ import { archiveNameOf } from '../../resources/backup/archive-deployment.ts';
 import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
 import { drillNameOf } from '../../resources/backup/drill-job.ts';
 import { CRON_JOB } from '../../resources/kinds.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import type { BackupDeps, Workloads } from './backup-deps.ts';
 import { failedAttemptOf } from './failed-attempt.ts';
 import type { CachedJob } from './read-workloads.ts';
@@ -14,10 +14,10 @@ import { currentCatalog, lastSuccessMsOf } from './schedule-status.ts';
 import { archivePodProblem, isFinishedJob, jobProblem, stuckObjects } from './workload-problems.ts';
 
 type ScheduleContext = {
-  readonly backup: KeptBackup & { readonly spec: ScheduleFacts['spec'] };
+  readonly backup: CachedBackup & { readonly spec: ScheduleFacts['spec'] };
   readonly cluster: ResolvedBackup['cluster'];
   readonly workloads: Workloads;
-  readonly cache: ScheduleMemory;
+  readonly cache: ScheduleCache;
   readonly needsCheck: boolean;
   readonly check: CachedJob | undefined;
 };
@@ -97,7 +97,7 @@ export async function observeSchedule(
  * The cached state of a schedule. After an operator restart, an archive that has stopped reporting is noticed up to a
  * minute later.
  */
-export type ScheduleMemory = {
+export type ScheduleCache = {
   /** A digest of the desired objects, and the time when they last changed. */
   desired: { readonly digest: string; readonly sinceMs: number } | undefined;
   /** The last `reportTime` of the archive, and when the operator first saw it. The two clocks may differ. */

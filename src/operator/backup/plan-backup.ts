@@ -5,14 +5,14 @@ import { transitionTime } from '../../api/transition-time.ts';
 import type { BackupPhase, EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { failedAttemptOf } from './failed-attempt.ts';
 import type { CachedJob } from './read-workloads.ts';
 import { sentenceOf } from './workload-problems.ts';
 
 export type ObservedBackup = Pick<
-  KeptBackup,
+  CachedBackup,
   'createdAtMs' | 'generation' | 'spec' | 'invalid' | 'status'
 > & {
   /** The wall clock, in milliseconds since 1970. */

@@ -6,9 +6,9 @@ import type { Problem } from '../../model/problem.ts';
 import { CHECKED_ANNOTATION } from '../../resources/backup/check-job.ts';
 import { JOB } from '../../resources/kinds.ts';
 import { CLUSTER_LABEL, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
-import { maybe, problemIn } from '../../resources/read/pod-problem.ts';
-import type { LiveMark } from '../objects/live-mark.ts';
-import { markOf } from '../objects/live-mark.ts';
+import { maybe, findPodProblem } from '../../resources/read/pod-problem.ts';
+import type { VersionMark } from '../objects/live-mark.ts';
+import { versionMarkOf } from '../objects/live-mark.ts';
 import { failureOf, isComplete, statusOfPod, trueConditionOf } from './observe-job.ts';
 
 export type CachedJob = {
@@ -49,7 +49,7 @@ export type CachedJobPod = {
   readonly hasWorkVolume: boolean;
 };
 
-export type CachedDeployment = LiveMark & {
+export type CachedDeployment = VersionMark & {
   readonly namespace: string;
   readonly cluster: string;
   readonly failure: string | undefined;
@@ -86,7 +86,7 @@ export function readJob(object: LiveObject): CachedJob {
 export function readDeployment(object: LiveObject): CachedDeployment {
   const cluster = object.metadata.labels?.[CLUSTER_LABEL] ?? '';
   return {
-    ...markOf(object),
+    ...versionMarkOf(object),
     namespace: object.metadata.namespace ?? '',
     cluster,
     failure: trueConditionOf(object, 'ReplicaFailure')?.message ?? undefined,
@@ -138,7 +138,7 @@ export function readJobPod(object: LiveObject): CachedJobPod {
     createdAtMs: Date.parse(creationTimestamp ?? ''),
     phase: status?.phase ?? 'Pending',
     isDeleted: deletionTimestamp !== undefined,
-    obstacle: status == null ? undefined : problemIn(status),
+    obstacle: status == null ? undefined : findPodProblem(status),
     exit: exitOf(main?.state),
     lastExit: exitOf(main?.lastState),
     hasWorkVolume: spec?.volumes?.some(({ ephemeral }) => ephemeral !== undefined) === true,

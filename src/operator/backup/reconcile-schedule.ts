@@ -7,7 +7,7 @@ import { transitionTime } from '../../api/transition-time.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { AppliedObject } from '../../resources/applied-object.ts';
 import { archiveDeployment, archiveNameOf } from '../../resources/backup/archive-deployment.ts';
-import { backupAccess } from '../../resources/backup/backup-access.ts';
+import { backupRbacObjects } from '../../resources/backup/backup-access.ts';
 import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
 import { isPaused } from '../../resources/backup/backup-blueprint.ts';
 import { backupCronJob } from '../../resources/backup/backup-job.ts';
@@ -15,16 +15,16 @@ import { STATUS_OWNERS } from '../../resources/backup/backup-order.ts';
 import { CHECKED_ANNOTATION, checkJob, checkNameOf } from '../../resources/backup/check-job.ts';
 import { drillCronJob, drillNameOf } from '../../resources/backup/drill-job.ts';
 import { CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kinds.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { applyOwned } from './apply-owned.ts';
 import type { BackupDeps, Workloads } from './backup-deps.ts';
 import { POLL, throwUnlessChanged, writeStatus } from './backup-deps.ts';
-import type { ScheduleMemory } from './observe-schedule.ts';
+import type { ScheduleCache } from './observe-schedule.ts';
 import { nowMsOf, observeSchedule, timesOf } from './observe-schedule.ts';
 import { clusterMissing } from './plan-backup.ts';
 import type { CachedJob } from './read-workloads.ts';
-import { removeOwn } from './remove-own.ts';
+import { removeOwnedObject } from './remove-own.ts';
 import type { ScheduleFacts } from './schedule-health.ts';
 import { ARCHIVE_SILENT, backupDueMs, SILENCE_MS_MAX, scheduleProblems } from './schedule-health.ts';
 import {
@@ -37,7 +37,7 @@ import {
 } from './schedule-status.ts';
 import { isFinishedJob } from './workload-problems.ts';
 
-type Schedule = KeptBackup & { readonly spec: ScheduleFacts['spec'] };
+type Schedule = CachedBackup & { readonly spec: ScheduleFacts['spec'] };
 type Cluster = ResolvedBackup['cluster'];
 
 const SLOW_POLL_MS = 30_000;
@@ -46,7 +46,7 @@ export async function reconcileSchedule(
   deps: BackupDeps,
   backup: Schedule,
   workloads: Workloads,
-  cache: ScheduleMemory,
+  cache: ScheduleCache,
   signal: AbortSignal,
 ): Promise<WorkResult> {
   const { namespace, name, spec, createdAtMs } = backup;
@@ -85,7 +85,7 @@ async function applyAndCheckHealth(
   backup: Schedule,
   cluster: Cluster | undefined,
   workloads: Workloads,
-  cache: ScheduleMemory,
+  cache: ScheduleCache,
   signal: AbortSignal,
 ): Promise<Problem | undefined> {
   if (backup.invalid !== undefined) {
@@ -95,7 +95,7 @@ async function applyAndCheckHealth(
     cache.desired = undefined;
     // A restore may need the ServiceAccount of the schedule before the cluster exists.
     return (
-      (await applyOwned(deps, backup, backupAccess({ backup }), workloads, signal)) ??
+      (await applyOwned(deps, backup, backupRbacObjects({ backup }), workloads, signal)) ??
       clusterMissing(backup.spec)
     );
   }
@@ -136,7 +136,7 @@ async function applyAndCheckHealth(
 function objectsOf(resolved: ResolvedBackup, schedule: string): readonly AppliedObject[] {
   const { continuous, drill } = resolved.backup.spec;
   return [
-    ...backupAccess(resolved),
+    ...backupRbacObjects(resolved),
     backupCronJob(resolved, schedule),
     ...(continuous === undefined ? [] : [archiveDeployment(resolved)]),
     ...(drill === undefined ? [] : [drillCronJob(resolved, drill.schedule)]),
@@ -145,7 +145,7 @@ function objectsOf(resolved: ResolvedBackup, schedule: string): readonly Applied
 
 async function removeUndesired(
   { reader, writer }: BackupDeps,
-  backup: KeptBackup,
+  backup: CachedBackup,
   signal: AbortSignal,
 ): Promise<void> {
   const undesired = [
@@ -153,7 +153,10 @@ async function removeUndesired(
     ...(backup.spec.drill === undefined ? [[CRON_JOB, drillNameOf(backup)] as const] : []),
   ];
   for (const [type, name] of undesired) {
-    throwUnlessChanged(`${type.kind} ${name}`, await removeOwn(reader, writer, type, name, backup, signal));
+    throwUnlessChanged(
+      `${type.kind} ${name}`,
+      await removeOwnedObject(reader, writer, type, name, backup, signal),
+    );
   }
 }
 
@@ -161,7 +164,7 @@ async function removeUndesired(
 async function currentCheck(
   { reader, writer }: BackupDeps,
   desired: AppliedObject | undefined,
-  backup: KeptBackup,
+  backup: CachedBackup,
   { jobs }: Workloads,
   signal: AbortSignal,
 ): Promise<CachedJob | undefined> {
@@ -172,7 +175,10 @@ async function currentCheck(
     return job;
   }
   if (desired !== undefined || backup.status.catalog?.observedGeneration !== backup.generation) {
-    throwUnlessChanged(`Job ${job.name}`, await removeOwn(reader, writer, JOB, job.name, backup, signal));
+    throwUnlessChanged(
+      `Job ${job.name}`,
+      await removeOwnedObject(reader, writer, JOB, job.name, backup, signal),
+    );
   }
   return undefined;
 }
@@ -183,9 +189,9 @@ async function currentCheck(
  */
 async function expireArchiveStatus(
   deps: BackupDeps,
-  backup: KeptBackup,
+  backup: CachedBackup,
   cluster: Cluster | undefined,
-  { report }: ScheduleMemory,
+  { report }: ScheduleCache,
   signal: AbortSignal,
 ): Promise<void> {
   const { name, namespace, uid, resourceVersion, generation, spec, status } = backup;

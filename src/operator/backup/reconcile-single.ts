@@ -1,8 +1,8 @@
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
-import { backupAccess } from '../../resources/backup/backup-access.ts';
+import { backupRbacObjects } from '../../resources/backup/backup-access.ts';
 import { backupJob } from '../../resources/backup/backup-job.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { applyOwned } from './apply-owned.ts';
 import type { BackupDeps, Workloads } from './backup-deps.ts';
 import { POLL, throwUnlessChanged, writeStatus } from './backup-deps.ts';
@@ -14,7 +14,7 @@ import { jobProblem, stuckObjects } from './workload-problems.ts';
 /** Starts the Job of an EtcdBackup without a schedule, and reports what that Job cannot report itself. */
 export async function reconcileSingle(
   deps: BackupDeps,
-  backup: KeptBackup,
+  backup: CachedBackup,
   workloads: Workloads,
   signal: AbortSignal,
 ): Promise<WorkResult> {
@@ -50,7 +50,7 @@ export async function reconcileSingle(
     const rejection = await applyOwned(
       deps,
       backup,
-      [...backupAccess(resolved), backupJob(resolved)],
+      [...backupRbacObjects(resolved), backupJob(resolved)],
       workloads,
       signal,
     );

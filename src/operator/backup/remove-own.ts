@@ -1,15 +1,15 @@
 import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-api.ts';
 import type { Outcome } from '../../adapters/kube/outcome.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 
 /** Removes an object that this EtcdBackup owns. An object with the same name and another owner is left alone. */
-export async function removeOwn(
+export async function removeOwnedObject(
   reader: Pick<ObjectReader, 'read'>,
   writer: Pick<ObjectWriter, 'remove'>,
   type: ResourceType,
   name: string,
-  { namespace, uid: owner }: Pick<KeptBackup, 'namespace' | 'uid'>,
+  { namespace, uid: owner }: Pick<CachedBackup, 'namespace' | 'uid'>,
   signal: AbortSignal,
 ): Promise<Outcome<unknown>> {
   const place = { namespace, name };

@@ -9,7 +9,7 @@ import type { Condition } from '../../api/types/kubernetes.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
 import type { ObservedSchedule } from '../../resources/read/observed-cluster.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 
 type Cluster = Pick<ResolvedBackup['cluster'], 'uid' | 'createdAtMs' | 'isHibernated' | 'parent'>;
@@ -18,7 +18,7 @@ const MESSAGE_CHARS_MAX = 1_024;
 
 /** Returns the catalog if it was read with the current spec, for the current cluster. */
 export function currentCatalog(
-  { status: { catalog }, generation }: KeptBackup,
+  { status: { catalog }, generation }: CachedBackup,
   cluster: Cluster | undefined,
 ): BackupCatalog | undefined {
   return catalog?.observedGeneration === generation && catalog.clusterUID === cluster?.uid
@@ -30,7 +30,7 @@ export function currentCatalog(
  * Returns the time of the last successful backup. The store takes precedence over the status, because an object can
  * lose its status, and can outlive its cluster or its store.
  */
-export function lastSuccessMsOf(backup: KeptBackup, cluster: Cluster | undefined): number | undefined {
+export function lastSuccessMsOf(backup: CachedBackup, cluster: Cluster | undefined): number | undefined {
   const catalog = currentCatalog(backup, cluster);
   const reportedMs = msOf(backup.status.lastSuccessfulTime);
   const isOutdated =
@@ -40,7 +40,7 @@ export function lastSuccessMsOf(backup: KeptBackup, cluster: Cluster | undefined
 }
 
 /** Returns the sentences that point to the backups of an earlier cluster of this name, unless the user ignores them. */
-export function predecessorText(backup: KeptBackup, cluster: Cluster | undefined): string | undefined {
+export function predecessorText(backup: CachedBackup, cluster: Cluster | undefined): string | undefined {
   const {
     name,
     namespace,
@@ -68,7 +68,7 @@ export function predecessorText(backup: KeptBackup, cluster: Cluster | undefined
 }
 
 export function scheduleStatusOf(
-  backup: KeptBackup,
+  backup: CachedBackup,
   cluster: Cluster | undefined,
   problem: Problem | undefined,
   nowMs: number,
@@ -125,7 +125,7 @@ export function scheduleStatusOf(
 }
 
 function healthyVerdict(
-  { spec, status }: KeptBackup,
+  { spec, status }: CachedBackup,
   cluster: Cluster | undefined,
   lastSuccessMs: number | undefined,
 ): Problem & Pick<Condition, 'status'> {

@@ -1,7 +1,7 @@
 /** Derives, from its Pods and from Warning Events, why a Job or an archive makes no progress. */
 
 import type { Problem } from '../../model/problem.ts';
-import type { Suspect } from '../cluster/observe/suspects.ts';
+import type { StuckObject } from '../cluster/observe/suspects.ts';
 import type { CachedDeployment, CachedJob, CachedJobPod } from './read-workloads.ts';
 
 /** Returns the newest Warning about the object with this UID. */
@@ -25,7 +25,7 @@ export function stuckObjects(
   jobs: readonly CachedJob[],
   pods: readonly CachedJobPod[],
   nowMs: number,
-): readonly Suspect[] {
+): readonly StuckObject[] {
   return [
     ...jobs.filter((job) => !isFinishedJob(job) && !pods.some((pod) => pod.job?.uid === job.uid)),
     ...pods.filter(({ phase, obstacle }) => phase === 'Pending' && obstacle === undefined),

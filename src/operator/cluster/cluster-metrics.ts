@@ -4,10 +4,10 @@ import { Gauge, type Registry } from 'prom-client';
 import { keyOf } from '../../adapters/controller-runtime/cache/object-store.ts';
 import type { ObservedSchedule } from '../../resources/read/observed-cluster.ts';
 import type { Expiry } from '../tls/expiry.ts';
-import type { ClusterFigures } from './status/cluster-figures.ts';
+import type { ClusterStats } from './status/cluster-figures.ts';
 import type { ClusterMetrics } from './status/report-cluster.ts';
 
-export type MetricsOfClusters = ClusterMetrics & {
+export type ResettableClusterMetrics = ClusterMetrics & {
   /**
    * Removes the metrics of all clusters. Called when this process loses leadership, because the values would go stale.
    */
@@ -18,7 +18,7 @@ export type MetricsOfClusters = ClusterMetrics & {
 type ClusterState = {
   readonly namespace: string;
   readonly cluster: string;
-  readonly figures?: ClusterFigures;
+  readonly figures?: ClusterStats;
   /** When each learner was first seen as a learner, in milliseconds since the Unix epoch. */
   readonly learningSinceMs?: ReadonlyMap<string, number>;
   readonly expiries?: readonly Expiry[];
@@ -29,7 +29,7 @@ type ClusterState = {
 type Sample = readonly [labels: Readonly<Record<string, string>>, value: number | undefined];
 
 /** Registers the per-cluster gauges. `nowMs` returns the wall-clock time. */
-export function clusterMetrics(nowMs: () => number, registers: Registry[]): MetricsOfClusters {
+export function createClusterMetrics(nowMs: () => number, registers: Registry[]): ResettableClusterMetrics {
   const clusters = new Map<string, ClusterState>();
   const update = (namespace: string, cluster: string, part: Partial<ClusterState>): void => {
     const key = keyOf(namespace, cluster);
@@ -113,7 +113,7 @@ type AddGauge = (
 ) => void;
 
 function learnersSince(
-  { members, observedAtMs }: ClusterFigures,
+  { members, observedAtMs }: ClusterStats,
   before: ReadonlyMap<string, number> | undefined,
 ): ReadonlyMap<string, number> {
   const learners = members.filter(({ isLearner }) => isLearner);
@@ -121,7 +121,7 @@ function learnersSince(
 }
 
 function addClusterGauges(addGauge: AddGauge): void {
-  const add = (name: string, help: string, of: (figures: ClusterFigures) => number | undefined): void =>
+  const add = (name: string, help: string, of: (figures: ClusterStats) => number | undefined): void =>
     addGauge(`quorate_cluster_${name}`, help, ({ figures }) =>
       figures === undefined ? [] : [[{}, of(figures)]],
     );
@@ -164,7 +164,7 @@ function addMemberGauges(addGauge: AddGauge): void {
   const each = (
     name: string,
     help: string,
-    of: (member: ClusterFigures['members'][number], state: ClusterState) => number | undefined,
+    of: (member: ClusterStats['members'][number], state: ClusterState) => number | undefined,
   ): void =>
     addGauge(
       `quorate_member_${name}`,

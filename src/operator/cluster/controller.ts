@@ -7,27 +7,36 @@ import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { readinessDoubtedUntilMs } from './members/member-health.ts';
-import { startOverAtMs } from './members/quorum-state.ts';
+import { quorumStartupDeadlineMs } from './members/quorum-state.ts';
 import type { AgentWatch } from './observe/agent-watch.ts';
 import { splitKey } from './observe/cluster-views.ts';
 import { followAgents } from './observe/follow-agents.ts';
-import type { Incarnations } from './observe/incarnations.ts';
+import type { ClusterUidTracker } from './observe/incarnations.ts';
 import { type ClusterObservation, type ObserveDeps, observeCluster } from './observe/observe-cluster.ts';
-import { suspectsOf } from './observe/suspects.ts';
+import { findStuckObjects } from './observe/suspects.ts';
 import type { Warnings } from './observe/warnings.ts';
 import { type ClusterPlan, planCluster } from './plan/cluster-plan.ts';
 import type { Reconciled } from './plan/reconcile-result.ts';
 import { strandedMembers } from './plan/stranded-members.ts';
-import { type CarriedOut, type CarryOutDeps, carryOut } from './reconcile/carry-out.ts';
+import {
+  type ClusterPlanOutcome,
+  type ApplyClusterPlanDeps,
+  applyClusterPlan,
+} from './reconcile/carry-out.ts';
 import { renewCertificates } from './reconcile/keep-certificates.ts';
 import { CONTINUE } from './reconcile/step.ts';
-import { LAST_STEP, takeDown } from './reconcile/take-down.ts';
-import { announcerOf, type ClusterReportDeps, report, reportAuthChanges } from './status/report-cluster.ts';
+import { LAST_STEP, tearDownCluster } from './reconcile/take-down.ts';
+import {
+  announcerOf,
+  type ClusterReportDeps,
+  reportClusterState,
+  reportAuthChanges,
+} from './status/report-cluster.ts';
 
 export type ReconcileDeps = ObserveDeps &
-  Omit<CarryOutDeps, 'announce'> & {
+  Omit<ApplyClusterPlanDeps, 'announce'> & {
     readonly agents: AgentWatch;
-    readonly incarnations: Incarnations;
+    readonly incarnations: ClusterUidTracker;
     readonly warnings: Warnings;
     readonly report: ClusterReportDeps;
     readonly logger: Logger;
@@ -73,12 +82,12 @@ async function reconcileSpec(
   const unbuildable = whyUnbuildable(observed, deps.settings);
   const plan = planCluster(observed, unbuildable);
   const announce = announcerOf(deps.report, observed);
-  const outcome: CarriedOut =
+  const outcome: ClusterPlanOutcome =
     plan.blocked === undefined
-      ? await carryOut({ ...deps, announce }, observed, plan, signal)
+      ? await applyClusterPlan({ ...deps, announce }, observed, plan, signal)
       : await renewCertificatesOnly(deps, observed, plan, signal);
   reportAuthChanges(deps.report, observed, outcome.auth?.changes ?? []);
-  const suspects = suspectsOf(observed);
+  const suspects = findStuckObjects(observed);
   const lookup = await deps.warnings.lookUp(key, namespace, suspects.stuck, signal);
   // Observe again, because the reconcile may have changed objects.
   const after = observeCluster(deps, key) ?? observed;
@@ -88,7 +97,7 @@ async function reconcileSpec(
     return { kind: 'again', afterMs: 0 };
   }
   const reconciled = { ...planCluster(after, unbuildable), ...resultsOf(outcome) };
-  const reported = await report(deps.report, after, reconciled, signal);
+  const reported = await reportClusterState(deps.report, after, reconciled, signal);
   if (reported.kind === 'failed') {
     return reported;
   }
@@ -100,7 +109,7 @@ async function reconcileSpec(
     untilMs(suspects.nextAtMs),
     strandedMembers(after).length > 0 ? NODE_POLL_MS : undefined,
     ...after.pods.map((pod) => untilMs(readinessDoubtedUntilMs(after, pod))),
-    untilMs(startOverAtMs(after)),
+    untilMs(quorumStartupDeadlineMs(after)),
     untilMs(reconciled.size.againAtMs),
     untilMs('againAtMs' in reconciled.rollout ? reconciled.rollout.againAtMs : undefined),
     untilMs(outcome.tls?.againAtMs),
@@ -115,7 +124,7 @@ async function renewCertificatesOnly(
   observed: ClusterObservation,
   { version: { version } }: ClusterPlan,
   signal: AbortSignal,
-): Promise<CarriedOut> {
+): Promise<ClusterPlanOutcome> {
   const tls = await renewCertificates(encryption, observed, version, signal);
   return { ...(tls === undefined ? {} : { tls }), step: '', end: CONTINUE };
 }
@@ -128,11 +137,11 @@ async function reconcileDeletion(
   const { reader, writer, records } = deps;
   const announce = announcerOf(deps.report, observed);
   const context = { observed, reader, writer, records, announce };
-  const ended = await takeDown(context, signal);
+  const ended = await tearDownCluster(context, signal);
   // After the last step, the name may belong to a new cluster. A status update by name would be written to the new
   // cluster, even if the update has the old UID (Kubernetes 1.34).
   if (ended.end.kind !== 'continue' && ended.step !== LAST_STEP) {
-    await report(deps.report, observed, planCluster(observed), signal);
+    await reportClusterState(deps.report, observed, planCluster(observed), signal);
   }
   return workResultOf(deps, observed.key, ended, SLOW_RESYNC_MS);
 }
@@ -150,7 +159,7 @@ function isSameGeneration(one: ClusterObservation, other: ClusterObservation): b
   return one.uid === other.uid && one.cluster.metadata.generation === other.cluster.metadata.generation;
 }
 
-function resultsOf({ tls, auth, end }: CarriedOut): Partial<Reconciled> {
+function resultsOf({ tls, auth, end }: ClusterPlanOutcome): Partial<Reconciled> {
   const problem = end.kind === 'failed' ? end.problem : undefined;
   const awaited = end.kind === 'wait' ? end.awaited : undefined;
   return {
@@ -164,7 +173,7 @@ function resultsOf({ tls, auth, end }: CarriedOut): Partial<Reconciled> {
 function workResultOf(
   { logger }: ReconcileDeps,
   cluster: string,
-  { step, end }: Pick<CarriedOut, 'step' | 'end'>,
+  { step, end }: Pick<ClusterPlanOutcome, 'step' | 'end'>,
   againAfterMs: number,
 ): WorkResult {
   switch (end.kind) {

@@ -8,9 +8,9 @@ import type { ObjectWriter } from '../../adapters/kube/object-api.ts';
 import type { Outcome } from '../../adapters/kube/outcome.ts';
 import type { AppliedObject } from '../../resources/applied-object.ts';
 import { appliedKindOf, type ObjectKey } from '../../resources/kinds.ts';
-import { type LiveMark, markOf } from './live-mark.ts';
+import { type VersionMark, versionMarkOf } from './live-mark.ts';
 
-type LastApplied = LiveMark & { readonly hash: string };
+type LastApplied = VersionMark & { readonly hash: string };
 
 export class AppliedObjects {
   readonly #writer: Pick<ObjectWriter, 'apply'>;
@@ -25,7 +25,7 @@ export class AppliedObjects {
   async apply(
     cluster: string,
     object: AppliedObject,
-    live: LiveMark | undefined,
+    live: VersionMark | undefined,
     signal: AbortSignal,
   ): Promise<Outcome<'as-wanted' | 'applied'>> {
     const key = keyOf(object);
@@ -41,18 +41,18 @@ export class AppliedObjects {
     if (outcome.kind !== 'done') {
       return outcome;
     }
-    lastApplied.set(key, { ...markOf(outcome.value), hash });
+    lastApplied.set(key, { ...versionMarkOf(outcome.value), hash });
     return { kind: 'done', value: 'applied' };
   }
 
   /** Returns whether `live`, the cached version of the object, is older than the last apply. */
-  isAheadOf(cluster: string, object: ObjectKey, live: LiveMark | undefined): boolean {
+  isAheadOf(cluster: string, object: ObjectKey, live: VersionMark | undefined): boolean {
     const known = this.#lastApplied.get(cluster)?.get(keyOf(object));
     return known !== undefined && known.uid === live?.uid && Number(known.mark) > Number(live.mark);
   }
 
   /** Returns whether another client has changed the object since the operator applied it. */
-  wasEdited(cluster: string, object: ObjectKey, live: LiveMark): boolean {
+  wasEdited(cluster: string, object: ObjectKey, live: VersionMark): boolean {
     const known = this.#lastApplied.get(cluster)?.get(keyOf(object));
     return known !== undefined && known.uid === live.uid && known.mark !== live.mark;
   }

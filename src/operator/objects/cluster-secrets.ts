@@ -1,9 +1,9 @@
 import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { RecordClient } from '../../adapters/kube/object-api.ts';
 import { type Failure, failureText } from '../../adapters/kube/outcome.ts';
 import { SECRET } from '../../resources/kinds.ts';
-import { asideNameOf } from '../../resources/names.ts';
-import { isOfAnother, isOurs, ownerUidOf } from './is-ours.ts';
+import { alternateSecretName } from '../../resources/names.ts';
+import { isOwnedByOtherCluster, isManagedForCluster, ownerUidOf } from './is-ours.ts';
 
 /** Why Secrets could not be read or written. */
 export type SecretsFailure =
@@ -27,7 +27,7 @@ export class SecretsError extends Error {
 
 /** Reads a Secret, regardless of its owner. Returns undefined if it does not exist. @throws SecretsError */
 export async function readSecret(
-  secrets: Pick<RecordKeeper, 'read'>,
+  secrets: Pick<RecordClient, 'read'>,
   name: { readonly namespace: string; readonly name: string },
   signal: AbortSignal,
 ): Promise<LiveObject | undefined> {
@@ -50,7 +50,7 @@ type SecretsOwner = {
  * default name, it is left alone, and the cluster's Secret uses a fallback name for as long as it exists.
  */
 export class ClusterSecrets {
-  readonly #secrets: RecordKeeper;
+  readonly #secrets: RecordClient;
   readonly #cluster: SecretsOwner;
   /** The fallback names in use, indexed by default name. */
   readonly #fallbackNames = new Map<string, string>();
@@ -60,7 +60,7 @@ export class ClusterSecrets {
    */
   readonly #leftOver = new Map<string, LiveObject>();
 
-  constructor(secrets: RecordKeeper, cluster: SecretsOwner) {
+  constructor(secrets: RecordClient, cluster: SecretsOwner) {
     this.#secrets = secrets;
     this.#cluster = cluster;
   }
@@ -72,12 +72,12 @@ export class ClusterSecrets {
   async read(name: string, signal: AbortSignal): Promise<LiveObject | undefined> {
     const { namespace, name: cluster } = this.#cluster;
     const atDefaultName = await readSecret(this.#secrets, { namespace, name }, signal);
-    if (atDefaultName !== undefined && isOurs(atDefaultName, cluster)) {
+    if (atDefaultName !== undefined && isManagedForCluster(atDefaultName, cluster)) {
       return this.#unlessLeftOver(name, atDefaultName);
     }
-    const fallbackName = asideNameOf(name);
+    const fallbackName = alternateSecretName(name);
     const atFallbackName = await readSecret(this.#secrets, { namespace, name: fallbackName }, signal);
-    if (atFallbackName !== undefined && !isOurs(atFallbackName, cluster)) {
+    if (atFallbackName !== undefined && !isManagedForCluster(atFallbackName, cluster)) {
       throw new SecretsError({ kind: 'name-taken', secret: fallbackName });
     }
     if (atDefaultName !== undefined || atFallbackName !== undefined) {
@@ -107,7 +107,7 @@ export class ClusterSecrets {
 
   #unlessLeftOver(name: string, secret: LiveObject): LiveObject | undefined {
     const { uid } = this.#cluster;
-    if (uid === undefined || !isOfAnother(ownerUidOf(secret), uid)) {
+    if (uid === undefined || !isOwnedByOtherCluster(ownerUidOf(secret), uid)) {
       return secret;
     }
     this.#leftOver.set(name, secret);

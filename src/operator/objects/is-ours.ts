@@ -3,7 +3,7 @@ import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
 import { CLUSTER_LABEL, MANAGED_BY } from '../../resources/labels.ts';
 
 /** Returns whether a quorate operator created the object for the cluster with this name. */
-export function isOurs(
+export function isManagedForCluster(
   { metadata: { labels = {} } }: Pick<LiveObject, 'metadata'>,
   cluster: string,
 ): boolean {
@@ -16,6 +16,6 @@ export function ownerUidOf({ metadata }: Pick<KubeObject, 'metadata'>): string |
 }
 
 /** Returns whether the owner is a different cluster from `uid`, such as a deleted cluster with the same name. */
-export function isOfAnother(ownerUid: string | undefined, uid: string): boolean {
+export function isOwnedByOtherCluster(ownerUid: string | undefined, uid: string): boolean {
   return ownerUid !== undefined && ownerUid !== uid;
 }

@@ -14,10 +14,10 @@ import {
 import { mayHaveVoted, membershipOf } from '../cluster/members/membership.ts';
 import { mayQuorumReturn } from '../cluster/members/quorum-state.ts';
 import { survivorsOf } from '../cluster/members/survivors.ts';
-import { gapsOf, nameGaps } from '../cluster/members/wholeness.ts';
+import { healthGapsOf, formatHealthGaps } from '../cluster/members/wholeness.ts';
 import { isAuthSettled } from '../cluster/plan/auth-intent.ts';
 import { isEphemeral } from '../cluster/plan/out-of-turn.ts';
-import { wantedSize } from '../cluster/plan/plan-size.ts';
+import { desiredSizeOf } from '../cluster/plan/plan-size.ts';
 
 export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {
   const { cluster, pods, statefulSet } = observed;
@@ -25,12 +25,12 @@ export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {
   const reports = pods.flatMap((pod) => lastStatus(pod) ?? []);
   return {
     name: cluster.metadata.name,
-    size: Math.min(wantedSize(observed), statefulSet?.replicas ?? 0),
+    size: Math.min(desiredSizeOf(observed), statefulSet?.replicas ?? 0),
     isEphemeral: isEphemeral(observed),
     members: pods.filter(({ deleting }) => !deleting).map((pod) => memberFactsOf(observed, pod)),
     quorum: quorumStateOf(observed),
     // Without a member list, the largest size that the cluster is known to have had is the safe guess.
-    quorumSize: quorumOf(voters || Math.max(wantedSize(observed), observed.claims.length)),
+    quorumSize: quorumOf(voters || Math.max(desiredSizeOf(observed), observed.claims.length)),
     survivors: survivorsOf(observed),
     servedClusterIds: pods.flatMap((pod) =>
       isHealthyVoter(observed, pod) ? (freshStatus(observed, pod)?.etcd.clusterId ?? []) : [],
@@ -71,9 +71,9 @@ function quorumStateOf(observed: ObservedCluster): ClusterFacts['quorum'] {
 }
 
 function incompleteOf(observed: ObservedCluster): string | undefined {
-  const gaps = gapsOf(observed);
+  const gaps = healthGapsOf(observed);
   if (gaps.length > 0) {
-    return nameGaps(gaps);
+    return formatHealthGaps(gaps);
   }
   return isAuthSettled(observed)
     ? undefined

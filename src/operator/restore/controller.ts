@@ -1,8 +1,11 @@
 /** Watches EtcdRestores, and reconciles all restores of a cluster together, so that they cannot race. */
 
-import type { FollowNews } from '../../adapters/controller-runtime/cache/follow-scope.ts';
+import type { ReflectorNotification } from '../../adapters/controller-runtime/cache/follow-scope.ts';
 import { createReflector } from '../../adapters/controller-runtime/cache/reflector.ts';
-import { createWorkQueue, type QueueNews } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import {
+  createWorkQueue,
+  type QueueNotification,
+} from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_RESTORE } from '../../api/own-kinds.ts';
 import { type CachedRestore, readRestore } from '../../resources/read/read-restore.ts';
@@ -13,8 +16,8 @@ type RestoreControllerOptions = RestoreDeps & {
   /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly random: () => number;
-  readonly onNotification: (type: ResourceType, notification: FollowNews) => void;
-  readonly onQueueNotification: (notification: QueueNews) => void;
+  readonly onNotification: (type: ResourceType, notification: ReflectorNotification) => void;
+  readonly onQueueNotification: (notification: QueueNotification) => void;
 };
 
 type RestoreController = {

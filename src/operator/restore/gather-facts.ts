@@ -8,15 +8,15 @@ import type { Transaction } from '../../model/restore-record.ts';
 import { readBackup } from '../../resources/read/read-backup.ts';
 import { type CachedRestore, isFinished } from '../../resources/read/read-restore.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
-import { occasionOf } from '../backup/judge-last-backup.ts';
-import { makeLastBackup } from '../backup/make-last-backup.ts';
+import { operationIdOf } from '../backup/judge-last-backup.ts';
+import { ensureSafetyBackup } from '../backup/make-last-backup.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { clusterFactsOf } from './cluster-facts.ts';
 import { resolveRestore } from './job-blueprint.ts';
 import { nameConflictOf, requestOf } from './request-of.ts';
 import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
 import { observeRestoreJob } from './restore-jobs.ts';
-import { type ChosenBackup, chosenBackup } from './restore-source-of.ts';
+import { type ChosenBackup, chooseBackup } from './restore-source-of.ts';
 
 export type Gathered = {
   readonly facts: RestoreFacts;
@@ -81,11 +81,11 @@ export async function findBackup(
     return undefined;
   }
   if (spec.backupName === undefined) {
-    return chosenBackup(spec, undefined);
+    return chooseBackup(spec, undefined);
   }
   const outcome = await reader.read(ETCD_BACKUP, { namespace, name: spec.backupName }, signal);
   const found = valueOrRetry(`EtcdBackup ${spec.backupName}`, outcome);
-  return chosenBackup(spec, found && readBackup(found));
+  return chooseBackup(spec, found && readBackup(found));
 }
 
 function sourceOf({ survivor }: Transaction, { formation }: StoredState) {
@@ -104,8 +104,8 @@ async function isSafetyBackupRunning(
   if (state !== 'BackingUp') {
     return false;
   }
-  const operationId = occasionOf('before-restore', uid);
-  const backup = await makeLastBackup(
+  const operationId = operationIdOf('before-restore', uid);
+  const backup = await ensureSafetyBackup(
     deps,
     { namespace, cluster, operationId, templateName: undefined, nowMs },
     signal,

@@ -9,7 +9,7 @@ import type { CachedRestore } from '../../resources/read/read-restore.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
-import { specOfVersion } from '../../resources/spec-of-version.ts';
+import { specForVersion } from '../../resources/spec-of-version.ts';
 import { PLAIN, type TlsMode } from '../../resources/tls-mode.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import type { ChosenBackup } from './restore-source-of.ts';
@@ -47,7 +47,7 @@ export function resolveRestore({
       spec:
         running === undefined
           ? cluster.spec
-          : specOfVersion(cluster.spec, running, statefulSet?.templateImage),
+          : specForVersion(cluster.spec, running, statefulSet?.templateImage),
     },
     settings,
     'plain',

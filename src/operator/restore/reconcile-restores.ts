@@ -11,13 +11,13 @@ import { objectNamesOf } from '../../resources/names.ts';
 import { readRecord } from '../../resources/read/read-observed.ts';
 import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/read/read-restore.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
-import { isOfAnother, ownerUidOf } from '../objects/is-ours.ts';
+import { isOwnedByOtherCluster, ownerUidOf } from '../objects/is-ours.ts';
 import { clusterFactsOf } from './cluster-facts.ts';
 import { type Gathered, gatherFacts } from './gather-facts.ts';
 import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
 import { startJob, stopJob } from './restore-jobs.ts';
 import { addFinalizers, reportRestore } from './restore-objects.ts';
-import { standingOf } from './restore-status.ts';
+import { desiredRestoreStatusOf } from './restore-status.ts';
 import { reconcileWithoutRecord } from './without-record.ts';
 
 /** Jobs, their Pods and EtcdBackups do not enqueue the cluster, so unfinished restores are polled. */
@@ -58,7 +58,13 @@ export async function reconcileRestores(
   await stopMembers(deps, observed, gathered.facts, signal);
   const progress = await applyJobAction(deps, action, gathered, signal);
   for (const restore of open) {
-    await reportRestore(deps, restore, standingOf(restore, gathered.facts, progress), observed, signal);
+    await reportRestore(
+      deps,
+      restore,
+      desiredRestoreStatusOf(restore, gathered.facts, progress),
+      observed,
+      signal,
+    );
   }
   return POLL;
 }
@@ -90,7 +96,7 @@ async function readFormation(
   }
   const place = { namespace, name: objectNamesOf(name).formation };
   const live = valueOrRetry('the formation record', await reader.read(CONFIG_MAP, place, signal));
-  return live === undefined || isOfAnother(ownerUidOf(live), uid) ? undefined : live;
+  return live === undefined || isOwnedByOtherCluster(ownerUidOf(live), uid) ? undefined : live;
 }
 
 function dataOf(configMap: LiveObject): ConfigMapData {

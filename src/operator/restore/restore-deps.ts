@@ -1,4 +1,4 @@
-import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { ObjectReader, ObjectWriter, RecordClient } from '../../adapters/kube/object-api.ts';
 import { failureText, type Outcome } from '../../adapters/kube/outcome.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -7,7 +7,7 @@ import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 export type RestoreDeps = {
   readonly reader: ObjectReader;
   readonly writer: ObjectWriter;
-  readonly records: RecordKeeper;
+  readonly records: RecordClient;
   readonly settings: ResourceSettings;
   readonly clock: Clock;
   /** Returns the cluster `namespace/name` from the caches. */

@@ -5,7 +5,7 @@ import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/re
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
 import { stopJob } from './restore-jobs.ts';
-import { isReported, type Standing, statusOf } from './restore-status.ts';
+import { isReported, type DesiredRestoreStatus, statusOf } from './restore-status.ts';
 
 /**
  * Adds the finalizer to new restores, so that a cancellation is always recorded. Returns whether any finalizer was
@@ -34,7 +34,7 @@ export async function addFinalizers(
 export async function reportRestore(
   deps: RestoreDeps,
   restore: CachedRestore,
-  desired: Standing | undefined,
+  desired: DesiredRestoreStatus | undefined,
   observed: ClusterObservation | undefined,
   signal: AbortSignal,
 ): Promise<void> {

@@ -28,7 +28,7 @@ export type KnownBackup = {
 };
 
 /** Returns the backup that `spec` selects, or why it cannot be used. `backup` is the object named by `backupName`. */
-export function chosenBackup(
+export function chooseBackup(
   { backupName, source, pointInTime, history }: EtcdRestoreSpec,
   backup: KnownBackup | undefined,
 ): ChosenBackup | Objection {

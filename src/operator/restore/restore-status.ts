@@ -10,7 +10,7 @@ import type { CachedRestore } from '../../resources/read/read-restore.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 
 /** The values that the status of one restore should report. */
-export type Standing = Problem & {
+export type DesiredRestoreStatus = Problem & {
   readonly phase: RestorePhase;
   readonly active?: Transaction;
   readonly data?: PreparedData | undefined;
@@ -19,11 +19,11 @@ export type Standing = Problem & {
 /**
  * Returns the desired status, or undefined if the status should not change. `progress` belongs to the running restore.
  */
-export function standingOf(
+export function desiredRestoreStatusOf(
   restore: CachedRestore,
   facts: RestoreFacts,
   progress: Problem | undefined,
-): Standing | undefined {
+): DesiredRestoreStatus | undefined {
   const record = facts.stored.restores;
   const request = facts.requests.find(({ uid }) => uid === restore.uid);
   if (record === undefined || request === undefined || request.result !== undefined) {
@@ -61,7 +61,7 @@ function repetitionText({ outcome, reason, at }: FinishedRestore): string {
 /** Returns the fields of the status that the operator owns. The Job owns `job` and `data`. */
 export function statusOf(
   { generation, status, spec }: CachedRestore,
-  desired: Standing,
+  desired: DesiredRestoreStatus,
   nowMs: number,
 ): EtcdRestoreStatus {
   const { phase, reason, message, active, data } = desired;
@@ -82,7 +82,10 @@ export function statusOf(
   };
 }
 
-export function isReported({ status }: CachedRestore, { phase, reason, message, active }: Standing): boolean {
+export function isReported(
+  { status }: CachedRestore,
+  { phase, reason, message, active }: DesiredRestoreStatus,
+): boolean {
   const [ready] = status.conditions ?? [];
   return (
     status.phase === phase &&

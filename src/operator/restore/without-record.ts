@@ -11,7 +11,7 @@ import { findBackup } from './gather-facts.ts';
 import { nameConflictOf, requestOf } from './request-of.ts';
 import type { RestoreDeps } from './restore-deps.ts';
 import { reportRestore } from './restore-objects.ts';
-import type { Standing } from './restore-status.ts';
+import type { DesiredRestoreStatus } from './restore-status.ts';
 
 type Target = {
   readonly observed: ClusterObservation | undefined;
@@ -41,7 +41,7 @@ async function statusWithoutRecord(
   restore: CachedRestore,
   target: Target,
   signal: AbortSignal,
-): Promise<Standing | undefined> {
+): Promise<DesiredRestoreStatus | undefined> {
   const request = requestOf(restore, undefined);
   if (target.unreadable !== undefined && restore.status.state !== undefined && !restore.isDeleted) {
     // The restore is running, and continues when the record is repaired.

@@ -3,13 +3,13 @@
  * step, because all members must confirm a step before the next.
  */
 import { type ClusterCa, withKeyOf } from './cluster-ca.ts';
-import { advanceTrust, type TrustWish } from './given-trust.ts';
+import { advanceTrust, type TrustOptions } from './given-trust.ts';
 import type { Issuer } from './issuer.ts';
-import { advanceOwn } from './own-ca.ts';
+import { advanceOwnCa } from './own-ca.ts';
 import type { MembersReport, RotationStep } from './rotation.ts';
 import { withoutKeyOf } from './secret-contents.ts';
-import type { Provided } from './source-reader.ts';
-import { type Stock, storedSides } from './stock.ts';
+import type { CertificateSourceResult } from './source-reader.ts';
+import { type StoredSecrets, storedSides } from './stock.ts';
 
 type AdvanceDeps = {
   readonly issuer: Pick<Issuer, 'ca'>;
@@ -18,8 +18,8 @@ type AdvanceDeps = {
 };
 
 type AdvanceView = {
-  readonly storedSecrets: Stock;
-  readonly sourceResult: Provided;
+  readonly storedSecrets: StoredSecrets;
+  readonly sourceResult: CertificateSourceResult;
   readonly members: MembersReport;
   /** Whether the spec names a signing CA, even if that CA cannot be used at the moment. */
   readonly isCaProvided: boolean;
@@ -31,7 +31,7 @@ type AdvanceView = {
   readonly missingSinceMs: number | undefined;
 };
 
-export type Advanced = {
+export type AdvancedCas = {
   readonly ca: ClusterCa;
   /** `ca` as it is written to its Secret: without a user-provided key, which stays in the user's Secret. */
   readonly caToStore: ClusterCa;
@@ -39,10 +39,10 @@ export type Advanced = {
   readonly isToBeStored: boolean;
   readonly step: RotationStep;
   readonly trustStep: RotationStep;
-  readonly trustOptions: TrustWish;
+  readonly trustOptions: TrustOptions;
 };
 
-export async function advance(deps: AdvanceDeps, view: AdvanceView): Promise<Advanced> {
+export async function advanceCas(deps: AdvanceDeps, view: AdvanceView): Promise<AdvancedCas> {
   const { storedSecrets, sourceResult, isCaProvided, isRenewOnly, members, missingSinceMs } = view;
   const pair = sourceResult.kind === 'ca' ? sourceResult.pair : undefined;
   const known =
@@ -52,12 +52,12 @@ export async function advance(deps: AdvanceDeps, view: AdvanceView): Promise<Adv
   const own =
     known !== undefined && isRenewOnly
       ? ({ ca: known, step: { kind: 'rest' } } as const)
-      : await advanceOwn(deps, {
+      : await advanceOwnCa(deps, {
           ...view,
           stored: known,
           provided: pair ?? (isCaProvided ? 'unknown' : undefined),
         });
-  const trustOptions: TrustWish = {
+  const trustOptions: TrustOptions = {
     nowMs: deps.nowMs(),
     ca: own.ca,
     desired: desiredCertificatesOf(sourceResult),
@@ -82,7 +82,7 @@ function isSecretAwaited(step: RotationStep): boolean {
   return step.kind === 'rest' && step.waitingFor === 'Secret';
 }
 
-function desiredCertificatesOf(sourceResult: Provided): TrustWish['desired'] {
+function desiredCertificatesOf(sourceResult: CertificateSourceResult): TrustOptions['desired'] {
   switch (sourceResult.kind) {
     case 'given':
       return sourceResult;

@@ -6,24 +6,24 @@
 import { keyOf } from '../../adapters/controller-runtime/cache/object-store.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { SecretsError, type SecretsFailure } from '../objects/cluster-secrets.ts';
-import type { CertificatesOf, Kept } from './certificate-request.ts';
+import type { ClusterCertificateOptions, ReconciledCertificates } from './certificate-request.ts';
 import type { Expiry } from './expiry.ts';
-import { type KeepSecretsDeps, keepSecrets, type Memory } from './keep-secrets.ts';
-import { isUnderWay } from './rotation.ts';
+import { type ReconcileSecretsDeps, reconcileSecrets, type CertificateCache } from './keep-secrets.ts';
+import { isRotationInProgress } from './rotation.ts';
 import type { Unusable } from './unusable.ts';
 
-export type Keeping = Kept | SecretsFailure | Unusable;
+export type CertificateOutcome = ReconciledCertificates | SecretsFailure | Unusable;
 
-type CachedResult = { readonly inputKey: string; readonly outcome: Kept };
+type CachedResult = { readonly inputKey: string; readonly outcome: ReconciledCertificates };
 
-const EMPTY_CACHE: Memory = { ca: undefined, expiries: [], missingSinceMs: undefined };
+const EMPTY_CACHE: CertificateCache = { ca: undefined, expiries: [], missingSinceMs: undefined };
 
-export class CertificateKeeper {
-  readonly #deps: KeepSecretsDeps;
+export class CertificateReconciler {
+  readonly #deps: ReconcileSecretsDeps;
   readonly #cachedResults = new Map<string, CachedResult>();
-  readonly #caches = new Map<string, Memory>();
+  readonly #caches = new Map<string, CertificateCache>();
 
-  constructor(deps: KeepSecretsDeps) {
+  constructor(deps: ReconcileSecretsDeps) {
     this.#deps = deps;
   }
 
@@ -31,7 +31,7 @@ export class CertificateKeeper {
    * Updates the Secrets of one cluster, advancing a rotation by at most one step. Never throws. If nothing is left to
    * do, the result is cached until `againAtMs`, or until an agent's report or the spec changes.
    */
-  async reconcile(cluster: CertificatesOf, signal: AbortSignal): Promise<Keeping> {
+  async reconcile(cluster: ClusterCertificateOptions, signal: AbortSignal): Promise<CertificateOutcome> {
     const key = keyOf(cluster.namespace, cluster.names.cluster);
     const inputKey = inputKeyOf(cluster);
     const cached = this.#cachedResults.get(key);
@@ -42,7 +42,7 @@ export class CertificateKeeper {
     const outcome = await this.#tryReconcile(key, cluster, signal);
     if (
       outcome.kind === 'kept' &&
-      !isUnderWay(outcome.step, outcome.trustStep) &&
+      !isRotationInProgress(outcome.step, outcome.trustStep) &&
       outcome.problem === undefined
     ) {
       this.#cachedResults.set(key, { inputKey, outcome });
@@ -61,10 +61,14 @@ export class CertificateKeeper {
     this.#caches.delete(key);
   }
 
-  async #tryReconcile(key: string, cluster: CertificatesOf, signal: AbortSignal): Promise<Keeping> {
+  async #tryReconcile(
+    key: string,
+    cluster: ClusterCertificateOptions,
+    signal: AbortSignal,
+  ): Promise<CertificateOutcome> {
     try {
       const before = this.#caches.get(key) ?? EMPTY_CACHE;
-      const { outcome, cache } = await keepSecrets(this.#deps, cluster, before, signal);
+      const { outcome, cache } = await reconcileSecrets(this.#deps, cluster, before, signal);
       this.#caches.set(key, cache);
       return outcome;
     } catch (error) {
@@ -74,7 +78,15 @@ export class CertificateKeeper {
 }
 
 /** Returns a cache key of all inputs to the result, except for the Secrets and the time. */
-function inputKeyOf({ statuses, tls, users, hosts, request, isRenewOnly, isInUse }: CertificatesOf): string {
+function inputKeyOf({
+  statuses,
+  tls,
+  users,
+  hosts,
+  request,
+  isRenewOnly,
+  isInUse,
+}: ClusterCertificateOptions): string {
   const reported = statuses.map((status) =>
     status === undefined ? null : [status.peerUrl, status.certificates],
   );

@@ -9,7 +9,7 @@ import type { Expiry } from './expiry.ts';
 import type { RotationStep } from './rotation.ts';
 import type { Unusable } from './unusable.ts';
 
-export type CertificatesOf = {
+export type ClusterCertificateOptions = {
   readonly names: ObjectNames;
   readonly namespace: string;
   readonly clusterDomain: string;
@@ -30,7 +30,7 @@ export type CertificatesOf = {
   readonly metadataOf: (name: string) => AppliedMetadata;
 };
 
-export type Kept = {
+export type ReconciledCertificates = {
   readonly kind: 'kept';
   readonly ca: ClusterCa;
   /** The certificate that agents present, if there is one. */

@@ -1,7 +1,7 @@
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
-import type { CertificatesOf } from './certificate-request.ts';
+import type { ClusterCertificateOptions } from './certificate-request.ts';
 import { pairOf } from './secret-contents.ts';
-import type { Stock } from './stock.ts';
+import type { StoredSecrets } from './stock.ts';
 
 /**
  * Returns the cluster DNS domains that member certificates must cover. If `--cluster-domain` changes, running members
@@ -9,8 +9,8 @@ import type { Stock } from './stock.ts';
  * assumed to use the names in the stored certificate.
  */
 export function domainsInUse(
-  { names, namespace, clusterDomain, statuses, isInUse }: CertificatesOf,
-  { leaves }: Pick<Stock, 'leaves'>,
+  { names, namespace, clusterDomain, statuses, isInUse }: ClusterCertificateOptions,
+  { leaves }: Pick<StoredSecrets, 'leaves'>,
 ): readonly string[] {
   if (!isInUse) {
     return [clusterDomain];

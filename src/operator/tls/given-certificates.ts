@@ -3,19 +3,19 @@ import type { KeyPair, Usage } from '../../adapters/pki/certificate.ts';
 import {
   certificatesIn,
   isKeyOf,
-  leadsTo,
+  chainsTo,
   readCertificate,
   validCertificatesIn,
 } from '../../adapters/pki/read-certificate.ts';
 import { isValidAt, validityText } from '../../adapters/pki/validity.ts';
 
 /** The sides of a member for which certificates can be provided. */
-export const GIVEN_SIDES = ['server', 'peer'] as const;
+export const PROVIDED_SIDES = ['server', 'peer'] as const;
 
-export type GivenSide = (typeof GIVEN_SIDES)[number];
+export type ProvidedSide = (typeof PROVIDED_SIDES)[number];
 
 /** The certificates for both sides, and the CAs that signed them. */
-export type GivenCertificates = {
+export type ProvidedCertificates = {
   readonly server: KeyPair;
   readonly peer: KeyPair;
   /** In PEM format. */
@@ -23,7 +23,7 @@ export type GivenCertificates = {
 };
 
 /** The Secret contents that were read for one side. */
-export type GivenTexts = {
+export type ProvidedPems = {
   readonly certificate: string;
   readonly key: string;
   readonly ca: string;
@@ -43,7 +43,7 @@ type Remedies = {
 };
 
 /** The advice for Secrets that the user manages. */
-export const OWN_SECRETS: Remedies = {
+export const USER_SECRET_REMEDIES: Remedies = {
   certificate: 'Store a valid certificate in tls.crt, in PEM format, and its key in tls.key.',
   ca: 'Store the CA that signed the member certificates in ca.crt, in PEM format.',
 };
@@ -66,7 +66,10 @@ const NAMES_LISTED_MAX = 2;
  * Checks that members can use the certificate before any of them receives it. etcd reads its certificate files at every
  * handshake (3.5–3.7), so a bad certificate would disconnect running members.
  */
-export function inspectGiven(provided: GivenTexts, requirements: Requirements): ValidationResult {
+export function validateProvidedCertificate(
+  provided: ProvidedPems,
+  requirements: Requirements,
+): ValidationResult {
   const chain = certificatesIn(provided.certificate).join('');
   const ca = certificatesIn(provided.ca).join('');
   const why = problemOf({ ...provided, certificate: chain, ca }, requirements);
@@ -75,7 +78,7 @@ export function inspectGiven(provided: GivenTexts, requirements: Requirements): 
     : { kind: 'unusable', why };
 }
 
-function problemOf(provided: GivenTexts, { hosts, usages, nowMs }: Requirements): string | undefined {
+function problemOf(provided: ProvidedPems, { hosts, usages, nowMs }: Requirements): string | undefined {
   const { certificate, key, ca, certificateFrom, caFrom, remedies } = provided;
   const facts = readCertificate(certificate);
   if (facts === undefined) {
@@ -90,10 +93,10 @@ function problemOf(provided: GivenTexts, { hosts, usages, nowMs }: Requirements)
   if (ca === '') {
     return `${caFrom} has no certificate in ca.crt. ${remedies.ca}`;
   }
-  if (!leadsTo(certificate, ca)) {
+  if (!chainsTo(certificate, ca)) {
     return `The certificate in ${certificateFrom} does not chain to any CA in ca.crt of ${caFrom}. ${remedies.ca}`;
   }
-  if (!leadsTo(validCertificatesIn(certificate, nowMs), validCertificatesIn(ca, nowMs))) {
+  if (!chainsTo(validCertificatesIn(certificate, nowMs), validCertificatesIn(ca, nowMs))) {
     return `The certificate in ${certificateFrom} was signed by a CA that has expired. ${remedies.ca}`;
   }
   const missingUsages = usages.filter((usage) => facts.usages.length > 0 && !facts.usages.includes(usage));

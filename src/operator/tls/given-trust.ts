@@ -3,25 +3,30 @@
  * certificates.
  */
 import type { KeyPair } from '../../adapters/pki/certificate.ts';
-import { certificatesIn, isSignedBy, leadsTo, readCertificate } from '../../adapters/pki/read-certificate.ts';
+import {
+  certificatesIn,
+  isSignedBy,
+  chainsTo,
+  readCertificate,
+} from '../../adapters/pki/read-certificate.ts';
 import { type ClusterCa, ownBundleOf, type ProvidedTrust } from './cluster-ca.ts';
-import { GIVEN_SIDES, type GivenCertificates, type GivenSide } from './given-certificates.ts';
+import { PROVIDED_SIDES, type ProvidedCertificates, type ProvidedSide } from './given-certificates.ts';
 import { planTrust } from './plan-trust.ts';
 import type { MembersReport, RotationStep } from './rotation.ts';
 
 /** The certificates in the members' Secrets. An entry is undefined if there is no usable certificate. */
-export type StoredSides = Readonly<Record<GivenSide, KeyPair | undefined>>;
+export type StoredSides = Readonly<Record<ProvidedSide, KeyPair | undefined>>;
 
 /**
  * The certificates that members should end up with: user-provided or operator-issued. `unknown` means that the
  * user-provided certificates cannot be used, so members keep their current ones.
  */
 type DesiredCertificates =
-  | { readonly kind: 'given'; readonly certificates: GivenCertificates }
+  | { readonly kind: 'given'; readonly certificates: ProvidedCertificates }
   | 'own'
   | 'unknown';
 
-export type TrustWish = {
+export type TrustOptions = {
   readonly nowMs: number;
   readonly ca: ClusterCa;
   readonly desired: DesiredCertificates;
@@ -35,7 +40,7 @@ export type TrustWish = {
 const OWN = 'own';
 
 /** Returns the next step of the switch, and the CAs after that step. */
-export function advanceTrust(options: TrustWish): {
+export function advanceTrust(options: TrustOptions): {
   readonly ca: ClusterCa;
   readonly step: RotationStep;
 } {
@@ -44,15 +49,15 @@ export function advanceTrust(options: TrustWish): {
   if (desired === 'unknown' || (desired === 'own' && provided === undefined)) {
     return { ca, step: { kind: 'rest' } };
   }
-  const hasNone = GIVEN_SIDES.every((side) => stored[side] === undefined);
+  const hasNone = PROVIDED_SIDES.every((side) => stored[side] === undefined);
   const step = planTrust({
     nowMs,
     trusted: provided === undefined && hasNone ? null : trustedNow(ca),
     sinceMs: provided?.sinceMs ?? 0,
     desired: desired === 'own' ? [OWN] : fingerprintsOf(desired.certificates.ca),
     presented: {
-      isDesired: GIVEN_SIDES.every((side) => isDesired(options, side)),
-      isOfSameCa: GIVEN_SIDES.every((side) => sharesCa(options, side)),
+      isDesired: PROVIDED_SIDES.every((side) => isDesired(options, side)),
+      isOfSameCa: PROVIDED_SIDES.every((side) => sharesCa(options, side)),
     },
     members: options.members,
     isRenewOnly: options.isRenewOnly,
@@ -65,9 +70,9 @@ export function advanceTrust(options: TrustWish): {
  * Chooses the certificate for `side` after `step`: user-provided, operator-issued, or the one that is already stored.
  */
 export function chooseLeaf(
-  { ca, desired, stored }: TrustWish,
+  { ca, desired, stored }: TrustOptions,
   step: RotationStep,
-  side: GivenSide,
+  side: ProvidedSide,
 ): KeyPair | 'own' | 'nothing' {
   const pair = stored[side];
   const isOwn = pair !== undefined && isSignedBy(pair.certificate, ownBundleOf(ca));
@@ -81,7 +86,7 @@ export function chooseLeaf(
   return pair ?? 'nothing';
 }
 
-function trustAfter(step: RotationStep, { nowMs, ca, desired }: TrustWish): ProvidedTrust | undefined {
+function trustAfter(step: RotationStep, { nowMs, ca, desired }: TrustOptions): ProvidedTrust | undefined {
   const { provided } = ca;
   const external = typeof desired === 'object' ? desired.certificates.ca : '';
   switch (step.kind) {
@@ -108,7 +113,7 @@ function trustedNow({ provided }: ClusterCa): readonly string[] {
     : [...fingerprintsOf(provided.bundle), ...(provided.isWithOwn ? [OWN] : [])];
 }
 
-function isDesired({ ca, desired, stored }: TrustWish, side: GivenSide): boolean {
+function isDesired({ ca, desired, stored }: TrustOptions, side: ProvidedSide): boolean {
   const pair = stored[side];
   if (pair === undefined) {
     return false;
@@ -123,7 +128,7 @@ function isDesired({ ca, desired, stored }: TrustWish, side: GivenSide): boolean
  * Returns whether the stored and the desired certificate share a CA. Also true if nothing is stored, because no member
  * can be disconnected then.
  */
-function sharesCa({ ca, desired, stored }: TrustWish, side: GivenSide): boolean {
+function sharesCa({ ca, desired, stored }: TrustOptions, side: ProvidedSide): boolean {
   const pair = stored[side];
   if (pair === undefined) {
     return true;
@@ -131,7 +136,7 @@ function sharesCa({ ca, desired, stored }: TrustWish, side: GivenSide): boolean 
   return (
     typeof desired === 'object' &&
     certificatesIn(ca.provided?.bundle ?? '').some(
-      (ca) => leadsTo(pair.certificate, ca) && leadsTo(desired.certificates[side].certificate, ca),
+      (ca) => chainsTo(pair.certificate, ca) && chainsTo(desired.certificates[side].certificate, ca),
     )
   );
 }

@@ -4,9 +4,9 @@ import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts'
 import type { IssuerReference } from '../../api/types/security-spec.ts';
 import type { AppliedMetadata, AppliedObject } from '../../resources/applied-object.ts';
 import type { ObjectNames } from '../../resources/names.ts';
-import { isOurs } from '../objects/is-ours.ts';
-import type { GivenSide } from './given-certificates.ts';
-import { type LeafWish, LIFE_PER_PERIOD } from './wanted-leaves.ts';
+import { isManagedForCluster } from '../objects/is-ours.ts';
+import type { ProvidedSide } from './given-certificates.ts';
+import { type DesiredLeaf, LIFE_PER_PERIOD } from './wanted-leaves.ts';
 
 export const CERTIFICATE = {
   apiVersion: 'cert-manager.io/v1',
@@ -32,14 +32,14 @@ type CertificateObject = AppliedObject & {
  * Returns the name of the cert-manager Certificate and Secret for one side. Pods mount a different Secret, which
  * receives the certificate after validation.
  */
-export function issuedNameOf({ cluster }: ObjectNames, side: GivenSide): string {
+export function issuedNameOf({ cluster }: ObjectNames, side: ProvidedSide): string {
   return `${cluster}-${side}-issued`;
 }
 
 /** Builds a Certificate with the same names and lifetime as a certificate that the operator would issue. */
 export function certificateObject(
   metadata: AppliedMetadata,
-  { request }: LeafWish,
+  { request }: DesiredLeaf,
   issuer: IssuerReference,
 ): CertificateObject {
   const { commonName, dnsNames, ipAddresses, lifeMs } = request;
@@ -71,7 +71,7 @@ const CERTIFICATE_NAME_ANNOTATION = 'cert-manager.io/certificate-name';
 /** Returns whether the operator or cert-manager created the Secret for a Certificate of this cluster. */
 export function isIssuedInto(secret: LiveObject, { cluster }: ObjectNames): boolean {
   const { name, annotations = {} } = secret.metadata;
-  return isOurs(secret, cluster) || annotations[CERTIFICATE_NAME_ANNOTATION] === name;
+  return isManagedForCluster(secret, cluster) || annotations[CERTIFICATE_NAME_ANNOTATION] === name;
 }
 
 /**
@@ -90,7 +90,7 @@ export function secretToIssueInto(metadata: AppliedMetadata, certificate: LiveOb
 }
 
 /** Returns `secret` with the Certificate as an owner, or undefined if the Certificate already owns it. */
-export function ownedBy(secret: LiveObject, certificate: LiveObject): KubeObject | undefined {
+export function withCertificateOwner(secret: LiveObject, certificate: LiveObject): KubeObject | undefined {
   const { ownerReferences = [] } = secret.metadata;
   return ownerReferences.some(({ uid }) => uid === certificate.metadata.uid)
     ? undefined

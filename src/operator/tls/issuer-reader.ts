@@ -3,27 +3,27 @@
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
 import { SECRET } from '../../resources/kinds.ts';
-import { asideNameOf } from '../../resources/names.ts';
+import { alternateSecretName } from '../../resources/names.ts';
 import { readSecret } from '../objects/cluster-secrets.ts';
 import type { CertificateSource } from './certificate-source.ts';
-import type { GivenSide, GivenTexts } from './given-certificates.ts';
+import type { ProvidedSide, ProvidedPems } from './given-certificates.ts';
 import {
   CERTIFICATE,
   certificateObject,
   isIssuedInto,
   issuedNameOf,
-  ownedBy,
+  withCertificateOwner,
   secretToIssueInto,
   unreadyMessageOf,
 } from './issuer-certificates.ts';
 import { dataIn } from './secret-contents.ts';
-import type { SourceAsker, SourceReaderDeps } from './source-request.ts';
-import { because, secretMissing, type Unusable } from './unusable.ts';
+import type { CertificateSourceRequest, SourceReaderDeps } from './source-request.ts';
+import { unusableBecause, secretMissing, type Unusable } from './unusable.ts';
 
 type IssuerSource = Extract<CertificateSource, { kind: 'issuer' }>;
 
 type Issued = {
-  readonly texts: Readonly<Record<GivenSide, GivenTexts>> | Unusable;
+  readonly texts: Readonly<Record<ProvidedSide, ProvidedPems>> | Unusable;
   /** Why cert-manager will not issue new certificates, although earlier ones exist. */
   readonly problem: Unusable['problem'] | undefined;
 };
@@ -35,7 +35,7 @@ type Issued = {
 export async function readIssued(
   deps: SourceReaderDeps,
   source: IssuerSource,
-  request: SourceAsker,
+  request: CertificateSourceRequest,
   signal: AbortSignal,
 ): Promise<Issued> {
   const server = await readSide(deps, source, 'server', request, signal);
@@ -50,15 +50,15 @@ export async function readIssued(
 }
 
 type IssuedSide = {
-  readonly texts: GivenTexts | Unusable;
+  readonly texts: ProvidedPems | Unusable;
   readonly problem: Unusable['problem'] | undefined;
 };
 
 async function readSide(
   deps: SourceReaderDeps,
   source: IssuerSource,
-  side: GivenSide,
-  request: SourceAsker,
+  side: ProvidedSide,
+  request: CertificateSourceRequest,
   signal: AbortSignal,
 ): Promise<IssuedSide> {
   const { issuer, caSecret } = source;
@@ -77,7 +77,7 @@ async function readSide(
     const texts = secretMissing(caSecret ?? name, namespace, 'security.tls.caSecret', 'ca.crt');
     return { texts, problem: undefined };
   }
-  const texts: GivenTexts = {
+  const texts: ProvidedPems = {
     certificate: issued.get('tls.crt') ?? '',
     key: issued.get('tls.key') ?? '',
     ca: dataIn(trusted).get('ca.crt') ?? '',
@@ -100,8 +100,8 @@ async function readSide(
  */
 async function findSecret(
   { secrets }: SourceReaderDeps,
-  side: GivenSide,
-  { names, namespace }: SourceAsker,
+  side: ProvidedSide,
+  { names, namespace }: CertificateSourceRequest,
   signal: AbortSignal,
 ): Promise<{ readonly name: string; readonly secret: LiveObject | undefined }> {
   const usual = issuedNameOf(names, side);
@@ -109,12 +109,12 @@ async function findSecret(
   if (secret === undefined || isIssuedInto(secret, names)) {
     return { name: usual, secret };
   }
-  const name = asideNameOf(usual);
+  const name = alternateSecretName(usual);
   return { name, secret: await readSecret(secrets, { namespace, name }, signal) };
 }
 
 type TargetSecret = {
-  readonly side: GivenSide;
+  readonly side: ProvidedSide;
   readonly name: string;
   readonly secret: LiveObject | undefined;
 };
@@ -124,7 +124,7 @@ async function requestCertificate(
   deps: SourceReaderDeps,
   { issuer }: IssuerSource,
   { side, name, secret }: TargetSecret,
-  { desiredLeaves, metadataOf }: SourceAsker,
+  { desiredLeaves, metadataOf }: CertificateSourceRequest,
   signal: AbortSignal,
 ): Promise<Unusable | undefined> {
   const leaf = desiredLeaves.find((each) => each.name === side);
@@ -134,10 +134,10 @@ async function requestCertificate(
   const metadata = metadataOf(name);
   const outcome = await deps.writer.apply(CERTIFICATE, certificateObject(metadata, leaf, issuer), signal);
   if (outcome.kind === 'not-found') {
-    return because('IssuerUnavailable', NO_CERT_MANAGER);
+    return unusableBecause('IssuerUnavailable', NO_CERT_MANAGER);
   }
   if (outcome.kind !== 'done') {
-    return because(
+    return unusableBecause(
       'IssuerUnavailable',
       `Failed to request Certificate ${name} from cert-manager: ${failureText(outcome)}`,
     );
@@ -146,7 +146,7 @@ async function requestCertificate(
   if (secret === undefined) {
     await deps.secrets.create(SECRET, secretToIssueInto(metadata, outcome.value), signal);
   } else {
-    const owned = ownedBy(secret, outcome.value);
+    const owned = withCertificateOwner(secret, outcome.value);
     await (owned === undefined ? undefined : deps.secrets.update(SECRET, owned, signal));
   }
   const message = unreadyMessageOf(outcome.value);
@@ -158,7 +158,7 @@ const NO_CERT_MANAGER =
 
 function pending(name: string, issuer: string, message: string | undefined): Unusable {
   const detail = message === undefined ? 'no reason is reported yet' : `cert-manager reports: ${message}`;
-  return because(
+  return unusableBecause(
     'IssuerPending',
     `Waiting for cert-manager to issue Certificate ${name} with issuer ${issuer}; ${detail}.`,
   );

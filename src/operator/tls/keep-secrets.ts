@@ -3,27 +3,27 @@
  * desired.
  */
 
-import type { ObjectWriter, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-api.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { ClusterSecrets } from '../objects/cluster-secrets.ts';
 import { ownerUidOf } from '../objects/is-ours.ts';
-import { type Advanced, advance } from './advance.ts';
-import type { CertificatesOf, Kept } from './certificate-request.ts';
+import { type AdvancedCas, advanceCas } from './advance.ts';
+import type { ClusterCertificateOptions, ReconciledCertificates } from './certificate-request.ts';
 import { type CertificateSource, sourceOf } from './certificate-source.ts';
 import { type ClusterCa, caFacts } from './cluster-ca.ts';
 import { domainsInUse } from './domains-in-use.ts';
 import type { Expiry } from './expiry.ts';
 import type { Issuer } from './issuer.ts';
-import { keepLeaves, type LeavesKept } from './leaf-keeper.ts';
-import { isUnderWay } from './rotation.ts';
+import { reconcileLeaves, type ReconciledLeaves } from './leaf-keeper.ts';
+import { isRotationInProgress } from './rotation.ts';
 import { caSecretOf } from './secret-contents.ts';
-import { type Provided, readSource } from './source-reader.ts';
-import { hasAllSides, reportOf, type Stock, takeStock, trustDigestsOf } from './stock.ts';
-import { because, type Unusable } from './unusable.ts';
-import { type LeafWish, wantedLeaves } from './wanted-leaves.ts';
+import { type CertificateSourceResult, readSource } from './source-reader.ts';
+import { hasAllSides, reportOf, type StoredSecrets, readStoredSecrets, trustDigestsOf } from './stock.ts';
+import { unusableBecause, type Unusable } from './unusable.ts';
+import { type DesiredLeaf, desiredLeavesOf } from './wanted-leaves.ts';
 
-export type KeepSecretsDeps = {
-  readonly secrets: RecordKeeper;
+export type ReconcileSecretsDeps = {
+  readonly secrets: RecordClient;
   /** Applies cert-manager Certificates. */
   readonly writer: Pick<ObjectWriter, 'apply'>;
   readonly issuer: Issuer;
@@ -33,7 +33,7 @@ export type KeepSecretsDeps = {
 };
 
 /** The state from the last reconcile of a cluster. It matches the Secrets unless they were deleted. */
-export type Memory = {
+export type CertificateCache = {
   /** The CAs as they were last stored. */
   readonly ca: ClusterCa | undefined;
   readonly expiries: readonly Expiry[];
@@ -45,9 +45,9 @@ export type Memory = {
 type Observed = {
   readonly secrets: ClusterSecrets;
   readonly source: CertificateSource;
-  readonly sourceResult: Provided;
-  readonly desiredLeaves: readonly LeafWish[];
-  readonly storedSecrets: Stock;
+  readonly sourceResult: CertificateSourceResult;
+  readonly desiredLeaves: readonly DesiredLeaf[];
+  readonly storedSecrets: StoredSecrets;
 };
 
 /** Operator-issued Secrets rarely change, and running members do not need an immediate repair. */
@@ -58,12 +58,12 @@ const PROVIDED_POLL_MS = 60_000;
 const ROTATION_POLL_MS = 10_000;
 
 /** Returns the result, and the state to cache for the next reconcile. @throws SecretsError */
-export async function keepSecrets(
-  deps: KeepSecretsDeps,
-  cluster: CertificatesOf,
-  cache: Memory,
+export async function reconcileSecrets(
+  deps: ReconcileSecretsDeps,
+  cluster: ClusterCertificateOptions,
+  cache: CertificateCache,
   signal: AbortSignal,
-): Promise<{ readonly outcome: Kept | Unusable; readonly cache: Memory }> {
+): Promise<{ readonly outcome: ReconciledCertificates | Unusable; readonly cache: CertificateCache }> {
   const observed = await observeSecrets(deps, cluster, cache.ca, signal);
   const { secrets, source, sourceResult, storedSecrets, desiredLeaves } = observed;
   const { tls, metadataOf, names } = cluster;
@@ -76,7 +76,7 @@ export async function keepSecrets(
   const isRenewOnly = cluster.isRenewOnly || isWaiting;
   const isMissing = storedSecrets.ca !== undefined && storedSecrets.caFrom === 'leaves';
   const missingSinceMs = isMissing ? (cache.missingSinceMs ?? deps.nowMs()) : undefined;
-  const advanced = await advance(deps, {
+  const advanced = await advanceCas(deps, {
     storedSecrets,
     sourceResult,
     members: reportOf(cluster.statuses, storedSecrets),
@@ -94,7 +94,7 @@ export async function keepSecrets(
     );
   }
   const leafDeps = { ...deps, secrets, tls, metadataOf, isRenewOnly };
-  const leaves = await keepLeaves(leafDeps, { desiredLeaves, storedSecrets, ...advanced }, signal);
+  const leaves = await reconcileLeaves(leafDeps, { desiredLeaves, storedSecrets, ...advanced }, signal);
   const result = resultOf(deps, cluster, observed, advanced, leaves);
   const ca = isMissing && !advanced.isToBeStored ? undefined : advanced.caToStore;
   return {
@@ -104,16 +104,23 @@ export async function keepSecrets(
 }
 
 async function observeSecrets(
-  deps: KeepSecretsDeps,
-  cluster: CertificatesOf,
+  deps: ReconcileSecretsDeps,
+  cluster: ClusterCertificateOptions,
   cachedCa: ClusterCa | undefined,
   signal: AbortSignal,
 ): Promise<Observed> {
   const { names, namespace, clusterDomain, tls, users } = cluster;
-  const desiredLeavesIn = (domains: readonly string[]) => wantedLeaves(names, namespace, domains, tls, users);
+  const desiredLeavesIn = (domains: readonly string[]) =>
+    desiredLeavesOf(names, namespace, domains, tls, users);
   const uid = ownerUidOf({ metadata: cluster.metadataOf(names.caSecret) });
   const secrets = new ClusterSecrets(deps.secrets, { namespace, name: names.cluster, uid });
-  const storedSecrets = await takeStock(secrets, names, desiredLeavesIn([clusterDomain]), cachedCa, signal);
+  const storedSecrets = await readStoredSecrets(
+    secrets,
+    names,
+    desiredLeavesIn([clusterDomain]),
+    cachedCa,
+    signal,
+  );
   const desiredLeaves = desiredLeavesIn(domainsInUse(cluster, storedSecrets));
   const source = sourceOf(tls);
   const sourceResult = await readSource(deps, source, { ...cluster, desiredLeaves }, signal);
@@ -122,7 +129,7 @@ async function observeSecrets(
 
 /** Returns why a cluster without a CA cannot get one now. */
 function whyCaCannotBeCreated(
-  { isInUse, isRenewOnly: isHeld, names, namespace }: CertificatesOf,
+  { isInUse, isRenewOnly: isHeld, names, namespace }: ClusterCertificateOptions,
   { storedSecrets, sourceResult }: Observed,
 ) {
   if (storedSecrets.ca !== undefined) {
@@ -130,13 +137,13 @@ function whyCaCannotBeCreated(
   }
   if (isInUse) {
     // With a new CA, members would present certificates that the others do not trust until all have restarted.
-    return because(
+    return unusableBecause(
       'SecretMissing',
       `The CA and certificate Secrets of this cluster are missing (${names.caSecret}, ${names.agentSecret} and others). Members keep running with their current certificates. Restore the Secrets from a backup. Otherwise, delete all Pods; the operator creates new Secrets once no member is running (never do this if storage.medium is Ephemeral, because the data is deleted with the Pods): kubectl --namespace ${namespace} delete pod --selector ${CLUSTER_LABEL}=${names.cluster}`,
     );
   }
   if (isHeld) {
-    return because(
+    return unusableBecause(
       'SecretMissing',
       'The cluster has no certificates, and the operator does not create any while changes to the cluster are on hold.',
     );
@@ -145,18 +152,18 @@ function whyCaCannotBeCreated(
 }
 
 function resultOf(
-  { nowMs }: KeepSecretsDeps,
-  { names }: CertificatesOf,
+  { nowMs }: ReconcileSecretsDeps,
+  { names }: ClusterCertificateOptions,
   { secrets, source, sourceResult, desiredLeaves }: Observed,
-  { ca, step, trustStep }: Advanced,
-  leaves: LeavesKept,
-): Kept {
+  { ca, step, trustStep }: AdvancedCas,
+  leaves: ReconciledLeaves,
+): ReconciledCertificates {
   const authority: Expiry = {
     certificate: 'authority',
     secret: secrets.nameOf(names.caSecret),
     notAfterMs: caFacts(ca.current).notAfterMs,
   };
-  const pollMs = isUnderWay(step, trustStep)
+  const pollMs = isRotationInProgress(step, trustStep)
     ? ROTATION_POLL_MS
     : source.kind === 'own'
       ? OWN_POLL_MS

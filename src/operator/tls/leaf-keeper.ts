@@ -10,12 +10,12 @@ import type { AppliedMetadata } from '../../resources/applied-object.ts';
 import type { ClusterSecrets } from '../objects/cluster-secrets.ts';
 import { type ClusterCa, caFacts, signerOf, trustBundleOf } from './cluster-ca.ts';
 import type { Expiry } from './expiry.ts';
-import { chooseLeaf, type TrustWish } from './given-trust.ts';
+import { chooseLeaf, type TrustOptions } from './given-trust.ts';
 import type { Issuer } from './issuer.ts';
 import type { RotationStep } from './rotation.ts';
 import { dataIn, leafSecret, pairOf, readLeaf } from './secret-contents.ts';
-import type { Stock } from './stock.ts';
-import { type LeafWish, rotationPeriodOf } from './wanted-leaves.ts';
+import type { StoredSecrets } from './stock.ts';
+import { type DesiredLeaf, rotationPeriodOf } from './wanted-leaves.ts';
 
 type ReconcileLeavesDeps = {
   readonly issuer: Pick<Issuer, 'leaf'>;
@@ -28,15 +28,15 @@ type ReconcileLeavesDeps = {
 };
 
 type LeavesOptions = {
-  readonly desiredLeaves: readonly LeafWish[];
-  readonly storedSecrets: Stock;
+  readonly desiredLeaves: readonly DesiredLeaf[];
+  readonly storedSecrets: StoredSecrets;
   /** The CAs as they are now stored. */
   readonly ca: ClusterCa;
-  readonly trustOptions: TrustWish;
+  readonly trustOptions: TrustOptions;
   readonly trustStep: RotationStep;
 };
 
-export type LeavesKept = {
+export type ReconciledLeaves = {
   readonly pairs: ReadonlyMap<LeafName, KeyPair>;
   readonly expiries: readonly Expiry[];
   readonly againAtMs: number;
@@ -47,11 +47,11 @@ type ReconciledLeaf = { readonly pair: KeyPair | undefined; readonly againAtMs: 
 const NEVER_MS = Number.POSITIVE_INFINITY;
 
 /** Brings every leaf certificate up to date. @throws SecretsError */
-export async function keepLeaves(
+export async function reconcileLeaves(
   deps: ReconcileLeavesDeps,
   leaves: LeavesOptions,
   signal: AbortSignal,
-): Promise<LeavesKept> {
+): Promise<ReconciledLeaves> {
   const pairs = new Map<LeafName, KeyPair>();
   const expiries: Expiry[] = [];
   let againAtMs = NEVER_MS;
@@ -76,7 +76,7 @@ export async function keepLeaves(
 function shouldReconcile(
   { isRenewOnly }: ReconcileLeavesDeps,
   { storedSecrets }: LeavesOptions,
-  { name }: LeafWish,
+  { name }: DesiredLeaf,
 ): boolean {
   return !isRenewOnly || storedSecrets.leaves.has(name) || !name.startsWith('user/');
 }
@@ -84,7 +84,7 @@ function shouldReconcile(
 function reconcileLeaf(
   deps: ReconcileLeavesDeps,
   leaves: LeavesOptions,
-  leaf: LeafWish,
+  leaf: DesiredLeaf,
   signal: AbortSignal,
 ): Promise<ReconciledLeaf> {
   const choice =
@@ -104,7 +104,7 @@ function reconcileLeaf(
 async function reconcileOwnLeaf(
   deps: ReconcileLeavesDeps,
   leaves: LeavesOptions,
-  leaf: LeafWish,
+  leaf: DesiredLeaf,
   signal: AbortSignal,
 ): Promise<ReconciledLeaf> {
   const nowMs = deps.nowMs();
@@ -126,7 +126,7 @@ async function reconcileOwnLeaf(
 function planOwnLeaf(
   { nowMs, tls, isRenewOnly }: ReconcileLeavesDeps,
   { storedSecrets, ca }: LeavesOptions,
-  { name, request: desired }: LeafWish,
+  { name, request: desired }: DesiredLeaf,
 ): { readonly pair: KeyPair | undefined; readonly step: LeafStep; readonly request: LeafRequest } {
   const secret = storedSecrets.leaves.get(name);
   const stored = secret === undefined ? undefined : readLeaf(secret, ca, sideOf(name));
@@ -154,7 +154,7 @@ function namesIn(facts: CertificateFacts | undefined): Partial<LeafRequest> {
 async function storeLeaf(
   { secrets, metadataOf }: ReconcileLeavesDeps,
   { storedSecrets, ca }: LeavesOptions,
-  { name, secret }: LeafWish,
+  { name, secret }: DesiredLeaf,
   pair: KeyPair,
   signal: AbortSignal,
 ): Promise<ReconciledLeaf> {

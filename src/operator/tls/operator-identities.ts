@@ -2,7 +2,7 @@
  * The client certificates that the operator presents to each cluster's agents and etcd. That cluster's own CA signs
  * them.
  */
-import type { RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { RecordClient } from '../../adapters/kube/object-api.ts';
 import type { KeyPair } from '../../adapters/pki/certificate.ts';
 import { isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
 import { renewalMs } from '../../adapters/pki/validity.ts';
@@ -16,7 +16,7 @@ import type { Issuer } from './issuer.ts';
 import { pairOf, readCa } from './secret-contents.ts';
 
 type OperatorIdentitiesDeps = {
-  readonly secrets: RecordKeeper;
+  readonly secrets: RecordClient;
   readonly issuer: Issuer;
   readonly nowMs: () => number;
 };

@@ -29,7 +29,7 @@ const DAY_MS = 86_400_000;
 const CA_LIFE_MS = 3_650 * DAY_MS;
 
 /** Returns the next step, and the CAs after that step. All members must confirm a step before the next. */
-export async function advanceOwn(deps: OwnCaDeps, options: OwnCaOptions): Promise<Advanced> {
+export async function advanceOwnCa(deps: OwnCaDeps, options: OwnCaOptions): Promise<Advanced> {
   const { stored, provided, request } = options;
   const nowMs = deps.nowMs();
   const step = planOwnCa({

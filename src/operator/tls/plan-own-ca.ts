@@ -49,7 +49,7 @@ export type OwnCaView = {
  * How long to wait for a missing CA Secret, because a new CA restarts every member. A program needs seconds to replace
  * or restore a Secret, and a person needs minutes.
  */
-export const SECRET_BACK_MS = 300_000;
+export const MISSING_SECRET_GRACE_MS = 300_000;
 
 export function planOwnCa(view: OwnCaView): RotationStep {
   const { nowMs, stored, members, provided } = view;
@@ -72,7 +72,7 @@ export function planOwnCa(view: OwnCaView): RotationStep {
     return { kind: 'rest' };
   }
   const { missingSinceMs } = view;
-  if (why === 'KeyLost' && missingSinceMs !== undefined && nowMs - missingSinceMs < SECRET_BACK_MS) {
+  if (why === 'KeyLost' && missingSinceMs !== undefined && nowMs - missingSinceMs < MISSING_SECRET_GRACE_MS) {
     return { kind: 'rest', waitingFor: 'Secret' };
   }
   // Starting a rotation before every member has finished the last one would require three CAs at once.

@@ -31,7 +31,7 @@ export type RotationView = {
 };
 
 /** The time that clients get to reload their trusted CAs. The kubelet refreshes mounted files within two minutes. */
-export const CLIENTS_MS = 180_000;
+export const CLIENT_RELOAD_MS = 180_000;
 
 /** Returns the step `kind` if every member has confirmed the previous step and clients have had time to reload. */
 export function nextStep(
@@ -45,11 +45,11 @@ export function nextStep(
   if (isConfirmed !== true) {
     return { kind: 'rest', waitingFor };
   }
-  return nowMs - sinceMs < CLIENTS_MS ? { kind: 'rest', waitingFor: 'Clients' } : { kind };
+  return nowMs - sinceMs < CLIENT_RELOAD_MS ? { kind: 'rest', waitingFor: 'Clients' } : { kind };
 }
 
 /** Returns whether any of the steps belongs to a rotation that is in progress or waiting. */
-export function isUnderWay(...steps: readonly RotationStep[]): boolean {
+export function isRotationInProgress(...steps: readonly RotationStep[]): boolean {
   return steps.some((step) => step.kind !== 'rest' || step.waitingFor !== undefined);
 }
 

@@ -42,7 +42,7 @@ export function readCa(secret: LiveObject): ClusterCa | undefined {
  * Reconstructs the CAs, without keys, from the remaining leaf Secrets. This is needed if the CA Secret was deleted
  * while members still trust the old CAs. Returns undefined if no leaf Secrets remain either.
  */
-export function withoutKey(leaves: ReadonlyMap<LeafName, LiveObject>): ClusterCa | undefined {
+export function recoverCaFromLeaves(leaves: ReadonlyMap<LeafName, LiveObject>): ClusterCa | undefined {
   // Agent and user certificates are always signed by the cluster's own CA. The agent Secret comes first, and trusts no
   // other CA.
   const own = [...leaves].flatMap(([name, leaf]) => (name === 'server' || name === 'peer' ? [] : [leaf]));

@@ -3,28 +3,28 @@
 import type { KeyPair } from '../../adapters/pki/certificate.ts';
 import { certificatesIn } from '../../adapters/pki/read-certificate.ts';
 import { readSecret } from '../objects/cluster-secrets.ts';
-import { isOurs } from '../objects/is-ours.ts';
+import { isManagedForCluster } from '../objects/is-ours.ts';
 import type { CertificateSource } from './certificate-source.ts';
 import { caProblem } from './given-ca.ts';
 import {
-  type GivenCertificates,
-  type GivenSide,
-  type GivenTexts,
-  inspectGiven,
-  OWN_SECRETS,
+  type ProvidedCertificates,
+  type ProvidedSide,
+  type ProvidedPems,
+  validateProvidedCertificate,
+  USER_SECRET_REMEDIES,
 } from './given-certificates.ts';
 import { readIssued } from './issuer-reader.ts';
 import { dataIn } from './secret-contents.ts';
-import type { SourceAsker, SourceReaderDeps } from './source-request.ts';
+import type { CertificateSourceRequest, SourceReaderDeps } from './source-request.ts';
 import { certificateUnusable, secretMissing, type Unusable } from './unusable.ts';
 
-export type Provided =
+export type CertificateSourceResult =
   /** Nothing is provided, so the operator issues everything. */
   | { readonly kind: 'own' }
   | { readonly kind: 'ca'; readonly pair: KeyPair }
   | {
       readonly kind: 'given';
-      readonly certificates: GivenCertificates;
+      readonly certificates: ProvidedCertificates;
       /** Why these certificates may not be renewed. */
       readonly problem?: Unusable['problem'] | undefined;
     }
@@ -34,9 +34,9 @@ export type Provided =
 export async function readSource(
   deps: SourceReaderDeps,
   source: CertificateSource,
-  request: SourceAsker,
+  request: CertificateSourceRequest,
   signal: AbortSignal,
-): Promise<Provided> {
+): Promise<CertificateSourceResult> {
   switch (source.kind) {
     case 'own':
       return { kind: 'own' };
@@ -55,14 +55,14 @@ export async function readSource(
 async function readCa(
   { secrets, nowMs }: SourceReaderDeps,
   caSecret: string,
-  { namespace, names }: SourceAsker,
+  { namespace, names }: CertificateSourceRequest,
   signal: AbortSignal,
-): Promise<Provided> {
+): Promise<CertificateSourceResult> {
   const secret = await readSecret(secrets, { namespace, name: caSecret }, signal);
   if (secret === undefined) {
     return secretMissing(caSecret, namespace, 'security.tls.caSecret', 'ca.crt and tls.key');
   }
-  if (isOurs(secret, names.cluster)) {
+  if (isManagedForCluster(secret, names.cluster)) {
     // This is the CA that the operator created and renews. The Secret holds the only copy of its key.
     return { kind: 'own' };
   }
@@ -73,12 +73,12 @@ async function readCa(
   return why === undefined ? { kind: 'ca', pair } : certificateUnusable(`Secret ${caSecret} ${why}`);
 }
 
-type PemsBySide = Readonly<Record<GivenSide, GivenTexts>>;
+type PemsBySide = Readonly<Record<ProvidedSide, ProvidedPems>>;
 
 async function readSecrets(
   { secrets }: SourceReaderDeps,
   { certificateSecret, caSecret }: Extract<CertificateSource, { kind: 'secret' }>,
-  { namespace, names }: SourceAsker,
+  { namespace, names }: CertificateSourceRequest,
   signal: AbortSignal,
 ): Promise<PemsBySide | Unusable> {
   const leafSecret = await readSecret(secrets, { namespace, name: certificateSecret }, signal);
@@ -86,7 +86,7 @@ async function readSecrets(
     const keys = 'tls.crt and tls.key';
     return secretMissing(certificateSecret, namespace, 'security.tls.certificateSecret', keys);
   }
-  if (isOurs(leafSecret, names.cluster)) {
+  if (isManagedForCluster(leafSecret, names.cluster)) {
     return certificateUnusable(
       `spec.security.tls.certificateSecret refers to the operator’s own Secret ${certificateSecret}, so its certificate would never be renewed. Set the field to a Secret that you manage, or remove certificateSecret and caSecret to let the operator issue all certificates.`,
     );
@@ -102,7 +102,7 @@ async function readSecrets(
     ca: caData.get('ca.crt') ?? '',
     certificateFrom: `Secret ${certificateSecret}`,
     caFrom: `Secret ${caSecret}`,
-    remedies: OWN_SECRETS,
+    remedies: USER_SECRET_REMEDIES,
   };
   return { server: texts, peer: texts };
 }
@@ -110,17 +110,17 @@ async function readSecrets(
 function validateBothSides(
   { nowMs }: SourceReaderDeps,
   texts: PemsBySide | Unusable,
-  { hosts }: SourceAsker,
-): Exclude<Provided, { kind: 'own' | 'ca' }> {
+  { hosts }: CertificateSourceRequest,
+): Exclude<CertificateSourceResult, { kind: 'own' | 'ca' }> {
   if ('kind' in texts) {
     return texts;
   }
   const requirements = { hosts, usages: ['server', 'client'] as const, nowMs: nowMs() };
-  const server = inspectGiven(texts.server, requirements);
+  const server = validateProvidedCertificate(texts.server, requirements);
   if (server.kind === 'unusable') {
     return certificateUnusable(server.why);
   }
-  const peer = inspectGiven(texts.peer, requirements);
+  const peer = validateProvidedCertificate(texts.peer, requirements);
   if (peer.kind === 'unusable') {
     return certificateUnusable(peer.why);
   }

@@ -1,13 +1,13 @@
-import type { ObjectWriter, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-api.ts';
 import type { AppliedMetadata } from '../../resources/applied-object.ts';
 import type { ObjectNames } from '../../resources/names.ts';
-import type { LeafWish } from './wanted-leaves.ts';
+import type { DesiredLeaf } from './wanted-leaves.ts';
 
 /** The cluster for which certificates are read. */
-export type SourceAsker = {
+export type CertificateSourceRequest = {
   readonly names: ObjectNames;
   readonly namespace: string;
-  readonly desiredLeaves: readonly LeafWish[];
+  readonly desiredLeaves: readonly DesiredLeaf[];
   /** The DNS names of the members. */
   readonly hosts: readonly string[];
   readonly metadataOf: (name: string) => AppliedMetadata;
@@ -16,7 +16,7 @@ export type SourceAsker = {
 };
 
 export type SourceReaderDeps = {
-  readonly secrets: RecordKeeper;
+  readonly secrets: RecordClient;
   /** Applies cert-manager Certificates. */
   readonly writer: Pick<ObjectWriter, 'apply'>;
   readonly nowMs: () => number;

@@ -6,13 +6,13 @@ import type { LeafName, Side } from '../../model/certificates.ts';
 import type { ObjectNames } from '../../resources/names.ts';
 import type { ClusterSecrets } from '../objects/cluster-secrets.ts';
 import { type ClusterCa, caFacts, trustBundleOf } from './cluster-ca.ts';
-import { GIVEN_SIDES } from './given-certificates.ts';
+import { PROVIDED_SIDES } from './given-certificates.ts';
 import type { StoredSides } from './given-trust.ts';
 import type { MembersReport } from './rotation.ts';
-import { pairOf, readCa, withoutKey } from './secret-contents.ts';
-import type { LeafWish } from './wanted-leaves.ts';
+import { pairOf, readCa, recoverCaFromLeaves } from './secret-contents.ts';
+import type { DesiredLeaf } from './wanted-leaves.ts';
 
-export type Stock = {
+export type StoredSecrets = {
   /** The CA Secret. */
   readonly secret: LiveObject | undefined;
   /** Undefined if no CA is known. */
@@ -32,13 +32,13 @@ const SIDE_OF: ReadonlyMap<LeafName, Side> = new Map([
 ]);
 
 /** Reads all certificate Secrets of the cluster. `cachedCa` is the CA as it was last stored. @throws SecretsError */
-export async function takeStock(
+export async function readStoredSecrets(
   secrets: ClusterSecrets,
   names: ObjectNames,
-  desiredLeaves: readonly LeafWish[],
+  desiredLeaves: readonly DesiredLeaf[],
   cachedCa: ClusterCa | undefined,
   signal: AbortSignal,
-): Promise<Stock> {
+): Promise<StoredSecrets> {
   const secret = await secrets.read(names.caSecret, signal);
   const found = await Promise.all(
     desiredLeaves.map(
@@ -53,7 +53,7 @@ export async function takeStock(
     return { secret, leaves, ca: stored, caFrom: 'secret' };
   }
   return cachedCa === undefined
-    ? { secret, leaves, ca: withoutKey(leaves), caFrom: 'leaves' }
+    ? { secret, leaves, ca: recoverCaFromLeaves(leaves), caFrom: 'leaves' }
     : { secret, leaves, ca: cachedCa, caFrom: 'memory' };
 }
 
@@ -67,14 +67,14 @@ function hasLostItsKey({ current }: ClusterCa, cachedCa: ClusterCa | undefined):
 }
 
 /** Returns the usable server and peer certificates. */
-export function storedSides({ leaves }: Stock): StoredSides {
+export function storedSides({ leaves }: StoredSecrets): StoredSides {
   return { server: pairOf(leaves.get('server')), peer: pairOf(leaves.get('peer')) };
 }
 
 /** Returns whether the stored Secrets are enough for members to keep running. */
-export function hasAllSides(storedSecrets: Stock): boolean {
+export function hasAllSides(storedSecrets: StoredSecrets): boolean {
   const sides = storedSides(storedSecrets);
-  return storedSecrets.ca !== undefined && GIVEN_SIDES.every((side) => sides[side] !== undefined);
+  return storedSecrets.ca !== undefined && PROVIDED_SIDES.every((side) => sides[side] !== undefined);
 }
 
 /**
@@ -83,7 +83,7 @@ export function hasAllSides(storedSecrets: Stock): boolean {
  */
 export function reportOf(
   statuses: readonly (AgentStatus | undefined)[],
-  { ca, leaves }: Stock,
+  { ca, leaves }: StoredSecrets,
 ): MembersReport {
   if (ca === undefined || statuses.includes(undefined)) {
     return { isTrustLoaded: 'unknown', areLeavesLoaded: 'unknown' };

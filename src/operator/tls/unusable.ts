@@ -6,7 +6,7 @@ export type Unusable = {
   readonly problem: Problem<'SecretMissing' | 'CertificateUnusable' | 'IssuerUnavailable' | 'IssuerPending'>;
 };
 
-export function because(reason: Unusable['problem']['reason'], message: string): Unusable {
+export function unusableBecause(reason: Unusable['problem']['reason'], message: string): Unusable {
   return { kind: 'unusable', problem: { reason, message } };
 }
 
@@ -14,12 +14,12 @@ export function because(reason: Unusable['problem']['reason'], message: string):
  * Reports that the Secret named in the spec field `field` does not exist. `keys` lists the keys that it must contain.
  */
 export function secretMissing(secret: string, namespace: string, field: string, keys: string): Unusable {
-  return because(
+  return unusableBecause(
     'SecretMissing',
     `Secret ${secret}, referenced by spec.${field}, does not exist. Create it in namespace ${namespace} with ${keys}. Members keep their current certificates.`,
   );
 }
 
 export function certificateUnusable(why: string): Unusable {
-  return because('CertificateUnusable', `${why} Members keep their current certificates.`);
+  return unusableBecause('CertificateUnusable', `${why} Members keep their current certificates.`);
 }

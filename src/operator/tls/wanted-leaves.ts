@@ -8,7 +8,7 @@ import { serviceHostOf } from '../../model/naming.ts';
 import { everyPodNameOf, memberHostOf, type ObjectNames, userTlsSecretOf } from '../../resources/names.ts';
 import { PEER_NAME } from '../../resources/tls.ts';
 
-export type LeafWish = { readonly name: LeafName; readonly secret: string; readonly request: LeafRequest };
+export type DesiredLeaf = { readonly name: LeafName; readonly secret: string; readonly request: LeafRequest };
 
 /**
  * With etcd authentication, the common name of a certificate is the user name (3.5–3.7, `AuthInfoFromTLS`). Agents need
@@ -26,13 +26,13 @@ export const LIFE_PER_PERIOD = 1.5;
  * Returns the certificates of a cluster and of the `users` that authenticate with a certificate. They include the names
  * of all members that can ever exist, so that scaling needs no new certificate.
  */
-export function wantedLeaves(
+export function desiredLeavesOf(
   names: ObjectNames,
   namespace: string,
   clusterDomains: readonly string[],
   tls: Pick<TlsSpec, 'rotationPeriod' | 'extraSANs'>,
   users: readonly string[] = [],
-): readonly LeafWish[] {
+): readonly DesiredLeaf[] {
   const members = clusterDomains.flatMap((domain) =>
     everyPodNameOf(names.cluster).map((pod) => memberHostOf(names, pod, namespace, domain)),
   );
@@ -43,7 +43,7 @@ export function wantedLeaves(
   const extra = Object.groupBy(tls.extraSANs ?? [], (each) => (isIP(each) === 0 ? 'names' : 'addresses'));
   const periodMs = rotationPeriodOf(tls) ?? 0;
   const lifeMs = Math.max(LEAF_LIFE_MS, periodMs * LIFE_PER_PERIOD);
-  const leaf = (name: LeafName, secret: string, request: Omit<LeafRequest, 'lifeMs'>): LeafWish => ({
+  const leaf = (name: LeafName, secret: string, request: Omit<LeafRequest, 'lifeMs'>): DesiredLeaf => ({
     name,
     secret,
     request: { ...request, lifeMs },
@@ -87,7 +87,7 @@ export function wantedLeaves(
 const NO_SANS = { dnsNames: [], ipAddresses: [] } as const;
 
 /** Returns the users that authenticate with a certificate. */
-export function certifiedUsers({ auth }: SecuritySpec): readonly string[] {
+export function certificateUsersOf({ auth }: SecuritySpec): readonly string[] {
   return auth?.enabled === true
     ? (auth.users ?? []).flatMap(({ name, passwordSecret }) => (passwordSecret === undefined ? [name] : []))
     : [];

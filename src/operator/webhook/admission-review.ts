@@ -2,13 +2,13 @@
 import * as v from 'valibot';
 import { KIND_RULES, type KindName } from '../../api/validation/kind-rules.ts';
 import {
-  type Asked,
+  type AdmissionInput,
   type KindRules,
-  type Refusal,
-  refusalOf,
-  refusalOfScale,
+  type RuleViolation,
+  validateRequest,
+  validateScaleRequest,
 } from '../../api/validation/request-rule.ts';
-import type { Judged } from '../../api/validation/rule.ts';
+import type { RuleSubject } from '../../api/validation/rule.ts';
 import { errorText } from '../../runtime/error-text.ts';
 
 export type Review = {
@@ -17,8 +17,8 @@ export type Review = {
   readonly kind: KindName | undefined;
   /** Whether the request only sets the size, through the `scale` subresource. */
   readonly isScale: boolean;
-  readonly next: Judged<unknown> | undefined;
-  readonly before: Judged<unknown> | undefined;
+  readonly next: RuleSubject<unknown> | undefined;
+  readonly before: RuleSubject<unknown> | undefined;
   /** Whether the object is being deleted. If so, all changes are allowed, so that finalizers can be removed. */
   readonly isDeleting: boolean;
 };
@@ -73,7 +73,7 @@ export function readReview(text: string): ParsedReview {
   }
   const { uid, resource, subResource, namespace, object, oldObject } = parsed.output.request;
   const isScale = subResource === 'scale';
-  const toInput = (each: ReviewedObject | null | undefined): Judged<unknown> | undefined =>
+  const toInput = (each: ReviewedObject | null | undefined): RuleSubject<unknown> | undefined =>
     each === null || each === undefined ? undefined : ruleInputOf(each, namespace, isScale);
   const isKnown = resource.group === 'etcd.etcd.io' && (subResource === '' || isScale);
   return {
@@ -90,18 +90,18 @@ export function readReview(text: string): ParsedReview {
 }
 
 /** Returns whether the response depends on the administrator's limits. */
-export function takesLimits({ kind, next, isDeleting }: Review): boolean {
+export function needsLimits({ kind, next, isDeleting }: Review): boolean {
   return (
     kind !== undefined && next !== undefined && !isDeleting && rulesOf(kind).requests.some(isAboutLimits)
   );
 }
 
 type ReviewAnswer =
-  | { readonly kind: 'answered'; readonly body: object; readonly refusal: Refusal | undefined }
+  | { readonly kind: 'answered'; readonly body: object; readonly refusal: RuleViolation | undefined }
   | { readonly kind: 'unreadable'; readonly why: string };
 
 /** Builds the response to a review. Never throws: a spec that does not match its schema is reported as unreadable. */
-export function answerTo(review: Review, limits: Asked<unknown>['limits']): ReviewAnswer {
+export function buildReviewResponse(review: Review, limits: AdmissionInput<unknown>['limits']): ReviewAnswer {
   try {
     const refusal = review.isDeleting ? undefined : refusalIn(review, limits);
     return { kind: 'answered', body: bodyOf(review.uid, refusal), refusal };
@@ -115,13 +115,13 @@ export function answerTo(review: Review, limits: Asked<unknown>['limits']): Revi
 
 function refusalIn(
   { kind, isScale, next, before }: Review,
-  limits: Asked<unknown>['limits'],
-): Refusal | undefined {
+  limits: AdmissionInput<unknown>['limits'],
+): RuleViolation | undefined {
   if (kind === undefined) {
     return undefined;
   }
   const request = { next, before, limits };
-  return isScale ? refusalOfScale(rulesOf(kind), request) : refusalOf(rulesOf(kind), request);
+  return isScale ? validateScaleRequest(rulesOf(kind), request) : validateRequest(rulesOf(kind), request);
 }
 
 /**
@@ -140,7 +140,7 @@ function ruleInputOf(
   { metadata, spec, status }: ReviewedObject,
   namespace: string | undefined,
   isScale: boolean,
-): Judged<unknown> {
+): RuleSubject<unknown> {
   const { deletionTimestamp: _, ...rest } = metadata;
   return {
     metadata: { ...rest, namespace: rest.namespace ?? namespace },
@@ -149,12 +149,12 @@ function ruleInputOf(
   };
 }
 
-function bodyOf(uid: string, refusal: Refusal | undefined): object {
+function bodyOf(uid: string, refusal: RuleViolation | undefined): object {
   const verdict = refusal === undefined ? { allowed: true } : { allowed: false, status: statusOf(refusal) };
   return { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response: { uid, ...verdict } };
 }
 
-function statusOf({ field, message }: Refusal): object {
+function statusOf({ field, message }: RuleViolation): object {
   return {
     status: 'Failure',
     message,

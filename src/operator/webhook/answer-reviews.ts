@@ -1,12 +1,15 @@
 import * as v from 'valibot';
-import { type Page, plain } from '../../adapters/controller-runtime/pages/page-server.ts';
+import {
+  type EndpointResponse,
+  plainTextResponse,
+} from '../../adapters/controller-runtime/pages/page-server.ts';
 import type { ObjectName, ObjectReader } from '../../adapters/kube/object-api.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
-import type { Asked } from '../../api/validation/request-rule.ts';
+import type { AdmissionInput } from '../../api/validation/request-rule.ts';
 import { CONFIG_MAP } from '../../resources/kinds.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { answerTo, readReview, takesLimits } from './admission-review.ts';
-import type { AnswerReview } from './webhook-server.ts';
+import { buildReviewResponse, readReview, needsLimits } from './admission-review.ts';
+import type { ReviewHandler } from './webhook-server.ts';
 
 /** The outcome of a review, as a metric label. */
 export type ReviewOutcome = 'allowed' | 'refused' | 'unanswered';
@@ -19,7 +22,7 @@ type ReviewHandlerDeps = {
   readonly onOutcome: (outcome: ReviewOutcome) => void;
 };
 
-type Limits = Asked<unknown>['limits'];
+type Limits = AdmissionInput<unknown>['limits'];
 
 const limitsSchema = v.object({ data: v.optional(v.record(v.string(), v.string()), {}) });
 
@@ -27,11 +30,11 @@ const limitsSchema = v.object({ data: v.optional(v.record(v.string(), v.string()
  * Returns a handler that validates reviews against the rules. If the review or the limits cannot be read, it responds
  * with an error. The API server ignores that error and allows the request.
  */
-export function answerReviews({ reader, limits, logger, onOutcome }: ReviewHandlerDeps): AnswerReview {
-  const fail = (status: number, why: string): Page => {
+export function createReviewHandler({ reader, limits, logger, onOutcome }: ReviewHandlerDeps): ReviewHandler {
+  const fail = (status: number, why: string): EndpointResponse => {
     onOutcome('unanswered');
     logger.warn({ status }, `failed to process an admission review: ${why}`);
-    return plain(status, `${why}\n`);
+    return plainTextResponse(status, `${why}\n`);
   };
   return async (body, signal) => {
     const reading = readReview(body);
@@ -39,11 +42,11 @@ export function answerReviews({ reader, limits, logger, onOutcome }: ReviewHandl
       return fail(400, reading.why);
     }
     const { review } = reading;
-    const currentLimits = takesLimits(review) ? await readLimits(reader, limits, signal) : {};
+    const currentLimits = needsLimits(review) ? await readLimits(reader, limits, signal) : {};
     if (typeof currentLimits === 'string') {
       return fail(503, currentLimits);
     }
-    const answer = answerTo(review, currentLimits);
+    const answer = buildReviewResponse(review, currentLimits);
     if (answer.kind === 'unreadable') {
       return fail(400, answer.why);
     }

@@ -1,17 +1,24 @@
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { ObjectName, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { ObjectName, RecordClient } from '../../adapters/kube/object-api.ts';
 import { failureText, type Outcome } from '../../adapters/kube/outcome.ts';
 import type { KeyPair } from '../../adapters/pki/certificate.ts';
 import { SECRET } from '../../resources/kinds.ts';
-import { CA_LIFE_MS, caIn, isDue, secretFields, succeeding, type WebhookCa } from './webhook-ca.ts';
+import {
+  CA_LIFE_MS,
+  caIn,
+  isDueForRenewal,
+  secretFields,
+  successorCa,
+  type WebhookCa,
+} from './webhook-ca.ts';
 
-export type KeepCaDeps = {
-  readonly records: RecordKeeper;
+export type WebhookCaDeps = {
+  readonly records: RecordClient;
   readonly issueCa: (commonName: string, nowMs: number, lifeMs: number) => Promise<KeyPair>;
   readonly nowMs: () => number;
 };
 
-export type KeptCa =
+export type WebhookCaResult =
   | { readonly kind: 'kept'; readonly ca: WebhookCa }
   | { readonly kind: 'failed'; readonly why: string };
 
@@ -19,7 +26,11 @@ export type KeptCa =
 const ATTEMPTS_MAX = 3;
 
 /** Returns the CA in the Secret `secretName`, after creating or renewing it if necessary. */
-export async function keepCa(deps: KeepCaDeps, secretName: ObjectName, signal: AbortSignal): Promise<KeptCa> {
+export async function reconcileWebhookCa(
+  deps: WebhookCaDeps,
+  secretName: ObjectName,
+  signal: AbortSignal,
+): Promise<WebhookCaResult> {
   let failure = '';
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const outcome = await reconcileOnce(deps, secretName, signal);
@@ -35,7 +46,7 @@ export async function keepCa(deps: KeepCaDeps, secretName: ObjectName, signal: A
 }
 
 async function reconcileOnce(
-  deps: KeepCaDeps,
+  deps: WebhookCaDeps,
   secretName: ObjectName,
   signal: AbortSignal,
 ): Promise<Outcome<WebhookCa>> {
@@ -46,11 +57,11 @@ async function reconcileOnce(
   const nowMs = deps.nowMs();
   const live = found.kind === 'done' ? found.value : undefined;
   const stored = live === undefined ? undefined : caIn(live);
-  if (stored !== undefined && !isDue(stored, nowMs)) {
+  if (stored !== undefined && !isDueForRenewal(stored, nowMs)) {
     return { kind: 'done', value: stored };
   }
   const pair = await deps.issueCa(`${secretName.name}-ca`, nowMs, CA_LIFE_MS);
-  const ca = succeeding(stored, pair, nowMs);
+  const ca = successorCa(stored, pair, nowMs);
   const written = await writeCa(deps, secretName, live, ca, signal);
   return written.kind === 'done' ? { kind: 'done', value: ca } : written;
 }
@@ -60,7 +71,7 @@ async function reconcileOnce(
  * was written.
  */
 function writeCa(
-  { records }: KeepCaDeps,
+  { records }: WebhookCaDeps,
   { name, namespace }: ObjectName,
   live: LiveObject | undefined,
   ca: WebhookCa,

@@ -1,14 +1,14 @@
 import type { Server } from 'node:https';
-import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { ObjectReader, ObjectWriter, RecordClient } from '../../adapters/kube/object-api.ts';
 import { pause } from '../../runtime/abort.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { answerReviews, type ReviewOutcome } from './answer-reviews.ts';
+import { createReviewHandler, type ReviewOutcome } from './answer-reviews.ts';
 import { runWebhook } from './run-webhook.ts';
 import { type WebhookConfig, webhookObjectNames } from './webhook-config.ts';
 import { openWebhookServer } from './webhook-server.ts';
 
 export type OpenWebhookDeps = {
-  readonly api: ObjectReader & ObjectWriter & RecordKeeper;
+  readonly api: ObjectReader & ObjectWriter & RecordClient;
   /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly logger: Logger;
@@ -30,7 +30,7 @@ export async function openWebhook(
   const limits = { namespace: config.namespace, name: webhookObjectNames(config).limits };
   const server = await openWebhookServer(
     config.address,
-    answerReviews({ reader: api, limits, logger, onOutcome }),
+    createReviewHandler({ reader: api, limits, logger, onOutcome }),
   );
   return {
     server,

@@ -3,15 +3,15 @@
  * only the leader.
  */
 import type { Server } from 'node:https';
-import type { ObjectWriter, RecordKeeper } from '../../adapters/kube/object-api.ts';
+import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-api.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
 import type { KeyPair, LeafRequest } from '../../adapters/pki/certificate.ts';
 import { planLeaf } from '../../adapters/pki/plan-leaf.ts';
 import { isSignedBy, readCertificate } from '../../adapters/pki/read-certificate.ts';
-import { showTo } from '../../runtime/bounded-server.ts';
+import { setServerTlsMaterial } from '../../runtime/bounded-server.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { type KeepCaDeps, keepCa } from './keep-ca.ts';
+import { type WebhookCaDeps, reconcileWebhookCa } from './keep-ca.ts';
 import type { WebhookCa } from './webhook-ca.ts';
 import { type WebhookConfig, webhookObjectNames } from './webhook-config.ts';
 import { WEBHOOK_CONFIGURATION, webhookConfiguration } from './webhook-configuration.ts';
@@ -21,9 +21,9 @@ type RunWebhookDeps = {
   readonly config: WebhookConfig;
   /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
-  readonly records: RecordKeeper;
+  readonly records: RecordClient;
   readonly writer: Pick<ObjectWriter, 'apply'>;
-  readonly issueCa: KeepCaDeps['issueCa'];
+  readonly issueCa: WebhookCaDeps['issueCa'];
   readonly issueLeaf: (ca: KeyPair, request: LeafRequest, nowMs: number) => Promise<KeyPair>;
   readonly nowMs: () => number;
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
@@ -64,7 +64,7 @@ async function reconcileWebhook(
 ): Promise<KeyPair | string> {
   const { config, namespaces, writer } = deps;
   const { secret } = webhookObjectNames(config);
-  const caResult = await keepCa(deps, { name: secret, namespace: config.namespace }, signal);
+  const caResult = await reconcileWebhookCa(deps, { name: secret, namespace: config.namespace }, signal);
   if (caResult.kind === 'failed') {
     return caResult.why;
   }
@@ -91,7 +91,7 @@ async function ensureServingCertificate(
     return leaf;
   }
   const issued = await issueLeaf(pair, request, nowMs());
-  showTo(server, { ...issued, ca: bundle });
+  setServerTlsMaterial(server, { ...issued, ca: bundle });
   logger.info(
     { why: step.kind === 'issue' ? step.why : undefined },
     'issued a new serving certificate for the webhook',

@@ -41,13 +41,13 @@ export function caIn(secret: KubeObject): WebhookCa | undefined {
 }
 
 /** Returns whether the CA is due for renewal. */
-export function isDue({ pair }: WebhookCa, nowMs: number): boolean {
+export function isDueForRenewal({ pair }: WebhookCa, nowMs: number): boolean {
   const facts = readCertificate(pair.certificate);
   return facts === undefined || nowMs >= renewalMs(facts);
 }
 
 /** Returns the new CA `pair`, with a bundle that includes the previous CA until it expires. */
-export function succeeding(before: WebhookCa | undefined, pair: KeyPair, nowMs: number): WebhookCa {
+export function successorCa(before: WebhookCa | undefined, pair: KeyPair, nowMs: number): WebhookCa {
   const old = certificatesIn(before?.bundle ?? '').filter(
     (each) => (readCertificate(each)?.notAfterMs ?? 0) > nowMs,
   );

@@ -1,14 +1,17 @@
 import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
-import { type Page, plain } from '../../adapters/controller-runtime/pages/page-server.ts';
-import { createOpenSecureServer } from '../../runtime/bounded-server.ts';
+import {
+  type EndpointResponse,
+  plainTextResponse,
+} from '../../adapters/controller-runtime/pages/page-server.ts';
+import { createBoundedServerOnlyTlsServer } from '../../runtime/bounded-server.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { readUpTo } from '../../runtime/http-answer.ts';
 import { type ListenAddress, listenAt } from '../../runtime/listen-address.ts';
 import { REVIEW_PATH } from './webhook-configuration.ts';
 
 /** Handles the body of an admission review. */
-export type AnswerReview = (body: string, signal: AbortSignal) => Promise<Page>;
+export type ReviewHandler = (body: string, signal: AbortSignal) => Promise<EndpointResponse>;
 
 /** The API server keeps one or two connections, and opens more under load. */
 const CONNECTION_LIMITS = { connections: 64 } as const;
@@ -22,8 +25,8 @@ const HANDLER_TIMEOUT_MS = 4_000;
  * connections only after it has been given a certificate. Clients are not authenticated, because responses reveal only
  * the rules.
  */
-export async function openWebhookServer(address: ListenAddress, handler: AnswerReview): Promise<Server> {
-  const server = createOpenSecureServer(CONNECTION_LIMITS, (request, response) => {
+export async function openWebhookServer(address: ListenAddress, handler: ReviewHandler): Promise<Server> {
+  const server = createBoundedServerOnlyTlsServer(CONNECTION_LIMITS, (request, response) => {
     void handleRequest(request, handler).then(({ status, body, contentType }) => {
       // Otherwise the unread part of the body would be parsed as the next request.
       const closeHeader = request.complete ? {} : { connection: 'close' };
@@ -40,20 +43,20 @@ export async function openWebhookServer(address: ListenAddress, handler: AnswerR
 }
 
 /** Handles one request. Never rejects. */
-async function handleRequest(request: IncomingMessage, handler: AnswerReview): Promise<Page> {
+async function handleRequest(request: IncomingMessage, handler: ReviewHandler): Promise<EndpointResponse> {
   const path = URL.parse(request.url ?? '/', 'https://operator')?.pathname;
   if (path !== REVIEW_PATH) {
-    return plain(404, `not found; the only endpoint is ${REVIEW_PATH}\n`);
+    return plainTextResponse(404, `not found; the only endpoint is ${REVIEW_PATH}\n`);
   }
   if (request.method !== 'POST') {
-    return plain(405, 'method not allowed; use POST\n');
+    return plainTextResponse(405, 'method not allowed; use POST\n');
   }
   try {
     const body = await readUpTo(REVIEW_BYTES_MAX, request);
     return body === undefined
-      ? plain(413, `the request body exceeds the limit of ${REVIEW_BYTES_MAX} bytes\n`)
+      ? plainTextResponse(413, `the request body exceeds the limit of ${REVIEW_BYTES_MAX} bytes\n`)
       : await handler(body, AbortSignal.timeout(HANDLER_TIMEOUT_MS));
   } catch (error) {
-    return plain(500, `${errorText(error)}\n`);
+    return plainTextResponse(500, `${errorText(error)}\n`);
   }
 }

@@ -4,11 +4,11 @@ import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MemberApi } from '../../adapters/etcd/etcd3-member-api.ts';
 import type { MemberApi } from '../../adapters/etcd/member-api.ts';
 import { missingText } from '../../model/missing-voters.ts';
-import { pause, within } from '../../runtime/abort.ts';
-import { missingIn, proveWhole } from '../demo/wholeness.ts';
+import { pause, signalWithTimeout } from '../../runtime/abort.ts';
+import { findMemberProblems, verifyMemberLists } from '../demo/wholeness.ts';
 import type { ClusterSnapshot } from '../local/cluster-snapshot.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
-import { boardOf, statusReportOf } from './status-report.ts';
+import { memberStatesOf, statusReportOf } from './status-report.ts';
 
 /** The supervisor sends no notifications, so poll it at this interval. */
 const POLL_MS = 100;
@@ -16,7 +16,7 @@ const POLL_MS = 100;
 /** A healthy cluster needs a few seconds, and a little longer for its first start on a busy machine. */
 const TIMEOUT_MS = 60_000;
 
-export type Waited =
+export type HealthWaitResult =
   | { readonly kind: 'healthy'; readonly snapshot: ClusterSnapshot }
   /** The wait timed out. `missing` has one clause for each member that is not in its desired state. */
   | { readonly kind: 'timed-out'; readonly limitSeconds: number; readonly missing: readonly string[] };
@@ -25,14 +25,14 @@ export type Waited =
  * Resolves when exactly the desired members are serving, or after one minute.
  * @throws LocalClusterError the same errors as `fetchSnapshot`; the signal's reason if it is aborted
  */
-export async function awaitWhole(
+export async function pollUntilHealthy(
   folder: string,
   onPoll: (snapshot: ClusterSnapshot, missing: readonly string[]) => void,
   signal: AbortSignal,
-): Promise<Waited> {
+): Promise<HealthWaitResult> {
   const clients = createEtcd3Clients();
   const members = createEtcd3MemberApi(clients);
-  const limited = within(signal, TIMEOUT_MS);
+  const limited = signalWithTimeout(signal, TIMEOUT_MS);
   try {
     for (;;) {
       const snapshot = await fetchSnapshot(folder, signal);
@@ -66,10 +66,10 @@ async function findHealthProblems(
   if (desired.length < snapshot.replicas) {
     return [`waiting for ${snapshot.replicas - desired.length} more Pod(s) to be created`];
   }
-  const missing = missingIn(boardOf(snapshot), desired);
+  const missing = findMemberProblems(memberStatesOf(snapshot), desired);
   if (missing.length > 0 || desired.length === 0) {
     return missing;
   }
-  const result = await proveWhole(members, desired, signal);
+  const result = await verifyMemberLists(members, desired, signal);
   return result.kind === 'whole' ? [] : [result.why];
 }

@@ -1,9 +1,9 @@
 /** Parses the location of a backup on the command line: a file, or an object in a bucket. */
 
 import { basename, dirname, resolve } from 'node:path';
-import { bucketOf } from '../../adapters/storage/store-of-url.ts';
+import { s3SettingsOf } from '../../adapters/storage/store-of-url.ts';
 import type { StoreSettings } from '../../adapters/storage/store-settings.ts';
-import { ENDINGS } from '../../catalog/backup-names.ts';
+import { BACKUP_EXTENSIONS } from '../../catalog/backup-names.ts';
 
 type BackupLocation = {
   readonly settings: StoreSettings;
@@ -16,13 +16,16 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const S3 = /^s3:\/\/([^/]+)\/(.+)$/;
 
 /** Parses a location such as `before.db` or `s3://bucket/etcd/before`. Returns undefined if it names no object. */
-export function backupPlaceOf(text: string, environment: Environment): BackupLocation | undefined {
+export function parseBackupLocation(text: string, environment: Environment): BackupLocation | undefined {
   const [, bucket, key] = S3.exec(text) ?? [];
   if (bucket !== undefined && key !== undefined) {
-    return { settings: bucketOf(bucket, '', environment), name: key.replace(ENDINGS, '') };
+    return { settings: s3SettingsOf(bucket, '', environment), name: key.replace(BACKUP_EXTENSIONS, '') };
   }
   const path = resolve(text);
   return /^\w+:\/\//.test(text) || text.endsWith('/')
     ? undefined
-    : { settings: { kind: 'folder', folder: dirname(path) }, name: basename(path).replace(ENDINGS, '') };
+    : {
+        settings: { kind: 'folder', folder: dirname(path) },
+        name: basename(path).replace(BACKUP_EXTENSIONS, ''),
+      };
 }

@@ -3,17 +3,17 @@ import { dirname, join } from 'node:path';
 import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import { buildFromSurvivor } from '../../jobs/restore/build-from-survivor.ts';
-import { buildPicked } from '../../jobs/restore/build-picked.ts';
-import { loneEtcd, spawnedEtcd } from '../../jobs/restore/spawn-private-etcd.ts';
+import { buildSelectedData } from '../../jobs/restore/build-picked.ts';
+import { createSurvivorEtcd, createPrivateEtcd } from '../../jobs/restore/spawn-private-etcd.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdBinaries } from '../install/etcd-binaries.ts';
-import type { NewData } from '../local/restore-data.ts';
+import type { RestoreDataTarget } from '../local/restore-data.ts';
 
-export type BackupPick = Parameters<typeof buildPicked>[1];
+export type BackupPick = Parameters<typeof buildSelectedData>[1];
 
 /**
  * Builds a data directory for a local cluster from a backup in `store`, and returns the revision of the backup.
- * @throws the same errors as `buildPicked`
+ * @throws the same errors as `buildSelectedData`
  */
 export async function buildLocalData(
   {
@@ -22,7 +22,7 @@ export async function buildLocalData(
     etcd,
   }: { readonly store: BackupStore; readonly version: EtcdVersion; readonly etcd: EtcdBinaries },
   pick: BackupPick,
-  data: NewData,
+  data: RestoreDataTarget,
   signal: AbortSignal,
 ): Promise<bigint> {
   const deps = {
@@ -30,24 +30,24 @@ export async function buildLocalData(
     key: undefined,
     etcdutl: etcd.etcdutl,
     hasher: hasherOf(etcd.etcdutl, version),
-    etcd: spawnedEtcd(etcd.etcd),
+    etcd: createPrivateEtcd(etcd.etcd),
   };
   const options = { ...data, version, bumpsRevision: true };
   const { revision } = await withWorkDirectory(data, (workFolder) =>
-    buildPicked(deps, pick, options, workFolder, signal),
+    buildSelectedData(deps, pick, options, workFolder, signal),
   );
   return revision;
 }
 
 /** Builds a data directory for a local cluster from the data of a stopped member that ran `version`. */
-export function buildOfSurvivor(
+export function buildLocalDataFromSurvivor(
   { etcd, etcdutl }: EtcdBinaries,
   version: EtcdVersion,
   { dataDirectory, maxLearners }: { readonly dataDirectory: string; readonly maxLearners: number },
-  data: NewData,
+  data: RestoreDataTarget,
   signal: AbortSignal,
 ): Promise<bigint> {
-  const deps = { etcdutl, etcd: loneEtcd(etcd, { ...version, maxLearners }) };
+  const deps = { etcdutl, etcd: createSurvivorEtcd(etcd, { ...version, maxLearners }) };
   const options = { ...data, bumpsRevision: true };
   const copyData = (folder: string): Promise<void> => cp(dataDirectory, folder, { recursive: true });
   return withWorkDirectory(data, (workFolder) =>
@@ -60,7 +60,7 @@ export function buildOfSurvivor(
  * atomically. No agent mistakes the work directory for data.
  */
 async function withWorkDirectory<T>(
-  { dataDirectory }: NewData,
+  { dataDirectory }: RestoreDataTarget,
   build: (workFolder: string) => Promise<T>,
 ): Promise<T> {
   const workFolder = join(dirname(dataDirectory), 'restore');

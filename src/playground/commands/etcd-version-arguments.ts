@@ -28,7 +28,7 @@ export function etcdVersionsOf(
 }
 
 /** Parses a single version. `invalid` is an error sentence for the user. */
-export function oneEtcdVersion(text: string): EtcdVersion | { readonly invalid: string } {
+export function parseEtcdVersionArgument(text: string): EtcdVersion | { readonly invalid: string } {
   const version = parseEtcdVersion(text);
   return version === undefined || !isSupported(version)
     ? { invalid: `"${text}" is not a supported etcd version; specify ${FULL_VERSION}.` }

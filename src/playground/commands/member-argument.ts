@@ -6,7 +6,7 @@ import { createEtcd3MaintenanceApi } from '../../adapters/etcd/etcd3-maintenance
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { chooseMember } from '../demo/choose-member.ts';
 import { createRandom } from '../demo/random.ts';
-import type { Who } from '../demo/step.ts';
+import type { MemberSelector } from '../demo/step.ts';
 import type { ClusterSnapshot, MemberSnapshot } from '../local/cluster-snapshot.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
 
@@ -16,7 +16,7 @@ const SEED_END = 2 ** 32;
  * Returns the member that `selector` currently refers to.
  * @throws LocalClusterError `ORDINAL_INVALID` if there is no such member
  */
-export async function memberMeant(
+export async function resolveMemberArgument(
   selector: string,
   snapshot: ClusterSnapshot,
   signal: AbortSignal,
@@ -53,7 +53,7 @@ async function resolveOrdinal(
   }
 }
 
-function parseSelector(selector: string, snapshot: ClusterSnapshot): Who {
+function parseSelector(selector: string, snapshot: ClusterSnapshot): MemberSelector {
   if (selector === 'leader' || selector === 'follower') {
     return selector;
   }
@@ -66,7 +66,7 @@ function parseOrdinal(selector: string): number {
 }
 
 /** Exits with a usage error if `text` cannot refer to a member of any cluster. */
-export function checkWho(text: string, command: Command): void {
+export function checkMemberArgument(text: string, command: Command): void {
   if (!/^(leader|follower|[0-8]|[a-z][a-z0-9-]*-[0-8])$/.test(text)) {
     command.error(
       `"${text}" is not a valid member; specify leader, follower, an ordinal from 0 to 8, or a name such as demo-2.`,

@@ -1,7 +1,7 @@
 import { openBackupApis } from '../../adapters/etcd/etcd3-backup-apis.ts';
 import type { BackupStore } from '../../adapters/storage/backup-store.ts';
-import type { ArchiveNews } from '../../jobs/archive/record-changes.ts';
-import { recordCluster } from '../../jobs/archive/record-cluster.ts';
+import type { ArchiveNotification } from '../../jobs/archive/record-changes.ts';
+import { archiveCluster } from '../../jobs/archive/record-cluster.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { statusReportOf } from './status-report.ts';
 
@@ -11,20 +11,20 @@ type ArchiveOptions = {
   readonly name: string;
   readonly store: BackupStore;
   readonly maxLagMs: number;
-  readonly onNotification: (news: ArchiveNews) => void;
+  readonly onNotification: (news: ArchiveNotification) => void;
 };
 
 /**
  * Archives every change of a local cluster until `signal` is aborted.
  * @throws StoreError if a retry cannot fix the error
  */
-export async function recordLocalCluster(
+export async function archiveLocalCluster(
   { folder, name, store, maxLagMs, onNotification }: ArchiveOptions,
   signal: AbortSignal,
 ): Promise<void> {
   const apis = openBackupApis();
   try {
-    await recordCluster(
+    await archiveCluster(
       {
         ...apis,
         store,

@@ -8,7 +8,7 @@ import { interruptible } from '../../runtime/terminal/interruptible.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
-import { backupPlaceOf } from './backup-place.ts';
+import { parseBackupLocation } from './backup-place.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { statusReportOf } from './status-report.ts';
 
@@ -23,7 +23,7 @@ export type BackupArguments = {
  * @throws LocalClusterError if no cluster is running; any error from the store or a member
  */
 export function runBackup(text: string, options: BackupArguments, command: Command): Promise<number> {
-  const location = backupPlaceOf(text, process.env);
+  const location = parseBackupLocation(text, process.env);
   if (location === undefined) {
     command.error(`"${text}" is not a valid backup location; specify a file path or s3://BUCKET/NAME`, {
       exitCode: EXIT.usage,

@@ -2,14 +2,14 @@
 
 import type { Command } from 'commander';
 import { openStore } from '../../adapters/storage/open-store.ts';
-import { storeOfUrl } from '../../adapters/storage/store-of-url.ts';
-import { afterNews, NO_ARCHIVE } from '../../jobs/archive/archive-state.ts';
-import type { ArchiveNews } from '../../jobs/archive/record-changes.ts';
+import { parseStoreUrl } from '../../adapters/storage/store-of-url.ts';
+import { applyArchiveNotification, NO_ARCHIVE } from '../../jobs/archive/archive-state.ts';
+import type { ArchiveNotification } from '../../jobs/archive/record-changes.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { interruptible } from '../../runtime/terminal/interruptible.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
-import { recordLocalCluster } from './record-local-cluster.ts';
+import { archiveLocalCluster } from './record-local-cluster.ts';
 import type { BackupArguments } from './run-backup.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { statusReportOf } from './status-report.ts';
@@ -26,7 +26,7 @@ export function runContinuousBackup(
   options: BackupArguments,
   command: Command,
 ): Promise<number> {
-  const settings = storeOfUrl(text, process.env);
+  const settings = parseStoreUrl(text, process.env);
   if (settings === undefined) {
     command.error(
       `"${text}" is not a valid location for a continuous backup; specify a directory or s3://BUCKET/PATH`,
@@ -42,14 +42,14 @@ export function runContinuousBackup(
     const store = await openStore(settings);
     let state = NO_ARCHIVE;
     try {
-      const onNotification = (notification: ArchiveNews): void => {
-        state = afterNews(state, notification);
+      const onNotification = (notification: ArchiveNotification): void => {
+        state = applyArchiveNotification(state, notification);
         const line = lineOf(notification);
         if (line !== undefined) {
           process.stderr.write(`${line}\n`);
         }
       };
-      await recordLocalCluster({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal);
+      await archiveLocalCluster({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal);
     } finally {
       await store.close();
     }
@@ -65,7 +65,7 @@ export function runContinuousBackup(
 }
 
 /** Returns the line to print for a notification, or undefined for routine notifications. */
-function lineOf(notification: ArchiveNews): string | undefined {
+function lineOf(notification: ArchiveNotification): string | undefined {
   switch (notification.kind) {
     case 'follows':
       return `Archiving every change from ${notification.member.clientUrl}. Press Ctrl-C to stop.`;

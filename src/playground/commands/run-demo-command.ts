@@ -6,22 +6,22 @@ import type { Command } from 'commander';
 import { type EtcdVersion, formatEtcdVersion, maxLearnersOf } from '../../model/etcd-version.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { paintFor } from '../../runtime/terminal/paint.ts';
-import { makeDemoFolder, sweepKilledDemos } from '../demo/demo-folder.ts';
+import { makeDemoFolder, cleanUpKilledDemos } from '../demo/demo-folder.ts';
 import { type DemoView, liveView, plainView } from '../demo/demo-view.ts';
 import { parseSteps } from '../demo/parse-steps.ts';
-import { defaultSteps, planTour } from '../demo/plan-tour.ts';
+import { defaultSteps, planDemoSteps } from '../demo/plan-tour.ts';
 import { runDemo } from '../demo/run-demo.ts';
 import type { Step } from '../demo/step.ts';
-import type { TourReport } from '../demo/tour-report.ts';
-import { renderTour } from '../demo/tour-table.ts';
+import type { DemoReport } from '../demo/tour-report.ts';
+import { renderDemoReport } from '../demo/tour-table.ts';
 import { isInstallProblem } from '../install/etcd-binaries.ts';
 import { exitOnSignals } from '../local/exit-on-signals.ts';
-import { buildOfSurvivor } from './build-local-data.ts';
+import { buildLocalDataFromSurvivor } from './build-local-data.ts';
 import { ensureEtcd } from './ensure-etcd.ts';
-import { oneEtcdVersion } from './etcd-version-arguments.ts';
+import { parseEtcdVersionArgument } from './etcd-version-arguments.ts';
 import { networkOf } from './network-argument.ts';
 import { unwritableReason, writeReport } from './report-file.ts';
-import { startRecording } from './start-recording.ts';
+import { startDemoBackup } from './start-recording.ts';
 import { agentProgram } from './this-program.ts';
 
 export type DemoArguments = {
@@ -56,7 +56,7 @@ export async function runDemoCommand(options: DemoArguments, command: Command): 
 }
 
 function versionOf({ etcd }: DemoArguments, command: Command): EtcdVersion {
-  const version = oneEtcdVersion(etcd);
+  const version = parseEtcdVersionArgument(etcd);
   return 'invalid' in version
     ? command.error(`--etcd ${version.invalid}`, { exitCode: EXIT.usage })
     : version;
@@ -64,7 +64,7 @@ function versionOf({ etcd }: DemoArguments, command: Command): EtcdVersion {
 
 function stepsOf({ steps, size }: DemoArguments, command: Command): readonly Step[] {
   const parsed = steps === undefined ? defaultSteps(size) : parseSteps(steps);
-  const planned = 'invalid' in parsed ? parsed : planTour(parsed, size);
+  const planned = 'invalid' in parsed ? parsed : planDemoSteps(parsed, size);
   return 'invalid' in planned
     ? command.error(`--steps ${planned.invalid}`, { exitCode: EXIT.usage })
     : planned;
@@ -98,7 +98,7 @@ async function runUntilStopped(
     process.stderr.write(`quorate demo: ${etcd.code}: ${etcd.message}\n`);
     return EXIT.failure;
   }
-  await sweepKilledDemos(tmpdir(), signal);
+  await cleanUpKilledDemos(tmpdir(), signal);
   const folder = makeDemoFolder(tmpdir(), options.keep);
   let mayRemove = !options.keep;
   try {
@@ -117,9 +117,9 @@ async function runUntilStopped(
         etcdPath: etcd.etcd,
         agentEntry: [agentProgram()],
         environment: process.env,
-        startBackup: () => startRecording(folder, version, etcd),
+        startBackup: () => startDemoBackup(folder, version, etcd),
         recover: (dataDirectory, target, callSignal) =>
-          buildOfSurvivor(
+          buildLocalDataFromSurvivor(
             etcd,
             version,
             { dataDirectory, maxLearners: maxLearnersOf(version) },
@@ -152,9 +152,9 @@ function viewFor(options: DemoArguments): DemoView {
     : plainView((line) => stream.write(line), Date.now());
 }
 
-function printReport(options: DemoArguments, report: TourReport, keptFolder: string | null): void {
+function printReport(options: DemoArguments, report: DemoReport, keptFolder: string | null): void {
   const stream = textStream(options);
-  stream.write(renderTour(report, paintFor(stream, process.env)));
+  stream.write(renderDemoReport(report, paintFor(stream, process.env)));
   if (keptFolder !== null) {
     stream.write(`The cluster's data and logs were kept in ${keptFolder}\n`);
   }

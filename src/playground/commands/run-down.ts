@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, rmdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { pause, within } from '../../runtime/abort.ts';
+import { pause, signalWithTimeout } from '../../runtime/abort.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { interruptible } from '../../runtime/terminal/interruptible.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
@@ -10,7 +10,7 @@ import { printResult } from '../../runtime/terminal/print-result.ts';
 import { pathsOf } from '../local/cluster-layout.ts';
 import { sendCommand } from '../local/control-client.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
-import { endOrphans } from '../local/orphans.ts';
+import { killOrphans } from '../local/orphans.ts';
 import { isAlive, type ProcessIdentity } from '../local/process-identity.ts';
 import { runningSupervisor } from '../local/supervisor-lock.ts';
 import { stateFolderOf } from './state-folder.ts';
@@ -35,7 +35,7 @@ type StopResult = {
 export function runDown(options: DownArguments): Promise<number> {
   const folder = stateFolderOf(options.state, process.env);
   return interruptible(async (signal) => {
-    const result = await endCluster(folder, signal);
+    const result = await stopLocalCluster(folder, signal);
     const exists = existsSync(pathsOf(folder).clusterFile);
     if (!result.stopped && result.orphansEnded === 0 && !(options.purge && exists)) {
       throw new LocalClusterError(
@@ -56,14 +56,14 @@ export function runDown(options: DownArguments): Promise<number> {
 }
 
 /** Stops all running processes of the cluster in `folder`. */
-export async function endCluster(folder: string, signal: AbortSignal): Promise<StopResult> {
+export async function stopLocalCluster(folder: string, signal: AbortSignal): Promise<StopResult> {
   const { lockFile } = pathsOf(folder);
   const supervisor = runningSupervisor(lockFile);
   if (supervisor === undefined) {
-    return { stopped: false, orphansEnded: await endOrphans(folder, signal) };
+    return { stopped: false, orphansEnded: await killOrphans(folder, signal) };
   }
   await sendCommand(folder, { command: 'down' }, signal);
-  await waitForExit(supervisor, within(signal, EXIT_MS_MAX));
+  await waitForExit(supervisor, signalWithTimeout(signal, EXIT_MS_MAX));
   return { stopped: true, orphansEnded: 0 };
 }
 

@@ -7,7 +7,7 @@ import { printResult } from '../../runtime/terminal/print-result.ts';
 import { fetchSnapshot, sendCommand } from '../local/control-client.ts';
 import { KILL_SIGNALS } from '../local/control-protocol.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
-import { checkWho, memberMeant } from './member-argument.ts';
+import { checkMemberArgument, resolveMemberArgument } from './member-argument.ts';
 import { stateFolderOf } from './state-folder.ts';
 
 export type KillArguments = {
@@ -28,11 +28,15 @@ export function runKill(
   options: KillArguments,
   command: Command,
 ): Promise<number> {
-  checkWho(member, command);
+  checkMemberArgument(member, command);
   const folder = stateFolderOf(options.state, process.env);
   const signalName = KILL_SIGNALS.find((name) => name === `SIG${options.signal}`) ?? 'SIGKILL';
   return interruptible(async (signal) => {
-    const { ordinal, name } = await memberMeant(member, await fetchSnapshot(folder, signal), signal);
+    const { ordinal, name } = await resolveMemberArgument(
+      member,
+      await fetchSnapshot(folder, signal),
+      signal,
+    );
     const answer = v.safeParse(
       answerSchema,
       await sendCommand(folder, { command: 'kill', ordinal, container, signal: signalName }, signal),

@@ -5,13 +5,18 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { interruptible } from '../../runtime/terminal/interruptible.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { isInstallProblem } from '../install/etcd-binaries.ts';
-import { wantedSizeOf } from '../local/api-state.ts';
+import { desiredSizeOf } from '../local/api-state.ts';
 import { pathsOf } from '../local/cluster-layout.ts';
 import { formationAccess } from '../local/formation-access.ts';
 import { assertRecoverable, localClusterFacts } from '../local/local-cluster-facts.ts';
 import { checkEtcdVersion, openExisting } from '../local/open-state.ts';
-import { type NewData, readState, restoreData, rollBackAbandonedRestore } from '../local/restore-data.ts';
-import { buildOfSurvivor } from './build-local-data.ts';
+import {
+  type RestoreDataTarget,
+  readState,
+  restoreData,
+  rollBackAbandonedRestore,
+} from '../local/restore-data.ts';
+import { buildLocalDataFromSurvivor } from './build-local-data.ts';
 import { ensureEtcd } from './ensure-etcd.ts';
 import { memberControls } from './member-controls.ts';
 import { stateFolderOf } from './state-folder.ts';
@@ -29,19 +34,19 @@ export function runRecover(options: RecoverArguments, command: Command): Promise
     const { file, api } = openExisting(paths);
     await rollBackAbandonedRestore(folder);
     const { stored } = await readState(formationAccess(folder));
-    assertRecoverable(await localClusterFacts(folder, stored, 'old'), wantedSizeOf(api));
+    assertRecoverable(await localClusterFacts(folder, stored, 'old'), desiredSizeOf(api));
     const version = checkEtcdVersion(file.etcdVersion);
     const etcd = await ensureEtcd(version, process.stderr, signal);
     if (isInstallProblem(etcd)) {
       process.stderr.write(`quorate recover: ${etcd.code}: ${etcd.message}\n`);
       return EXIT.failure;
     }
-    const build = async (data: NewData, ordinal: number): Promise<bigint> => {
+    const build = async (data: RestoreDataTarget, ordinal: number): Promise<bigint> => {
       const { survivors } = await localClusterFacts(folder, stored, 'stopped');
       const chosen = `Recovering from ${data.memberName}, which has the newest raft log.\n`;
       process.stderr.write(`${survivors.map(textOf).join('')}${chosen}`);
       const source = { dataDirectory: paths.dataOf(ordinal), maxLearners: stored.formation.maxLearners };
-      const revision = await buildOfSurvivor(etcd, version, source, data, signal);
+      const revision = await buildLocalDataFromSurvivor(etcd, version, source, data, signal);
       process.stderr.write(`Prepared the data at revision ${revision}.\n`);
       return revision;
     };

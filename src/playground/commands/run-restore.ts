@@ -3,7 +3,7 @@
 import { statSync } from 'node:fs';
 import type { Command } from 'commander';
 import { openStore } from '../../adapters/storage/open-store.ts';
-import { storeOfUrl } from '../../adapters/storage/store-of-url.ts';
+import { parseStoreUrl } from '../../adapters/storage/store-of-url.ts';
 import type { StoreSettings } from '../../adapters/storage/store-settings.ts';
 import { folderOf } from '../../catalog/backup-names.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
@@ -12,8 +12,8 @@ import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { isInstallProblem } from '../install/etcd-binaries.ts';
 import { pathsOf } from '../local/cluster-layout.ts';
 import { checkEtcdVersion, openState } from '../local/open-state.ts';
-import { type NewData, type RestoreDataDeps, restoreData } from '../local/restore-data.ts';
-import { backupPlaceOf } from './backup-place.ts';
+import { type RestoreDataTarget, type RestoreDataDeps, restoreData } from '../local/restore-data.ts';
+import { parseBackupLocation } from './backup-place.ts';
 import { type BackupPick, buildLocalData } from './build-local-data.ts';
 import { ensureEtcd } from './ensure-etcd.ts';
 import { memberControls } from './member-controls.ts';
@@ -35,8 +35,8 @@ export type RestoreArguments = {
 export async function runRestore(text: string, options: RestoreArguments, command: Command): Promise<number> {
   const { revision, time, history } = options;
   const isPointInTime = revision !== undefined || time !== undefined || history !== undefined;
-  const backup = backupPlaceOf(text, process.env);
-  const settings = isPointInTime ? storeOfUrl(text, process.env) : backup?.settings;
+  const backup = parseBackupLocation(text, process.env);
+  const settings = isPointInTime ? parseStoreUrl(text, process.env) : backup?.settings;
   if (settings === undefined) {
     command.error(`"${text}" is not a valid backup location; specify a file path or s3://BUCKET/NAME`, {
       exitCode: EXIT.usage,
@@ -83,7 +83,7 @@ async function restore(
   }
   const store = await openStore(settings);
   try {
-    const build = async (data: NewData): Promise<bigint> => {
+    const build = async (data: RestoreDataTarget): Promise<bigint> => {
       const revision = await buildLocalData({ store, version, etcd }, pickFor(file.name), data, signal);
       process.stderr.write(`Prepared the data at revision ${revision}.\n`);
       return revision;

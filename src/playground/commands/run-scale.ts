@@ -5,7 +5,7 @@ import { printResult } from '../../runtime/terminal/print-result.ts';
 import { fetchSnapshot, sendCommand } from '../local/control-client.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { statusReportOf } from './status-report.ts';
-import { gaveUpText, waitForMembers } from './wait-for-members.ts';
+import { waitTimeoutText, waitForMembers } from './wait-for-members.ts';
 
 export type ScaleArguments = {
   readonly state?: string;
@@ -35,7 +35,7 @@ export function runScale(replicas: number, options: ScaleArguments): Promise<num
     const waited = await waitForMembers(folder, signal);
     if (waited.kind === 'timed-out') {
       process.stderr.write(
-        `quorate scale: ${gaveUpText(waited, `quorate status${stateFlagOf(options.state)}`)}`,
+        `quorate scale: ${waitTimeoutText(waited, `quorate status${stateFlagOf(options.state)}`)}`,
       );
       return EXIT.failure;
     }

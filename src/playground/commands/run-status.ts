@@ -9,7 +9,7 @@ import { printResult } from '../../runtime/terminal/print-result.ts';
 import type { ClusterSnapshot } from '../local/cluster-snapshot.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
-import { lookAtUnsupervised } from '../local/unsupervised.ts';
+import { snapshotUnsupervised } from '../local/unsupervised.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { type StatusReport, statusReportOf } from './status-report.ts';
 import { renderStatus } from './status-table.ts';
@@ -48,7 +48,7 @@ async function loadSnapshot(folder: string, signal: AbortSignal): Promise<Cluste
     return await fetchSnapshot(folder, signal);
   } catch (error) {
     const isGone = error instanceof LocalClusterError && error.code === 'SUPERVISOR_GONE';
-    const unsupervised = isGone ? await lookAtUnsupervised(folder, signal) : undefined;
+    const unsupervised = isGone ? await snapshotUnsupervised(folder, signal) : undefined;
     if (unsupervised === undefined) {
       throw error;
     }

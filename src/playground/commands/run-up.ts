@@ -9,7 +9,7 @@ import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts'
 import { pause } from '../../runtime/abort.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { makeFolder } from '../../runtime/make-folder.ts';
+import { ensureDirectory } from '../../runtime/make-folder.ts';
 import { interruptible } from '../../runtime/terminal/interruptible.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
@@ -17,17 +17,17 @@ import { type EtcdBinaries, isInstallProblem } from '../install/etcd-binaries.ts
 import { pathsOf } from '../local/cluster-layout.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
-import { type ClusterWish, openState } from '../local/open-state.ts';
+import { type LocalClusterSettings, openState } from '../local/open-state.ts';
 import { rollBackAbandonedRestore } from '../local/restore-data.ts';
 import { runningSupervisor } from '../local/supervisor-lock.ts';
 import { ensureEtcd } from './ensure-etcd.ts';
-import { oneEtcdVersion } from './etcd-version-arguments.ts';
+import { parseEtcdVersionArgument } from './etcd-version-arguments.ts';
 import { networkOf } from './network-argument.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { type StatusReport, statusReportOf } from './status-report.ts';
 import { supervise } from './supervise.ts';
 import { thisProgram } from './this-program.ts';
-import { gaveUpText, waitForMembers } from './wait-for-members.ts';
+import { waitTimeoutText, waitForMembers } from './wait-for-members.ts';
 
 export type UpArguments = {
   readonly size?: number;
@@ -44,7 +44,7 @@ export type UpArguments = {
  */
 export async function runUp(options: UpArguments, command: Command): Promise<number> {
   if (options.etcd !== undefined) {
-    const version = oneEtcdVersion(options.etcd);
+    const version = parseEtcdVersionArgument(options.etcd);
     if ('invalid' in version) {
       command.error(`--etcd ${version.invalid}`, { exitCode: EXIT.usage });
     }
@@ -66,7 +66,7 @@ export async function runUp(options: UpArguments, command: Command): Promise<num
   return interruptible((signal) => startInBackground(folder, etcd, options, signal));
 }
 
-function settingsOf(options: UpArguments, command: Command): ClusterWish {
+function settingsOf(options: UpArguments, command: Command): LocalClusterSettings {
   const { size, etcd } = options;
   return {
     ...(size === undefined ? {} : { size }),
@@ -78,7 +78,7 @@ function settingsOf(options: UpArguments, command: Command): ClusterWish {
 /** Reads and validates the state directory before anything is started. See `openState`. */
 function inspectStateDirectory(
   folder: string,
-  settings: ClusterWish,
+  settings: LocalClusterSettings,
 ): { readonly version: EtcdVersion; readonly name: string } {
   const paths = pathsOf(folder);
   const supervisor = runningSupervisor(paths.lockFile);
@@ -119,7 +119,7 @@ async function startInBackground(
     }
     if (waited.kind === 'timed-out') {
       process.stderr.write(
-        `quorate up: ${gaveUpText(waited, `quorate status${stateFlagOf(options.state)}`)}`,
+        `quorate up: ${waitTimeoutText(waited, `quorate status${stateFlagOf(options.state)}`)}`,
       );
       return EXIT.failure;
     }
@@ -144,7 +144,7 @@ async function startInBackground(
 function spawnSupervisor(folder: string, logFile: string, options: UpArguments): ChildProcess {
   let log: number;
   try {
-    makeFolder(folder, 0o700);
+    ensureDirectory(folder, 0o700);
     log = openSync(logFile, 'w', 0o600);
   } catch (error) {
     throw new LocalClusterError(

@@ -5,15 +5,15 @@
 import { join } from 'node:path';
 import { openStore } from '../../adapters/storage/open-store.ts';
 import { folderOf } from '../../catalog/backup-names.ts';
-import { afterNews, NO_ARCHIVE } from '../../jobs/archive/archive-state.ts';
-import type { ArchiveNews } from '../../jobs/archive/record-changes.ts';
+import { applyArchiveNotification, NO_ARCHIVE } from '../../jobs/archive/archive-state.ts';
+import type { ArchiveNotification } from '../../jobs/archive/record-changes.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
-import type { Recording } from '../demo/recording.ts';
+import type { DemoBackup } from '../demo/recording.ts';
 import { unlessAborted } from '../demo/unless-aborted.ts';
 import type { EtcdBinaries } from '../install/etcd-binaries.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { buildLocalData } from './build-local-data.ts';
-import { recordLocalCluster } from './record-local-cluster.ts';
+import { archiveLocalCluster } from './record-local-cluster.ts';
 
 /** Short, so that the demo does not pause while the last changes are archived. */
 const MAX_LAG_MS = 1_000;
@@ -22,14 +22,14 @@ const MAX_LAG_MS = 1_000;
 const BACKUPS = 'backups';
 
 /** Immediately starts a continuous backup of the cluster that is running in `folder`. */
-export function startRecording(folder: string, version: EtcdVersion, etcd: EtcdBinaries): Recording {
+export function startDemoBackup(folder: string, version: EtcdVersion, etcd: EtcdBinaries): DemoBackup {
   const stopping = new AbortController();
   const { signal } = stopping;
   const begun = Promise.withResolvers<bigint>();
   let state = NO_ARCHIVE;
   let nextNotification = Promise.withResolvers<void>();
-  const onNotification = (each: ArchiveNews): void => {
-    state = afterNews(state, each);
+  const onNotification = (each: ArchiveNotification): void => {
+    state = applyArchiveNotification(state, each);
     if (each.kind === 'follows') {
       begun.resolve(state.newestRevision ?? 0n);
     }
@@ -39,7 +39,7 @@ export function startRecording(folder: string, version: EtcdVersion, etcd: EtcdB
   const opened = openStore({ kind: 'folder', folder: join(folder, BACKUPS) });
   const named = fetchSnapshot(folder, signal).then(({ name }) => name);
   const running = Promise.all([opened, named]).then(([store, name]) =>
-    recordLocalCluster({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal),
+    archiveLocalCluster({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal),
   );
   running.catch(begun.reject);
   return {

@@ -3,7 +3,7 @@
 import type { AgentStatus } from '../../model/agent-status.ts';
 import { type MissingVoters, missingVoters } from '../../model/missing-voters.ts';
 import { ordinalOfPodName } from '../../model/naming.ts';
-import { isAboutThisEtcd, type MemberBoard, type SeenMember } from '../demo/member-board.ts';
+import { isAboutThisEtcd, type MemberStates, type DemoMemberState } from '../demo/member-board.ts';
 import { type MemberRole, roleOf } from '../demo/member-role.ts';
 import type { ClusterSnapshot, MemberSnapshot } from '../local/cluster-snapshot.ts';
 
@@ -97,7 +97,7 @@ function findMissingVoters(
 }
 
 /** Converts a snapshot to the input of the demo's health check. */
-export function boardOf(snapshot: ClusterSnapshot): MemberBoard {
+export function memberStatesOf(snapshot: ClusterSnapshot): MemberStates {
   return new Map(snapshot.members.map((member) => [member.ordinal, memberStateOf(member)]));
 }
 
@@ -163,7 +163,7 @@ function inferRole(member: MemberSnapshot, statuses: readonly AgentStatus[]): Me
   }
 }
 
-function memberStateOf({ ordinal, podUid, isDeleting, agent, etcd, word }: MemberSnapshot): SeenMember {
+function memberStateOf({ ordinal, podUid, isDeleting, agent, etcd, word }: MemberSnapshot): DemoMemberState {
   return {
     ordinal,
     podUid,

@@ -4,10 +4,10 @@ import { entryOfEvent, entryOfLine, type TimelineEntry } from '../demo/timeline.
 import type { EtcdBinaries } from '../install/etcd-binaries.ts';
 import { exitOnSignals } from '../local/exit-on-signals.ts';
 import { startLocalCluster } from '../local/local-cluster.ts';
-import type { ClusterWish } from '../local/open-state.ts';
+import type { LocalClusterSettings } from '../local/open-state.ts';
 import { agentProgram } from './this-program.ts';
 
-type SuperviseOptions = ClusterWish & {
+type SuperviseOptions = LocalClusterSettings & {
   readonly folder: string;
   /** The name of the cluster in the state directory. */
   readonly name: string;

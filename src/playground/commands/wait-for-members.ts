@@ -1,15 +1,15 @@
-import { waitLine } from '../../runtime/terminal/wait-line.ts';
+import { createProgressLine } from '../../runtime/terminal/wait-line.ts';
 import type { ClusterSnapshot } from '../local/cluster-snapshot.ts';
-import { awaitWhole, type Waited } from './await-whole.ts';
+import { pollUntilHealthy, type HealthWaitResult } from './await-whole.ts';
 
 /**
  * Waits like `pollUntilHealthy`, and shows the progress on stderr.
  * @throws the same errors as `pollUntilHealthy`
  */
-export async function waitForMembers(folder: string, signal: AbortSignal): Promise<Waited> {
-  const line = waitLine(process.stderr);
+export async function waitForMembers(folder: string, signal: AbortSignal): Promise<HealthWaitResult> {
+  const line = createProgressLine(process.stderr);
   try {
-    return await awaitWhole(
+    return await pollUntilHealthy(
       folder,
       (snapshot, missing) => {
         if (missing.length > 0) {
@@ -36,8 +36,8 @@ function progressText({ members, replicas }: ClusterSnapshot, missing: readonly 
 }
 
 /** Returns the message for a wait that timed out. It ends with a newline. */
-export function gaveUpText(
-  waited: Extract<Waited, { readonly kind: 'timed-out' }>,
+export function waitTimeoutText(
+  waited: Extract<HealthWaitResult, { readonly kind: 'timed-out' }>,
   statusCommand: string,
 ): string {
   return `timed out after ${waited.limitSeconds} s waiting for the members: ${waited.missing.join('; ')}; the cluster keeps trying in the background, so check its progress with \`${statusCommand}\`\n`;

@@ -3,7 +3,7 @@
  * surviving member.
  */
 import type { SupervisedCluster } from '../local/local-cluster.ts';
-import type { NewData, RestoreDataDeps } from '../local/restore-data.ts';
+import type { RestoreDataTarget, RestoreDataDeps } from '../local/restore-data.ts';
 import type { KeyHistoryApi } from './etcd3-key-history-api.ts';
 import type { KeyValueApi } from './key-value-api.ts';
 import { killEtcds } from './kill-etcds.ts';
@@ -12,10 +12,10 @@ import { roleOf } from './member-role.ts';
 import type { MemberWatch } from './member-watch.ts';
 import type { NumberRanges } from './number-ranges.ts';
 import { readBack } from './read-back.ts';
-import type { Recording } from './recording.ts';
+import type { DemoBackup } from './recording.ts';
 import type { BackupStep } from './step.ts';
 import { unlessAborted } from './unless-aborted.ts';
-import { KEY_END, KEY_PREFIX, keyOf, writeIn } from './write-keys.ts';
+import { KEY_END, KEY_PREFIX, keyOf, writeNumberOfKey } from './write-keys.ts';
 import type { WriteLedger } from './write-ledger.ts';
 import type { Writer } from './writer.ts';
 
@@ -30,16 +30,20 @@ export type BackupStepsDeps = {
   readonly api: KeyValueApi;
   readonly history: KeyHistoryApi;
   /** Starts a continuous backup of the cluster. */
-  readonly startBackup: () => Recording;
+  readonly startBackup: () => DemoBackup;
   /** Builds the data of a new cluster from a member's data directory. */
-  readonly recover: (dataDirectory: string, target: NewData, signal: AbortSignal) => Promise<bigint>;
+  readonly recover: (
+    dataDirectory: string,
+    target: RestoreDataTarget,
+    signal: AbortSignal,
+  ) => Promise<bigint>;
 };
 
 type WaitUntilHealthy = (signal: AbortSignal) => Promise<void>;
 
 export class BackupSteps {
   readonly #deps: BackupStepsDeps;
-  #backup: Recording | undefined;
+  #backup: DemoBackup | undefined;
   /** The last revision before keys were deleted. */
   #beforeDeletion: bigint | undefined;
 
@@ -126,7 +130,7 @@ export class BackupSteps {
       );
     }
     const { key } = await history.lastKeyAt(this.#endpoint(), range, revision, signal);
-    return key === undefined ? 0 : writeIn(key);
+    return key === undefined ? 0 : writeNumberOfKey(key);
   }
 
   /**
@@ -138,13 +142,13 @@ export class BackupSteps {
       backup,
       revision,
       last,
-    }: { readonly backup: Recording; readonly revision: bigint; readonly last: number },
+    }: { readonly backup: DemoBackup; readonly revision: bigint; readonly last: number },
     waitUntilHealthy: WaitUntilHealthy,
     signal: AbortSignal,
   ): Promise<{ readonly before: NumberRanges; readonly after: NumberRanges }> {
     const { ledger } = this.#deps;
     let expected = { before: ledger.expected(), after: ledger.expected() };
-    const build = (target: NewData): Promise<bigint> =>
+    const build = (target: RestoreDataTarget): Promise<bigint> =>
       backup.dataAt(revision, target, signal).then(() => revision);
     await this.#restartWithNewData('Replace', build, waitUntilHealthy, signal, () => {
       const before = ledger.expected();
@@ -187,7 +191,7 @@ export class BackupSteps {
     }
     const lost = members.filter((member) => member !== leader).map(({ ordinal }) => ordinal);
     await unlessAborted(Promise.all(lost.map((ordinal) => cluster.wipeVolume(ordinal))), signal);
-    const build = (target: NewData, survivor: number): Promise<bigint> =>
+    const build = (target: RestoreDataTarget, survivor: number): Promise<bigint> =>
       recover(cluster.template.paths.dataOf(survivor), target, signal);
     await this.#restartWithNewData('Survivor', build, waitUntilHealthy, signal);
     this.#backup = undefined;

@@ -1,7 +1,7 @@
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { EtcdStatus } from '../../model/local-etcd.ts';
 import type { Random } from './random.ts';
-import type { Who } from './step.ts';
+import type { MemberSelector } from './step.ts';
 
 export type MemberAddress = { readonly ordinal: number; readonly clientUrl: string };
 
@@ -10,7 +10,7 @@ export type MemberAddress = { readonly ordinal: number; readonly clientUrl: stri
  * `invalid` is an error clause for the user.
  */
 export async function chooseMember(
-  selector: Who,
+  selector: MemberSelector,
   among: readonly MemberAddress[],
   maintenance: MaintenanceApi,
   random: Random,

@@ -1,6 +1,6 @@
 import { hashVerdictOf } from '../../adapters/etcd/hash-verdict.ts';
 import type { HashKv, MaintenanceApi } from '../../adapters/etcd/member-api.ts';
-import { pause, within } from '../../runtime/abort.ts';
+import { pause, signalWithTimeout } from '../../runtime/abort.ts';
 
 /** Whether all members have the same keys. If that is not confirmed, `why` has the details. */
 export type HashComparison =
@@ -19,7 +19,7 @@ export async function compareHashes(
   revision: bigint,
   signal: AbortSignal,
 ): Promise<HashComparison> {
-  const limited = within(signal, BEHIND_MS_MAX);
+  const limited = signalWithTimeout(signal, BEHIND_MS_MAX);
   const hashes = await Promise.all(clientUrls.map((url) => hashOf(maintenance, url, revision, limited)));
   const read = hashes.filter((each) => 'hash' in each);
   const unread = hashes.find((each) => 'unread' in each);

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathsOf } from '../local/cluster-layout.ts';
-import { endOrphans } from '../local/orphans.ts';
+import { killOrphans } from '../local/orphans.ts';
 import { runningSupervisor } from '../local/supervisor-lock.ts';
 
 /** The prefix of directories that are removed when the demo ends. */
@@ -24,12 +24,12 @@ export function makeDemoFolder(parent: string, keep: boolean): string {
  * Kills the processes and removes the directories of demos that were killed before they could clean up. Such a
  * directory has a lock file, but no process holds the lock.
  */
-export async function sweepKilledDemos(parent: string, signal: AbortSignal): Promise<void> {
+export async function cleanUpKilledDemos(parent: string, signal: AbortSignal): Promise<void> {
   for (const name of readdirSync(parent).filter((each) => each.startsWith(PREFIX))) {
     const folder = join(parent, name);
     const { lockFile } = pathsOf(folder);
     if (existsSync(lockFile) && runningSupervisor(lockFile) === undefined) {
-      await endOrphans(folder, signal);
+      await killOrphans(folder, signal);
       await rm(folder, { recursive: true, force: true });
     }
   }

@@ -8,15 +8,15 @@ import type { StepProgress } from './run-tour.ts';
 import type { Step } from './step.ts';
 import type { StepDeadline } from './step-deadline.ts';
 import { entryOfEvent, entryOfLine, type TimelineEntry, type Tone } from './timeline.ts';
-import { TourState } from './tour-state.ts';
+import { DemoProgress } from './tour-state.ts';
 
 /** Write gaps of at least this length appear in the timeline. */
 const GAP_MS_MIN = 250;
 
-export class DemoNews {
+export class DemoEventRouter {
   readonly watch = new MemberWatch();
   readonly calls = new MembershipCallCount(() => performance.now());
-  readonly state: TourState;
+  readonly state: DemoProgress;
   readonly #steps: readonly Step[];
   readonly #view: DemoView;
   readonly #cluster: string;
@@ -31,7 +31,7 @@ export class DemoNews {
     this.#steps = steps;
     this.#cluster = cluster;
     this.#view = view;
-    this.state = new TourState(steps, start);
+    this.state = new DemoProgress(steps, start);
   }
 
   recordEvent(event: ClusterEvent): void {

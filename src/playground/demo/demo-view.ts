@@ -1,14 +1,14 @@
 /** Displays a running demo: as a live dashboard on a terminal, and line by line otherwise. */
 import { LiveScreen, type ScreenStream } from '../../runtime/terminal/live-screen.ts';
 import type { Paint } from '../../runtime/terminal/paint.ts';
-import { renderPicture } from './picture.ts';
-import type { PictureState } from './picture-state.ts';
+import { renderDemoDashboard } from './picture.ts';
+import type { DashboardState } from './picture-state.ts';
 import type { TimelineEntry } from './timeline.ts';
 
 export type DemoView = {
   readonly addEntry: (entry: TimelineEntry) => void;
   /** Displays the state that `dashboard` returns, until `stop` is called. */
-  readonly start: (dashboard: () => PictureState) => void;
+  readonly start: (dashboard: () => DashboardState) => void;
   /** Restores the terminal. It is safe to call twice. */
   readonly stop: () => void;
 };
@@ -26,7 +26,10 @@ export function liveView(stream: ScreenStream, paint: Paint): DemoView {
       screen.open();
       // Restore the terminal regardless of how this process exits.
       process.once('exit', restore);
-      timer = setInterval(() => screen.draw(renderPicture(dashboard(), screen.space, paint)), REDRAW_MS);
+      timer = setInterval(
+        () => screen.draw(renderDemoDashboard(dashboard(), screen.space, paint)),
+        REDRAW_MS,
+      );
     },
     stop: () => {
       clearInterval(timer);

@@ -2,14 +2,14 @@
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { PeerHttp } from '../../adapters/etcd/peer-http.ts';
 import { peerUrlOf } from '../../model/naming.ts';
-import { within } from '../../runtime/abort.ts';
+import { signalWithTimeout } from '../../runtime/abort.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { residentBytesOf } from './agent-memory.ts';
 import { compareHashes } from './compare-hashes.ts';
 import type { KeyValueApi } from './key-value-api.ts';
 import { endpointsOf, membersOf } from './member-board.ts';
 import { readBack } from './read-back.ts';
-import { type TourDeps, whole } from './run-tour.ts';
+import { type RunStepsDeps, waitForHealthyCluster } from './run-tour.ts';
 
 export type FinalCheck = {
   readonly givenUp: number;
@@ -19,7 +19,7 @@ export type FinalCheck = {
   readonly problems: readonly string[];
 };
 
-type FinalDeps = Pick<TourDeps, 'cluster' | 'watch' | 'members' | 'writer' | 'ledger'> & {
+type FinalDeps = Pick<RunStepsDeps, 'cluster' | 'watch' | 'members' | 'writer' | 'ledger'> & {
   readonly api: KeyValueApi;
   readonly maintenance: MaintenanceApi;
   /** Whether a step failed. If so, the check does not wait for the cluster again. */
@@ -33,7 +33,7 @@ const HEALTHY_TIMEOUT_MS = 60_000;
  * Stops the writer and verifies the data. A hibernated cluster is first resumed with `size` members, because the data
  * can only be read from running members.
  */
-export async function checkInTheEnd(deps: FinalDeps, size: number, signal: AbortSignal): Promise<FinalCheck> {
+export async function runFinalCheck(deps: FinalDeps, size: number, signal: AbortSignal): Promise<FinalCheck> {
   const { cluster, watch, writer, ledger } = deps;
   const problems: string[] = [];
   if (cluster.replicas() === 0) {
@@ -42,7 +42,7 @@ export async function checkInTheEnd(deps: FinalDeps, size: number, signal: Abort
   }
   if (!deps.hasFailed) {
     try {
-      await whole(deps, within(signal, HEALTHY_TIMEOUT_MS));
+      await waitForHealthyCluster(deps, signalWithTimeout(signal, HEALTHY_TIMEOUT_MS));
     } catch (error) {
       signal.throwIfAborted();
       problems.push(`the cluster is not fully healthy after the last step: ${errorText(error)}`);
@@ -90,8 +90,8 @@ export async function checkInTheEnd(deps: FinalDeps, size: number, signal: Abort
 }
 
 /** Returns the cluster IDs that the agents currently report, and those in the response headers of the peer ports. */
-export async function clusterIdsSeen(
-  { cluster, watch }: Pick<TourDeps, 'cluster' | 'watch'>,
+export async function collectClusterIds(
+  { cluster, watch }: Pick<RunStepsDeps, 'cluster' | 'watch'>,
   peers: PeerHttp,
   signal: AbortSignal,
 ): Promise<readonly string[]> {

@@ -1,5 +1,5 @@
 /** Tracks the writes that were removed on purpose: deleted, or made after the revision that was restored. */
-export class GivenUpWrites {
+export class DiscardedWrites {
   #spans: readonly Span[] = [];
 
   /** Records that all writes up to `last` were deleted at `revision`. */

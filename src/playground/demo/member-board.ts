@@ -6,7 +6,7 @@
 import type { AgentStatus } from '../../model/agent-status.ts';
 import type { ClusterEvent } from '../local/cluster-event.ts';
 
-export type SeenMember = {
+export type DemoMemberState = {
   readonly ordinal: number;
   readonly podUid: string;
   /** Whether the Pod is being deleted. */
@@ -25,10 +25,10 @@ export type SeenMember = {
 };
 
 /** The member states by ordinal, in no particular order. */
-export type MemberBoard = ReadonlyMap<number, SeenMember>;
+export type MemberStates = ReadonlyMap<number, DemoMemberState>;
 
 /** Returns the member states after `event`. */
-export function boardAfter(states: MemberBoard, event: ClusterEvent): MemberBoard {
+export function applyMemberEvent(states: MemberStates, event: ClusterEvent): MemberStates {
   switch (event.kind) {
     case 'pod-created':
       return withMember(states, newMember(event.ordinal, event.podUid));
@@ -56,12 +56,12 @@ export function boardAfter(states: MemberBoard, event: ClusterEvent): MemberBoar
 }
 
 /** Returns the member states after a Pod's agent reported `status` at `atMs`. Null means that it did not respond. */
-export function boardWithStatus(
-  states: MemberBoard,
+export function applyAgentStatus(
+  states: MemberStates,
   pod: { readonly ordinal: number; readonly podUid: string },
   status: AgentStatus | null,
   atMs: number,
-): MemberBoard {
+): MemberStates {
   if (status === null) {
     return updateMember(states, pod, { isStatusCurrent: false });
   }
@@ -81,7 +81,7 @@ export function isAboutThisEtcd(status: AgentStatus, etcdStartedAtMs: number | n
 }
 
 /** Returns all members, sorted by ordinal. */
-export function membersOf(states: MemberBoard): readonly SeenMember[] {
+export function membersOf(states: MemberStates): readonly DemoMemberState[] {
   return [...states.values()].sort((a, b) => a.ordinal - b.ordinal);
 }
 
@@ -89,7 +89,7 @@ export function membersOf(states: MemberBoard): readonly SeenMember[] {
  * Returns the client URLs that a Service would route to: those of members that were last seen serving and whose Pods
  * are not being deleted. Some of these members may have just failed.
  */
-export function endpointsOf(states: MemberBoard): readonly string[] {
+export function endpointsOf(states: MemberStates): readonly string[] {
   return membersOf(states).flatMap(({ isDeleting, status }) => {
     const isServing =
       status?.decision.stage === 'serving' && status.etcd.state === 'running' && !status.etcd.isLearner;
@@ -97,7 +97,7 @@ export function endpointsOf(states: MemberBoard): readonly string[] {
   });
 }
 
-function newMember(ordinal: number, podUid: string): SeenMember {
+function newMember(ordinal: number, podUid: string): DemoMemberState {
   return {
     ordinal,
     podUid,
@@ -111,11 +111,11 @@ function newMember(ordinal: number, podUid: string): SeenMember {
   };
 }
 
-function withMember(states: MemberBoard, member: SeenMember): MemberBoard {
+function withMember(states: MemberStates, member: DemoMemberState): MemberStates {
   return new Map(states).set(member.ordinal, member);
 }
 
-function without(states: MemberBoard, ordinal: number, podUid: string): MemberBoard {
+function without(states: MemberStates, ordinal: number, podUid: string): MemberStates {
   if (states.get(ordinal)?.podUid !== podUid) {
     return states;
   }
@@ -126,10 +126,10 @@ function without(states: MemberBoard, ordinal: number, podUid: string): MemberBo
 
 /** Updates a member. An update for a Pod that has since been replaced is ignored. */
 function updateMember(
-  states: MemberBoard,
+  states: MemberStates,
   pod: { readonly ordinal: number; readonly podUid: string },
-  change: Partial<SeenMember>,
-): MemberBoard {
+  change: Partial<DemoMemberState>,
+): MemberStates {
   const member = states.get(pod.ordinal);
   return member?.podUid === pod.podUid ? withMember(states, { ...member, ...change }) : states;
 }

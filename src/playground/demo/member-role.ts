@@ -1,5 +1,5 @@
 import type { AgentStatus } from '../../model/agent-status.ts';
-import { isAboutThisEtcd, type SeenMember } from './member-board.ts';
+import { isAboutThisEtcd, type DemoMemberState } from './member-board.ts';
 
 /** A member's current role, as it is shown to the user. */
 export type MemberRole =
@@ -20,7 +20,13 @@ export type MemberRole =
   | 'unknown';
 
 /** Returns the role of a member, based on its processes and its own agent's status. */
-export function roleOf({ isDeleting, etcdPid, etcdStartedAtMs, agentPid, status }: SeenMember): MemberRole {
+export function roleOf({
+  isDeleting,
+  etcdPid,
+  etcdStartedAtMs,
+  agentPid,
+  status,
+}: DemoMemberState): MemberRole {
   if (etcdPid === null) {
     return 'down';
   }

@@ -4,7 +4,12 @@ import type { AgentStatus } from '../../model/agent-status.ts';
 import { pause } from '../../runtime/abort.ts';
 import type { ClusterEvent } from '../local/cluster-event.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
-import { boardAfter, boardWithStatus, type MemberBoard, type SeenMember } from './member-board.ts';
+import {
+  applyMemberEvent,
+  applyAgentStatus,
+  type MemberStates,
+  type DemoMemberState,
+} from './member-board.ts';
 
 /** Changes end a long poll immediately. This limits the age of values that do not, such as the raft index. */
 const POLL_SECONDS = 1;
@@ -13,24 +18,24 @@ const POLL_SECONDS = 1;
 const RETRY_PAUSE_MS = 100;
 
 export class MemberWatch {
-  #states: MemberBoard = new Map();
+  #states: MemberStates = new Map();
   #cluster: Pick<LocalCluster, 'agentStatus'> | undefined;
   readonly #polls = new Map<string, AbortController>();
   readonly #listeners = new Set<() => void>();
 
-  get states(): MemberBoard {
+  get states(): MemberStates {
     return this.#states;
   }
 
   /** Records an event. It must be called for every event of the cluster, starting with the first. */
   recordEvent(event: ClusterEvent): void {
-    this.#publish(boardAfter(this.#states, event));
+    this.#publish(applyMemberEvent(this.#states, event));
     this.#syncPolls();
   }
 
   /** Records the status of a Pod's agent. Null means that the agent did not respond. */
   recordStatus(pod: { readonly ordinal: number; readonly podUid: string }, status: AgentStatus | null): void {
-    this.#publish(boardWithStatus(this.#states, pod, status, Date.now()));
+    this.#publish(applyAgentStatus(this.#states, pod, status, Date.now()));
   }
 
   /** Starts polling the agents of `cluster`. */
@@ -63,7 +68,7 @@ export class MemberWatch {
     return promise;
   }
 
-  #publish(states: MemberBoard): void {
+  #publish(states: MemberStates): void {
     if (states !== this.#states) {
       this.#states = states;
       for (const listener of this.#listeners) {
@@ -96,7 +101,7 @@ export class MemberWatch {
 
   async #poll(
     cluster: Pick<LocalCluster, 'agentStatus'>,
-    pod: SeenMember,
+    pod: DemoMemberState,
     signal: AbortSignal,
   ): Promise<void> {
     let since: string | undefined;

@@ -1,5 +1,5 @@
 import { ORDINAL_MAX } from '../../model/naming.ts';
-import type { Step, StepAction, Who } from './step.ts';
+import type { Step, StepAction, MemberSelector } from './step.ts';
 
 /** The report and the dashboard list every step, so a longer demo must be split. */
 const STEPS_MAX = 200;
@@ -127,7 +127,7 @@ function withNumber(value: string, max: number, make: (value: number) => StepAct
     : { invalid: `"${value}" must be an integer from 0 to ${max}` };
 }
 
-function withMember(value: string, make: (who: Who) => StepAction): Parsed {
+function withMember(value: string, make: (who: MemberSelector) => StepAction): Parsed {
   if (value === 'leader' || value === 'follower') {
     return make(value);
   }

@@ -1,6 +1,6 @@
 import type { Style } from '../../runtime/terminal/paint.ts';
 import type { MemberRole } from './member-role.ts';
-import type { PictureMember, PictureState } from './picture-state.ts';
+import type { DashboardMember, DashboardState } from './picture-state.ts';
 import { fit, fitRight, type Line } from './text-line.ts';
 
 /** On a narrower terminal, the least important columns are hidden to leave space for the message. */
@@ -13,8 +13,8 @@ type Column = {
   readonly right?: boolean;
   /** Whether the column is shown only on a wide terminal. */
   readonly isExtra?: boolean;
-  readonly text: (member: PictureMember) => string;
-  readonly style?: (member: PictureMember) => Style | undefined;
+  readonly text: (member: DashboardMember) => string;
+  readonly style?: (member: DashboardMember) => Style | undefined;
 };
 
 type RoleStyle = {
@@ -37,7 +37,7 @@ const ROLES: Readonly<Record<MemberRole, RoleStyle>> = {
 };
 
 /** Returns a header line and one line for each member. */
-export function memberLines(state: PictureState, columns: number): readonly Line[] {
+export function memberLines(state: DashboardState, columns: number): readonly Line[] {
   const { members } = state;
   if (members.length === 0) {
     return [
@@ -57,7 +57,7 @@ export function memberLines(state: PictureState, columns: number): readonly Line
   return [header, ...members.map((member) => memberLine(member, shown))];
 }
 
-function memberLine(member: PictureMember, shown: readonly Column[]): Line {
+function memberLine(member: DashboardMember, shown: readonly Column[]): Line {
   return shown.map((column) => {
     const style = column.style?.(member);
     const text = ` ${cell(column, column.text(member))}`;
@@ -75,7 +75,7 @@ function cell({ width, right }: Column, text: string): string {
 /** Wide enough for most decisions and their reasons. The width is fixed so that the table does not jitter. */
 const DECISION_COLUMNS = 25;
 
-function columnsOf(members: readonly PictureMember[]): readonly Column[] {
+function columnsOf(members: readonly DashboardMember[]): readonly Column[] {
   const longestName = Math.max(...members.map((member) => member.name.length));
   return [
     { title: 'name', width: longestName, text: (member) => member.name },

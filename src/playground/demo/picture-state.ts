@@ -1,10 +1,10 @@
 /** The data that the demo's live dashboard shows. */
-import type { SeenMember } from './member-board.ts';
+import type { DemoMemberState } from './member-board.ts';
 import { type MemberRole, roleOf } from './member-role.ts';
 import type { TimelineEntry } from './timeline.ts';
 import type { WriteTotals } from './write-ledger.ts';
 
-export type PictureMember = {
+export type DashboardMember = {
   readonly name: string;
   readonly role: MemberRole;
   readonly raftIndex: string;
@@ -17,29 +17,29 @@ export type PictureMember = {
   readonly message: string;
 };
 
-export type PictureStep = {
+export type DashboardStep = {
   readonly text: string;
   readonly state: 'pending' | 'settling' | 'running' | 'done' | 'failed';
   /** The duration of the step, or its elapsed time if it is still running. Null before it starts. */
   readonly seconds: number | null;
 };
 
-export type PictureState = {
+export type DashboardState = {
   readonly etcdVersion: string;
   readonly replicas: number;
   readonly clusterId: string | null;
   readonly elapsedMs: number;
   /** When the demo started, in milliseconds since the epoch. Timeline times are relative to this. */
   readonly startedAtMs: number;
-  readonly members: readonly PictureMember[];
-  readonly steps: readonly PictureStep[];
+  readonly members: readonly DashboardMember[];
+  readonly steps: readonly DashboardStep[];
   readonly writes: WriteTotals & { readonly isPaused: boolean };
   /** The oldest entry is first. */
   readonly timeline: readonly TimelineEntry[];
 };
 
 /** Converts the state of a member to a dashboard row. */
-export function pictureMemberOf(name: string, member: SeenMember): PictureMember {
+export function dashboardMemberOf(name: string, member: DemoMemberState): DashboardMember {
   const { status, agentPid, etcdPid } = member;
   const isAgentDown = agentPid === null && status !== null;
   return {

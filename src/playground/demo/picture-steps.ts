@@ -1,12 +1,12 @@
 import type { Style } from '../../runtime/terminal/paint.ts';
-import type { PictureStep } from './picture-state.ts';
+import type { DashboardStep } from './picture-state.ts';
 import { type Line, type Span, widthOf } from './text-line.ts';
 
 /** A long demo shows only the lines around the current step. */
 const LINES_MAX = 3;
 
 /** Lays out the steps in sequence, and wraps lines between steps. */
-export function stepLines(steps: readonly PictureStep[], columns: number): readonly Line[] {
+export function stepLines(steps: readonly DashboardStep[], columns: number): readonly Line[] {
   const lines: Span[][] = [[]];
   let current = 0;
   for (const step of steps) {
@@ -23,7 +23,7 @@ export function stepLines(steps: readonly PictureStep[], columns: number): reado
   return lines.slice(first, first + LINES_MAX);
 }
 
-const MARKS: Readonly<Record<PictureStep['state'], { readonly mark: string; readonly style: Style }>> = {
+const MARKS: Readonly<Record<DashboardStep['state'], { readonly mark: string; readonly style: Style }>> = {
   pending: { mark: '·', style: 'dim' },
   settling: { mark: '…', style: 'dim' },
   running: { mark: '▶', style: 'busy' },
@@ -31,7 +31,7 @@ const MARKS: Readonly<Record<PictureStep['state'], { readonly mark: string; read
   failed: { mark: '✗', style: 'bad' },
 };
 
-function spanOf({ text, state, seconds }: PictureStep): Span {
+function spanOf({ text, state, seconds }: DashboardStep): Span {
   const { mark, style } = MARKS[state];
   const duration = seconds === null ? '' : ` ${seconds.toFixed(1)} s`;
   return { text: ` ${mark} ${text}${duration}  `, style };

@@ -1,4 +1,4 @@
-import type { PictureState } from './picture-state.ts';
+import type { DashboardState } from './picture-state.ts';
 import { fitRight, type Line } from './text-line.ts';
 
 const BARS = ' ▁▂▃▄▅▆▇█';
@@ -7,7 +7,7 @@ const BARS = ' ▁▂▃▄▅▆▇█';
 const OPEN_GAP_MS_MIN = 100;
 
 /** Returns the client's statistics: its current and recent write rate, its write gaps, and its totals. */
-export function writeLines(writes: PictureState['writes'], columns: number): readonly Line[] {
+export function writeLines(writes: DashboardState['writes'], columns: number): readonly Line[] {
   const rate = writes.isPaused ? ' paused' : ` ${fitRight(String(writes.writesPerSecond), 4)} writes/s  `;
   const width = Math.max(0, columns - rate.length - 1);
   const gaps: Line = [
@@ -27,7 +27,7 @@ export function writeLines(writes: PictureState['writes'], columns: number): rea
   return [[{ text: rate }, { text: sparkline(writes.history, width), style: 'good' }], gaps, totals];
 }
 
-function openGap({ isPaused, openGapMs }: PictureState['writes']): Line {
+function openGap({ isPaused, openGapMs }: DashboardState['writes']): Line {
   return isPaused || openGapMs < OPEN_GAP_MS_MIN
     ? []
     : [{ text: `   no write for ${formatNumber(openGapMs)} ms`, style: 'bad' }];

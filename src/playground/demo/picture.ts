@@ -10,7 +10,7 @@
 
 import type { Paint, Style } from '../../runtime/terminal/paint.ts';
 import { memberLines } from './picture-members.ts';
-import type { PictureState } from './picture-state.ts';
+import type { DashboardState } from './picture-state.ts';
 import { stepLines } from './picture-steps.ts';
 import { writeLines } from './picture-writes.ts';
 import { fit, fitRight, type Line, paintLine, widthOf } from './text-line.ts';
@@ -19,7 +19,7 @@ import type { TimelineEntry, Tone } from './timeline.ts';
 type TerminalSize = { readonly columns: number; readonly rows: number };
 
 /** Returns exactly `rows` lines, each at most `columns` wide. */
-export function renderPicture(state: PictureState, space: TerminalSize, paint: Paint): string[] {
+export function renderDemoDashboard(state: DashboardState, space: TerminalSize, paint: Paint): string[] {
   const { columns, rows } = space;
   const fixed: Line[] = [
     titleLine(state, columns),
@@ -35,7 +35,7 @@ export function renderPicture(state: PictureState, space: TerminalSize, paint: P
   return lines.map((line) => paintLine(line, columns, paint));
 }
 
-function titleLine(state: PictureState, columns: number): Line {
+function titleLine(state: DashboardState, columns: number): Line {
   const { etcdVersion, replicas, clusterId, elapsedMs } = state;
   const size = replicas === 1 ? '1 member desired' : `${replicas} members desired`;
   const identity = clusterId === null ? '' : ` · cluster ${clusterId}`;
@@ -69,7 +69,7 @@ function heading(title: string, columns: number): Line {
 
 const TIME_COLUMNS = 9;
 
-function timelineSection(state: PictureState, columns: number, rows: number): readonly Line[] {
+function timelineSection(state: DashboardState, columns: number, rows: number): readonly Line[] {
   const entries = state.timeline.slice(-Math.max(1, rows - 1));
   return rows < 2 ? [] : [heading('timeline', columns), ...entries.map((entry) => entryLine(entry, state))];
 }
@@ -82,7 +82,7 @@ const TONE_STYLES: Readonly<Record<Tone, Style | undefined>> = {
   step: 'title',
 };
 
-function entryLine({ atMs, who, text, tone }: TimelineEntry, state: PictureState): Line {
+function entryLine({ atMs, who, text, tone }: TimelineEntry, state: DashboardState): Line {
   const style = TONE_STYLES[tone];
   const seconds = ((atMs - state.startedAtMs) / 1000).toFixed(1);
   return [
@@ -93,6 +93,6 @@ function entryLine({ atMs, who, text, tone }: TimelineEntry, state: PictureState
 }
 
 /** Returns the width of the timeline's source column, which shows member names and also `cluster` and `client`. */
-function nameColumns({ members }: PictureState): number {
+function nameColumns({ members }: DashboardState): number {
   return Math.max('cluster'.length, ...members.map((member) => member.name.length));
 }

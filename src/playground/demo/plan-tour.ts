@@ -34,7 +34,7 @@ function scaleTo(replicas: number): Step {
  * Checks that each step is valid after the preceding steps, for a cluster that starts with `size` members. Prepends
  * `form` if it is missing. `invalid` is an error sentence for the user.
  */
-export function planTour(
+export function planDemoSteps(
   steps: readonly Step[],
   size: number,
 ): readonly Step[] | { readonly invalid: string } {
@@ -54,7 +54,7 @@ export function planTour(
 }
 
 /** Returns the number of members after `steps`. If the cluster is then hibernated, this is the size that resumes it. */
-export function awakeSizeAfter(steps: readonly Step[], size: number): number {
+export function memberCountAfter(steps: readonly Step[], size: number): number {
   return steps.reduce<Sizes>(sizesAfter, { now: size, members: size }).members;
 }
 

@@ -1,11 +1,11 @@
-import type { NewData } from '../local/restore-data.ts';
+import type { RestoreDataTarget } from '../local/restore-data.ts';
 
 /** A running continuous backup of the demo cluster: a snapshot, and an archive of every later change. */
-export type Recording = {
+export type DemoBackup = {
   /** Resolves to the snapshot's revision when the snapshot is stored and archiving has begun. Rejects on failure. */
   readonly begun: Promise<bigint>;
   /** Waits until `revision` is archived, and then builds a data directory with the state at that revision. */
-  readonly dataAt: (revision: bigint, target: NewData, signal: AbortSignal) => Promise<void>;
+  readonly dataAt: (revision: bigint, target: RestoreDataTarget, signal: AbortSignal) => Promise<void>;
   /** Stops the backup. It is safe to call twice. */
   readonly stop: () => Promise<void>;
 };

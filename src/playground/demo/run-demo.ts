@@ -11,21 +11,21 @@ import { createHttpClient } from '../../runtime/http-client.ts';
 import type { AddressBlock } from '../local/cluster-layout.ts';
 import { type LocalCluster, startLocalCluster } from '../local/local-cluster.ts';
 import { BackupSteps, type BackupStepsDeps } from './backup-steps.ts';
-import { DemoNews } from './demo-news.ts';
+import { DemoEventRouter } from './demo-news.ts';
 import type { DemoView } from './demo-view.ts';
 import { createEtcd3KeyHistoryApi, type KeyHistoryApi } from './etcd3-key-history-api.ts';
 import { createEtcd3KeyValueApi } from './etcd3-key-value-api.ts';
-import { checkInTheEnd, clusterIdsSeen, type FinalCheck } from './final-check.ts';
+import { runFinalCheck, collectClusterIds, type FinalCheck } from './final-check.ts';
 import type { KeyValueApi } from './key-value-api.ts';
 import { killEtcds } from './kill-etcds.ts';
 import { endpointsOf } from './member-board.ts';
-import type { PictureState } from './picture-state.ts';
-import { awakeSizeAfter } from './plan-tour.ts';
+import type { DashboardState } from './picture-state.ts';
+import { memberCountAfter } from './plan-tour.ts';
 import { createRandom } from './random.ts';
-import type { Recording } from './recording.ts';
-import { runTour, type TourDeps } from './run-tour.ts';
+import type { DemoBackup } from './recording.ts';
+import { runDemoSteps, type RunStepsDeps } from './run-tour.ts';
 import type { Step } from './step.ts';
-import type { StepReport, TourReport } from './tour-report.ts';
+import type { StepReport, DemoReport } from './tour-report.ts';
 import { WriteLedger } from './write-ledger.ts';
 import { Writer } from './writer.ts';
 
@@ -51,7 +51,7 @@ type DemoDeps = {
   readonly agentEntry: readonly string[];
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Starts a continuous backup of the running cluster. */
-  readonly startBackup: () => Recording;
+  readonly startBackup: () => DemoBackup;
   readonly recover: BackupStepsDeps['recover'];
   readonly view: DemoView;
 };
@@ -67,9 +67,9 @@ export async function runDemo(
   options: DemoOptions,
   deps: DemoDeps,
   signal: AbortSignal,
-): Promise<TourReport> {
+): Promise<DemoReport> {
   const start = { atMs: Date.now(), monotonicMs: performance.now() };
-  const router = new DemoNews(options.steps, CLUSTER, deps.view, start);
+  const router = new DemoEventRouter(options.steps, CLUSTER, deps.view, start);
   await using opened = new AsyncDisposableStack();
   const cluster = await startLocalCluster(
     {
@@ -117,7 +117,7 @@ type Parts = {
   readonly stopped: AbortController;
 };
 
-function partsOf(router: DemoNews, opened: AsyncDisposableStack): Parts {
+function partsOf(router: DemoEventRouter, opened: AsyncDisposableStack): Parts {
   const clients = createEtcd3Clients();
   opened.defer(() => clients.close());
   const http = createHttpClient();
@@ -144,7 +144,11 @@ function partsOf(router: DemoNews, opened: AsyncDisposableStack): Parts {
   };
 }
 
-function dashboardStateOf(cluster: LocalCluster, router: DemoNews, { ledger, writer }: Parts): PictureState {
+function dashboardStateOf(
+  cluster: LocalCluster,
+  router: DemoEventRouter,
+  { ledger, writer }: Parts,
+): DashboardState {
   const nowMs = performance.now();
   const writes = { ...ledger.totals(nowMs), isPaused: writer.isPaused };
   return router.state.toDashboardState(cluster, router.watch.states, writes, nowMs);
@@ -153,19 +157,19 @@ function dashboardStateOf(cluster: LocalCluster, router: DemoNews, { ledger, wri
 async function runStepsAndCheck(
   options: DemoOptions,
   cluster: LocalCluster,
-  router: DemoNews,
+  router: DemoEventRouter,
   parts: Parts & { readonly backups: BackupSteps },
   startedMs: number,
   signal: AbortSignal,
-): Promise<TourReport> {
+): Promise<DemoReport> {
   const { watch, calls } = router;
   const clusterIds = new Set<string>();
   const recordClusterIds = async (): Promise<void> => {
-    for (const id of await clusterIdsSeen({ cluster, watch }, parts.peers, signal)) {
+    for (const id of await collectClusterIds({ cluster, watch }, parts.peers, signal)) {
       clusterIds.add(id);
     }
   };
-  const deps: TourDeps = {
+  const deps: RunStepsDeps = {
     ...parts,
     cluster,
     watch,
@@ -178,11 +182,11 @@ async function runStepsAndCheck(
     onDeadline: (deadline) => router.setDeadline(deadline),
     afterStep: recordClusterIds,
   };
-  const steps = await runTour(options.steps, deps, signal);
+  const steps = await runDemoSteps(options.steps, deps, signal);
   const hasFailed = steps.some((step) => step.problem !== null);
-  const check = await checkInTheEnd(
+  const check = await runFinalCheck(
     { ...parts, cluster, watch, hasFailed },
-    awakeSizeAfter(options.steps, options.size),
+    memberCountAfter(options.steps, options.size),
     signal,
   );
   await recordClusterIds();
@@ -199,7 +203,7 @@ function reportOf(
   clusterIds: readonly string[],
   ledger: WriteLedger,
   tookMs: number,
-): TourReport {
+): DemoReport {
   const { acknowledged, unanswered, longestGapMs, longestWakeMs } = ledger.totals(performance.now());
   const { problems: found, ...checked } = check;
   const expectedIds =
@@ -237,7 +241,7 @@ function reportOf(
 }
 
 /** Stops the cluster. Unless the data is kept, it kills etcd instead of waiting for a graceful stop. */
-async function stopCluster(cluster: LocalCluster, { watch }: DemoNews, keep: boolean): Promise<void> {
+async function stopCluster(cluster: LocalCluster, { watch }: DemoEventRouter, keep: boolean): Promise<void> {
   const stopped = cluster.stop();
   killEtcds(cluster, keep ? [] : watch.states.keys());
   await stopped;

@@ -4,7 +4,7 @@ import { clientUrlOf } from '../../model/naming.ts';
 import { pause } from '../../runtime/abort.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
 import { chooseMember, findLeader, type MemberAddress } from './choose-member.ts';
-import { membersOf, type SeenMember } from './member-board.ts';
+import { membersOf, type DemoMemberState } from './member-board.ts';
 import type { MemberWatch } from './member-watch.ts';
 import type { Random } from './random.ts';
 import type { BackupStep, MemberStep, Step } from './step.ts';
@@ -109,7 +109,7 @@ function addresses({ watch, cluster }: StepDeps): readonly MemberAddress[] {
 async function waitForMember(
   watch: MemberWatch,
   ordinal: number,
-  condition: (member: SeenMember | undefined) => boolean,
+  condition: (member: DemoMemberState | undefined) => boolean,
   signal: AbortSignal,
 ): Promise<void> {
   while (!condition(watch.states.get(ordinal))) {

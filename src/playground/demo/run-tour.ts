@@ -1,7 +1,7 @@
 /** Runs the demo steps in order, and waits after each step until the cluster is fully healthy again. */
 import type { MemberApi } from '../../adapters/etcd/member-api.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/naming.ts';
-import { pause, within } from '../../runtime/abort.ts';
+import { pause, signalWithTimeout } from '../../runtime/abort.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
 import type { BackupSteps } from './backup-steps.ts';
@@ -11,10 +11,10 @@ import { runStep, type StepDeps } from './run-step.ts';
 import { isBackupStep, type Step } from './step.ts';
 import { StepDeadline } from './step-deadline.ts';
 import type { StepReport } from './tour-report.ts';
-import { missingIn, proveWhole, type WantedMember } from './wholeness.ts';
+import { findMemberProblems, verifyMemberLists, type DesiredMember } from './wholeness.ts';
 import type { WriteLedger } from './write-ledger.ts';
 
-export type TourDeps = Pick<StepDeps, 'cluster' | 'watch' | 'writer' | 'maintenance' | 'random'> & {
+export type RunStepsDeps = Pick<StepDeps, 'cluster' | 'watch' | 'writer' | 'maintenance' | 'random'> & {
   readonly members: MemberApi;
   readonly ledger: WriteLedger;
   readonly backups: Pick<BackupSteps, 'run'>;
@@ -53,9 +53,9 @@ const SETTLE_MS = 5_500;
  * Runs `steps`, starting with the step that forms the cluster, and stops after a failed step. Throws only if `signal`
  * is aborted.
  */
-export async function runTour(
+export async function runDemoSteps(
   steps: readonly Step[],
-  deps: TourDeps,
+  deps: RunStepsDeps,
   signal: AbortSignal,
 ): Promise<readonly StepReport[]> {
   const reports: StepReport[] = [];
@@ -74,7 +74,7 @@ export async function runTour(
   return reports;
 }
 
-async function settle(step: Step, index: number, deps: TourDeps, signal: AbortSignal): Promise<number> {
+async function settle(step: Step, index: number, deps: RunStepsDeps, signal: AbortSignal): Promise<number> {
   if (!deps.settle || step.kind === 'form' || step.kind === 'wait' || isBackupStep(step)) {
     return 0;
   }
@@ -93,7 +93,7 @@ async function measureStep(
   step: Step,
   index: number,
   settledMs: number,
-  deps: TourDeps,
+  deps: RunStepsDeps,
   signal: AbortSignal,
 ): Promise<StepReport> {
   const { ledger, calls, cluster, nowMs } = deps;
@@ -130,19 +130,19 @@ type StepOutcome = Pick<StepReport, 'voters' | 'clusterId' | 'result' | 'problem
 
 async function runToCompletion(
   step: Step,
-  deps: TourDeps,
+  deps: RunStepsDeps,
   onChosen: (ordinal: number) => void,
   deadline: StepDeadline,
   signal: AbortSignal,
 ): Promise<StepOutcome> {
   const waitUntilHealthy = async (limited: AbortSignal): Promise<void> => {
-    await whole(deps, limited);
+    await waitForHealthyCluster(deps, limited);
   };
   try {
     const result = isBackupStep(step)
       ? await deps.backups.run(step, waitUntilHealthy, signal)
       : await runStep(step, { ...deps, waitUntilHealthy, onChosen }, signal).then(() => null);
-    return { ...(await whole(deps, signal)), result, problem: null };
+    return { ...(await waitForHealthyCluster(deps, signal)), result, problem: null };
   } catch (error) {
     const why = deadline.signal.aborted
       ? `the cluster is not fully healthy after ${deadline.limitMs / 1000} s: ${currentProblems(deps).join('; ') || errorText(error)}`
@@ -155,8 +155,8 @@ async function runToCompletion(
  * Resolves when exactly the desired members are serving, and a write that started after that is acknowledged.
  * @throws Error that describes the remaining problems, if `signal` is aborted
  */
-export async function whole(
-  deps: Pick<TourDeps, 'cluster' | 'watch' | 'members' | 'writer'>,
+export async function waitForHealthyCluster(
+  deps: Pick<RunStepsDeps, 'cluster' | 'watch' | 'members' | 'writer'>,
   signal: AbortSignal,
 ): Promise<{ readonly voters: number; readonly clusterId: string | null }> {
   const { cluster, watch, members, writer } = deps;
@@ -166,24 +166,24 @@ export async function whole(
     if (signal.aborted) {
       throw new Error(why);
     }
-    const missing = missingIn(watch.states, desired);
+    const missing = findMemberProblems(watch.states, desired);
     why = missing.join('; ');
     if (missing.length === 0 && desired.length === 0) {
       return { voters: 0, clusterId: null };
     }
     if (missing.length === 0) {
-      const verification = await proveWhole(members, desired, signal);
+      const verification = await verifyMemberLists(members, desired, signal);
       if (verification.kind === 'whole') {
         await writer.waitForNewAcknowledgment(signal);
         return verification;
       }
       why = verification.why;
     }
-    await watch.changed(within(signal, POLL_MS));
+    await watch.changed(signalWithTimeout(signal, POLL_MS));
   }
 }
 
-function desiredMembers(cluster: LocalCluster): readonly WantedMember[] {
+function desiredMembers(cluster: LocalCluster): readonly DesiredMember[] {
   const { names } = cluster.template;
   return Array.from({ length: cluster.replicas() }, (_, ordinal) => ({
     ordinal,
@@ -193,8 +193,8 @@ function desiredMembers(cluster: LocalCluster): readonly WantedMember[] {
   }));
 }
 
-function currentProblems({ cluster, watch }: TourDeps): readonly string[] {
-  return missingIn(watch.states, desiredMembers(cluster));
+function currentProblems({ cluster, watch }: RunStepsDeps): readonly string[] {
+  return findMemberProblems(watch.states, desiredMembers(cluster));
 }
 
 function limitOf(step: Step, replicas: number): number {

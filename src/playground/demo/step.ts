@@ -1,7 +1,7 @@
 /** The steps of a demo, which are applied to a local cluster in order. */
 
 /** The member that a step targets. `leader` and `follower` are resolved when the step runs. */
-export type Who = 'leader' | 'follower' | number;
+export type MemberSelector = 'leader' | 'follower' | number;
 
 export type StepAction =
   /** Creates the cluster. This is always the first step. */
@@ -9,13 +9,13 @@ export type StepAction =
   /** Scales the cluster. 0 hibernates it: all Pods are deleted, but no member is removed. */
   | { readonly kind: 'scale'; readonly replicas: number }
   /** Sends SIGKILL to the member's etcd or agent process. */
-  | { readonly kind: 'kill'; readonly container: 'etcd' | 'agent'; readonly who: Who }
+  | { readonly kind: 'kill'; readonly container: 'etcd' | 'agent'; readonly who: MemberSelector }
   /** Suspends etcd for a while, as if the machine hung, and then resumes it. */
-  | { readonly kind: 'freeze'; readonly who: Who }
+  | { readonly kind: 'freeze'; readonly who: MemberSelector }
   /** Erases the member's volume and deletes its Pod. */
-  | { readonly kind: 'wipe'; readonly who: Who }
+  | { readonly kind: 'wipe'; readonly who: MemberSelector }
   /** Deletes the Pod gracefully, starting with the preStop hook, as a node drain does. */
-  | { readonly kind: 'delete-pod'; readonly who: Who }
+  | { readonly kind: 'delete-pod'; readonly who: MemberSelector }
   /** Replaces every Pod, one at a time, from the highest ordinal down. The leader is last. */
   | { readonly kind: 'roll' }
   | { readonly kind: 'wait'; readonly seconds: number }
@@ -32,7 +32,7 @@ export type StepAction =
 export type Step = StepAction & { readonly text: string };
 
 /** A step that targets one member. */
-export type MemberStep = Extract<Step, { readonly who: Who }>;
+export type MemberStep = Extract<Step, { readonly who: MemberSelector }>;
 
 /** A step that replaces the cluster's data, or prepares for that. */
 export type BackupStep = Extract<Step, { readonly kind: 'backup' | 'delete' | 'restore' | 'recover' }>;

@@ -1,6 +1,6 @@
 /** Converts each event of a demo to one line of text, for the live dashboard and for plain output. */
 import * as v from 'valibot';
-import type { HttpAnswer } from '../../runtime/http-client.ts';
+import type { HttpClientResult } from '../../runtime/http-client.ts';
 import type { AgentLine } from '../local/agent-line.ts';
 import type { ClusterEvent } from '../local/cluster-event.ts';
 import type { Exit } from '../local/container.ts';
@@ -67,7 +67,7 @@ function describeExit(container: string, { code, signal }: Exit): EntryContent {
 /** The response to an agent's `GET /leave`. */
 const leaveResponseSchema = v.pipe(v.string(), v.parseJson(), v.object({ message: v.string() }));
 
-function describeLeaveResponse(answer: HttpAnswer): string {
+function describeLeaveResponse(answer: HttpClientResult): string {
   const parsed = v.safeParse(leaveResponseSchema, answer.kind === 'answered' ? answer.body : '');
   return parsed.success ? parsed.output.message : 'no valid response from the agent';
 }

@@ -28,7 +28,7 @@ export type StepReport = {
   readonly problem: string | null;
 };
 
-export type TourReport = {
+export type DemoReport = {
   /** Whether all checks passed. */
   readonly ok: boolean;
   readonly acknowledged: number;

@@ -2,8 +2,8 @@
 
 import { memberNameOf } from '../../model/naming.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
-import { type MemberBoard, membersOf } from './member-board.ts';
-import { type PictureState, type PictureStep, pictureMemberOf } from './picture-state.ts';
+import { type MemberStates, membersOf } from './member-board.ts';
+import { type DashboardState, type DashboardStep, dashboardMemberOf } from './picture-state.ts';
 import type { StepProgress } from './run-tour.ts';
 import type { Step } from './step.ts';
 import type { TimelineEntry } from './timeline.ts';
@@ -11,7 +11,7 @@ import type { TimelineEntry } from './timeline.ts';
 /** More entries than the tallest terminal can show. */
 const TIMELINE_MAX = 200;
 
-export class TourState {
+export class DemoProgress {
   readonly #startedAtMs: number;
   readonly #startedMs: number;
   readonly #steps: { readonly text: string; progress: StepProgress | undefined }[];
@@ -42,10 +42,10 @@ export class TourState {
   /** Returns the dashboard state at `nowMs` on the monotonic clock. */
   toDashboardState(
     cluster: Pick<LocalCluster, 'template' | 'replicas'>,
-    states: MemberBoard,
-    writes: PictureState['writes'],
+    states: MemberStates,
+    writes: DashboardState['writes'],
     nowMs: number,
-  ): PictureState {
+  ): DashboardState {
     const { names, etcdVersion } = cluster.template;
     const members = membersOf(states);
     return {
@@ -57,7 +57,7 @@ export class TourState {
         null,
       elapsedMs: nowMs - this.#startedMs,
       startedAtMs: this.#startedAtMs,
-      members: members.map((member) => pictureMemberOf(memberNameOf(names, member.ordinal), member)),
+      members: members.map((member) => dashboardMemberOf(memberNameOf(names, member.ordinal), member)),
       steps: this.#steps.map(({ text, progress }) => dashboardStepOf(text, progress, nowMs)),
       writes,
       timeline: this.#timeline,
@@ -65,7 +65,7 @@ export class TourState {
   }
 }
 
-function dashboardStepOf(text: string, progress: StepProgress | undefined, nowMs: number): PictureStep {
+function dashboardStepOf(text: string, progress: StepProgress | undefined, nowMs: number): DashboardStep {
   switch (progress?.kind) {
     case undefined:
       return { text, state: 'pending', seconds: null };

@@ -1,9 +1,9 @@
 import Table from 'cli-table3';
 import type { Paint } from '../../runtime/terminal/paint.ts';
-import type { StepReport, TourReport } from './tour-report.ts';
+import type { StepReport, DemoReport } from './tour-report.ts';
 
 /** Renders the final report of a demo: a table of the steps, followed by the checks. Each line ends with a newline. */
-export function renderTour(report: TourReport, paint: Paint): string {
+export function renderDemoReport(report: DemoReport, paint: Paint): string {
   const verdict = report.ok ? paint('good', 'All checks passed.') : paint('bad', 'Some checks failed:');
   return [
     tableOf(report.steps, paint),
@@ -87,7 +87,7 @@ function notesOn(steps: readonly StepReport[]): readonly string[] {
 
 const BYTES_PER_MIB = 1024 * 1024;
 
-function checks(report: TourReport): readonly string[] {
+function checks(report: DemoReport): readonly string[] {
   const { acknowledged, unanswered, givenUp, lost, clusterIds, agentRssBytes } = report;
   const memory = agentRssBytes.map((bytes) => Math.round(bytes / BYTES_PER_MIB)).join(', ');
   return [

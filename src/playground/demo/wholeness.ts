@@ -1,10 +1,10 @@
 /** Checks whether a cluster is fully healthy, which is the condition that ends a demo step. */
 import type { MemberApi, MemberList } from '../../adapters/etcd/member-api.ts';
 import type { EtcdId } from '../../model/member.ts';
-import { isAboutThisEtcd, type MemberBoard, membersOf, type SeenMember } from './member-board.ts';
+import { isAboutThisEtcd, type MemberStates, membersOf, type DemoMemberState } from './member-board.ts';
 
 /** A desired member and its URLs. */
-export type WantedMember = {
+export type DesiredMember = {
   readonly ordinal: number;
   readonly name: string;
   readonly clientUrl: string;
@@ -15,7 +15,10 @@ export type WantedMember = {
  * Returns one clause for each desired member that is not serving, and for each surplus member that still exists. It
  * relies only on events and agent statuses, so an empty result must be confirmed with `verifyMemberLists`.
  */
-export function missingIn(states: MemberBoard, desired: readonly WantedMember[]): readonly string[] {
+export function findMemberProblems(
+  states: MemberStates,
+  desired: readonly DesiredMember[],
+): readonly string[] {
   const problems: string[] = [];
   for (const { ordinal, name } of desired) {
     const why = problemOf(states.get(ordinal));
@@ -29,7 +32,7 @@ export function missingIn(states: MemberBoard, desired: readonly WantedMember[])
   return problems;
 }
 
-function problemOf(member: SeenMember | undefined): string | undefined {
+function problemOf(member: DemoMemberState | undefined): string | undefined {
   if (member === undefined) {
     return 'the Pod does not exist';
   }
@@ -62,9 +65,9 @@ type Verification =
  * Gets a linearizable member list from each desired member, which only a voter with quorum can provide. Checks that
  * every list has exactly the desired members, all as voters, and that all have the same cluster ID.
  */
-export async function proveWhole(
+export async function verifyMemberLists(
   members: MemberApi,
-  desired: readonly WantedMember[],
+  desired: readonly DesiredMember[],
   signal: AbortSignal,
 ): Promise<Verification> {
   const answers = await Promise.all(
@@ -92,7 +95,7 @@ export async function proveWhole(
       };
 }
 
-function describeMismatch(list: MemberList, desired: readonly WantedMember[]): string | undefined {
+function describeMismatch(list: MemberList, desired: readonly DesiredMember[]): string | undefined {
   const learner = list.members.find((member) => member.isLearner);
   if (learner !== undefined) {
     return `lists ${learner.name || learner.id} as a learner`;

@@ -19,13 +19,13 @@ export function textOf(number: number): string {
 }
 
 /** Returns the number of the write that `key` belongs to, or NaN if it is not one of the demo's keys. */
-export function writeIn(key: string): number {
+export function writeNumberOfKey(key: string): number {
   return key.startsWith(KEY_PREFIX) ? Number(key.slice(KEY_PREFIX.length)) : Number.NaN;
 }
 
 /** Returns the number of the write that `key` and `value` belong to, or undefined if they do not match. */
 export function numberOf(key: string, value: string): number | undefined {
-  const number = writeIn(key);
+  const number = writeNumberOfKey(key);
   return Number.isSafeInteger(number) && keyOf(number) === key && textOf(number) === value
     ? number
     : undefined;

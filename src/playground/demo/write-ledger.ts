@@ -2,7 +2,7 @@
  * Tracks the client's writes: which were acknowledged, which got no response, and the gaps between acknowledgments.
  * Times are in milliseconds on one monotonic clock.
  */
-import { GivenUpWrites } from './given-up-writes.ts';
+import { DiscardedWrites } from './given-up-writes.ts';
 import { NumberRanges } from './number-ranges.ts';
 
 export type WriteTotals = {
@@ -33,7 +33,7 @@ const RATE_BUCKETS = 1000 / BUCKET_MS;
 export class WriteLedger {
   readonly #acknowledged = new NumberRanges();
   /** The writes that the demo deleted, or discarded with a restore. */
-  readonly discarded = new GivenUpWrites();
+  readonly discarded = new DiscardedWrites();
   readonly #clusterIds = new Set<string>();
   readonly #buckets: number[] = [0];
   #bucketEndsAtMs: number;

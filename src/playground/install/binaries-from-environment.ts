@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import type { SourceAnswer } from './etcd-binaries.ts';
+import type { EtcdSourceResult } from './etcd-binaries.ts';
 import type { InstallDeps } from './install-deps.ts';
 import { verifyBinaries } from './verify-binaries.ts';
 
@@ -12,7 +12,7 @@ export async function binariesFromEnvironment(
   version: string,
   deps: InstallDeps,
   signal: AbortSignal,
-): Promise<SourceAnswer | undefined> {
+): Promise<EtcdSourceResult | undefined> {
   const named = deps.environment['ETCD_BIN'];
   if (named === undefined || named === '') {
     return undefined;

@@ -1,6 +1,6 @@
 import { mkdir, open, rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ETCD_PROGRAMS, type EtcdSource, type SourceAnswer } from './etcd-binaries.ts';
+import { ETCD_PROGRAMS, type EtcdSource, type EtcdSourceResult } from './etcd-binaries.ts';
 import type { InstallDeps } from './install-deps.ts';
 import { verifyBinaries } from './verify-binaries.ts';
 
@@ -14,7 +14,7 @@ export async function binariesFromCache(
   version: string,
   deps: InstallDeps,
   signal: AbortSignal,
-): Promise<SourceAnswer> {
+): Promise<EtcdSourceResult> {
   const directory = cachedDirectoryOf(version, deps);
   const exists = await stat(directory).then(
     () => true,
@@ -36,7 +36,7 @@ export async function publishToCache(
   source: EtcdSource,
   deps: InstallDeps,
   signal: AbortSignal,
-): Promise<SourceAnswer> {
+): Promise<EtcdSourceResult> {
   const staged = await verifyBinaries(stagedDirectory, version, source, deps, signal);
   if ('refused' in staged) {
     return staged;

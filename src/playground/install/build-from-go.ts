@@ -2,7 +2,7 @@ import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type CommandResult, runCommand } from '../../runtime/run-command.ts';
 import { publishToCache } from './binary-cache.ts';
-import type { SourceAnswer } from './etcd-binaries.ts';
+import type { EtcdSourceResult } from './etcd-binaries.ts';
 import type { InstallDeps } from './install-deps.ts';
 import { makeStagingFolder } from './staging-folder.ts';
 
@@ -28,7 +28,7 @@ export async function buildFromGo(
   version: string,
   deps: InstallDeps,
   signal: AbortSignal,
-): Promise<SourceAnswer> {
+): Promise<EtcdSourceResult> {
   const environment = { ...deps.environment, CGO_ENABLED: '0', GO111MODULE: 'on', GOWORK: 'off' };
   const go = { file: 'go', environment };
   const unavailable = describeFailure(

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { runCommand } from '../../runtime/run-command.ts';
 import { publishToCache } from './binary-cache.ts';
 import { openDownloads } from './downloads.ts';
-import { ETCD_PROGRAMS, type SourceAnswer } from './etcd-binaries.ts';
+import { ETCD_PROGRAMS, type EtcdSourceResult } from './etcd-binaries.ts';
 import type { InstallDeps } from './install-deps.ts';
 import { makeStagingFolder } from './staging-folder.ts';
 
@@ -32,7 +32,7 @@ export async function downloadRelease(
   version: string,
   deps: InstallDeps,
   signal: AbortSignal,
-): Promise<SourceAnswer> {
+): Promise<EtcdSourceResult> {
   const architecture = RELEASE_ARCHITECTURES.get(deps.arch);
   if (deps.platform !== 'linux' || architecture === undefined) {
     return { refused: `there is no release archive for ${deps.platform} on ${deps.arch}` };

@@ -27,7 +27,7 @@ export type InstallProblem = {
 };
 
 /** The result from one source: the binaries, or a clause that explains why the source failed. */
-export type SourceAnswer = EtcdBinaries | { readonly refused: string };
+export type EtcdSourceResult = EtcdBinaries | { readonly refused: string };
 
 export function isInstallProblem(result: EtcdBinaries | InstallProblem): result is InstallProblem {
   return 'code' in result;

@@ -9,7 +9,7 @@ import {
   type EtcdBinaries,
   type EtcdSource,
   type InstallProblem,
-  type SourceAnswer,
+  type EtcdSourceResult,
 } from './etcd-binaries.ts';
 import type { InstallDeps } from './install-deps.ts';
 
@@ -38,7 +38,11 @@ export function installEtcd(
   return tryInTurn(version, ETCD_SOURCES, deps, signal);
 }
 
-type Source = (version: string, deps: InstallDeps, signal: AbortSignal) => Promise<SourceAnswer | undefined>;
+type Source = (
+  version: string,
+  deps: InstallDeps,
+  signal: AbortSignal,
+) => Promise<EtcdSourceResult | undefined>;
 
 const SOURCES: Readonly<Record<EtcdSource, Source>> = {
   ETCD_BIN: binariesFromEnvironment,
@@ -76,7 +80,7 @@ async function trySource(
   version: string,
   deps: InstallDeps,
   signal: AbortSignal,
-): Promise<SourceAnswer | undefined> {
+): Promise<EtcdSourceResult | undefined> {
   signal.throwIfAborted();
   try {
     return await SOURCES[source](version, deps, signal);

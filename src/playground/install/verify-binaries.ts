@@ -5,7 +5,7 @@ import {
   ETCD_PROGRAMS,
   type EtcdProgram,
   type EtcdSource,
-  type SourceAnswer,
+  type EtcdSourceResult,
 } from './etcd-binaries.ts';
 import type { InstallDeps } from './install-deps.ts';
 
@@ -26,7 +26,7 @@ export async function verifyBinaries(
   source: EtcdSource,
   deps: InstallDeps,
   signal: AbortSignal,
-): Promise<SourceAnswer> {
+): Promise<EtcdSourceResult> {
   const binaries = binariesIn(directory, version, source);
   const problems = await Promise.all(
     ETCD_PROGRAMS.map((program) => checkBinary(program, binaries[program], version, deps, signal)),

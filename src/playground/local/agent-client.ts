@@ -1,11 +1,11 @@
 /** An HTTP client for the agents of a local cluster. */
 import { type AgentStatus, parseAgentStatus } from '../../model/agent-status.ts';
-import type { HttpAnswer, HttpClient } from '../../runtime/http-client.ts';
+import type { HttpClientResult, HttpClient } from '../../runtime/http-client.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { PORTS } from './cluster-layout.ts';
 
 /** The result of a status request: the agent's status, or the reason why there is none. */
-export type AgentWord =
+export type AgentStatusResult =
   | { readonly kind: 'answers'; readonly status: AgentStatus }
   /** A long poll ended without a change. */
   | { readonly kind: 'unchanged' }
@@ -18,12 +18,12 @@ export type LongPoll = { readonly since: string; readonly waitSeconds: number };
 const STATUS_TIMEOUT_MS = 2_000;
 
 /** Fetches the status of the agent at `address`. Never throws. */
-export async function askAgentStatus(
+export async function fetchLocalAgentStatus(
   http: HttpClient,
   address: string,
   signal: AbortSignal,
   longPoll?: LongPoll,
-): Promise<AgentWord> {
+): Promise<AgentStatusResult> {
   const url = agentUrl(address, '/status');
   let timeoutMs = STATUS_TIMEOUT_MS;
   if (longPoll !== undefined) {
@@ -42,7 +42,7 @@ export function callPreStop(
   http: HttpClient,
   address: string,
   limits: { readonly timeoutMs: number; readonly signal: AbortSignal },
-): Promise<HttpAnswer> {
+): Promise<HttpClientResult> {
   const url = agentUrl(address, '/leave').href;
   return http.send({ url, headers: NO_KEEP_ALIVE, timeoutMs: limits.timeoutMs }, limits.signal);
 }
@@ -56,7 +56,7 @@ function agentUrl(address: string, path: string): URL {
 
 const NOT_MODIFIED = 304;
 
-function toStatusResult(answer: HttpAnswer): AgentWord {
+function toStatusResult(answer: HttpClientResult): AgentStatusResult {
   switch (answer.kind) {
     case 'answered':
       return answer.status === NOT_MODIFIED ? { kind: 'unchanged' } : parseStatusBody(answer.body);
@@ -67,7 +67,7 @@ function toStatusResult(answer: HttpAnswer): AgentWord {
   }
 }
 
-function parseStatusBody(body: string): AgentWord {
+function parseStatusBody(body: string): AgentStatusResult {
   let json: unknown;
   try {
     json = JSON.parse(body);

@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createBoundedServer, type Patience } from '../../runtime/bounded-server.ts';
+import { createBoundedServer, type HttpServerTimeouts } from '../../runtime/bounded-server.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { type ApiFault, type ArmedFault, FAULT_DELAY_MS_MAX } from './api-fault.ts';
 import { type Json, statusJson } from './api-objects.ts';
@@ -14,7 +14,7 @@ import type { ApiStore } from './api-store.ts';
 import { listenOn } from './listen-on.ts';
 import { readBody } from './read-body.ts';
 
-export type ApiStandIn = {
+export type FakeApiServer = {
   /** For example, `http://127.80.7.2:16443`. */
   readonly url: string;
   readonly setFault: (fault: ApiFault) => void;
@@ -29,15 +29,15 @@ const LIMITS = { connections: 256 } as const;
  * Serves `store` on `address` and `port`.
  * @throws LocalClusterError `ADDRESS_IN_USE`
  */
-export async function startApiStandIn(options: {
+export async function startFakeApiServer(options: {
   readonly store: ApiStore;
   readonly address: string;
   /** 0 picks a free port. */
   readonly port: number;
   readonly fault?: ApiFault;
   readonly now?: () => number;
-  readonly timeouts?: Patience;
-}): Promise<ApiStandIn> {
+  readonly timeouts?: HttpServerTimeouts;
+}): Promise<FakeApiServer> {
   const { store, now = Date.now } = options;
   const stopping = new AbortController();
   let armed: ArmedFault = { fault: options.fault ?? { kind: 'none' }, snapshot: store.read() };

@@ -3,7 +3,7 @@
  * return the next state. A single counter gives every change a higher resourceVersion, as etcd's revision does in a
  * real API server.
  */
-import type { ContainerEnd } from '../../model/container-end.ts';
+import type { ContainerTermination } from '../../model/container-end.ts';
 
 type ObjectBase = {
   readonly name: string;
@@ -30,7 +30,7 @@ export type Pod = ObjectBase & {
   /** Null until the kubelet has started the Pod. */
   readonly podIp: string | null;
   /** The last termination state of the etcd container. Absent if etcd has not exited yet. */
-  readonly etcdEnd?: ContainerEnd;
+  readonly etcdEnd?: ContainerTermination;
 };
 
 export type ApiState = {
@@ -66,30 +66,30 @@ export function createApiState(initial: {
 }
 
 /** Returns the size that the cluster should eventually have. */
-export function wantedSizeOf({ wantedSize, statefulSet }: ApiState): number {
+export function desiredSizeOf({ wantedSize, statefulSet }: ApiState): number {
   return wantedSize ?? statefulSet.replicas;
 }
 
 /** Records the desired size. The StatefulSet is scaled toward it later, with `setReplicas`. */
-export function wantSize(state: ApiState, wantedSize: number): ApiState {
-  return wantedSizeOf(state) === wantedSize ? state : applyChange(state, () => ({ wantedSize }));
+export function setDesiredSize(state: ApiState, wantedSize: number): ApiState {
+  return desiredSizeOf(state) === wantedSize ? state : applyChange(state, () => ({ wantedSize }));
 }
 
 /** Sets the replica count before any Pod is created, and preserves the desired size. */
-export function beginWith(state: ApiState, replicas: number): ApiState {
-  return stepToSize({ ...state, wantedSize: wantedSizeOf(state) }, replicas);
+export function setInitialReplicas(state: ApiState, replicas: number): ApiState {
+  return setReplicas({ ...state, wantedSize: desiredSizeOf(state) }, replicas);
 }
 
 /** Scales the StatefulSet immediately, like `kubectl scale statefulset`. This also becomes the desired size. */
 export function scaleStatefulSet(state: ApiState, replicas: number): ApiState {
-  return stepToSize(state.wantedSize === null ? state : { ...state, wantedSize: null }, replicas);
+  return setReplicas(state.wantedSize === null ? state : { ...state, wantedSize: null }, replicas);
 }
 
 /**
  * Sets the replica count of the StatefulSet as a step toward the desired size. If the count is unchanged, returns the
  * same state and uses no resourceVersion.
  */
-export function stepToSize(state: ApiState, replicas: number): ApiState {
+export function setReplicas(state: ApiState, replicas: number): ApiState {
   if (state.statefulSet.replicas === replicas) {
     return state;
   }
@@ -175,7 +175,7 @@ export function reportPod(state: ApiState, uid: string, phase: Pod['phase'], pod
 }
 
 /** Records the termination state that the kubelet reports for the Pod's etcd container. */
-export function reportEtcdEnd(state: ApiState, uid: string, etcdEnd: ContainerEnd): ApiState {
+export function reportEtcdEnd(state: ApiState, uid: string, etcdEnd: ContainerTermination): ApiState {
   return changePod(state, uid, () => ({ etcdEnd }));
 }
 

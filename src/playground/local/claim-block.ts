@@ -13,7 +13,7 @@ const BLOCK_TRIES_MAX = 24;
  * Tries address blocks in turn until `occupy` succeeds, and returns the block and the result of `occupy`.
  * @throws the last error of `occupy` if all blocks were in use; any other error immediately
  */
-export async function claimBlock<T>(
+export async function allocateAddressBlock<T>(
   seed: number,
   occupy: (block: AddressBlock) => Promise<T>,
 ): Promise<{ readonly block: AddressBlock; readonly occupied: T }> {

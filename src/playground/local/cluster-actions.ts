@@ -8,7 +8,7 @@ import {
   putConfigMap,
   removePod,
   scaleStatefulSet,
-  wantSize,
+  setDesiredSize,
 } from './api-state.ts';
 import type { ApiStore } from './api-store.ts';
 import { type ContainerName, formationNameOf } from './cluster-layout.ts';
@@ -63,7 +63,7 @@ export function clusterActions(
     },
     resize: (size) => {
       checkSize(size);
-      store.update((state) => wantSize(state, size));
+      store.update((state) => setDesiredSize(state, size));
     },
     deletePod: async (ordinal, options = {}) => {
       const { uid } = podAt(store, ordinal);

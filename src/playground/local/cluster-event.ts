@@ -1,4 +1,4 @@
-import type { HttpAnswer } from '../../runtime/http-client.ts';
+import type { HttpClientResult } from '../../runtime/http-client.ts';
 import type { ApiEvent } from './api-events.ts';
 import type { ContainerName } from './cluster-layout.ts';
 import type { Exit } from './container.ts';
@@ -21,11 +21,11 @@ export type PodEvent = { readonly ordinal: number; readonly podUid: string } & (
   /** The container exited repeatedly and is waiting to restart (CrashLoopBackOff). */
   | { readonly kind: 'container-waiting'; readonly container: ContainerName; readonly delayMs: number }
   | { readonly kind: 'pre-stop-called' }
-  | { readonly kind: 'pre-stop-returned'; readonly answer: HttpAnswer }
+  | { readonly kind: 'pre-stop-returned'; readonly answer: HttpClientResult }
 );
 
 /** An event in a local cluster, without its timestamp. */
-export type ClusterHappening =
+export type ClusterEventData =
   | ApiEvent
   | PodEvent
   /** The supervisor killed processes that a previous supervisor left running when it was killed. */
@@ -35,4 +35,4 @@ export type ClusterHappening =
   | { readonly kind: 'trouble'; readonly message: string };
 
 /** An event with its timestamp in milliseconds since the epoch. */
-export type ClusterEvent = ClusterHappening & { readonly atMs: number };
+export type ClusterEvent = ClusterEventData & { readonly atMs: number };

@@ -1,12 +1,12 @@
 import { errorText } from '../../runtime/error-text.ts';
 import { apiEventsBetween } from './api-events.ts';
 import type { ApiStore } from './api-store.ts';
-import type { ClusterEvent, ClusterHappening } from './cluster-event.ts';
+import type { ClusterEvent, ClusterEventData } from './cluster-event.ts';
 
 type Listener = (event: ClusterEvent) => void;
 
 export type ClusterEvents = {
-  readonly emit: (data: ClusterHappening) => void;
+  readonly emit: (data: ClusterEventData) => void;
   readonly emitError: (error: unknown) => void;
   /** Returns a function that unsubscribes. */
   readonly subscribe: (listener: Listener) => () => void;
@@ -15,7 +15,7 @@ export type ClusterEvents = {
 /** Creates the event stream of a cluster. It carries the API changes in `store` and the events passed to `emit`. */
 export function publishEvents(store: ApiStore, first?: Listener): ClusterEvents {
   const listeners = new Set<Listener>(first === undefined ? [] : [first]);
-  const emit = (data: ClusterHappening): void => {
+  const emit = (data: ClusterEventData): void => {
     const event = { ...data, atMs: Date.now() };
     for (const listener of listeners) {
       listener(event);

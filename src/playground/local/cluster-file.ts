@@ -41,7 +41,7 @@ export function readClusterFile(path: string): ClusterFile | undefined {
   }
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), fileSchema), text);
   if (!parsed.success) {
-    throw unreadable(path, v.summarize(parsed.issues));
+    throw unreadableStateError(path, v.summarize(parsed.issues));
   }
   const { format: _, ...file } = parsed.output;
   return file;
@@ -63,12 +63,12 @@ export function readStateFile(path: string): string | undefined {
     if (errorCode(error) === 'ENOENT') {
       return undefined;
     }
-    throw unreadable(path, errorText(error), error);
+    throw unreadableStateError(path, errorText(error), error);
   }
 }
 
 /** Returns the error for an unreadable or invalid file in the state directory. */
-export function unreadable(path: string, why: string, cause?: unknown): LocalClusterError {
+export function unreadableStateError(path: string, why: string, cause?: unknown): LocalClusterError {
   const oneLine = why.replaceAll(/\s+/g, ' ').trim();
   return new LocalClusterError(
     'STATE_UNREADABLE',

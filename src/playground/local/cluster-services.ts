@@ -2,7 +2,7 @@
 import type { ClusterNames } from '../../model/naming.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { ApiFault } from './api-fault.ts';
-import { type ApiStandIn, startApiStandIn } from './api-stand-in.ts';
+import { type FakeApiServer, startFakeApiServer } from './api-stand-in.ts';
 import type { ApiStore } from './api-store.ts';
 import { checkMemberPorts } from './claim-block.ts';
 import { type AddressBlock, namesOf, PORTS, serviceAddressOf } from './cluster-layout.ts';
@@ -13,7 +13,7 @@ import { addressInUse } from './listen-on.ts';
 
 export type ClusterServices = {
   readonly names: ClusterNames;
-  readonly api: ApiStandIn;
+  readonly api: FakeApiServer;
   readonly dns: DnsServer;
   readonly close: () => Promise<void>;
 };
@@ -34,7 +34,7 @@ export async function startClusterServices(
   const address = serviceAddressOf(block);
   const { namespace, statefulSet } = store.read();
   const names = namesOf(statefulSet.name, namespace, block);
-  const api = await startApiStandIn({
+  const api = await startFakeApiServer({
     store,
     address,
     port: PORTS.api,

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { type AgentStatus, parseAgentStatus } from '../../model/agent-status.ts';
 import type { PeerContact } from '../../model/voters-report.ts';
-import type { AgentWord } from './agent-client.ts';
+import type { AgentStatusResult } from './agent-client.ts';
 import type { ContainerView } from './container.ts';
 
 export type ClusterSnapshot = {
@@ -39,7 +39,7 @@ export type MemberSnapshot = {
   readonly agentLog: string;
   readonly etcdLog: string;
   /** The agent's status, or the reason why there is none. */
-  readonly word: Exclude<AgentWord, { readonly kind: 'unchanged' }>;
+  readonly word: Exclude<AgentStatusResult, { readonly kind: 'unchanged' }>;
   /** The result of connecting to etcd's peer port, which is only tried if the agent does not respond. */
   readonly peerPort?: PeerContact['kind'];
 };

@@ -2,11 +2,11 @@
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import * as v from 'valibot';
-import { within } from '../../runtime/abort.ts';
+import { signalWithTimeout } from '../../runtime/abort.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { pathsOf } from './cluster-layout.ts';
 import { type ClusterSnapshot, clusterSnapshotSchema } from './cluster-snapshot.ts';
-import { CONTROL_ANSWER_BYTES_MAX, type ControlRequest, controlRefusalSchema } from './control-protocol.ts';
+import { CONTROL_ANSWER_BYTES_MAX, type ControlRequest, controlErrorSchema } from './control-protocol.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 import { findOrphans } from './orphans.ts';
 import { readBody } from './read-body.ts';
@@ -24,7 +24,11 @@ export async function sendCommand(
   command: ControlRequest,
   signal: AbortSignal,
 ): Promise<unknown> {
-  const answer = await postCommand(folder, JSON.stringify(command), within(signal, COMMAND_TIMEOUT_MS));
+  const answer = await postCommand(
+    folder,
+    JSON.stringify(command),
+    signalWithTimeout(signal, COMMAND_TIMEOUT_MS),
+  );
   const json = v.safeParse(v.pipe(v.string(), v.parseJson()), answer.body);
   if (!json.success) {
     throw controlFailedError(folder, 'the response is not JSON');
@@ -32,7 +36,7 @@ export async function sendCommand(
   if (answer.status === 200) {
     return json.output;
   }
-  const rejection = v.safeParse(controlRefusalSchema, json.output);
+  const rejection = v.safeParse(controlErrorSchema, json.output);
   throw rejection.success
     ? new LocalClusterError(rejection.output.code, rejection.output.message)
     : controlFailedError(folder, `HTTP status ${answer.status}`);

@@ -34,7 +34,7 @@ export const controlRequestSchema = v.variant('command', [
 export type ControlRequest = v.InferOutput<typeof controlRequestSchema>;
 
 /** An error response: the code and message of a LocalClusterError. */
-export const controlRefusalSchema = v.object({ code: v.picklist(LOCAL_CLUSTER_CODES), message: v.string() });
+export const controlErrorSchema = v.object({ code: v.picklist(LOCAL_CLUSTER_CODES), message: v.string() });
 
 /** A typical request is a few dozen bytes. */
 export const CONTROL_REQUEST_BYTES_MAX = 16 * 1024;

@@ -2,7 +2,7 @@
 import { chmodSync, rmSync } from 'node:fs';
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import * as v from 'valibot';
-import { createBoundedServer, type Patience } from '../../runtime/bounded-server.ts';
+import { createBoundedServer, type HttpServerTimeouts } from '../../runtime/bounded-server.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { CONTROL_REQUEST_BYTES_MAX, type ControlRequest, controlRequestSchema } from './control-protocol.ts';
 import { listenOn } from './listen-on.ts';
@@ -31,7 +31,7 @@ const SOCKET_PATH_BYTES_MAX = 107;
 export async function startControlServer(
   path: string,
   handle: ControlHandler,
-  timeouts?: Patience,
+  timeouts?: HttpServerTimeouts,
 ): Promise<ControlServer> {
   if (Buffer.byteLength(path) > SOCKET_PATH_BYTES_MAX) {
     throw new LocalClusterError(

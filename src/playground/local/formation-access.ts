@@ -11,7 +11,7 @@ import { formationNameOf, PORTS, pathsOf, serviceAddressOf } from './cluster-lay
 import { LocalClusterError } from './local-cluster-error.ts';
 import { openExisting } from './open-state.ts';
 import { runningSupervisor } from './supervisor-lock.ts';
-import { writeFileWhole } from './write-file-whole.ts';
+import { writeStateFileAtomically } from './write-file-whole.ts';
 
 export type FormationAccess = {
   read(): Promise<{ readonly data: ConfigMapData; readonly version: number }>;
@@ -46,7 +46,7 @@ export function formationAccess(folder: string): FormationAccess {
       const { file, api, configMap } = open();
       if (runningSupervisor(paths.lockFile) === undefined) {
         if (configMap.resourceVersion === version) {
-          writeFileWhole(
+          writeStateFileAtomically(
             paths.apiFile,
             formatApiState(putConfigMap(api, { ...configMap, data }, Date.now())),
           );

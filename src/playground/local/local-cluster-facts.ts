@@ -6,7 +6,7 @@ import { type EtcdId, quorumOf } from '../../model/member.ts';
 import { memberNameOf } from '../../model/naming.ts';
 import type { ClusterFacts, StoredState } from '../../model/restore/facts.ts';
 import { chooseSurvivor, NEWEST, type Survivor, survivorText } from '../../model/survivor.ts';
-import { wantedSizeOf } from './api-state.ts';
+import { desiredSizeOf } from './api-state.ts';
 import { namesOf, pathsOf } from './cluster-layout.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 import { openExisting } from './open-state.ts';
@@ -40,14 +40,14 @@ export async function localClusterFacts(
   return {
     name: file.name,
     // The demo stops its members by scaling to 0, so the desired size alone can be too small.
-    size: Math.max(wantedSizeOf(api), 1, ...volumes.map(({ ordinal }) => ordinal + 1)),
+    size: Math.max(desiredSizeOf(api), 1, ...volumes.map(({ ordinal }) => ordinal + 1)),
     isEphemeral: false,
     members: volumes.map(({ name, clusterId }) => ({
       ...{ name, uid: name, canStopEtcd: false, canRestore: true, spareBytes: undefined },
       runs: members === 'old' ? { clusterId, generation } : 'nothing',
     })),
     quorum: 'unclear',
-    quorumSize: quorumOf(wantedSizeOf(api)),
+    quorumSize: quorumOf(desiredSizeOf(api)),
     survivors,
     servedClusterIds: members === 'serving' ? own.map(({ clusterId }) => clusterId) : [],
     incomplete: undefined,

@@ -11,10 +11,10 @@
  */
 import { randomUUID } from 'node:crypto';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
-import { type AgentWord, askAgentStatus, callPreStop, type LongPoll } from './agent-client.ts';
+import { type AgentStatusResult, fetchLocalAgentStatus, callPreStop, type LongPoll } from './agent-client.ts';
 import type { AgentLine } from './agent-line.ts';
 import type { ApiFault } from './api-fault.ts';
-import { wantedSizeOf } from './api-state.ts';
+import { desiredSizeOf } from './api-state.ts';
 import { type ClusterActions, clusterActions } from './cluster-actions.ts';
 import type { ClusterEvent } from './cluster-event.ts';
 import { type ClusterEvents, publishEvents } from './cluster-events.ts';
@@ -30,7 +30,7 @@ import type { PodTemplate } from './pod-commands.ts';
 import { removeState } from './remove-state.ts';
 import { type BackOffRule, KUBELET_BACK_OFF } from './restart-back-off.ts';
 import { type RestoreDataDeps, restoreData } from './restore-data.ts';
-import { SizeKeeper } from './size-keeper.ts';
+import { SizeReconciler } from './size-keeper.ts';
 import { runStatefulSetController } from './stateful-set-controller.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 
@@ -66,9 +66,13 @@ export type LocalCluster = ClusterActions & {
   /** Fetches the status of every Pod's agent, sorted by ordinal. */
   readonly statuses: (
     signal: AbortSignal,
-  ) => Promise<readonly { readonly ordinal: number; readonly word: AgentWord }[]>;
+  ) => Promise<readonly { readonly ordinal: number; readonly word: AgentStatusResult }[]>;
   /** Fetches the status of one agent. With `longPoll`, waits until the status changes. */
-  readonly agentStatus: (ordinal: number, signal: AbortSignal, longPoll?: LongPoll) => Promise<AgentWord>;
+  readonly agentStatus: (
+    ordinal: number,
+    signal: AbortSignal,
+    longPoll?: LongPoll,
+  ) => Promise<AgentStatusResult>;
   /**
    * Sets the etcd version for new Pods, and for the next time the cluster is opened. This does not check whether etcd
    * supports the upgrade or downgrade.
@@ -136,7 +140,7 @@ type Parts = {
   readonly http: HttpClient;
   readonly events: ClusterEvents;
   readonly kubelet: Kubelet;
-  readonly sizes: SizeKeeper;
+  readonly sizes: SizeReconciler;
 };
 
 async function assemble(
@@ -165,10 +169,11 @@ async function assemble(
     onError: events.emitError,
   });
   opened.defer(() => kubelet.stop());
-  const sizes = new SizeKeeper({
+  const sizes = new SizeReconciler({
     ...base,
     names: template.names,
-    fetchAgentStatus: (ordinal, asked) => askAgentStatus(http, podAddressOf(template.block, ordinal), asked),
+    fetchAgentStatus: (ordinal, asked) =>
+      fetchLocalAgentStatus(http, podAddressOf(template.block, ordinal), asked),
     onError: events.emitError,
   });
   opened.defer(() => sizes.stop());
@@ -204,14 +209,14 @@ function createFacade(parts: Parts, deps: LocalClusterDeps, opened: AsyncDisposa
   const stopping = new AbortController();
   const stopped = Promise.withResolvers<void>();
   const agentStatus: LocalCluster['agentStatus'] = (ordinal, signal, longPoll) =>
-    askAgentStatus(http, podAddressOf(template.block, ordinal), signal, longPoll);
+    fetchLocalAgentStatus(http, podAddressOf(template.block, ordinal), signal, longPoll);
   const { graceSeconds } = template;
   return {
     ...clusterActions(store, kubelet, { graceSeconds, now: Date.now, stopped: stopping.signal }),
     get template() {
       return kubelet.template;
     },
-    replicas: () => wantedSizeOf(store.read()),
+    replicas: () => desiredSizeOf(store.read()),
     snapshot: () =>
       takeSnapshot(
         store.read(),

@@ -2,21 +2,21 @@
 import { randomInt } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import { errorText } from '../../runtime/error-text.ts';
-import { makeFolder } from '../../runtime/make-folder.ts';
+import { ensureDirectory } from '../../runtime/make-folder.ts';
 import { formatApiState } from './api-file.ts';
 import type { ApiState } from './api-state.ts';
 import { type ApiStore, createApiStore } from './api-store.ts';
-import { claimBlock } from './claim-block.ts';
+import { allocateAddressBlock } from './claim-block.ts';
 import { type ClusterFile, formatClusterFile } from './cluster-file.ts';
 import { type AddressBlock, type ClusterPaths, pathsOf } from './cluster-layout.ts';
 import { type ClusterServices, type InitialFaults, startClusterServices } from './cluster-services.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
-import { type ClusterWish, type OpenedState, openState } from './open-state.ts';
-import { endOrphans, supervisorMarkOf } from './orphans.ts';
+import { type LocalClusterSettings, type OpenedState, openState } from './open-state.ts';
+import { killOrphans, supervisorMarkOf } from './orphans.ts';
 import { releaseSupervisorLock, takeSupervisorLock } from './supervisor-lock.ts';
-import { writeFileWhole } from './write-file-whole.ts';
+import { writeStateFileAtomically } from './write-file-whole.ts';
 
-export type OpenOptions = ClusterWish &
+export type OpenOptions = LocalClusterSettings &
   InitialFaults & {
     readonly folder: string;
     /** An unsigned 32-bit integer that makes the address selection for a new cluster reproducible. */
@@ -50,7 +50,7 @@ export async function openCluster(options: OpenOptions, signal: AbortSignal): Pr
   const paths = pathsOf(realFolder(options.folder));
   const supervisor = takeSupervisorLock(paths.lockFile, paths.folder);
   opened.defer(() => releaseSupervisorLock(paths.lockFile));
-  const orphansEnded = await endOrphans(paths.folder, signal);
+  const orphansEnded = await killOrphans(paths.folder, signal);
   const state = openState(paths, options, Date.now());
   const store = createApiStore(state.api, (api) => saveApiState(paths, api));
   const { block, services } = await startServicesInBlock(state, store, options);
@@ -87,7 +87,7 @@ async function startServicesInBlock(
     return { block, services: await startClusterServices(store, block, options) };
   }
   const seed = options.seed ?? randomInt(SEED_END);
-  const claimed = await claimBlock(seed, (each) => startClusterServices(store, each, options));
+  const claimed = await allocateAddressBlock(seed, (each) => startClusterServices(store, each, options));
   return { block: claimed.block, services: claimed.occupied };
 }
 
@@ -95,7 +95,7 @@ const SEED_END = 2 ** 32;
 
 function realFolder(folder: string): string {
   try {
-    makeFolder(folder, 0o700);
+    ensureDirectory(folder, 0o700);
     return realpathSync(folder);
   } catch (error) {
     throw unwritableStateError(folder, error);
@@ -108,7 +108,7 @@ function saveApiState(paths: ClusterPaths, state: ApiState): void {
 
 function save(path: string, text: string): void {
   try {
-    writeFileWhole(path, text);
+    writeStateFileAtomically(path, text);
   } catch (error) {
     throw unwritableStateError(path, error);
   }

@@ -11,13 +11,13 @@ import {
 import { formatFormationRecord } from '../../model/formation-record.ts';
 import { ORDINAL_MAX } from '../../model/naming.ts';
 import { parseApiState } from './api-file.ts';
-import { type ApiState, createApiState, putConfigMap, wantSize } from './api-state.ts';
-import { type ClusterFile, readClusterFile, readStateFile, unreadable } from './cluster-file.ts';
+import { type ApiState, createApiState, putConfigMap, setDesiredSize } from './api-state.ts';
+import { type ClusterFile, readClusterFile, readStateFile, unreadableStateError } from './cluster-file.ts';
 import { type AddressBlock, type ClusterPaths, formationNameOf } from './cluster-layout.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 
 /** The settings that a user can request. An existing cluster keeps its values for the settings that are omitted. */
-export type ClusterWish = {
+export type LocalClusterSettings = {
   readonly name?: string;
   /** The desired number of members. */
   readonly size?: number;
@@ -39,7 +39,7 @@ const NAMESPACE = 'default';
  * Reads the cluster at `paths`, or returns the initial state of a new cluster. Writes nothing.
  * @throws LocalClusterError `STATE_UNREADABLE`, `STATE_MISMATCH`, `SIZE_INVALID`, `ETCD_UNSUPPORTED`
  */
-export function openState(paths: ClusterPaths, settings: ClusterWish, nowMs: number): OpenedState {
+export function openState(paths: ClusterPaths, settings: LocalClusterSettings, nowMs: number): OpenedState {
   if (settings.size !== undefined) {
     checkSize(settings.size);
   }
@@ -53,9 +53,9 @@ export function openState(paths: ClusterPaths, settings: ClusterWish, nowMs: num
   const text = readStateFile(paths.apiFile);
   const api = parseApiState(text ?? '');
   if ('invalid' in api) {
-    throw unreadable(paths.apiFile, text === undefined ? 'it is missing' : api.invalid);
+    throw unreadableStateError(paths.apiFile, text === undefined ? 'it is missing' : api.invalid);
   }
-  return { isNew: false, file, api: settings.size === undefined ? api : wantSize(api, settings.size) };
+  return { isNew: false, file, api: settings.size === undefined ? api : setDesiredSize(api, settings.size) };
 }
 
 /**
@@ -102,7 +102,7 @@ export function checkEtcdVersion(text: string): EtcdVersion {
   return version;
 }
 
-function newState(settings: ClusterWish, nowMs: number): OpenedState {
+function newState(settings: LocalClusterSettings, nowMs: number): OpenedState {
   const name = settings.name ?? DEFAULT_NAME;
   const etcdVersion = settings.etcdVersion ?? DEFAULT_ETCD_VERSION;
   const version = checkEtcdVersion(etcdVersion);

@@ -45,7 +45,7 @@ export function findOrphans(folder: string | null): readonly ProcessIdentity[] {
  * Kills the orphans of `folder` (of all clusters if null), waits until they have exited, and returns their number. It
  * uses SIGKILL, because no process is left to read their logs and etcd loses no data.
  */
-export async function endOrphans(folder: string | null, signal: AbortSignal): Promise<number> {
+export async function killOrphans(folder: string | null, signal: AbortSignal): Promise<number> {
   const orphans = findOrphans(folder);
   for (const orphan of orphans) {
     killIfAlive(orphan);

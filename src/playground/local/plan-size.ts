@@ -26,7 +26,7 @@ export type SizeFacts = {
 type SizeStep = { readonly replicas: number; readonly held?: string };
 
 /** Returns the number of Pods for a cluster that has none yet. All members must resume before any can leave. */
-export function sizeToBeginWith(desired: number, sizeOnVolumes: number): number {
+export function initialReplicas(desired: number, sizeOnVolumes: number): number {
   return desired === 0 ? 0 : Math.max(desired, sizeOnVolumes);
 }
 
@@ -35,7 +35,7 @@ export function planSize(facts: SizeFacts): SizeStep {
   if (desired > 0 && desired < replicas && !isUnformed) {
     return planShrink(facts);
   }
-  return { replicas: replicas === 0 ? sizeToBeginWith(desired, sizeOnVolumes) : desired };
+  return { replicas: replicas === 0 ? initialReplicas(desired, sizeOnVolumes) : desired };
 }
 
 function planShrink(facts: SizeFacts): SizeStep {

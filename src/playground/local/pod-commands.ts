@@ -1,7 +1,7 @@
 /** Pure functions that build the command line and environment of a Pod's two containers. */
 
 import { type ClusterNames, memberNameOf } from '../../model/naming.ts';
-import { FRUGAL_ENVIRONMENT, frugalNodeFlagsFor } from '../../runtime/frugal-process.ts';
+import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../../runtime/frugal-process.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import {
   type AddressBlock,
@@ -49,11 +49,11 @@ export function agentCommand(template: PodTemplate, ordinal: number, podUid: str
   const { names, block, paths } = template;
   return {
     file: process.execPath,
-    args: [...frugalNodeFlagsFor(template.agentEntry.at(-1) ?? ''), ...template.agentEntry, 'agent'],
+    args: [...lowMemoryNodeFlagsFor(template.agentEntry.at(-1) ?? ''), ...template.agentEntry, 'agent'],
     cwd: paths.runFolderOf(ordinal),
     env: {
       ...without('QUORATE_', template.environment),
-      ...FRUGAL_ENVIRONMENT,
+      ...LOW_MEMORY_ENVIRONMENT,
       [SUPERVISOR_MARK]: template.supervisorMark,
       QUORATE_CLUSTER: names.cluster,
       QUORATE_CLUSTER_UID: template.clusterUid,

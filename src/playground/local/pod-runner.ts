@@ -7,8 +7,8 @@
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { constants } from 'node:os';
-import type { ContainerEnd } from '../../model/container-end.ts';
-import type { HttpAnswer } from '../../runtime/http-client.ts';
+import type { ContainerTermination } from '../../model/container-end.ts';
+import type { HttpClientResult } from '../../runtime/http-client.ts';
 import { type AgentLine, parseAgentLine } from './agent-line.ts';
 import type { PodEvent } from './cluster-event.ts';
 import { type ContainerName, podAddressOf } from './cluster-layout.ts';
@@ -25,7 +25,7 @@ export type PodDeps = {
   readonly callPreStop: (
     address: string,
     limits: { readonly timeoutMs: number; readonly signal: AbortSignal },
-  ) => Promise<HttpAnswer>;
+  ) => Promise<HttpClientResult>;
   readonly onEvent: (event: PodEvent) => void;
   readonly onAgentLine: (ordinal: number, line: AgentLine) => void;
 };
@@ -38,7 +38,7 @@ export class PodRunner {
   readonly podUid: string;
   readonly #template: PodTemplate;
   readonly #deps: PodDeps;
-  readonly #onEtcdEnd: (end: ContainerEnd) => void;
+  readonly #onEtcdEnd: (end: ContainerTermination) => void;
   readonly #agent: Container;
   readonly #etcd: Container;
   readonly #killed = new AbortController();
@@ -50,7 +50,7 @@ export class PodRunner {
     pod: { readonly ordinal: number; readonly podUid: string },
     deps: PodDeps,
     onRunning: () => void,
-    onEtcdEnd: (end: ContainerEnd) => void,
+    onEtcdEnd: (end: ContainerTermination) => void,
   ) {
     this.ordinal = pod.ordinal;
     this.podUid = pod.podUid;
@@ -183,7 +183,7 @@ export class PodRunner {
 }
 
 /** Returns the termination state as the kubelet reports it. After a signal, the exit code is 128 plus its number. */
-function terminationStateOf({ code, signal }: Exit, words: string): ContainerEnd {
+function terminationStateOf({ code, signal }: Exit, words: string): ContainerTermination {
   const exitCode = code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
   return { exitCode, reason: exitCode === 0 ? 'Completed' : 'Error', words };
 }

@@ -20,7 +20,7 @@ import { NEWEST } from '../../model/survivor.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { makeFolder } from '../../runtime/make-folder.ts';
+import { ensureDirectory } from '../../runtime/make-folder.ts';
 import { namesOf, PORTS, pathsOf, serviceAddressOf } from './cluster-layout.ts';
 import { type FormationAccess, formationAccess } from './formation-access.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
@@ -29,7 +29,7 @@ import { openExisting } from './open-state.ts';
 import { identityOf, isAlive } from './process-identity.ts';
 
 /** Where to build the data of the new generation, and for which member. */
-export type NewData = {
+export type RestoreDataTarget = {
   readonly dataDirectory: string;
   readonly memberName: string;
   readonly peerUrl: string;
@@ -41,7 +41,7 @@ export type RestoreDataDeps = {
   /** `Survivor` recovers from the member with the newest raft log, and passes its ordinal to `build`. */
   readonly kind: 'Replace' | 'Survivor';
   /** Builds the data directory and returns the revision of its source, or rejects and leaves no directory. */
-  readonly build: (target: NewData, survivor: number) => Promise<bigint>;
+  readonly build: (target: RestoreDataTarget, survivor: number) => Promise<bigint>;
   /** Stops all members. */
   readonly stop: () => Promise<void>;
   /** Starts the members, and resolves when all of them are serving. */
@@ -165,7 +165,7 @@ class LocalRestore implements AsyncDisposable {
     const work = join(paths.folder, `restore-${this.#uid}`);
     this.#cleanup.defer(() => rm(work, { recursive: true, force: true }));
     try {
-      makeFolder(work, 0o700);
+      ensureDirectory(work, 0o700);
       const dataDirectory = join(work, 'data');
       const member = { memberName: memberNameOf(names, ordinal), peerUrl: peerUrlOf(names, ordinal) };
       const revision = Number(

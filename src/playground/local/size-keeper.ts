@@ -2,18 +2,18 @@
 import { parseFormationRecord } from '../../model/formation-record.ts';
 import type { ClusterNames } from '../../model/naming.ts';
 import { pause } from '../../runtime/abort.ts';
-import type { AgentWord } from './agent-client.ts';
-import { type ApiState, beginWith, stepToSize, wantedSizeOf } from './api-state.ts';
+import type { AgentStatusResult } from './agent-client.ts';
+import { type ApiState, setInitialReplicas, setReplicas, desiredSizeOf } from './api-state.ts';
 import type { ApiStore } from './api-store.ts';
 import { type ClusterPaths, formationNameOf } from './cluster-layout.ts';
-import { planSize, sizeToBeginWith } from './plan-size.ts';
+import { planSize, initialReplicas } from './plan-size.ts';
 import { sizeOnVolumes } from './size-on-volumes.ts';
 
 type SizeReconcilerDeps = {
   readonly store: ApiStore;
   readonly names: ClusterNames;
   readonly paths: ClusterPaths;
-  readonly fetchAgentStatus: (ordinal: number, signal: AbortSignal) => Promise<AgentWord>;
+  readonly fetchAgentStatus: (ordinal: number, signal: AbortSignal) => Promise<AgentStatusResult>;
   /** Called when a step fails. The step is retried. */
   readonly onError: (error: unknown) => void;
 };
@@ -21,7 +21,7 @@ type SizeReconcilerDeps = {
 /** Agents poll settled members once per second, and this interval adds to that delay. */
 const POLL_MS = 100;
 
-export class SizeKeeper {
+export class SizeReconciler {
   readonly #deps: SizeReconcilerDeps;
   readonly #stopping = new AbortController();
   #unsubscribe: () => void = () => undefined;
@@ -42,7 +42,7 @@ export class SizeKeeper {
     const { store, paths } = this.#deps;
     if (!isNew) {
       const onVolumes = await sizeOnVolumes(paths, this.#stopping.signal);
-      store.update((state) => beginWith(state, sizeToBeginWith(wantedSizeOf(state), onVolumes)));
+      store.update((state) => setInitialReplicas(state, initialReplicas(desiredSizeOf(state), onVolumes)));
     }
     this.#unsubscribe = store.subscribe(() => this.#wake());
     this.#wake();
@@ -62,7 +62,7 @@ export class SizeKeeper {
 
   #hasDesiredSize(): boolean {
     const state = this.#deps.store.read();
-    return wantedSizeOf(state) === state.statefulSet.replicas;
+    return desiredSizeOf(state) === state.statefulSet.replicas;
   }
 
   async #run(): Promise<void> {
@@ -92,7 +92,7 @@ export class SizeKeeper {
     }
     const step = planSize({
       names,
-      desired: wantedSizeOf(now),
+      desired: desiredSizeOf(now),
       replicas: statefulSet.replicas,
       pods: now.pods.map(({ ordinal }) => ordinal),
       statuses: new Map(
@@ -102,7 +102,7 @@ export class SizeKeeper {
       isUnformed: isUnformed(now),
     });
     this.#held = step.held;
-    store.update((state) => stepToSize(state, step.replicas));
+    store.update((state) => setReplicas(state, step.replicas));
   }
 }
 

@@ -2,8 +2,8 @@ import { createPeerHttp } from '../../adapters/etcd/peer-http.ts';
 import { clientUrlOf, peerUrlOf } from '../../model/naming.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { askAgentStatus } from './agent-client.ts';
-import { type ApiState, type Pod, wantedSizeOf } from './api-state.ts';
+import { fetchLocalAgentStatus } from './agent-client.ts';
+import { type ApiState, type Pod, desiredSizeOf } from './api-state.ts';
 import { type ContainerName, PORTS, podAddressOf } from './cluster-layout.ts';
 import type { ClusterSnapshot, MemberSnapshot } from './cluster-snapshot.ts';
 import type { ContainerView } from './container.ts';
@@ -37,7 +37,7 @@ export async function takeSnapshot(
     folder: source.paths.folder,
     etcdVersion: source.etcdVersion,
     apiUrl: source.apiUrl,
-    replicas: wantedSizeOf(state),
+    replicas: desiredSizeOf(state),
     ...(source.held === undefined ? {} : { held: source.held }),
     members,
   };
@@ -53,7 +53,7 @@ async function queryMember(
   http: HttpClient,
   signal: AbortSignal,
 ): Promise<Pick<MemberSnapshot, 'word' | 'peerPort'>> {
-  const word = await askAgentStatus(http, podAddressOf(block, ordinal), signal);
+  const word = await fetchLocalAgentStatus(http, podAddressOf(block, ordinal), signal);
   if (word.kind === 'answers') {
     return { word };
   }

@@ -19,7 +19,7 @@ import { takeSnapshot } from './take-snapshot.ts';
  * there is no cluster.
  * @throws LocalClusterError `STATE_UNREADABLE`
  */
-export async function lookAtUnsupervised(
+export async function snapshotUnsupervised(
   folder: string,
   signal: AbortSignal,
 ): Promise<ClusterSnapshot | undefined> {

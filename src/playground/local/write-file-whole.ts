@@ -5,7 +5,7 @@ import { renameSync, rmSync, writeFileSync } from 'node:fs';
  * acknowledges the change.
  * @throws the file system error, such as ENOSPC or EACCES
  */
-export function writeFileWhole(path: string, text: string): void {
+export function writeStateFileAtomically(path: string, text: string): void {
   const temporary = `${path}.new`;
   try {
     writeFileSync(temporary, text, { mode: 0o600 });

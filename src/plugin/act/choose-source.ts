@@ -1,13 +1,13 @@
 /** Resolves the value of `--backup`: the name of an EtcdBackup, or a path in a store. */
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
-import { chooseBackup, modelBackup } from './plan-manual-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
+import { chooseBackup, findTemplateBackup } from './plan-manual-backup.ts';
 
 /** `path` is set if `backup` only provides the store and the key. */
-type ChosenSource = { readonly backup: KeptBackup; readonly path?: string };
+type ChosenSource = { readonly backup: CachedBackup; readonly path?: string };
 
 /** @throws CtlError BACKUP_PLACE_UNKNOWN */
 export function chooseSource(
-  backups: readonly KeptBackup[],
+  backups: readonly CachedBackup[],
   cluster: string,
   value: string | undefined,
   hint: string,
@@ -19,6 +19,8 @@ export function chooseSource(
   const stored = backups.filter(({ status }) => status.storagePath !== undefined);
   const exact = stored.find(({ status }) => status.storagePath === value);
   const directory = value.replace(/[^/]*$/, '');
-  const sameStore = modelBackup(stored.filter(({ status }) => status.storagePath?.includes(directory)));
+  const sameStore = findTemplateBackup(
+    stored.filter(({ status }) => status.storagePath?.includes(directory)),
+  );
   return { backup: exact ?? sameStore ?? chooseBackup(backups, cluster, undefined, hint), path: value };
 }

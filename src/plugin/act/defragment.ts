@@ -1,19 +1,19 @@
 /** Defragments a cluster one member at a time, with the leader last, like the operator's defragmentation Job. */
 
 import type { EtcdId } from '../../model/member.ts';
-import { type AskedVoter, type DefragWish, planDefrag } from '../../model/plan-defrag.ts';
-import { STAND_STILL_SECONDS_MAX } from '../../model/stand-still.ts';
+import { type DefragCandidate, type DefragPolicy, planDefrag } from '../../model/plan-defrag.ts';
+import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/stand-still.ts';
 import { pause } from '../../runtime/abort.ts';
 import { CtlError } from '../ctl-error.ts';
-import type { SeenCluster } from '../inspect/observation.ts';
-import { askedVoters, readEndpointStatus } from './endpoint-status.ts';
+import type { InspectedCluster } from '../inspect/observation.ts';
+import { votersWithStatus, readEndpointStatus } from './endpoint-status.ts';
 import type { Etcdctl } from './etcdctl.ts';
 
 /** A member serves again within seconds after its defragmentation. */
 const POLL_MS = 1_000;
 const WAIT_MS_MAX = 60_000;
 /** Defragments every member in place, because the user may lack the permission to replace Pods. */
-const OPTIONS: DefragWish = { freeRatio: 0, restarts: false };
+const OPTIONS: DefragPolicy = { freeRatio: 0, restarts: false };
 const NO_MEMBERS: ReadonlySet<EtcdId> = new Set();
 
 type Defragmented = {
@@ -29,13 +29,13 @@ type Defragmented = {
  */
 export async function defragment(
   etcdctl: Etcdctl,
-  inspected: SeenCluster,
+  inspected: InspectedCluster,
   onProgress: (text: string) => void,
   signal: AbortSignal,
 ): Promise<readonly Defragmented[]> {
-  const before = new Map<EtcdId, AskedVoter>();
+  const before = new Map<EtcdId, DefragCandidate>();
   const led = new Set<EtcdId>();
-  let voters = await askVoters(etcdctl, inspected, signal);
+  let voters = await queryVoterStatuses(etcdctl, inspected, signal);
   let waitingSinceMs = performance.now();
   for (;;) {
     const step = planDefrag(
@@ -66,7 +66,7 @@ export async function defragment(
       case 'defragment': {
         const { id, name, clientUrls } = step.member;
         onProgress(`Defragmenting ${name}`);
-        const timeout = `--command-timeout=${STAND_STILL_SECONDS_MAX}s`;
+        const timeout = `--command-timeout=${DEFRAG_BLOCKED_SECONDS_MAX}s`;
         await etcdctl.capture(['defrag', timeout], signal, clientUrls);
         before.set(id, voters.find(({ member }) => member.id === id) ?? withoutStatus(step.member));
         waitingSinceMs = performance.now();
@@ -74,20 +74,20 @@ export async function defragment(
     }
     await pause(POLL_MS, signal);
     signal.throwIfAborted();
-    voters = await askVoters(etcdctl, inspected, signal);
+    voters = await queryVoterStatuses(etcdctl, inspected, signal);
   }
 }
 
-function withoutStatus(member: AskedVoter['member']): AskedVoter {
+function withoutStatus(member: DefragCandidate['member']): DefragCandidate {
   return { member, status: undefined, isSendingSnapshot: false };
 }
 
 /** Queries each member separately, because one unresponsive endpoint makes etcdctl fail for all endpoints. */
-export async function askVoters(
+export async function queryVoterStatuses(
   etcdctl: Pick<Etcdctl, 'capture'>,
-  { cluster }: SeenCluster,
+  { cluster }: InspectedCluster,
   signal: AbortSignal,
-): Promise<readonly AskedVoter[]> {
+): Promise<readonly DefragCandidate[]> {
   const rows = cluster.status?.members ?? [];
   const answers = await Promise.all(
     rows.map(({ clientURL = '' }) =>
@@ -97,5 +97,5 @@ export async function askVoters(
     ),
   );
   signal.throwIfAborted();
-  return askedVoters(rows, answers.flatMap(readEndpointStatus));
+  return votersWithStatus(rows, answers.flatMap(readEndpointStatus));
 }

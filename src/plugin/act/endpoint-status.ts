@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import type { MemberStatus } from '../../api/types/cluster-status.ts';
 import type { EtcdStatus } from '../../model/local-etcd.ts';
 import { etcdIdOfDecimal, etcdIdOfHex, type Member } from '../../model/member.ts';
-import type { AskedVoter } from '../../model/plan-defrag.ts';
+import type { DefragCandidate } from '../../model/plan-defrag.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 
 /** IDs and indexes have 64 bits, which exceeds the precision of JSON numbers, so they are parsed as strings. */
@@ -48,10 +48,10 @@ export function readEndpointStatus(output: string): readonly EtcdStatus[] {
 }
 
 /** Returns the voters that the cluster's status lists, each with its current etcd status. */
-export function askedVoters(
+export function votersWithStatus(
   rows: readonly MemberStatus[],
   statuses: readonly EtcdStatus[],
-): readonly AskedVoter[] {
+): readonly DefragCandidate[] {
   return rows.flatMap(({ id = '', name, clientURL = '', peerURL = '', role }) => {
     const memberId = etcdIdOfHex(id);
     if (memberId === undefined || role === 'Learner' || role === 'Unstarted') {

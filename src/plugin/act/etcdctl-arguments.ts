@@ -10,12 +10,12 @@ import { objectNamesOf } from '../../resources/names.ts';
 import { TLS_PATH } from '../../resources/paths.ts';
 import { POD_SECURITY } from '../../resources/pod-security.ts';
 import { mountedSecretOf } from '../../resources/tls-mode.ts';
-import type { SeenCluster, SeenPod } from '../inspect/observation.ts';
+import type { InspectedCluster, InspectedPod } from '../inspect/observation.ts';
 
 /** Returns the arguments for kubectl. `endpoints` are the client URLs of members. */
 export function etcdctlArguments(
-  { cluster }: Pick<SeenCluster, 'cluster'>,
-  pod: SeenPod,
+  { cluster }: Pick<InspectedCluster, 'cluster'>,
+  pod: InspectedPod,
   endpoints: readonly string[],
   args: readonly string[],
 ): readonly string[] {
@@ -25,13 +25,13 @@ export function etcdctlArguments(
       ? []
       : [`--cacert=${directory}/ca.crt`, `--cert=${directory}/tls.crt`, `--key=${directory}/tls.key`];
   const command = ['etcdctl', `--endpoints=${endpoints.join(',')}`, ...tls, ...args];
-  return asksForPasswords({ cluster })
+  return requiresEtcdPassword({ cluster })
     ? separatePodArguments({ cluster }, pod, directory, command)
     : ['exec', '-i', pod.name, '-c', ETCD_CONTAINER, '--', ...command];
 }
 
 /** Returns whether authentication is enabled, or is about to be enabled. */
-export function asksForPasswords({ cluster }: Pick<SeenCluster, 'cluster'>): boolean {
+export function requiresEtcdPassword({ cluster }: Pick<InspectedCluster, 'cluster'>): boolean {
   const auth = cluster.status?.conditions?.find(({ type }) => type === 'AuthReady');
   return cluster.spec.security?.auth?.enabled === true || auth?.status === 'True';
 }
@@ -40,8 +40,8 @@ export function asksForPasswords({ cluster }: Pick<SeenCluster, 'cluster'>): boo
 const SUFFIX_BYTES = 3;
 
 function separatePodArguments(
-  { cluster }: Pick<SeenCluster, 'cluster'>,
-  { image = '', tls }: SeenPod,
+  { cluster }: Pick<InspectedCluster, 'cluster'>,
+  { image = '', tls }: InspectedPod,
   directory: string,
   command: readonly string[],
 ): readonly string[] {

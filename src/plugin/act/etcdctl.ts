@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { runCommand } from '../../runtime/run-command.ts';
 import type { Access } from '../access.ts';
 import { CtlError } from '../ctl-error.ts';
-import type { SeenCluster, SeenPod } from '../inspect/observation.ts';
-import { requireRight } from '../require-right.ts';
-import { asksForPasswords, etcdctlArguments } from './etcdctl-arguments.ts';
+import type { InspectedCluster, InspectedPod } from '../inspect/observation.ts';
+import { requirePermission } from '../require-right.ts';
+import { requiresEtcdPassword, etcdctlArguments } from './etcdctl-arguments.ts';
 
 export type Etcdctl = {
   /** Runs etcdctl on this terminal and returns its exit code. `input` selects its stdin. */
@@ -25,12 +25,12 @@ const COMMAND_MS_MAX = 15 * 60_000;
 /** @throws CtlError if no member is running, or the user lacks the permission to run etcdctl */
 export async function openEtcdctl(
   access: Access,
-  inspected: SeenCluster,
+  inspected: InspectedCluster,
   signal: AbortSignal,
 ): Promise<Etcdctl> {
   const pod = choosePod(inspected);
-  const resource = asksForPasswords(inspected) ? 'pods' : 'pods/exec';
-  await requireRight(access, { verb: 'create', group: '', resource }, signal);
+  const resource = requiresEtcdPassword(inspected) ? 'pods' : 'pods/exec';
+  await requirePermission(access, { verb: 'create', group: '', resource }, signal);
   const all = servingUrls(inspected);
   const flags = kubectlFlags(access);
   const argumentsOf = (args: readonly string[], endpoints = all): readonly string[] => [
@@ -77,7 +77,7 @@ function kubectlFlags({ connectOptions, namespace }: Access): readonly string[] 
   ];
 }
 
-function choosePod({ cluster, pods = [] }: SeenCluster): SeenPod {
+function choosePod({ cluster, pods = [] }: InspectedCluster): InspectedPod {
   const running = pods.filter(({ etcdRuns, deleting }) => etcdRuns && !deleting);
   const pod = running.find(({ ready }) => ready) ?? running[0];
   if (pod === undefined) {
@@ -91,7 +91,7 @@ function choosePod({ cluster, pods = [] }: SeenCluster): SeenPod {
 }
 
 /** Returns the advertised client URLs, which are reachable within the cluster network. */
-function servingUrls({ cluster, pods = [] }: SeenCluster): readonly string[] {
+function servingUrls({ cluster, pods = [] }: InspectedCluster): readonly string[] {
   const rows = (cluster.status?.members ?? []).filter(({ clientURL = '' }) => clientURL !== '');
   const ready = rows.filter(({ name }) => pods.some((pod) => pod.name === name && pod.ready));
   return (ready.length > 0 ? ready : rows).map(({ clientURL = '' }) => clientURL);

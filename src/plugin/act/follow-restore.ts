@@ -2,7 +2,7 @@
 import { ETCD_RESTORE } from '../../api/own-kinds.ts';
 import { type CachedRestore, isFinished, readRestore } from '../../resources/read/read-restore.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { waitLine } from '../../runtime/terminal/wait-line.ts';
+import { createProgressLine } from '../../runtime/terminal/wait-line.ts';
 import type { Access } from '../access.ts';
 import { CtlError } from '../ctl-error.ts';
 import { followObject } from './follow-object.ts';
@@ -19,7 +19,7 @@ export async function followRestore(
   signal: AbortSignal,
   out: NodeJS.WritableStream = process.stdout,
 ): Promise<number> {
-  const line = waitLine(process.stderr);
+  const line = createProgressLine(process.stderr);
   const sinceMs = performance.now();
   let hasStarted = false;
   let servingSinceMs: number | undefined;

@@ -1,8 +1,8 @@
 import type { EtcdBackup } from '../../api/types/etcd-backup.ts';
-import { lastBackupName, onceLike } from '../../resources/backup/one-off-backup.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import { safetyBackupName, oneOffBackupSpec } from '../../resources/backup/one-off-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { CtlError } from '../ctl-error.ts';
-import { momentText } from '../output/moment-text.ts';
+import { compactTimestampOf } from '../output/moment-text.ts';
 
 /**
  * Returns the named EtcdBackup, or else the cluster's EtcdBackup that `findTemplateBackup` selects.
@@ -11,14 +11,14 @@ import { momentText } from '../output/moment-text.ts';
  * @throws CtlError BACKUP_PLACE_UNKNOWN
  */
 export function chooseBackup(
-  backups: readonly KeptBackup[],
+  backups: readonly CachedBackup[],
   cluster: string,
   named: string | undefined,
   errorSuffix: string,
-): KeptBackup {
+): CachedBackup {
   const found =
     named === undefined
-      ? modelBackup(backups.filter(({ spec }) => spec.clusterName === cluster))
+      ? findTemplateBackup(backups.filter(({ spec }) => spec.clusterName === cluster))
       : backups.find(({ name }) => name === named);
   if (found === undefined) {
     const problem =
@@ -29,9 +29,9 @@ export function chooseBackup(
 }
 
 /** Returns the EtcdBackup whose store is most likely to work: a schedule, or else the most recent successful backup. */
-export function modelBackup(backups: readonly KeptBackup[]): KeptBackup | undefined {
+export function findTemplateBackup(backups: readonly CachedBackup[]): CachedBackup | undefined {
   const usable = backups.filter(({ isDeleted, invalid }) => !isDeleted && invalid === undefined);
-  const lastMs = ({ status }: KeptBackup): number =>
+  const lastMs = ({ status }: CachedBackup): number =>
     Date.parse(status.lastSuccessfulTime ?? status.completionTime ?? '') || 0;
   return usable.toSorted(
     (a, b) =>
@@ -40,16 +40,16 @@ export function modelBackup(backups: readonly KeptBackup[]): KeptBackup | undefi
 }
 
 /** Builds a one-time EtcdBackup with the same store and settings as `template`. */
-export function manualBackup(
+export function buildManualBackup(
   cluster: string,
   namespace: string,
-  template: KeptBackup,
+  template: CachedBackup,
   atMs: number,
 ): EtcdBackup {
   return {
     apiVersion: 'etcd.etcd.io/v1alpha1',
     kind: 'EtcdBackup',
-    metadata: { name: lastBackupName(cluster, `now-${momentText(atMs)}`), namespace },
-    spec: onceLike(template, cluster),
+    metadata: { name: safetyBackupName(cluster, `now-${compactTimestampOf(atMs)}`), namespace },
+    spec: oneOffBackupSpec(template, cluster),
   };
 }

@@ -1,6 +1,6 @@
 /** Decides whether a cluster needs a recovery, and describes what a recovery would lose. */
 
-import { lossSentences } from '../../api/quorum-loss-text.ts';
+import { describeQuorumLoss } from '../../api/quorum-loss-text.ts';
 import type { EtcdCluster, RecoverySpec } from '../../api/types/etcd-cluster.ts';
 
 type RecoveryPlan =
@@ -14,11 +14,11 @@ type RecoveryPlan =
   /** `why` is a sentence. */
   | { readonly kind: 'needless'; readonly why: string };
 
-export type RecoveryWish = Pick<RecoverySpec, 'from' | 'survivor' | 'backupName' | 'history'>;
+export type RecoverySourceOptions = Pick<RecoverySpec, 'from' | 'survivor' | 'backupName' | 'history'>;
 
 export function planRecovery(
   { metadata, spec, status = {} }: EtcdCluster,
-  options: RecoveryWish,
+  options: RecoverySourceOptions,
 ): RecoveryPlan {
   const { name } = metadata;
   const { quorumLoss } = status;
@@ -39,7 +39,7 @@ export function planRecovery(
       `A recovery of ${name} is already running${quorumLoss?.restore === undefined ? '' : `: see EtcdRestore ${quorumLoss.restore}`}.`,
     );
   }
-  const seen = quorumLoss === undefined ? (lost?.message ?? '') : lossSentences(quorumLoss).join(' ');
+  const seen = quorumLoss === undefined ? (lost?.message ?? '') : describeQuorumLoss(quorumLoss).join(' ');
   if (options.from === 'Survivor' && quorumLoss?.canRecoverFromSurvivor === false) {
     return needless(`${name} has no surviving member that a recovery can use. ${seen} Use --from-backup.`);
   }
@@ -55,7 +55,7 @@ function needless(why: string): RecoveryPlan {
 }
 
 function describeLoss(
-  { from, survivor, backupName, history }: RecoveryWish,
+  { from, survivor, backupName, history }: RecoverySourceOptions,
   lastBackupTime: string | undefined,
 ): string {
   if (from === 'Survivor') {

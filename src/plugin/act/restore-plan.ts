@@ -5,8 +5,8 @@ import type { EtcdRestore, EtcdRestoreSpec } from '../../api/types/etcd-restore.
 import type { PointInTime } from '../../api/types/times.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
 import { podSettingsOf, storeOf } from '../../resources/backup/store-identity.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
-import { momentText } from '../output/moment-text.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
+import { compactTimestampOf } from '../output/moment-text.ts';
 
 export type RestorePlan = {
   readonly manifest: EtcdRestore;
@@ -15,7 +15,7 @@ export type RestorePlan = {
 };
 
 type Source = {
-  readonly backup: KeptBackup;
+  readonly backup: CachedBackup;
   /** If set, `backup` only provides the store and the key. */
   readonly path?: string;
   readonly pointInTime: PointInTime | undefined;
@@ -69,7 +69,7 @@ function manifestOf(
     apiVersion: 'etcd.etcd.io/v1alpha1',
     kind: 'EtcdRestore',
     // A restore runs at most once under one name.
-    metadata: { name: nameEndingWith(name, `-restore-${momentText(nowMs)}`), namespace },
+    metadata: { name: nameEndingWith(name, `-restore-${compactTimestampOf(nowMs)}`), namespace },
     spec: {
       ...(path === undefined
         ? { backupName: backup.name }
@@ -103,7 +103,7 @@ function pointText(point: PointInTime | undefined): string {
     : ` as of ${time}`;
 }
 
-function describeStoredData({ spec, status }: KeptBackup): string {
+function describeStoredData({ spec, status }: CachedBackup): string {
   const { archive, lastSuccessfulTime, completionTime, etcdRevision } = status;
   if (archive?.newestRevision !== undefined) {
     return `every change up to revision ${archive.newestRevision} (${archive.newestTime}) is stored`;

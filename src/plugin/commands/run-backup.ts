@@ -1,19 +1,19 @@
 /** Implements `kubectl etcd backup`. */
 import type { Command } from 'commander';
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
-import { type KeptBackup, readBackup } from '../../resources/read/read-backup.ts';
+import { type CachedBackup, readBackup } from '../../resources/read/read-backup.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
-import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
 import type { Access } from '../access.ts';
 import { followObject } from '../act/follow-object.ts';
-import { chooseBackup, manualBackup } from '../act/plan-manual-backup.ts';
+import { chooseBackup, buildManualBackup } from '../act/plan-manual-backup.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { findBackups } from '../inspect/find-backups.ts';
-import { findNamed } from '../inspect/find-clusters.ts';
+import { findClusterByName } from '../inspect/find-clusters.ts';
 import { bytesText } from '../output/status-table.ts';
-import { requireRight } from '../require-right.ts';
+import { requirePermission } from '../require-right.ts';
 import { withAccess } from './with-access.ts';
 
 export type BackupArguments = {
@@ -24,11 +24,17 @@ export type BackupArguments = {
 
 export function runBackup(name: string, options: BackupArguments, command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    await findNamed(access, name, signal);
-    await requireRight(access, { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdbackups' }, signal);
+    await findClusterByName(access, name, signal);
+    await requirePermission(
+      access,
+      { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdbackups' },
+      signal,
+    );
     const created = await createBackup(access, name, options.like, signal);
     const backup = options.wait
-      ? await noteIfSlow(`Backing up ${name} as ${created}`, () => waitForBackup(access, created, signal))
+      ? await showProgressIfSlow(`Backing up ${name} as ${created}`, () =>
+          waitForBackup(access, created, signal),
+        )
       : undefined;
     const result = { name: created, ...backup?.status };
     printResult(options.output, result, textOf(created, backup));
@@ -48,7 +54,7 @@ async function createBackup(
     like,
     ', so the backup store is unknown. Name an existing EtcdBackup with --like, or create one (see `kubectl explain etcdbackup.spec`).',
   );
-  const object = manualBackup(cluster, access.namespace, template, Date.now());
+  const object = buildManualBackup(cluster, access.namespace, template, Date.now());
   const created = await access.api.create(ETCD_BACKUP, { ...object }, signal);
   if (created.kind !== 'done') {
     throw await explainFailure(access, { verb: 'create', type: ETCD_BACKUP }, created, signal);
@@ -56,12 +62,13 @@ async function createBackup(
   return created.value.metadata.name;
 }
 
-function waitForBackup(access: Access, name: string, signal: AbortSignal): Promise<KeptBackup> {
-  const isDone = ({ status: { phase } }: KeptBackup): boolean => phase === 'Completed' || phase === 'Failed';
+function waitForBackup(access: Access, name: string, signal: AbortSignal): Promise<CachedBackup> {
+  const isDone = ({ status: { phase } }: CachedBackup): boolean =>
+    phase === 'Completed' || phase === 'Failed';
   return followObject(access, { type: ETCD_BACKUP, name, read: readBackup, isDone }, signal);
 }
 
-function textOf(name: string, backup: KeptBackup | undefined): string {
+function textOf(name: string, backup: CachedBackup | undefined): string {
   if (backup === undefined) {
     return `Created EtcdBackup ${name}.\n`;
   }

@@ -40,13 +40,13 @@ export function runBackups(name: string, output: OutputFormat, command: Command)
 
 async function listStoreDirectly(url: string, command: Command, signal: AbortSignal): Promise<ListedStore> {
   // The storage libraries are loaded only here, so that they do not slow down other commands.
-  const [{ storeOfUrl }, { openStore }, { readCatalog }, { summaryOf }] = await Promise.all([
+  const [{ parseStoreUrl }, { openStore }, { readCatalog }, { summaryOf }] = await Promise.all([
     import('../../adapters/storage/store-of-url.ts'),
     import('../../adapters/storage/open-store.ts'),
     import('../../catalog/read-catalog.ts'),
     import('../../catalog/summary.ts'),
   ]);
-  const settings = storeOfUrl(url, process.env);
+  const settings = parseStoreUrl(url, process.env);
   if (settings === undefined) {
     command.error(
       `"${url}" is not a store. Specify a directory, or a URL that starts with s3://, gs:// or azure://`,

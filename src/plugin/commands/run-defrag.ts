@@ -4,10 +4,10 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { plainTable } from '../../runtime/terminal/plain-table.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
-import { waitLine } from '../../runtime/terminal/wait-line.ts';
+import { createProgressLine } from '../../runtime/terminal/wait-line.ts';
 import { defragment } from '../act/defragment.ts';
 import { openEtcdctl } from '../act/etcdctl.ts';
-import { findNamed } from '../inspect/find-clusters.ts';
+import { findClusterByName } from '../inspect/find-clusters.ts';
 import { bytesText } from '../output/status-table.ts';
 import { withAccess } from './with-access.ts';
 
@@ -17,9 +17,9 @@ export function runDefrag(
   command: Command,
 ): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const inspected = await findNamed(access, name, signal);
+    const inspected = await findClusterByName(access, name, signal);
     const etcdctl = await openEtcdctl(access, inspected, signal);
-    const progress = waitLine(process.stderr);
+    const progress = createProgressLine(process.stderr);
     try {
       const members = await defragment(etcdctl, inspected, (text) => progress.show(`${text} …`), signal);
       progress.end();

@@ -4,10 +4,10 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { type Paint, paintFor, type Style } from '../../runtime/terminal/paint.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
-import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
-import { diagnose, type Finding } from '../diagnose/diagnosis.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { runDoctorChecks, type Finding } from '../diagnose/diagnosis.ts';
 import { examineCluster } from '../inspect/examine-cluster.ts';
-import { programsOf, withAccess } from './with-access.ts';
+import { commandPrefixesOf, withAccess } from './with-access.ts';
 
 export function runDoctor(
   name: string,
@@ -15,8 +15,10 @@ export function runDoctor(
   command: Command,
 ): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const observation = await noteIfSlow(`Checking ${name}`, () => examineCluster(access, name, signal));
-    const findings = diagnose(observation, programsOf(command));
+    const observation = await showProgressIfSlow(`Checking ${name}`, () =>
+      examineCluster(access, name, signal),
+    );
+    const findings = runDoctorChecks(observation, commandPrefixesOf(command));
     printResult(
       output,
       { findings, unseen: observation.unseen },

@@ -4,11 +4,11 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { paintFor } from '../../runtime/terminal/paint.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
-import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
-import { findNamed } from '../inspect/find-clusters.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { findClusterByName } from '../inspect/find-clusters.ts';
 import { clusterReportOf } from '../output/cluster-report.ts';
 import { renderMembers } from '../output/status-table.ts';
-import { programsOf, withAccess } from './with-access.ts';
+import { commandPrefixesOf, withAccess } from './with-access.ts';
 
 export function runMembers(
   name: string,
@@ -16,13 +16,15 @@ export function runMembers(
   command: Command,
 ): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const found = await noteIfSlow(`Querying ${access.server}`, () => findNamed(access, name, signal));
+    const found = await showProgressIfSlow(`Querying ${access.server}`, () =>
+      findClusterByName(access, name, signal),
+    );
     const atMs = Date.now();
     const { members } = clusterReportOf(found, atMs);
     const context = {
       paint: paintFor(process.stdout, process.env),
       atMs,
-      program: programsOf(command).program,
+      program: commandPrefixesOf(command).program,
     };
     printResult(output, { members }, renderMembers(members, context));
     return EXIT.ok;

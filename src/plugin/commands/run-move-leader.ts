@@ -1,22 +1,22 @@
 /** Implements `kubectl etcd move-leader`. */
 import type { Command } from 'commander';
-import type { AskedVoter } from '../../model/plan-defrag.ts';
+import type { DefragCandidate } from '../../model/plan-defrag.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
-import { askVoters } from '../act/defragment.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { queryVoterStatuses } from '../act/defragment.ts';
 import { openEtcdctl } from '../act/etcdctl.ts';
 import { CtlError } from '../ctl-error.ts';
-import { findNamed } from '../inspect/find-clusters.ts';
-import { memberNamed } from '../inspect/member-named.ts';
+import { findClusterByName } from '../inspect/find-clusters.ts';
+import { resolveMemberName } from '../inspect/member-named.ts';
 import { withAccess } from './with-access.ts';
 
 export function runMoveLeader(name: string, member: string | undefined, command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const text = await noteIfSlow(`Transferring leadership in ${name}`, async () => {
-      const inspected = await findNamed(access, name, signal);
-      const requested = member === undefined ? undefined : memberNamed(inspected, member);
+    const text = await showProgressIfSlow(`Transferring leadership in ${name}`, async () => {
+      const inspected = await findClusterByName(access, name, signal);
+      const requested = member === undefined ? undefined : resolveMemberName(inspected, member);
       const etcdctl = await openEtcdctl(access, inspected, signal);
-      const voters = await askVoters(etcdctl, inspected, signal);
+      const voters = await queryVoterStatuses(etcdctl, inspected, signal);
       const leader = voters.find(({ member: each, status }) => status?.leaderId === each.id);
       const target = successorOf(voters, leader, requested);
       if (leader === undefined || target === undefined) {
@@ -41,18 +41,18 @@ export function runMoveLeader(name: string, member: string | undefined, command:
 }
 
 function successorOf(
-  voters: readonly AskedVoter[],
-  leader: AskedVoter | undefined,
+  voters: readonly DefragCandidate[],
+  leader: DefragCandidate | undefined,
   requested: string | undefined,
-): AskedVoter | undefined {
+): DefragCandidate | undefined {
   const responding = voters.filter(({ status }) => status !== undefined);
   if (requested !== undefined) {
     return responding.find(({ member }) => member.name === requested);
   }
-  const appliedOf = ({ status }: AskedVoter): bigint => status?.raftAppliedIndex ?? 0n;
+  const appliedOf = ({ status }: DefragCandidate): bigint => status?.raftAppliedIndex ?? 0n;
   return responding
     .filter((voter) => voter !== leader)
-    .reduce<AskedVoter | undefined>(
+    .reduce<DefragCandidate | undefined>(
       (best, each) => (best === undefined || appliedOf(each) > appliedOf(best) ? each : best),
       undefined,
     );

@@ -7,12 +7,12 @@ import { recoveryNameOf } from '../../resources/read/active-restore.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { Access } from '../access.ts';
 import { followRestore } from '../act/follow-restore.ts';
-import { planRecovery, type RecoveryWish } from '../act/recovery-plan.ts';
+import { planRecovery, type RecoverySourceOptions } from '../act/recovery-plan.ts';
 import { explainFailure } from '../explain-failure.ts';
-import { findNamed } from '../inspect/find-clusters.ts';
-import { memberNamed } from '../inspect/member-named.ts';
-import type { SeenCluster } from '../inspect/observation.ts';
-import { requireRight } from '../require-right.ts';
+import { findClusterByName } from '../inspect/find-clusters.ts';
+import { resolveMemberName } from '../inspect/member-named.ts';
+import type { InspectedCluster } from '../inspect/observation.ts';
+import { requirePermission } from '../require-right.ts';
 import { confirm } from './confirm.ts';
 import { withAccess } from './with-access.ts';
 
@@ -26,13 +26,17 @@ export type RecoverArguments = {
 
 export function runRecover(name: string, options: RecoverArguments, command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const inspected = await findNamed(access, name, signal);
+    const inspected = await findClusterByName(access, name, signal);
     const plan = planRecovery(inspected.cluster, recoverySourceOf(inspected, options));
     if (plan.kind === 'needless') {
       process.stderr.write(`${plan.why}\n`);
       return EXIT.failure;
     }
-    await requireRight(access, { verb: 'patch', group: 'etcd.etcd.io', resource: 'etcdclusters' }, signal);
+    await requirePermission(
+      access,
+      { verb: 'patch', group: 'etcd.etcd.io', resource: 'etcdclusters' },
+      signal,
+    );
     process.stderr.write(`${name} has lost quorum. ${plan.seen}\n${plan.loss}\n`);
     if (!options.yes) {
       const isCopy = inspected.cluster.status?.quorumLoss?.cause === 'DataCopied';
@@ -51,9 +55,9 @@ export function runRecover(name: string, options: RecoverArguments, command: Com
 }
 
 function recoverySourceOf(
-  inspected: SeenCluster,
+  inspected: InspectedCluster,
   { survivor, fromBackup, history }: RecoverArguments,
-): RecoveryWish {
+): RecoverySourceOptions {
   if (fromBackup !== undefined) {
     return {
       from: 'Backup',
@@ -63,14 +67,14 @@ function recoverySourceOf(
   }
   return {
     from: 'Survivor',
-    ...(survivor === undefined ? {} : { survivor: memberNamed(inspected, survivor) }),
+    ...(survivor === undefined ? {} : { survivor: resolveMemberName(inspected, survivor) }),
   };
 }
 
 /** Sets `spec.recovery`. The UID keeps the request from creating a new cluster if this cluster was just deleted. */
 async function requestRecovery(
   access: Access,
-  { cluster }: SeenCluster,
+  { cluster }: InspectedCluster,
   recovery: RecoverySpec,
   signal: AbortSignal,
 ): Promise<void> {

@@ -11,10 +11,10 @@ import { planNewCluster, planRestore, type RestorePlan } from '../act/restore-pl
 import { CtlError } from '../ctl-error.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { findBackups } from '../inspect/find-backups.ts';
-import { findClusters, findNamed } from '../inspect/find-clusters.ts';
-import { requireRight } from '../require-right.ts';
+import { findClusters, findClusterByName } from '../inspect/find-clusters.ts';
+import { requirePermission } from '../require-right.ts';
 import { confirm } from './confirm.ts';
-import { programsOf, withAccess } from './with-access.ts';
+import { commandPrefixesOf, withAccess } from './with-access.ts';
 
 export type RestoreArguments = {
   readonly backup?: string;
@@ -30,10 +30,14 @@ export type RestoreArguments = {
 
 export function runRestore(name: string, options: RestoreArguments, command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const { kubectl } = programsOf(command);
+    const { kubectl } = commandPrefixesOf(command);
     const { manifest, effects } = await planOf(access, name, options, kubectl, signal);
     const request = { verb: 'create', type: ETCD_RESTORE } as const;
-    await requireRight(access, { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdrestores' }, signal);
+    await requirePermission(
+      access,
+      { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdrestores' },
+      signal,
+    );
     const dryRun = await access.api.dryRunCreate(ETCD_RESTORE, { ...manifest }, signal);
     if (dryRun.kind !== 'done') {
       throw await explainFailure(access, request, dryRun, signal);
@@ -85,7 +89,7 @@ async function planOf(
     history: options.history,
   });
   if (!options.new) {
-    const { cluster } = await findNamed(access, name, signal);
+    const { cluster } = await findClusterByName(access, name, signal);
     return planRestore(cluster, await sourceOf(), Date.now());
   }
   const clusters = (await findClusters(access, access.namespace, signal)).map(({ cluster }) => cluster);

@@ -2,16 +2,16 @@
 import { createInterface } from 'node:readline';
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
 import { type Etcdctl, openEtcdctl } from '../act/etcdctl.ts';
 import { splitWords } from '../act/split-words.ts';
-import { findNamed } from '../inspect/find-clusters.ts';
+import { findClusterByName } from '../inspect/find-clusters.ts';
 import { withAccess } from './with-access.ts';
 
 export function runShell(name: string, words: readonly string[], command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const etcdctl = await noteIfSlow(`Connecting to ${name}`, async () =>
-      openEtcdctl(access, await findNamed(access, name, signal), signal),
+    const etcdctl = await showProgressIfSlow(`Connecting to ${name}`, async () =>
+      openEtcdctl(access, await findClusterByName(access, name, signal), signal),
     );
     return words.length > 0 ? etcdctl.run(words, 'inherit', signal) : readCommands(name, etcdctl, signal);
   });

@@ -8,14 +8,14 @@ import { LiveScreen } from '../../runtime/terminal/live-screen.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { paintFor } from '../../runtime/terminal/paint.ts';
 import { resultText } from '../../runtime/terminal/print-result.ts';
-import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { Access } from '../access.ts';
-import { findClusters, missing } from '../inspect/find-clusters.ts';
+import { findClusters, clusterNotFoundError } from '../inspect/find-clusters.ts';
 import { findOperators } from '../inspect/find-operators.ts';
 import { type ClusterReport, clusterReportOf } from '../output/cluster-report.ts';
-import { renderCluster, renderClusters, type Telling } from '../output/status-table.ts';
-import { programsOf, withAccess } from './with-access.ts';
+import { renderCluster, renderClusters, type StatusRenderContext } from '../output/status-table.ts';
+import { commandPrefixesOf, withAccess } from './with-access.ts';
 
 export type StatusArguments = {
   readonly allNamespaces: boolean;
@@ -33,11 +33,11 @@ export function runStatus(
 ): Promise<number> {
   return withAccess(command, async (access, signal) => {
     const render = (): Promise<string> =>
-      statusText(access, name, options, programsOf(command).program, signal);
+      statusText(access, name, options, commandPrefixesOf(command).program, signal);
     if (options.watch) {
       await watch(render, signal);
     } else {
-      process.stdout.write(await noteIfSlow(`Querying ${access.server}`, render));
+      process.stdout.write(await showProgressIfSlow(`Querying ${access.server}`, render));
     }
     return EXIT.ok;
   });
@@ -55,7 +55,7 @@ async function statusText(
     findOperators(access.api, signal),
   ]);
   const atMs = Date.now();
-  const context: Telling = { paint: paintFor(process.stdout, process.env), atMs, program };
+  const context: StatusRenderContext = { paint: paintFor(process.stdout, process.env), atMs, program };
   const reports = clusters.map((each) => clusterReportOf(each, atMs, operators));
   if (name === undefined) {
     const result = { observedAt: timestampOf(atMs), clusters: reports };
@@ -63,7 +63,7 @@ async function statusText(
   }
   const matching = reports.filter((each) => each.name === name);
   if (matching.length === 0) {
-    throw missing(
+    throw clusterNotFoundError(
       access,
       name,
       reports.map((each) => each.name),
@@ -81,7 +81,7 @@ function listText(
   reports: readonly ClusterReport[],
   isWide: boolean,
   { namespace }: Access,
-  context: Telling,
+  context: StatusRenderContext,
 ): string {
   if (reports.length > 0) {
     return renderClusters(reports, isWide, context);

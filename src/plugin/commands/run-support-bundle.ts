@@ -4,11 +4,11 @@ import type { Command } from 'commander';
 import { VERSION } from '../../runtime/cli/command-line.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { resultText } from '../../runtime/terminal/print-result.ts';
-import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
 import { examineCluster } from '../inspect/examine-cluster.ts';
-import { momentText } from '../output/moment-text.ts';
+import { compactTimestampOf } from '../output/moment-text.ts';
 import { supportBundle } from '../output/support-bundle.ts';
-import { programsOf, withAccess } from './with-access.ts';
+import { commandPrefixesOf, withAccess } from './with-access.ts';
 
 export type SupportBundleArguments = { readonly file?: string };
 
@@ -18,17 +18,19 @@ export function runSupportBundle(
   command: Command,
 ): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const observation = await noteIfSlow(`Inspecting ${name}`, () => examineCluster(access, name, signal));
+    const observation = await showProgressIfSlow(`Inspecting ${name}`, () =>
+      examineCluster(access, name, signal),
+    );
     const text = resultText(
       'yaml',
-      { program: VERSION, ...supportBundle(observation, programsOf(command)) },
+      { program: VERSION, ...supportBundle(observation, commandPrefixesOf(command)) },
       '',
     );
     if (file === '-') {
       process.stdout.write(text);
       return EXIT.ok;
     }
-    const path = file ?? `${name}-support-${momentText(observation.atMs)}.yaml`;
+    const path = file ?? `${name}-support-${compactTimestampOf(observation.atMs)}.yaml`;
     await writeFile(path, text, { mode: 0o600 });
     process.stdout.write(`${path}\n`);
     return EXIT.ok;

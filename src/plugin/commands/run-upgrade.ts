@@ -1,15 +1,15 @@
 /** Implements `kubectl etcd upgrade --plan`. */
 import type { Command } from 'commander';
 import { type EtcdVersion, parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../model/etcd-version.ts';
-import { type Programs, patchCommand } from '../../resources/diagnosis/patch-command.ts';
+import { type CommandPrefixes, patchCommand } from '../../resources/diagnosis/patch-command.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { planUpgrade, type UpgradePlan } from '../act/upgrade-plan.ts';
 import { CtlError } from '../ctl-error.ts';
 import { findBackups } from '../inspect/find-backups.ts';
-import { findNamed } from '../inspect/find-clusters.ts';
-import { programsOf, withAccess } from './with-access.ts';
+import { findClusterByName } from '../inspect/find-clusters.ts';
+import { commandPrefixesOf, withAccess } from './with-access.ts';
 
 export type UpgradeArguments = { readonly to?: EtcdVersion; readonly output: OutputFormat };
 
@@ -19,7 +19,7 @@ export function runUpgrade(
   command: Command,
 ): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const { cluster } = await findNamed(access, name, signal);
+    const { cluster } = await findClusterByName(access, name, signal);
     const running = parseEtcdVersion(cluster.status?.version ?? '');
     const target = to ?? parseEtcdVersion(TESTED_ETCD_VERSIONS.at(-1) ?? '');
     if (running === undefined || target === undefined) {
@@ -31,12 +31,12 @@ export function runUpgrade(
     const backups = await findBackups(access, signal);
     const hasSchedule = backups.some(({ spec }) => spec.clusterName === name && spec.schedule !== undefined);
     const plan = planUpgrade(running, target, hasSchedule);
-    printResult(output, plan, textOf(name, plan, programsOf(command)));
+    printResult(output, plan, textOf(name, plan, commandPrefixesOf(command)));
     return plan.kind === 'steps' ? EXIT.ok : EXIT.failure;
   });
 }
 
-function textOf(name: string, plan: UpgradePlan, { kubectl, program }: Programs): string {
+function textOf(name: string, plan: UpgradePlan, { kubectl, program }: CommandPrefixes): string {
   if (plan.kind === 'blocked') {
     return `${plan.why}\n`;
   }

@@ -4,12 +4,12 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { paintFor } from '../../runtime/terminal/paint.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
-import { noteIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
 import { explain } from '../diagnose/explanation.ts';
-import { memberNamed } from '../inspect/member-named.ts';
+import { resolveMemberName } from '../inspect/member-named.ts';
 import { observeCluster } from '../inspect/observe-cluster.ts';
 import { explanationText } from '../output/explanation-text.ts';
-import { programsOf, withAccess } from './with-access.ts';
+import { commandPrefixesOf, withAccess } from './with-access.ts';
 
 type WhyArguments = {
   readonly name: string;
@@ -19,9 +19,11 @@ type WhyArguments = {
 
 export function runWhy({ name, member, output }: WhyArguments, command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {
-    const observation = await noteIfSlow(`Inspecting ${name}`, () => observeCluster(access, name, signal));
-    const memberName = member === undefined ? undefined : memberNamed(observation, member);
-    const explanation = explain(observation, memberName, programsOf(command));
+    const observation = await showProgressIfSlow(`Inspecting ${name}`, () =>
+      observeCluster(access, name, signal),
+    );
+    const memberName = member === undefined ? undefined : resolveMemberName(observation, member);
+    const explanation = explain(observation, memberName, commandPrefixesOf(command));
     printResult(output, explanation, explanationText(explanation, paintFor(process.stdout, process.env)));
     return explanation.troubles.length === 0 ? EXIT.ok : EXIT.failure;
   });

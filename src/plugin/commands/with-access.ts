@@ -1,6 +1,6 @@
 /** The setup and error handling that all commands share. */
 import type { Command } from 'commander';
-import type { Programs } from '../../resources/diagnosis/patch-command.ts';
+import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { pathOf } from '../../runtime/cli/usage-errors.ts';
 import { errorText } from '../../runtime/error-text.ts';
@@ -33,7 +33,7 @@ export function withAccess(
 /**
  * Returns the prefixes for suggested commands, with the flags that select the same server and namespace as `command`.
  */
-export function programsOf(command: Command): Programs {
+export function commandPrefixesOf(command: Command): CommandPrefixes {
   const { namespace, context, kubeconfig } = command.optsWithGlobals<ConnectOptions>();
   const flags = [
     ...(kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig]),

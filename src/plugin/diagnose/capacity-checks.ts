@@ -1,8 +1,8 @@
 /** The checks of `kubectl etcd doctor` for database space, memory and storage. */
 import { storageClassOf } from '../../api/validation/storage-rules.ts';
 import { suggestCommand } from '../../resources/diagnosis/diagnosis-table.ts';
-import { type Programs, patchCommand } from '../../resources/diagnosis/patch-command.ts';
-import { memoryLimitOf, moreMemory, quotaBytesOf } from '../../resources/diagnosis/spec-patches.ts';
+import { type CommandPrefixes, patchCommand } from '../../resources/diagnosis/patch-command.ts';
+import { memoryLimitOf, moreMemoryPatch, quotaBytesOf } from '../../resources/diagnosis/spec-patches.ts';
 import type { Examination } from '../inspect/examination.ts';
 import { bytesText } from '../output/status-table.ts';
 import { good, type Verdict } from './check-verdict.ts';
@@ -10,7 +10,7 @@ import { good, type Verdict } from './check-verdict.ts';
 /** The share of the quota at which agents warn about the database size. It also applies to the memory limit. */
 const FULL_SHARE = 0.8;
 
-export function checkSpace(observation: Examination, programs: Programs): Verdict {
+export function checkSpace(observation: Examination, programs: CommandPrefixes): Verdict {
   const quota = quotaBytesOf(observation.cluster.spec);
   const largest = largestDatabaseOf(observation);
   const message = `the largest database uses ${bytesText(largest)} of the ${bytesText(quota)} quota`;
@@ -24,7 +24,7 @@ export function checkSpace(observation: Examination, programs: Programs): Verdic
 }
 
 /** Compares the memory limit with the actual database size, because the default limit is below the default quota. */
-export function checkMemory(observation: Examination, { kubectl }: Programs): Verdict {
+export function checkMemory(observation: Examination, { kubectl }: CommandPrefixes): Verdict {
   const { spec, metadata } = observation.cluster;
   const limit = memoryLimitOf(spec);
   if (limit === undefined) {
@@ -37,7 +37,7 @@ export function checkMemory(observation: Examination, { kubectl }: Programs): Ve
     : {
         verdict: 'warning',
         message: `${message}; etcd reads data that does not fit in memory from disk, and may be OOMKilled at startup`,
-        remedy: patchCommand(kubectl, metadata.name, moreMemory(spec, largest)),
+        remedy: patchCommand(kubectl, metadata.name, moreMemoryPatch(spec, largest)),
       };
 }
 
@@ -45,7 +45,10 @@ function largestDatabaseOf({ cluster }: Examination): number {
   return Math.max(0, ...(cluster.status?.members ?? []).map(({ dbSizeBytes = 0 }) => dbSizeBytes));
 }
 
-export function checkStorageClass({ cluster, storageClasses }: Examination, { kubectl }: Programs): Verdict {
+export function checkStorageClass(
+  { cluster, storageClasses }: Examination,
+  { kubectl }: CommandPrefixes,
+): Verdict {
   const className = storageClassOf(cluster.spec.storage);
   if (storageClasses === undefined) {
     return {

@@ -1,8 +1,12 @@
 /** Finds members that are not serving although the status reports them as healthy. The operator may be slow or down. */
 import type { Observation } from '../inspect/observation.ts';
-import type { Trouble } from './trouble.ts';
+import type { ClusterProblem } from './trouble.ts';
 
-export function contradictionsOf({ cluster, pods = [], probes = {} }: Observation): readonly Trouble[] {
+export function contradictionsOf({
+  cluster,
+  pods = [],
+  probes = {},
+}: Observation): readonly ClusterProblem[] {
   if (cluster.status?.phase !== 'Running') {
     return [];
   }

@@ -1,17 +1,17 @@
 /** The checks of `kubectl etcd doctor`, in order of importance. */
 import { quorumOf } from '../../model/member.ts';
 import { suggestCommand } from '../../resources/diagnosis/diagnosis-table.ts';
-import { type Programs, patchCommand } from '../../resources/diagnosis/patch-command.ts';
+import { type CommandPrefixes, patchCommand } from '../../resources/diagnosis/patch-command.ts';
 import type { Examination } from '../inspect/examination.ts';
 import { checkMemory, checkSpace, checkStorageClass } from './capacity-checks.ts';
 import { good, type Verdict } from './check-verdict.ts';
-import { findTroubles, trueCondition } from './find-troubles.ts';
+import { findClusterProblems, trueCondition } from './find-troubles.ts';
 import { isSetupInProgress } from './normal-steps.ts';
-import type { Trouble } from './trouble.ts';
+import type { ClusterProblem } from './trouble.ts';
 
 export type Finding = { readonly about: string } & Verdict;
 
-type Check = (observation: Examination, programs: Programs) => Verdict;
+type Check = (observation: Examination, programs: CommandPrefixes) => Verdict;
 
 /** Older warnings in etcd's log may no longer apply. */
 const RECENT_MS = 10 * 60_000;
@@ -52,7 +52,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
   backups: checkBackups,
 };
 
-export function diagnose(observation: Examination, programs: Programs): readonly Finding[] {
+export function runDoctorChecks(observation: Examination, programs: CommandPrefixes): readonly Finding[] {
   return Object.entries(CHECKS).map(([about, check]) => ({ about, ...check(observation, programs) }));
 }
 
@@ -77,13 +77,13 @@ const REPORTED_ELSEWHERE: ReadonlySet<string> = new Set([
 
 function checkProblems(
   observation: Examination,
-  programs: Programs,
+  programs: CommandPrefixes,
   reasons: readonly string[] | undefined,
   goodMessage: string,
 ): Verdict {
-  const isRelevant = ({ reason }: Trouble): boolean =>
+  const isRelevant = ({ reason }: ClusterProblem): boolean =>
     reasons === undefined ? !REPORTED_ELSEWHERE.has(reason) : reasons.includes(reason);
-  const problem = findTroubles(observation).find(isRelevant);
+  const problem = findClusterProblems(observation).find(isRelevant);
   return problem === undefined
     ? good(goodMessage)
     : {
@@ -93,11 +93,11 @@ function checkProblems(
       };
 }
 
-function messageOf({ member, message }: Trouble): string {
+function messageOf({ member, message }: ClusterProblem): string {
   return member === undefined || message.includes(member) ? message : `${member}: ${message}`;
 }
 
-function checkQuorum({ cluster, pods = [] }: Examination, { program }: Programs): Verdict {
+function checkQuorum({ cluster, pods = [] }: Examination, { program }: CommandPrefixes): Verdict {
   const voters = (cluster.status?.members ?? []).filter(({ role }) => role === 'Leader' || role === 'Voter');
   const serving = voters.filter(({ name }) => pods.some((pod) => pod.name === name && pod.ready)).length;
   const needed = quorumOf(voters.length);
@@ -174,7 +174,7 @@ function checkCondition(conditionType: 'TLSReady' | 'AuthReady', pattern: RegExp
   };
 }
 
-function checkVersions(observation: Examination, programs: Programs): Verdict {
+function checkVersions(observation: Examination, programs: CommandPrefixes): Verdict {
   const bugs = observation.cluster.status?.conditions?.find(({ type }) => type === 'UpgradeBlocked');
   if (bugs !== undefined && (bugs.status === 'True' || bugs.reason === 'KnownBugs')) {
     const { reason, message } = bugs;
@@ -188,7 +188,7 @@ function checkVersions(observation: Examination, programs: Programs): Verdict {
   return good(run.size === 0 ? 'no member has reported its version' : `etcd ${[...run].join(' and ')}`);
 }
 
-function checkPolicies({ cluster, closingPolicies }: Examination, { kubectl }: Programs): Verdict {
+function checkPolicies({ cluster, closingPolicies }: Examination, { kubectl }: CommandPrefixes): Verdict {
   const [denyAll] = closingPolicies;
   return denyAll === undefined || cluster.spec.security?.networkPolicy === true
     ? good('no deny-all NetworkPolicy blocks traffic between members')
@@ -199,7 +199,7 @@ function checkPolicies({ cluster, closingPolicies }: Examination, { kubectl }: P
       };
 }
 
-function checkBackups(observation: Examination, programs: Programs): Verdict {
+function checkBackups(observation: Examination, programs: CommandPrefixes): Verdict {
   const { cluster, backups: all } = observation;
   const { lastBackupTime } = cluster.status ?? {};
   const found = checkProblems(

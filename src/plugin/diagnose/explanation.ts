@@ -6,16 +6,16 @@ import {
   suggestCommand,
   summarizeSymptom,
 } from '../../resources/diagnosis/diagnosis-table.ts';
-import type { Programs } from '../../resources/diagnosis/patch-command.ts';
+import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
 import type { Observation } from '../inspect/observation.ts';
 import { isStatusConfirmed } from './contradictions.ts';
-import { findTroubles, trueCondition } from './find-troubles.ts';
+import { findClusterProblems, trueCondition } from './find-troubles.ts';
 import { activityOf } from './normal-steps.ts';
 import { type CountedEntry, timelineOf } from './timeline.ts';
-import type { Trouble } from './trouble.ts';
+import type { ClusterProblem } from './trouble.ts';
 
 /** A problem with its summary and next command. */
-export type Explained = Trouble & {
+export type ExplainedProblem = ClusterProblem & {
   /** The row of the diagnosis table that matches the problem. */
   readonly diagnosis: Cause;
   /** The problem in one sentence. */
@@ -26,7 +26,7 @@ export type Explained = Trouble & {
 
 export type Explanation = {
   /** The root cause first, then other problems and consequences. Empty if there is no problem. */
-  readonly troubles: readonly Explained[];
+  readonly troubles: readonly ExplainedProblem[];
   /** The sentence to print if there is no problem: the operation in progress, or that the cluster is healthy. */
   readonly otherwise: string;
   readonly timeline: readonly CountedEntry[];
@@ -37,11 +37,11 @@ export type Explanation = {
 export function explain(
   observation: Observation,
   member: string | undefined,
-  programs: Programs,
+  programs: CommandPrefixes,
 ): Explanation {
   const { name } = observation.cluster.metadata;
   return {
-    troubles: findTroubles(observation, member).map((problem) => ({
+    troubles: findClusterProblems(observation, member).map((problem) => ({
       ...problem,
       diagnosis: findCause(problem),
       cause: summarizeSymptom(problem, problem.member ?? name),

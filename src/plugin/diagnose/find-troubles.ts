@@ -1,10 +1,10 @@
 /** Finds the problems of a cluster, and orders causes before their consequences. */
 
-import { quoted } from '../../api/condition-reasons.ts';
+import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import { worstCondition } from '../../api/worst-condition.ts';
 import { podNameOf } from '../../model/naming.ts';
-import { needsHuman, warns } from '../../resources/diagnosis/attention.ts';
+import { needsManualIntervention, isAgentWarningReason } from '../../resources/diagnosis/attention.ts';
 import { hangingMembers, unavailableOperator } from '../../resources/diagnosis/command-builders.ts';
 import { findCause } from '../../resources/diagnosis/diagnosis-table.ts';
 import { withRemedy } from '../../resources/diagnosis/remedies.ts';
@@ -14,13 +14,13 @@ import { contradictionsOf } from './contradictions.ts';
 import { failingBackups, interruptedArchives, waitingRestores } from './job-troubles.ts';
 import { isInTransition } from './normal-steps.ts';
 import { stalenessOf } from './stale-status.ts';
-import type { Trouble } from './trouble.ts';
+import type { ClusterProblem } from './trouble.ts';
 
 /** A new Pod is briefly unschedulable while its volume is provisioned. */
 const PROVISIONING_MS_MAX = 60_000;
 
 /** Returns all problems of the cluster, or only the problems of `member`. */
-export function findTroubles(observation: Observation, member?: string): readonly Trouble[] {
+export function findClusterProblems(observation: Observation, member?: string): readonly ClusterProblem[] {
   const claims = findUnboundPvcs(observation);
   const memberProblems = [
     ...claims,
@@ -51,7 +51,7 @@ export function findTroubles(observation: Observation, member?: string): readonl
   ]);
 }
 
-function distinct(problems: readonly Trouble[]): readonly Trouble[] {
+function distinct(problems: readonly ClusterProblem[]): readonly ClusterProblem[] {
   return problems.filter(
     ({ reason, member, object }, index) =>
       problems.findIndex(
@@ -65,13 +65,13 @@ export function trueCondition({ status }: Observation['cluster'], type: string):
 }
 
 /** Lost data comes first, because fixing the Pods does not bring the data back. */
-function findDataLoss({ cluster }: Observation): readonly Trouble[] {
+function findDataLoss({ cluster }: Observation): readonly ClusterProblem[] {
   const lost = trueCondition(cluster, 'DataLost');
   return lost === undefined ? [] : [{ reason: 'DataLost', message: lost.message }];
 }
 
-function findStuckPods({ pods = [], atMs }: Observation): readonly Trouble[] {
-  return pods.flatMap((pod): readonly Trouble[] => {
+function findStuckPods({ pods = [], atMs }: Observation): readonly ClusterProblem[] {
+  return pods.flatMap((pod): readonly ClusterProblem[] => {
     const { name: member, problem } = pod;
     if (pod.isNodeLost) {
       const message = `Node ${pod.nodeName} is not responding. Bring the node back.`;
@@ -87,20 +87,27 @@ function findStuckPods({ pods = [], atMs }: Observation): readonly Trouble[] {
     const last = pod.ends.at(-1);
     return reason === 'CrashLoopBackOff' && last?.reason === 'OOMKilled'
       ? [{ reason: 'OutOfMemory', member, message: `Container ${last.container} was OOMKilled.` }]
-      : [{ reason: quoted(reason), member, container, message: withRemedy(message, reason, container) }];
+      : [
+          {
+            reason: asExternalReason(reason),
+            member,
+            container,
+            message: withRemedy(message, reason, container),
+          },
+        ];
   });
 }
 
-function findUnboundPvcs({ claims, recentEvents: events, cluster }: Observation): readonly Trouble[] {
+function findUnboundPvcs({ claims, recentEvents: events, cluster }: Observation): readonly ClusterProblem[] {
   return claims
     .filter(({ hasVolume, deleting }) => !hasVolume && !deleting)
-    .flatMap(({ name, ordinal }): readonly Trouble[] => {
+    .flatMap(({ name, ordinal }): readonly ClusterProblem[] => {
       const event = events.findLast(({ subject, isWarning }) => subject === name && isWarning);
       return event === undefined
         ? []
         : [
             {
-              reason: quoted(event.reason),
+              reason: asExternalReason(event.reason),
               member: `${cluster.metadata.name}-${ordinal}`,
               message: withRemedy(`The PVC has no volume: ${event.message}`),
             },
@@ -109,7 +116,12 @@ function findUnboundPvcs({ claims, recentEvents: events, cluster }: Observation)
 }
 
 /** Pods are briefly missing while a cluster is created or scaled. In those phases, only a FailedCreate Event counts. */
-function findMissingPods({ cluster, pods, replicas, recentEvents: events }: Observation): readonly Trouble[] {
+function findMissingPods({
+  cluster,
+  pods,
+  replicas,
+  recentEvents: events,
+}: Observation): readonly ClusterProblem[] {
   const { name } = cluster.metadata;
   const { size = 0 } = cluster.status ?? {};
   const expected = Array.from({ length: replicas ?? size }, (_, ordinal) => podNameOf(name, ordinal));
@@ -126,24 +138,24 @@ function findMissingPods({ cluster, pods, replicas, recentEvents: events }: Obse
           message: `${names}, and Kubernetes reports no reason.`,
         },
       ]
-    : [{ reason: quoted(event.reason), message: `${names}: ${withRemedy(event.message)}` }];
+    : [{ reason: asExternalReason(event.reason), message: `${names}: ${withRemedy(event.message)}` }];
 }
 
 /** Returns the failure that keeps the operator from creating the Pods of a cluster that has not lost quorum. */
-function findCreationFailure(cluster: Observation['cluster']): Trouble | undefined {
+function findCreationFailure(cluster: Observation['cluster']): ClusterProblem | undefined {
   const { phase, conditions = [] } = cluster.status ?? {};
   const isLost = trueCondition(cluster, 'QuorumLost') !== undefined;
   const failure = conditions.find((each) => each.type === 'Available' && each.status === 'False');
   return phase !== 'Failed' || isLost || failure === undefined
     ? undefined
-    : { reason: quoted(failure.reason), message: failure.message };
+    : { reason: asExternalReason(failure.reason), message: failure.message };
 }
 
 /**
  * Kubernetes restarts an unresponsive etcd only after ten minutes, because it may be busy. That is too long without a
  * quorum.
  */
-function findHungMembers({ cluster }: Observation): readonly Trouble[] {
+function findHungMembers({ cluster }: Observation): readonly ClusterProblem[] {
   const hanging = hangingMembers(cluster);
   const isLost = trueCondition(cluster, 'QuorumLost') !== undefined;
   const message = `The cluster cannot accept writes: etcd is running but not responding on ${hanging.join(' and ')}.`;
@@ -151,13 +163,15 @@ function findHungMembers({ cluster }: Observation): readonly Trouble[] {
 }
 
 /** Returns the members whose agents need manual intervention, according to the cluster's status. */
-function findBlockedAgents({ cluster }: Observation): readonly Trouble[] {
+function findBlockedAgents({ cluster }: Observation): readonly ClusterProblem[] {
   return (cluster.status?.members ?? []).flatMap(({ name: member, reason = '', message = '' }) =>
-    needsHuman(reason) ? [{ reason: quoted(reason), member, message: withRemedy(message, reason) }] : [],
+    needsManualIntervention(reason)
+      ? [{ reason: asExternalReason(reason), member, message: withRemedy(message, reason) }]
+      : [],
   );
 }
 
-function findOperatorProblems(observation: Observation): readonly Trouble[] {
+function findOperatorProblems(observation: Observation): readonly ClusterProblem[] {
   const { operators, atMs } = observation;
   const stale = stalenessOf(observation, atMs);
   const down = unavailableOperator(operators);
@@ -177,7 +191,10 @@ function findOperatorProblems(observation: Observation): readonly Trouble[] {
 /**
  * Returns the worst condition, unless it only results from the `known` member problems. Quorum loss is always reported.
  */
-function conditions({ cluster, pods = [] }: Observation, known: readonly Trouble[]): readonly Trouble[] {
+function conditions(
+  { cluster, pods = [] }: Observation,
+  known: readonly ClusterProblem[],
+): readonly ClusterProblem[] {
   const { conditions: all = [], quorumLoss } = cluster.status ?? {};
   const worst = worstCondition(all);
   if (
@@ -197,16 +214,18 @@ function conditions({ cluster, pods = [] }: Observation, known: readonly Trouble
     quorumLoss?.nextRecovery !== undefined &&
     quorumLoss.cause !== 'ScaledDown';
   const lost = isPermanent ? 'QuorumLost' : 'NoQuorum';
-  const reason = worst.type === 'QuorumLost' ? lost : quoted(worst.reason);
+  const reason = worst.type === 'QuorumLost' ? lost : asExternalReason(worst.reason);
   return isTransient || isConsequence ? [] : [{ reason, message: worst.message }];
 }
 
 /** Returns issues that do not affect availability yet, but need action. */
-function findWarnings({ cluster, backups }: Observation): readonly Trouble[] {
+function findWarnings({ cluster, backups }: Observation): readonly ClusterProblem[] {
   const { members = [], conditions: all = [] } = cluster.status ?? {};
   return [
     ...members.flatMap(({ name: member, reason = '', message = '' }) =>
-      warns(reason) ? [{ reason: quoted(reason), member, message: withRemedy(message, reason) }] : [],
+      isAgentWarningReason(reason)
+        ? [{ reason: asExternalReason(reason), member, message: withRemedy(message, reason) }]
+        : [],
     ),
     ...all.flatMap(({ type, status, reason, message }) =>
       // A schedule that can be read reports its problem itself.
@@ -216,13 +235,13 @@ function findWarnings({ cluster, backups }: Observation): readonly Trouble[] {
       type === 'PredecessorFound' ||
       reason === 'KnownBugs' ||
       reason === 'CertificateExpiring'
-        ? [{ reason: quoted(reason), message }]
+        ? [{ reason: asExternalReason(reason), message }]
         : [],
     ),
   ];
 }
 
-function findUnreadyMember(observation: Observation, member: string): readonly Trouble[] {
+function findUnreadyMember(observation: Observation, member: string): readonly ClusterProblem[] {
   const { cluster, pods } = observation;
   const row = cluster.status?.members?.find(({ name }) => name === member);
   const pod = pods?.find(({ name }) => name === member);
@@ -238,7 +257,7 @@ function findUnreadyMember(observation: Observation, member: string): readonly T
     ? [{ reason: 'NoPod', message: `${member} has no Pod.` }]
     : [
         {
-          reason: row?.reason === undefined ? 'NotReady' : quoted(row.reason),
+          reason: row?.reason === undefined ? 'NotReady' : asExternalReason(row.reason),
           member,
           message: row?.message ?? 'The agent has not reported yet.',
         },

@@ -1,17 +1,17 @@
 /** Groups the members that have the same problem, so that `why` states each cause once. */
 import { summarizeSymptom } from '../../resources/diagnosis/diagnosis-table.ts';
-import type { Explained } from './explanation.ts';
+import type { ExplainedProblem } from './explanation.ts';
 
 export type ProblemGroup = {
   /** One sentence that names all affected members. */
   readonly summary: string;
   /** The problem whose message and command represent the group. */
-  readonly first: Explained;
-  readonly problems: readonly Explained[];
+  readonly first: ExplainedProblem;
+  readonly problems: readonly ExplainedProblem[];
 };
 
 /** Returns the groups in the order of their first problems. */
-export function groupProblems(all: readonly Explained[]): readonly ProblemGroup[] {
+export function groupProblems(all: readonly ExplainedProblem[]): readonly ProblemGroup[] {
   const groups = Map.groupBy(all, (problem) =>
     problem.member === undefined ? problem : `${problem.diagnosis} ${summarizeSymptom(problem, '')}`,
   );

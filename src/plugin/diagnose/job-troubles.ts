@@ -1,15 +1,15 @@
 /** Finds problems of backups, archives and restores in their status. */
 
 import type { Condition } from '../../api/types/kubernetes.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import type { Observation } from '../inspect/observation.ts';
-import type { Trouble } from './trouble.ts';
+import type { ClusterProblem } from './trouble.ts';
 
 /** A failed one-time backup is reported for this long. */
 const RECENT_MS = 3_600_000;
 
 /** Returns failing backups. The runs of a schedule are skipped, because the schedule reports their problems. */
-export function failingBackups({ backups, atMs }: Observation): readonly Trouble[] {
+export function failingBackups({ backups, atMs }: Observation): readonly ClusterProblem[] {
   return backups
     .filter(({ schedule }) => backups.every(({ name }) => name !== schedule))
     .toSorted((a, b) => Number(b.isSchedule) - Number(a.isSchedule))
@@ -35,11 +35,15 @@ export function failingBackups({ backups, atMs }: Observation): readonly Trouble
     });
 }
 
-function succeededAfter({ status }: KeptBackup, ms: number): boolean {
+function succeededAfter({ status }: CachedBackup, ms: number): boolean {
   return Date.parse(status.completionTime ?? '') > ms;
 }
 
-function problemReasonOf({ reason }: Condition, isSchedule: boolean, isRetried: boolean): Trouble['reason'] {
+function problemReasonOf(
+  { reason }: Condition,
+  isSchedule: boolean,
+  isRetried: boolean,
+): ClusterProblem['reason'] {
   if (isSchedule) {
     return reason === 'ArchiveInterrupted' ? 'ArchiveInterrupted' : 'BackupLate';
   }
@@ -47,7 +51,7 @@ function problemReasonOf({ reason }: Condition, isSchedule: boolean, isRetried: 
 }
 
 /** An interruption that has not exceeded `maxLag` yet appears only in the `Archiving` condition. */
-export function interruptedArchives({ backups }: Observation): readonly Trouble[] {
+export function interruptedArchives({ backups }: Observation): readonly ClusterProblem[] {
   return backups.flatMap(({ name, spec, status }) => {
     const archiving = status.conditions?.find(({ type }) => type === 'Archiving');
     if (archiving?.reason !== 'Interrupted' || spec.suspend === true) {
@@ -58,7 +62,7 @@ export function interruptedArchives({ backups }: Observation): readonly Trouble[
   });
 }
 
-export function waitingRestores({ restores }: Observation): readonly Trouble[] {
+export function waitingRestores({ restores }: Observation): readonly ClusterProblem[] {
   return restores.flatMap(({ name, status }) => {
     const ready = status.conditions?.find(({ type }) => type === 'Ready');
     if (status.phase !== 'Pending' || ready === undefined) {

@@ -3,7 +3,7 @@
  * evidence is a later change that the status does not reflect.
  */
 import { unavailableOperator } from '../../resources/diagnosis/command-builders.ts';
-import type { OperatorSeen, SeenCluster } from '../inspect/observation.ts';
+import type { InspectedOperator, InspectedCluster } from '../inspect/observation.ts';
 
 /** An operator reacts within a second, and a new leader takes over within 30 seconds. */
 const RECONCILE_MS_MAX = 60_000;
@@ -15,7 +15,7 @@ type Staleness = {
 };
 
 /** Returns the earliest change that the status does not reflect, or undefined if the status is current. */
-export function stalenessOf(inspected: SeenCluster, atMs: number): Staleness | undefined {
+export function stalenessOf(inspected: InspectedCluster, atMs: number): Staleness | undefined {
   const signs = [...specStaleness(inspected), ...podStaleness(inspected)].filter(
     ({ sinceMs }) => atMs - sinceMs > RECONCILE_MS_MAX,
   );
@@ -23,7 +23,7 @@ export function stalenessOf(inspected: SeenCluster, atMs: number): Staleness | u
 }
 
 /** Returns the staleness of every status if operators are installed but none is available. */
-export function operatorOutage(operators: readonly OperatorSeen[], atMs: number): Staleness | undefined {
+export function operatorOutage(operators: readonly InspectedOperator[], atMs: number): Staleness | undefined {
   const down = unavailableOperator(operators);
   return (
     down && {
@@ -33,7 +33,7 @@ export function operatorOutage(operators: readonly OperatorSeen[], atMs: number)
   );
 }
 
-function specStaleness({ cluster, specChangedAtMs }: SeenCluster): readonly Staleness[] {
+function specStaleness({ cluster, specChangedAtMs }: InspectedCluster): readonly Staleness[] {
   const { metadata, status } = cluster;
   if (status?.observedGeneration === undefined) {
     const sinceMs = Date.parse(metadata.creationTimestamp ?? '');
@@ -44,7 +44,7 @@ function specStaleness({ cluster, specChangedAtMs }: SeenCluster): readonly Stal
     : [];
 }
 
-function podStaleness({ cluster, pods = [] }: SeenCluster): readonly Staleness[] {
+function podStaleness({ cluster, pods = [] }: InspectedCluster): readonly Staleness[] {
   const { members = [], lastUpdateTime = '' } = cluster.status ?? {};
   const writtenMs = Date.parse(lastUpdateTime);
   return pods.flatMap(({ name, ready, readySinceMs, deleting }) => {

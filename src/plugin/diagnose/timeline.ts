@@ -1,11 +1,11 @@
 /** Merges Events, agent decisions, container terminations and conditions into one timeline. */
 import type { ConditionReason } from '../../api/condition-reasons.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
-import type { Happening, Observation, SeenPod } from '../inspect/observation.ts';
+import type { TimelineEntry, Observation, InspectedPod } from '../inspect/observation.ts';
 import { isInTransition, isSetupInProgress } from './normal-steps.ts';
 
 /** An entry with the number of times that it occurred. `atMs` is the time of the last occurrence. */
-export type CountedEntry = Happening & { readonly count: number };
+export type CountedEntry = TimelineEntry & { readonly count: number };
 
 /** Returns the timeline of the cluster or of one member, oldest first, with repeated entries collapsed. */
 export function timelineOf(observation: Observation, member?: string): readonly CountedEntry[] {
@@ -32,7 +32,7 @@ const ROUTINE_REASONS: ReadonlySet<string> = new Set([
   ...['Unhealthy', 'BackOff', 'ProbeWarning'],
 ]);
 
-function collapseRepeats(entries: readonly Happening[]): readonly CountedEntry[] {
+function collapseRepeats(entries: readonly TimelineEntry[]): readonly CountedEntry[] {
   const latest = new Map<string, CountedEntry>();
   for (const entry of entries) {
     const key = JSON.stringify([entry.subject, entry.by, entry.reason, entry.message]);
@@ -76,7 +76,7 @@ function subjectsOf({ subject }: CountedEntry): readonly string[] {
   return subject.split(',');
 }
 
-function podEntries({ name, createdAtMs, nodeName, ends }: SeenPod): readonly Happening[] {
+function podEntries({ name, createdAtMs, nodeName, ends }: InspectedPod): readonly TimelineEntry[] {
   return [
     {
       atMs: createdAtMs,
@@ -111,7 +111,7 @@ const BAD_WHEN_TRUE: ReadonlySet<string> = new Set([
 const DISABLED_REASONS: ReadonlySet<string> = new Set<ConditionReason>(['PlainText', 'AuthDisabled']);
 
 /** Returns the conditions that indicate a problem, and always `Available` and `Ready`. */
-function clusterConditionEntries({ cluster }: Observation): readonly Happening[] {
+function clusterConditionEntries({ cluster }: Observation): readonly TimelineEntry[] {
   return (cluster.status?.conditions ?? []).flatMap((condition) => {
     const { type, reason } = condition;
     const isAvailability = type === 'Available' || type === 'Ready';
@@ -124,7 +124,7 @@ function clusterConditionEntries({ cluster }: Observation): readonly Happening[]
 }
 
 /** A backup or restore is not `Ready` while it runs, which is no reason for a warning. */
-function jobConditionEntries({ backups, restores }: Observation): readonly Happening[] {
+function jobConditionEntries({ backups, restores }: Observation): readonly TimelineEntry[] {
   return [
     ...backups.flatMap(({ name, status: { conditions = [] } }) =>
       conditions.map((each) => conditionEntry(name, each, each.reason === 'Running')),
@@ -135,7 +135,7 @@ function jobConditionEntries({ backups, restores }: Observation): readonly Happe
   ];
 }
 
-function conditionEntry(subject: string, condition: Condition, isExpected: boolean): Happening {
+function conditionEntry(subject: string, condition: Condition, isExpected: boolean): TimelineEntry {
   const { type, status, reason, message, lastTransitionTime } = condition;
   return {
     atMs: Date.parse(lastTransitionTime),

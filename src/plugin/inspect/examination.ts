@@ -3,14 +3,14 @@ import type { Observation } from './observation.ts';
 
 export type Examination = Observation & {
   /** Recent warnings and errors from etcd's logs. */
-  readonly complaints: readonly EtcdComplaint[];
+  readonly complaints: readonly EtcdLogWarning[];
   /** Undefined if the user cannot list StorageClasses. */
-  readonly storageClasses: readonly SeenStorageClass[] | undefined;
+  readonly storageClasses: readonly InspectedStorageClass[] | undefined;
   /** The names of the namespace's NetworkPolicies that deny all ingress to all Pods. */
   readonly closingPolicies: readonly string[];
 };
 
-export type EtcdComplaint = {
+export type EtcdLogWarning = {
   readonly member: string;
   readonly atMs: number;
   readonly message: string;
@@ -18,7 +18,7 @@ export type EtcdComplaint = {
   readonly error: string;
 };
 
-export type SeenStorageClass = {
+export type InspectedStorageClass = {
   readonly name: string;
   readonly isDefault: boolean;
   readonly canGrow: boolean;

@@ -5,7 +5,7 @@ import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { Access } from '../access.ts';
-import type { EtcdComplaint, Examination, SeenStorageClass } from './examination.ts';
+import type { EtcdLogWarning, Examination, InspectedStorageClass } from './examination.ts';
 import { listAll } from './list-all.ts';
 import { observeCluster } from './observe-cluster.ts';
 
@@ -39,7 +39,7 @@ export async function examineCluster(
     (observation.pods ?? []).map(async ({ name: pod }) => {
       const query = { namespace, pod, container: ETCD_CONTAINER, lines: LOG_LINES };
       const log = await readPodLog(transport, query, signal);
-      return log.kind === 'done' ? readComplaints(pod, log.value) : [];
+      return log.kind === 'done' ? readEtcdLogWarnings(pod, log.value) : [];
     }),
   );
   return {
@@ -59,7 +59,7 @@ const lineSchema = v.object({
 });
 
 /** Returns the warnings and errors in an etcd log. Other fields of a line are dropped, because some contain keys. */
-export function readComplaints(member: string, log: string): readonly EtcdComplaint[] {
+export function readEtcdLogWarnings(member: string, log: string): readonly EtcdLogWarning[] {
   return log.split('\n').flatMap((line) => {
     const parsed = v.safeParse(lineSchema, parseJson(line));
     return parsed.success
@@ -70,7 +70,7 @@ export function readComplaints(member: string, log: string): readonly EtcdCompla
 
 const DEFAULT_CLASS = 'storageclass.kubernetes.io/is-default-class';
 
-function readClass({ metadata, allowVolumeExpansion }: LiveObject): SeenStorageClass {
+function readClass({ metadata, allowVolumeExpansion }: LiveObject): InspectedStorageClass {
   return {
     name: metadata.name,
     isDefault: metadata.annotations?.[DEFAULT_CLASS] === 'true',

@@ -1,5 +1,5 @@
 import { ETCD_BACKUP } from '../../api/own-kinds.ts';
-import { type KeptBackup, readBackup } from '../../resources/read/read-backup.ts';
+import { type CachedBackup, readBackup } from '../../resources/read/read-backup.ts';
 import type { Access } from '../access.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { listAll } from './list-all.ts';
@@ -9,7 +9,7 @@ import { listAll } from './list-all.ts';
  *
  * @throws CtlError if they cannot be listed
  */
-export async function findBackups(access: Access, signal: AbortSignal): Promise<readonly KeptBackup[]> {
+export async function findBackups(access: Access, signal: AbortSignal): Promise<readonly CachedBackup[]> {
   const listed = await listAll(access.api, ETCD_BACKUP, { namespace: access.namespace }, signal);
   if (listed.kind !== 'done') {
     throw await explainFailure(access, { verb: 'list', type: ETCD_BACKUP }, listed, signal);

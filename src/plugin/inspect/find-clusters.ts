@@ -7,8 +7,8 @@ import { CtlError } from '../ctl-error.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { listAll } from './list-all.ts';
 import { nearestName } from './nearest-name.ts';
-import type { SeenCluster } from './observation.ts';
-import { readSeenCluster } from './read-seen-cluster.ts';
+import type { InspectedCluster } from './observation.ts';
+import { readInspectedCluster } from './read-seen-cluster.ts';
 
 /**
  * Returns the clusters of one namespace, or of all namespaces.
@@ -19,12 +19,12 @@ export async function findClusters(
   access: Access,
   namespace: string | undefined,
   signal: AbortSignal,
-): Promise<readonly SeenCluster[]> {
+): Promise<readonly InspectedCluster[]> {
   const [clusters, pods] = await Promise.all([
     listClusters(access, namespace, signal),
     listAll(access.api, POD, { namespace, labelSelector: CLUSTER_LABEL }, signal),
   ]);
-  return clusters.map((each) => readSeenCluster(each, pods.kind === 'done' ? pods.value : undefined));
+  return clusters.map((each) => readInspectedCluster(each, pods.kind === 'done' ? pods.value : undefined));
 }
 
 /**
@@ -32,11 +32,15 @@ export async function findClusters(
  *
  * @throws CtlError if clusters cannot be listed, or the cluster does not exist
  */
-export async function findNamed(access: Access, name: string, signal: AbortSignal): Promise<SeenCluster> {
+export async function findClusterByName(
+  access: Access,
+  name: string,
+  signal: AbortSignal,
+): Promise<InspectedCluster> {
   const clusters = await findClusters(access, access.namespace, signal);
   const found = clusters.find(({ cluster }) => cluster.metadata.name === name);
   if (found === undefined) {
-    throw missing(
+    throw clusterNotFoundError(
       access,
       name,
       clusters.map(({ cluster }) => cluster.metadata.name),
@@ -46,7 +50,7 @@ export async function findNamed(access: Access, name: string, signal: AbortSigna
 }
 
 /** Returns the error for a cluster that does not exist, with a suggestion from the existing `names`. */
-export function missing(
+export function clusterNotFoundError(
   { namespace }: Pick<Access, 'namespace'>,
   name: string,
   names: readonly string[],

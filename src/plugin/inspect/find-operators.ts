@@ -3,7 +3,7 @@ import type { ObjectReader } from '../../adapters/kube/object-api.ts';
 import { DEPLOYMENT } from '../../resources/kinds.ts';
 import { maybe } from '../../resources/read/pod-problem.ts';
 import { listAll } from './list-all.ts';
-import type { OperatorSeen } from './observation.ts';
+import type { InspectedOperator } from './observation.ts';
 import { checkLease } from './operator-lease.ts';
 
 /** The labels that the chart and install.yaml set on the operator. */
@@ -32,7 +32,7 @@ const deploymentSchema = v.object({
 export async function findOperators(
   api: Pick<ObjectReader, 'list' | 'read'>,
   signal: AbortSignal,
-): Promise<readonly OperatorSeen[] | undefined> {
+): Promise<readonly InspectedOperator[] | undefined> {
   const listed = await listAll(api, DEPLOYMENT, { labelSelector: OPERATOR_SELECTOR }, signal);
   if (listed.kind !== 'done') {
     return undefined;
@@ -60,7 +60,7 @@ export async function findOperators(
 function secretsAccessOf(
   namespace: string,
   { serviceAccountName, containers }: v.InferOutput<typeof podSpecSchema>,
-): OperatorSeen['secretsAccess'] {
+): InspectedOperator['secretsAccess'] {
   const flag = containers.flatMap(({ args }) => args ?? []).find((arg) => arg.startsWith(SECRETS_ROLE_FLAG));
   return flag === undefined
     ? undefined
@@ -73,9 +73,9 @@ function secretsAccessOf(
 /** The chart names the Lease after the Deployment. */
 async function withLease(
   api: Pick<ObjectReader, 'read'>,
-  operator: OperatorSeen,
+  operator: InspectedOperator,
   signal: AbortSignal,
-): Promise<OperatorSeen> {
+): Promise<InspectedOperator> {
   const { namespace, name, isAvailable } = operator;
   const lease = isAvailable ? await checkLease(api, { namespace, name }, signal) : undefined;
   if (lease === undefined) {

@@ -1,13 +1,13 @@
 import { podNameOf } from '../../model/naming.ts';
 import { CtlError } from '../ctl-error.ts';
-import type { SeenCluster } from './observation.ts';
+import type { InspectedCluster } from './observation.ts';
 
 /**
  * Resolves a member name or ordinal to the member's name.
  *
  * @throws CtlError MEMBER_MISSING
  */
-export function memberNamed({ cluster, pods = [] }: SeenCluster, typed: string): string {
+export function resolveMemberName({ cluster, pods = [] }: InspectedCluster, typed: string): string {
   const { name } = cluster.metadata;
   const names = [
     ...new Set([...pods.map((pod) => pod.name), ...(cluster.status?.members ?? []).map((row) => row.name)]),

@@ -2,20 +2,20 @@
 
 import type { OperatorDeployment } from '../../resources/diagnosis/diagnosis-row.ts';
 import type { ObservedClaim, ObservedPod, TypedCluster } from '../../resources/read/observed-cluster.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import type { CachedRestore } from '../../resources/read/read-restore.ts';
 
 /** One cluster and its Pods. */
-export type SeenCluster = {
+export type InspectedCluster = {
   readonly cluster: TypedCluster;
   /** When the spec last changed, in Unix milliseconds; undefined if `managedFields` does not record the time. */
   readonly specChangedAtMs: number | undefined;
   /** Sorted by ordinal; undefined if the user cannot list Pods. */
-  readonly pods: readonly SeenPod[] | undefined;
+  readonly pods: readonly InspectedPod[] | undefined;
 };
 
 /** A Pod as Kubernetes reports it. The agent's report is in the cluster's status. */
-export type SeenPod = Omit<ObservedPod, 'agent'> & {
+export type InspectedPod = Omit<ObservedPod, 'agent'> & {
   /** When the Pod's readiness last changed. */
   readonly readySinceMs: number | undefined;
   /** Whether the Pod's node has stopped reporting. The container statuses are stale in that case. */
@@ -24,10 +24,10 @@ export type SeenPod = Omit<ObservedPod, 'agent'> & {
   /** The image of the etcd container. */
   readonly image: string | undefined;
   /** The most recent failed terminations of the containers. */
-  readonly ends: readonly ContainerEnd[];
+  readonly ends: readonly ContainerFailure[];
 };
 
-export type ContainerEnd = {
+export type ContainerFailure = {
   readonly container: string;
   readonly reason: string;
   readonly exitCode: number;
@@ -35,7 +35,7 @@ export type ContainerEnd = {
 };
 
 /** A Kubernetes Event, an agent decision, or another entry of the timeline. */
-export type Happening = {
+export type TimelineEntry = {
   readonly atMs: number;
   /** The source of the entry, such as `agent` or `kubelet`. */
   readonly by: string;
@@ -47,7 +47,7 @@ export type Happening = {
 };
 
 /** An operator's Deployment and the state of its Lease. */
-export type OperatorSeen = OperatorDeployment & {
+export type InspectedOperator = OperatorDeployment & {
   /** Undefined if its Lease cannot be read. */
   readonly isRenewingLease?: boolean | undefined;
   /** When the operator became unavailable. */
@@ -55,18 +55,18 @@ export type OperatorSeen = OperatorDeployment & {
 };
 
 /** One cluster and all related objects. */
-export type Observation = SeenCluster & {
+export type Observation = InspectedCluster & {
   /** The time of the observation, in Unix milliseconds. */
   readonly atMs: number;
   /** The desired replicas of the StatefulSet; undefined if the StatefulSet is missing or cannot be read. */
   readonly replicas: number | undefined;
   readonly claims: readonly ObservedClaim[];
   /** Events and agent decisions, oldest first. */
-  readonly recentEvents: readonly Happening[];
-  readonly backups: readonly KeptBackup[];
+  readonly recentEvents: readonly TimelineEntry[];
+  readonly backups: readonly CachedBackup[];
   readonly restores: readonly CachedRestore[];
   /** Undefined if the user cannot list Deployments. Empty if no operator is installed as a Deployment. */
-  readonly operators: readonly OperatorSeen[] | undefined;
+  readonly operators: readonly InspectedOperator[] | undefined;
   /** For each member that responded to a direct probe, whether the member is serving. */
   readonly probes?: Readonly<Record<string, boolean>>;
   /** What could not be read, and why. */

@@ -16,10 +16,10 @@ import { readEvent } from '../../resources/read/read-event.ts';
 import { readClaim, readStatefulSet } from '../../resources/read/read-observed.ts';
 import { readRestore } from '../../resources/read/read-restore.ts';
 import type { Access } from '../access.ts';
-import { findNamed } from './find-clusters.ts';
+import { findClusterByName } from './find-clusters.ts';
 import { findOperators } from './find-operators.ts';
 import { listAll } from './list-all.ts';
-import type { Happening, Observation, SeenCluster } from './observation.ts';
+import type { TimelineEntry, Observation, InspectedCluster } from './observation.ts';
 import { probeMembers } from './probe-members.ts';
 import { readDecisions } from './read-decisions.ts';
 
@@ -42,7 +42,7 @@ export async function observeCluster(
     return listed.value;
   };
   const [inspected, set, claims, events, backups, restores, operators] = await Promise.all([
-    findNamed(access, name, signal),
+    findClusterByName(access, name, signal),
     access.api.read(STATEFUL_SET, { namespace: access.namespace, name }, signal),
     list(CLAIM, `${CLUSTER_LABEL}=${name}`),
     list(EVENT),
@@ -77,10 +77,10 @@ export async function observeCluster(
 
 async function decisionsOf(
   { transport, namespace }: Access,
-  { pods = [] }: SeenCluster,
+  { pods = [] }: InspectedCluster,
   unseen: string[],
   signal: AbortSignal,
-): Promise<readonly Happening[]> {
+): Promise<readonly TimelineEntry[]> {
   const logs = await Promise.all(
     pods.map(async ({ name: pod }) => {
       const query = { namespace, pod, container: AGENT_CONTAINER, lines: LOG_LINES };
@@ -109,7 +109,7 @@ function subjectsOf(name: string, others: readonly { readonly name: string }[]):
   return new Set([name, ...pods, ...claims, ...others.map((each) => each.name)]);
 }
 
-function timelineEntryOf(event: LiveObject, subjects: ReadonlySet<string>): readonly Happening[] {
+function timelineEntryOf(event: LiveObject, subjects: ReadonlySet<string>): readonly TimelineEntry[] {
   const parsed = readEvent(event);
   if (parsed === undefined || !subjects.has(parsed.about.name)) {
     return [];

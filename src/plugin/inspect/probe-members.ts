@@ -1,7 +1,7 @@
 /** Probes the readiness of each member through the API server's Pod proxy. This works without an operator. */
 import { PORTS } from '../../resources/ports.ts';
 import type { Access } from '../access.ts';
-import type { SeenPod } from './observation.ts';
+import type { InspectedPod } from './observation.ts';
 
 /** An agent responds within two seconds, even without a quorum. */
 const PROBE_MS_MAX = 4_000;
@@ -10,7 +10,7 @@ const BODY_BYTES_MAX = 16 * 1024;
 /** Returns whether each responding member is serving. RBAC, a NetworkPolicy or a lost node may prevent a response. */
 export async function probeMembers(
   { transport, namespace }: Access,
-  pods: readonly SeenPod[],
+  pods: readonly InspectedPod[],
   signal: AbortSignal,
 ): Promise<Readonly<Record<string, boolean>>> {
   const probes = pods

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { parseJson } from '../../runtime/parse-json.ts';
-import type { Happening } from './observation.ts';
+import type { TimelineEntry } from './observation.ts';
 
 /** pino's numeric level for warnings. */
 const WARNING = 40;
@@ -14,7 +14,7 @@ const lineSchema = v.object({
 });
 
 /** Returns the decisions and warnings in an agent's log. An agent logs a decision only when the decision changes. */
-export function readDecisions(pod: string, log: string): readonly Happening[] {
+export function readDecisions(pod: string, log: string): readonly TimelineEntry[] {
   return log.split('\n').flatMap((line) => {
     const parsed = v.safeParse(lineSchema, parseJson(line));
     if (!parsed.success || (parsed.output.decision === undefined && parsed.output.level < WARNING)) {

@@ -4,7 +4,7 @@ import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
 import { claimNameOf } from '../../resources/names.ts';
 import { maybe } from '../../resources/read/pod-problem.ts';
 import { readPod } from '../../resources/read/read-observed.ts';
-import type { ContainerEnd, SeenPod } from './observation.ts';
+import type { ContainerFailure, InspectedPod } from './observation.ts';
 
 const text = maybe(v.string());
 const terminatedSchema = maybe(v.object({ reason: text, exitCode: maybe(v.number()), finishedAt: text }));
@@ -26,7 +26,7 @@ const historySchema = v.object({
 });
 
 /** Returns the member Pods of `cluster` among `objects`, sorted by ordinal. */
-export function readPods(cluster: string, objects: readonly LiveObject[]): readonly SeenPod[] {
+export function readPods(cluster: string, objects: readonly LiveObject[]): readonly InspectedPod[] {
   const claims = claimNameOf(cluster, 0).replace(/-0$/, '');
   return objects
     .flatMap((object) => {
@@ -38,7 +38,7 @@ export function readPods(cluster: string, objects: readonly LiveObject[]): reado
 
 function historyOf(
   object: LiveObject,
-): Pick<SeenPod, 'readySinceMs' | 'isNodeLost' | 'restarts' | 'image' | 'ends'> {
+): Pick<InspectedPod, 'readySinceMs' | 'isNodeLost' | 'restarts' | 'image' | 'ends'> {
   const parsed = v.safeParse(historySchema, object);
   const { spec, status } = parsed.success ? parsed.output : {};
   const { conditions, initContainerStatuses, containerStatuses } = status ?? {};
@@ -52,7 +52,7 @@ function historyOf(
     isNodeLost: ready?.status !== 'True' && running?.status === 'True',
     restarts: containers.reduce((sum, { restartCount }) => sum + (restartCount ?? 0), 0),
     image: spec?.containers?.find(({ name }) => name === ETCD_CONTAINER)?.image ?? undefined,
-    ends: containers.flatMap(({ name, state, lastState }): readonly ContainerEnd[] =>
+    ends: containers.flatMap(({ name, state, lastState }): readonly ContainerFailure[] =>
       [lastState?.terminated, state?.terminated].flatMap((end) =>
         // Init containers exit with code 0, which is not a failure.
         end?.finishedAt == null || end.exitCode === 0

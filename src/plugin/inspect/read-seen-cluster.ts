@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { readCluster } from '../../resources/read/read-cluster.ts';
-import type { SeenCluster } from './observation.ts';
+import type { InspectedCluster } from './observation.ts';
 import { readPods } from './read-pods.ts';
 
 const fieldsSchema = v.array(
@@ -14,7 +14,10 @@ const fieldsSchema = v.array(
 );
 
 /** Parses a cluster, and selects its Pods from `pods`. */
-export function readSeenCluster(object: LiveObject, pods: readonly LiveObject[] | undefined): SeenCluster {
+export function readInspectedCluster(
+  object: LiveObject,
+  pods: readonly LiveObject[] | undefined,
+): InspectedCluster {
   const cluster = readCluster(object);
   const { name, namespace } = cluster.metadata;
   const own = pods?.filter(

@@ -2,7 +2,7 @@
 
 import type { BackupCatalog, StoredHistory } from '../../api/types/backup-catalog.ts';
 import type { ArchiveStatus } from '../../api/types/etcd-backup.ts';
-import type { KeptBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { plainTable } from '../../runtime/terminal/plain-table.ts';
 
 export type ListedStore = Pick<BackupCatalog, 'location' | 'time' | 'histories'> & {
@@ -12,7 +12,7 @@ export type ListedStore = Pick<BackupCatalog, 'location' | 'time' | 'histories'>
 };
 
 /** Returns the newest listing of each store, extended by what an archive has stored since. */
-export function storesOf(backups: readonly KeptBackup[]): readonly ListedStore[] {
+export function storesOf(backups: readonly CachedBackup[]): readonly ListedStore[] {
   const listed = backups.flatMap(({ name, spec, status: { catalog } }) =>
     catalog === undefined ? [] : [{ name, spec, catalog }],
   );

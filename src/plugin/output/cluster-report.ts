@@ -2,7 +2,7 @@
 import type { ClusterPhase, MemberRole, MemberStatus } from '../../api/types/cluster-status.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { operatorOutage, stalenessOf } from '../diagnose/stale-status.ts';
-import type { OperatorSeen, SeenCluster, SeenPod } from '../inspect/observation.ts';
+import type { InspectedOperator, InspectedCluster, InspectedPod } from '../inspect/observation.ts';
 
 export type ClusterReport = {
   readonly namespace: string;
@@ -44,9 +44,9 @@ export type MemberReport = {
 };
 
 export function clusterReportOf(
-  inspected: SeenCluster,
+  inspected: InspectedCluster,
   atMs: number,
-  operators: readonly OperatorSeen[] = [],
+  operators: readonly InspectedOperator[] = [],
 ): ClusterReport {
   const { metadata, spec, status = {} } = inspected.cluster;
   const stale = stalenessOf(inspected, atMs) ?? operatorOutage(operators, atMs);
@@ -69,7 +69,7 @@ export function clusterReportOf(
   };
 }
 
-function memberReportsOf({ cluster, pods }: SeenCluster): readonly MemberReport[] {
+function memberReportsOf({ cluster, pods }: InspectedCluster): readonly MemberReport[] {
   const rows = cluster.status?.members ?? [];
   const names = new Set([...rows.map(({ name }) => name), ...(pods ?? []).map(({ name }) => name)]);
   return [...names].toSorted().map((name) => {
@@ -95,7 +95,7 @@ function memberReportsOf({ cluster, pods }: SeenCluster): readonly MemberReport[
 /** Prefers the Pod's current state to the cluster's status, which may be older. */
 function memberReasonOf(
   row: Pick<MemberStatus, 'ready' | 'reason' | 'message'> | undefined,
-  pod: SeenPod | undefined,
+  pod: InspectedPod | undefined,
   arePodsKnown: boolean,
 ): Pick<MemberReport, 'reason' | 'message'> {
   if (pod?.problem !== undefined && !pod.ready) {

@@ -18,7 +18,7 @@ const STYLES: Readonly<Record<ClusterPhase, Style>> = {
 };
 
 /** The inputs for rendering, other than the reports. */
-export type Telling = {
+export type StatusRenderContext = {
   readonly paint: Paint;
   readonly atMs: number;
   /** The prefix for suggested commands, with the flags that select the same cluster. */
@@ -30,14 +30,18 @@ const CLUSTER_TITLES = ['NAME', 'PHASE', 'READY', 'LEADER', 'VERSION', 'BACKUP',
 const MESSAGE_CHARS_MAX = 80;
 
 /** Renders one line for each cluster. `isWide` adds a namespace column. */
-export function renderClusters(reports: readonly ClusterReport[], isWide: boolean, context: Telling): string {
+export function renderClusters(
+  reports: readonly ClusterReport[],
+  isWide: boolean,
+  context: StatusRenderContext,
+): string {
   const { paint } = context;
   const titles = [...(isWide ? ['NAMESPACE'] : []), ...CLUSTER_TITLES].map((title) => paint('dim', title));
   const rows = reports.map((each) => [...(isWide ? [each.namespace] : []), ...clusterCells(each, context)]);
   return `${plainTable(titles, rows)}\n`;
 }
 
-function clusterCells(report: ClusterReport, { paint, atMs }: Telling): readonly string[] {
+function clusterCells(report: ClusterReport, { paint, atMs }: StatusRenderContext): readonly string[] {
   const { name, ready, size, leader, staleSince, lastBackupAt, createdAt } = report;
   const message = staleSince === null ? (report.message ?? '') : `Status is stale since ${staleSince}.`;
   return [
@@ -68,7 +72,7 @@ function versionText({ version, targetVersion }: ClusterReport): string {
 }
 
 /** Renders one cluster with its message and its members. */
-export function renderCluster(report: ClusterReport, context: Telling): string {
+export function renderCluster(report: ClusterReport, context: StatusRenderContext): string {
   const { paint, program } = context;
   const { namespace, name, ready, size, endpoints, message, staleSince, staleBecause } = report;
   const isFine = message === null && staleSince === null && ready >= size;
@@ -103,7 +107,7 @@ const MEMBER_TITLES = [
   'REASON',
 ] as const;
 
-export function renderMembers(members: readonly MemberReport[], { paint }: Telling): string {
+export function renderMembers(members: readonly MemberReport[], { paint }: StatusRenderContext): string {
   if (members.length === 0) {
     return `${paint('dim', 'No members or Pods yet.')}\n`;
   }

@@ -3,8 +3,8 @@
  * fields that may contain secrets are redacted.
  */
 
-import type { Programs } from '../../resources/diagnosis/patch-command.ts';
-import { diagnose } from '../diagnose/diagnosis.ts';
+import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
+import { runDoctorChecks } from '../diagnose/diagnosis.ts';
 import { explain } from '../diagnose/explanation.ts';
 import type { Examination } from '../inspect/examination.ts';
 import { clusterReportOf } from './cluster-report.ts';
@@ -23,7 +23,7 @@ const MAY_BE_SECRET: ReadonlySet<string> = new Set([
   'httpHeaders',
 ]);
 
-export function supportBundle(observation: Examination, programs: Programs): object {
+export function supportBundle(observation: Examination, programs: CommandPrefixes): object {
   const { cluster, pods, claims, backups, restores, operators, complaints, storageClasses, closingPolicies } =
     observation;
   const { name, namespace, uid, generation, creationTimestamp, deletionTimestamp } = cluster.metadata;
@@ -32,7 +32,7 @@ export function supportBundle(observation: Examination, programs: Programs): obj
     observedAt: new Date(observation.atMs).toISOString(),
     status: clusterReportOf(observation, observation.atMs),
     why: explain(observation, undefined, programs),
-    doctor: diagnose(observation, programs),
+    doctor: runDoctorChecks(observation, programs),
     cluster: { metadata, spec: withoutSecrets(cluster.spec), status: cluster.status },
     pods,
     claims: claims.map(({ pendingSpec: _, ...claim }) => claim),

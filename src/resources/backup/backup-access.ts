@@ -12,7 +12,7 @@ export function serviceAccountOf(resolved: Pick<ResolvedBackup, 'backup'>): stri
   return resolved.backup.spec.serviceAccountName ?? jobNameOf(resolved);
 }
 
-export function backupAccess(resolved: Pick<ResolvedBackup, 'backup'>): readonly RbacObject[] {
+export function backupRbacObjects(resolved: Pick<ResolvedBackup, 'backup'>): readonly RbacObject[] {
   const { backup } = resolved;
   const metadata = backupMetadata(resolved);
   const group = 'rbac.authorization.k8s.io';

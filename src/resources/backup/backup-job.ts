@@ -1,4 +1,4 @@
-import { numberOf } from '../../api/quantity.ts';
+import { parseQuantity } from '../../api/quantity.ts';
 import { timeSpanMs } from '../../api/time-span.ts';
 import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
 import { parseCronLine } from '../../api/validation/cron-line.ts';
@@ -10,7 +10,12 @@ import { objectNamesOf } from '../names.ts';
 import { PORTS } from '../ports.ts';
 import { serviceAccountOf } from './backup-access.ts';
 import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './backup-blueprint.ts';
-import { type BackupOrder, JOB_VARIABLE, ORDER_VARIABLE, type OrderedStore } from './backup-order.ts';
+import {
+  type BackupJobConfig,
+  JOB_VARIABLE,
+  BACKUP_CONFIG_VARIABLE,
+  type StoreConfig,
+} from './backup-order.ts';
 import { type CronJobSpec, cronJobSpec } from './cron-job.ts';
 import { type JobPod, type JobSpec, jobSpecOf, jsonVariable } from './job-pod.ts';
 import type { JobTask } from './job-pod-settings.ts';
@@ -84,7 +89,7 @@ export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
     task,
     labels: jobPodLabelsOf(cluster.name, `${name}-${task}`, task),
     serviceAccount: serviceAccountOf(resolved),
-    environment: [jsonVariable(ORDER_VARIABLE, jobConfigOf(resolved))],
+    environment: [jsonVariable(BACKUP_CONFIG_VARIABLE, jobConfigOf(resolved))],
     // No work volume is needed, because the snapshot is streamed to the store.
     volumes: [...storeVolumes(spec, spec.encryption), ...tlsVolumes(cluster.name, cluster.tls)],
     defaultResources: BACKUP_RESOURCES,
@@ -95,7 +100,7 @@ export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
   };
 }
 
-function jobConfigOf({ backup, cluster, settings }: ResolvedBackup): BackupOrder {
+function jobConfigOf({ backup, cluster, settings }: ResolvedBackup): BackupJobConfig {
   const { name, namespace, uid, generation, spec } = backup;
   const { clusterId: id, parent } = cluster;
   return {
@@ -110,11 +115,13 @@ function jobConfigOf({ backup, cluster, settings }: ResolvedBackup): BackupOrder
     },
     members: membersOf(cluster, settings),
     // Validation guarantees that the field matching `storageType` is set.
-    store: storeOf(spec) as OrderedStore,
+    store: storeOf(spec) as StoreConfig,
     secrets: secretSourcesOf(spec, spec.encryption),
     compression: spec.compression ?? false,
     isEncrypted: spec.encryption !== undefined,
-    ...(spec.rateLimit === undefined ? {} : { bytesPerSecond: Math.floor(Number(numberOf(spec.rateLimit))) }),
+    ...(spec.rateLimit === undefined
+      ? {}
+      : { bytesPerSecond: Math.floor(Number(parseQuantity(spec.rateLimit))) }),
     schedule: spec.schedule === undefined ? null : scheduleOf(backup),
   };
 }
@@ -123,7 +130,7 @@ function jobConfigOf({ backup, cluster, settings }: ResolvedBackup): BackupOrder
 export function membersOf(
   { name, tls }: Pick<ResolvedBackup['cluster'], 'name' | 'tls'>,
   { clusterDomain }: Pick<ResolvedBackup['settings'], 'clusterDomain'>,
-): BackupOrder['members'] {
+): BackupJobConfig['members'] {
   return {
     service: objectNamesOf(name).peerService,
     clusterDomain,
@@ -132,7 +139,7 @@ export function membersOf(
   };
 }
 
-function scheduleOf(backup: ResolvedBackup['backup']): NonNullable<BackupOrder['schedule']> {
+function scheduleOf(backup: ResolvedBackup['backup']): NonNullable<BackupJobConfig['schedule']> {
   const {
     schedule: _,
     timeZone: _zone,

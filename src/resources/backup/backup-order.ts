@@ -96,11 +96,11 @@ const configSchema = v.object({
   ),
 });
 
-export type BackupOrder = v.InferOutput<typeof configSchema>;
-export type OrderedStore = BackupOrder['store'];
+export type BackupJobConfig = v.InferOutput<typeof configSchema>;
+export type StoreConfig = BackupJobConfig['store'];
 
 /** The environment variable that holds the job config. */
-export const ORDER_VARIABLE = 'QUORATE_BACKUP_ORDER';
+export const BACKUP_CONFIG_VARIABLE = 'QUORATE_BACKUP_ORDER';
 /** The environment variable that holds the name of the Job. */
 export const JOB_VARIABLE = 'QUORATE_JOB';
 /** The field managers with which Pods write their parts of the status of an EtcdBackup. */
@@ -127,6 +127,6 @@ export const SCHEDULE_LABEL = 'etcd.etcd.io/schedule';
  * Parses the config of a backup Job.
  * @throws Error that names the first invalid field
  */
-export function parseBackupOrder(json: string): BackupOrder {
+export function parseBackupJobConfig(json: string): BackupJobConfig {
   return v.parse(configSchema, JSON.parse(json));
 }

@@ -1,6 +1,6 @@
 import { parseCronLine } from '../../api/validation/cron-line.ts';
 import type { ResourceSettings } from '../resource-settings.ts';
-import { KNOWN_SINCE } from '../resource-settings.ts';
+import { SUPPORTED_SINCE_MINOR } from '../resource-settings.ts';
 import type { JobSpec } from './job-pod.ts';
 
 export type CronJobSpec = {
@@ -38,7 +38,7 @@ export function cronJobSpec(
   const { line, timeZone: zone = timeZone } = parseCronLine(schedule);
   return {
     // Without a time zone, Kubernetes uses that of the controller manager. Versions without `timeZone` need a prefix.
-    ...(kubernetesMinor >= KNOWN_SINCE.cronTimeZone
+    ...(kubernetesMinor >= SUPPORTED_SINCE_MINOR.cronTimeZone
       ? { schedule: line, timeZone: zone ?? 'Etc/UTC' }
       : { schedule: `CRON_TZ=${zone ?? 'UTC'} ${line}` }),
     suspend: suspend ?? false,

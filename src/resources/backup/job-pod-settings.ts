@@ -7,7 +7,7 @@ import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import { valueAt } from '../../api/validation/value-at.ts';
 import { CLUSTER_LABEL, jobPodLabelsOf } from '../labels.ts';
 import { POD_MERGE_KEYS } from '../pod-merge-keys.ts';
-import { patchFault, strategicMerge } from '../strategic-merge.ts';
+import { findPatchFault, strategicMerge } from '../strategic-merge.ts';
 
 const JOB_TASKS = ['backup', 'restore', 'archive', 'check', 'drill', 'defrag'] as const;
 
@@ -65,9 +65,12 @@ function patchFor(task: JobTask, patch: PassThrough): PassThrough {
 }
 
 /** Returns why a template is invalid, as a sentence that starts with `field`, or undefined if the template is valid. */
-export function whyNoJobPod(field: string, template: JobPodTemplate | undefined): string | undefined {
+export function validateJobPodTemplate(
+  field: string,
+  template: JobPodTemplate | undefined,
+): string | undefined {
   const { spec: patch = {}, metadata } = template ?? {};
-  const fault = patchFault(patch, POD_MERGE_KEYS);
+  const fault = findPatchFault(patch, POD_MERGE_KEYS);
   if (fault !== undefined) {
     return `${field}.spec cannot be merged: ${fault.slice(0, 500)}`;
   }

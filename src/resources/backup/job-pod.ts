@@ -5,13 +5,13 @@ import type { EnvironmentVariable, PassThrough } from '../../api/types/kubernete
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import type { Container, Resources } from '../container.ts';
 import { CONTAINER_SECURITY } from '../container.ts';
-import type { StatedResources } from '../container-resources.ts';
-import { resourcesBesideEtcd } from '../container-resources.ts';
+import type { ConfiguredResources } from '../container-resources.ts';
+import { auxiliaryResources } from '../container-resources.ts';
 import { BACKUP_PROGRAM, IMAGE_NODE } from '../paths.ts';
 import { POD_SECURITY } from '../pod-security.ts';
 import type { ResourceSettings } from '../resource-settings.ts';
-import { KNOWN_SINCE } from '../resource-settings.ts';
-import { LENT_VOLUMES, withEtcdPrograms } from '../restore/etcd-programs.ts';
+import { SUPPORTED_SINCE_MINOR } from '../resource-settings.ts';
+import { ETCD_BINARIES_VOLUMES, withEtcdBinaries } from '../restore/etcd-programs.ts';
 import type { JobTask } from './job-pod-settings.ts';
 import { inheritedTemplates, withTemplate } from './job-pod-settings.ts';
 import type { MountedVolume } from './job-volumes.ts';
@@ -34,7 +34,7 @@ export type JobPod = {
   readonly volumes: readonly MountedVolume[];
   /** The default resources of the main container. */
   readonly defaultResources: Resources;
-  readonly configuredResources: StatedResources;
+  readonly configuredResources: ConfiguredResources;
   readonly ports?: NonNullable<Container['ports']>;
   /** The etcd image. Set only if the task needs the etcd binaries. */
   readonly etcdImage?: string;
@@ -71,7 +71,7 @@ export function jobSpecOf(pod: JobPod): JobSpec {
   return {
     backoffLimit: RETRIES_MAX,
     activeDeadlineSeconds: SECONDS_MAX,
-    ...(pod.settings.kubernetesMinor >= KNOWN_SINCE.podFailurePolicy
+    ...(pod.settings.kubernetesMinor >= SUPPORTED_SINCE_MINOR.podFailurePolicy
       ? { podFailurePolicy: { rules: [{ action: 'FailJob', onExitCodes }] } }
       : {}),
     template: podOf(pod, 'Never'),
@@ -108,13 +108,16 @@ function specOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PassThrough {
     enableServiceLinks: false,
     securityContext: POD_SECURITY,
     ...containersOf(pod),
-    volumes: [...volumes.map(({ volume }) => volume), ...(pod.etcdImage === undefined ? [] : LENT_VOLUMES)],
+    volumes: [
+      ...volumes.map(({ volume }) => volume),
+      ...(pod.etcdImage === undefined ? [] : ETCD_BINARIES_VOLUMES),
+    ],
   };
 }
 
 function containersOf(pod: JobPod): PassThrough {
   const task = containerOf(pod);
-  return pod.etcdImage === undefined ? { containers: [task] } : withEtcdPrograms(pod.etcdImage, task, pod);
+  return pod.etcdImage === undefined ? { containers: [task] } : withEtcdBinaries(pod.etcdImage, task, pod);
 }
 
 function containerOf(pod: JobPod): Container {
@@ -135,7 +138,7 @@ function containerOf(pod: JobPod): Container {
     command: [IMAGE_NODE, ...JOB_NODE_FLAGS, BACKUP_PROGRAM, task],
     env: [...environment, ...Object.entries(settings.proxy ?? {}).map(([name, value]) => ({ name, value }))],
     ...(ports === undefined ? {} : { ports }),
-    resources: resourcesBesideEtcd(defaultResources, configuredResources),
+    resources: auxiliaryResources(defaultResources, configuredResources),
     volumeMounts: mountsOf(volumes),
     ...(livenessProbe === undefined ? {} : { livenessProbe }),
     terminationMessagePolicy: 'FallbackToLogsOnError',

@@ -1,12 +1,15 @@
 /** Builds one-time backups that use the settings of an existing EtcdBackup. */
 
 import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
-import type { KeptBackup } from '../read/read-backup.ts';
+import type { CachedBackup } from '../read/read-backup.ts';
 import { nameEndingWith } from './run-name.ts';
 import { podSettingsOf, storeOf } from './store-identity.ts';
 
 /** Returns the spec of a one-time backup with the store, encryption and Pod settings of `model`. */
-export function onceLike(model: Pick<KeptBackup, 'name' | 'spec'>, clusterName: string): EtcdBackupSpec {
+export function oneOffBackupSpec(
+  model: Pick<CachedBackup, 'name' | 'spec'>,
+  clusterName: string,
+): EtcdBackupSpec {
   const { compression, encryption, rateLimit, resources } = model.spec;
   const present = Object.entries({ compression, encryption, rateLimit, resources }).filter(
     ([, value]) => value !== undefined,
@@ -15,6 +18,6 @@ export function onceLike(model: Pick<KeptBackup, 'name' | 'spec'>, clusterName: 
 }
 
 /** Returns the name of a safety backup or final backup, such as `demo-before-3-7-g4`. */
-export function lastBackupName(cluster: string, operationId: string): string {
+export function safetyBackupName(cluster: string, operationId: string): string {
   return nameEndingWith(cluster, `-${operationId}`);
 }

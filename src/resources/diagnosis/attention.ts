@@ -58,27 +58,27 @@ const RESTORE_ROLLBACK_REASONS: ReadonlySet<string> = new Set<Reason>([
   'RestoredDataServes',
 ]);
 
-export function needsHuman(reason: string): boolean {
+export function needsManualIntervention(reason: string): boolean {
   return INTERVENTION_REASONS.has(reason);
 }
 
-export function givesUp(reason: string): boolean {
+export function isDestructiveReason(reason: string): boolean {
   return DESTRUCTIVE_REASONS.has(reason);
 }
 
-export function saysDataDiffers(reason: string): boolean {
+export function isDataMismatchReason(reason: string): boolean {
   return DATA_MISMATCH_REASONS.has(reason);
 }
 
-export function warns(reason: string): boolean {
+export function isAgentWarningReason(reason: string): boolean {
   return WARNING_REASONS.has(reason);
 }
 
 /** Returns whether an agent reports that it cannot reach a quorum. */
-export function missesQuorum(reason: string): boolean {
+export function isNoQuorumReason(reason: string): boolean {
   return NO_QUORUM_REASONS.has(reason);
 }
 
-export function getsDataBack(reason: string): boolean {
+export function isRestoreRollbackReason(reason: string): boolean {
   return RESTORE_ROLLBACK_REASONS.has(reason);
 }

@@ -5,7 +5,7 @@ import { ETCD_CONTAINER } from '../etcd-container.ts';
 import type { TypedCluster } from '../read/observed-cluster.ts';
 import type { CommandBuilder, CommandContext, OperatorDeployment } from './diagnosis-row.ts';
 import { patchCommand } from './patch-command.ts';
-import { largerVolume } from './spec-patches.ts';
+import { largerVolumePatch } from './spec-patches.ts';
 
 /** The default of `spec.size`. */
 const SIZE_DEFAULT = 3;
@@ -92,7 +92,7 @@ export const upgradeToTestedPatch = patchSpec((spec, { cluster: { status } }) =>
 /** Expands the volumes by the size of the data that a running restore delivers. */
 export const expandVolumesForRestore = patchSpec((spec, { restores }) => {
   const running = restores.find(({ status }) => status.phase === 'Restoring' && status.data !== undefined);
-  return largerVolume(spec, running?.status.data?.bytes);
+  return largerVolumePatch(spec, running?.status.data?.bytes);
 });
 
 /**

@@ -2,9 +2,9 @@
 import type { ConditionReason } from '../../api/condition-reasons.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { TypedCluster } from '../read/observed-cluster.ts';
-import type { KeptBackup } from '../read/read-backup.ts';
+import type { CachedBackup } from '../read/read-backup.ts';
 import type { CachedRestore } from '../read/read-restore.ts';
-import type { Programs } from './patch-command.ts';
+import type { CommandPrefixes } from './patch-command.ts';
 import type { PluginReason } from './plugin-reasons.ts';
 
 /** A reason that an agent, the operator or the plugin reports. */
@@ -35,10 +35,10 @@ export type OperatorDeployment = {
 
 /** The facts from which a command is computed. A list is undefined or empty if the user cannot read its objects. */
 export type CommandContext = {
-  readonly programs: Programs;
+  readonly programs: CommandPrefixes;
   readonly cluster: TypedCluster;
   readonly pods: readonly { readonly name: string; readonly nodeName: string | undefined }[] | undefined;
-  readonly backups: readonly KeptBackup[];
+  readonly backups: readonly CachedBackup[];
   readonly restores: readonly CachedRestore[];
   readonly operators: readonly OperatorDeployment[] | undefined;
 };

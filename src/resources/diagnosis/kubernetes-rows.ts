@@ -6,7 +6,7 @@ import { AGENT_CONTAINER } from '../agent-container.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
 import { patchSpec, revertVersion, runKubectl, runOnPod, showPreviousLog } from './command-builders.ts';
 import type { KubernetesRow } from './diagnosis-row.ts';
-import { fewerRequests, moreMemory } from './spec-patches.ts';
+import { defaultRequestsPatch, moreMemoryPatch } from './spec-patches.ts';
 
 const QUOTA_EXCEEDED = {
   summary: ({ subject, captured }) =>
@@ -136,7 +136,7 @@ export const KUBERNETES_ROWS = [
   {
     cause: 'ContainerOutOfMemory',
     reasons: ['OOMKilled'],
-    command: patchSpec((spec) => moreMemory(spec)),
+    command: patchSpec((spec) => moreMemoryPatch(spec)),
   },
   {
     cause: 'SecretOrConfigMapMissing',
@@ -154,7 +154,7 @@ export const KUBERNETES_ROWS = [
     cause: 'CpuOrMemoryInsufficient',
     pattern: /Insufficient (cpu|memory)\b/,
     ...NODES_TOO_SMALL,
-    command: patchSpec(fewerRequests),
+    command: patchSpec(defaultRequestsPatch),
   },
   { cause: 'NodeResourceInsufficient', pattern: /Insufficient (\S+?)[.,]?(?: |$)/, ...NODES_TOO_SMALL },
   // This row precedes the row for taints, because Kubernetes also taints a lost node.

@@ -1,5 +1,5 @@
 /** The prefixes of suggested commands, with the flags that select the same namespace. */
-export type Programs = {
+export type CommandPrefixes = {
   /** Such as `kubectl etcd -n db`. */
   readonly program: string;
   /** Such as `kubectl -n db`. */

@@ -19,7 +19,7 @@ import {
   upgradeToTestedPatch,
 } from './command-builders.ts';
 import type { QuorateRow } from './diagnosis-row.ts';
-import { moreMemory, moreSpace } from './spec-patches.ts';
+import { moreMemoryPatch, moreSpacePatch } from './spec-patches.ts';
 
 const WATCH_STATUS = runPlugin('status', '--watch');
 
@@ -50,18 +50,18 @@ export const QUORATE_ROWS = [
     cause: 'OutOfMemory',
     reasons: ['OutOfMemory'],
     summary: ({ subject }) => `${subject} cannot run: the container keeps running out of memory.`,
-    command: patchSpec((spec) => moreMemory(spec)),
+    command: patchSpec((spec) => moreMemoryPatch(spec)),
   },
   {
     cause: 'SpaceLow',
     reasons: ['SpaceLow'],
     summary: ({ subject }) => `${subject} may soon reject writes: the database is close to its quota.`,
-    command: patchSpec(moreSpace),
+    command: patchSpec(moreSpacePatch),
   },
   {
     cause: 'SpaceExhausted',
     reasons: ['VolumeFull', 'VolumeFilling', 'SpaceExhausted', 'WritesRefused'],
-    command: patchSpec(moreSpace),
+    command: patchSpec(moreSpacePatch),
   },
   { cause: 'NoSpaceForRestore', reasons: ['RestoreLacksRoom'], command: expandVolumesForRestore },
   {

@@ -9,7 +9,7 @@ import { jobPodLabelsOf } from '../labels.ts';
 import { objectMetadata } from '../object-metadata.ts';
 import type { ResolvedSpec } from '../resolved-spec.ts';
 import { PLAIN } from '../tls-mode.ts';
-import { DEFRAG_ORDER_VARIABLE, type DefragOrder } from './defrag-order.ts';
+import { DEFRAG_CONFIG_VARIABLE, type DefragJobConfig } from './defrag-order.ts';
 import { freeRatioAtStart, freeRatioOf } from './defrag-wish.ts';
 
 type DefragCronJob = AppliedObject & {
@@ -24,7 +24,7 @@ type DefragCronJob = AppliedObject & {
 export function defragCronJob(resolved: ResolvedSpec): DefragCronJob {
   const { names, namespace = '', spec, settings, tls = PLAIN } = resolved;
   const { schedule = '@yearly' } = spec.maintenance?.defrag ?? {};
-  const config: DefragOrder = {
+  const config: DefragJobConfig = {
     cluster: names.cluster,
     namespace,
     members: membersOf({ name: names.cluster, tls }, settings),
@@ -39,7 +39,7 @@ export function defragCronJob(resolved: ResolvedSpec): DefragCronJob {
       task: 'defrag',
       labels: jobPodLabelsOf(names.cluster, metadata.name, 'defrag'),
       serviceAccount: names.agent,
-      environment: [{ name: DEFRAG_ORDER_VARIABLE, value: JSON.stringify(config) }],
+      environment: [{ name: DEFRAG_CONFIG_VARIABLE, value: JSON.stringify(config) }],
       volumes: [API_VOLUME, ...tlsVolumes(names.cluster, tls)],
       defaultResources: BACKUP_RESOURCES,
       configuredResources: { own: undefined, etcd: spec.resources },

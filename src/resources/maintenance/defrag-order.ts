@@ -12,15 +12,15 @@ const configSchema = v.object({
   restarts: v.optional(v.boolean(), false),
 });
 
-export type DefragOrder = v.InferOutput<typeof configSchema>;
+export type DefragJobConfig = v.InferOutput<typeof configSchema>;
 
 /** The environment variable that holds the job config. */
-export const DEFRAG_ORDER_VARIABLE = 'QUORATE_DEFRAG_ORDER';
+export const DEFRAG_CONFIG_VARIABLE = 'QUORATE_DEFRAG_ORDER';
 
 /**
  * Parses the config of a defragmentation Job.
  * @throws Error that names the first invalid field
  */
-export function parseDefragOrder(json: string): DefragOrder {
+export function parseDefragJobConfig(json: string): DefragJobConfig {
   return v.parse(configSchema, JSON.parse(json));
 }

@@ -4,7 +4,7 @@ import type { ResolvedSpec } from '../resolved-spec.ts';
 /** The schema default of `maintenance.defrag.freeRatio`. */
 const FREE_RATIO_DEFAULT = 0.3;
 
-export function wantsDefrag({ spec, ownerUid }: Pick<ResolvedSpec, 'spec' | 'ownerUid'>): boolean {
+export function isDefragScheduled({ spec, ownerUid }: Pick<ResolvedSpec, 'spec' | 'ownerUid'>): boolean {
   return ownerUid !== undefined && spec.maintenance?.defrag?.schedule !== undefined;
 }
 
@@ -19,5 +19,5 @@ export function freeRatioOf({ spec }: Pick<ResolvedSpec, 'spec'>): number {
  */
 export function freeRatioAtStart(resolved: Pick<ResolvedSpec, 'spec' | 'ownerUid'>): number | undefined {
   const isPersistent = resolved.spec.storage?.medium !== 'Ephemeral';
-  return wantsDefrag(resolved) && isPersistent ? freeRatioOf(resolved) : undefined;
+  return isDefragScheduled(resolved) && isPersistent ? freeRatioOf(resolved) : undefined;
 }

@@ -6,11 +6,11 @@ import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { SchemaFault } from '../../api/validation/object-schema.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
-import type { AppliedNote } from '../../model/applied-note.ts';
-import type { DataReturn } from '../../model/data-return.ts';
+import type { AppliedIndexRecord } from '../../model/applied-note.ts';
+import type { RollbackRecord } from '../../model/data-return.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { FormationRecord } from '../../model/formation-record.ts';
-import type { HoldNote } from '../../model/hold-note.ts';
+import type { FenceRecord } from '../../model/hold-note.ts';
 import type { RestoreRecord } from '../../model/restore-record.ts';
 import type { RestoreSource } from '../../model/restore-source.ts';
 import type { TlsMode } from '../tls-mode.ts';
@@ -148,10 +148,10 @@ export type ObservedRecord =
       /** The restored data that the seed member starts with; see `VersionedRecord`. */
       readonly restore?: RestoreSource;
       /** The member whose previous data is valid again; see `VersionedRecord`. */
-      readonly returned?: DataReturn;
+      readonly returned?: RollbackRecord;
       /** Set while members wait for a recovery; see `VersionedRecord`. */
-      readonly hold?: HoldNote;
-      readonly applied?: AppliedNote;
+      readonly hold?: FenceRecord;
+      readonly applied?: AppliedIndexRecord;
       /** The running restore and the finished restores. */
       readonly restores?: RestoreRecord;
     }

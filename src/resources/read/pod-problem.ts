@@ -48,7 +48,7 @@ type PodStatus = v.InferOutput<typeof podStatusSchema>;
 export type PodCondition = v.InferOutput<typeof conditionSchema>;
 
 /** Returns why the Pod cannot run, or undefined if nothing prevents it from running. */
-export function problemIn(status: PodStatus): PodProblem | undefined {
+export function findPodProblem(status: PodStatus): PodProblem | undefined {
   if (status.phase === 'Failed') {
     return { reason: status.reason ?? 'PodFailed', message: status.message ?? 'The Pod has failed.' };
   }

@@ -5,14 +5,14 @@ import { IGNORE_PREDECESSOR_ANNOTATION } from '../../api/annotations.ts';
 import { ETCD_BACKUP_SCHEMA } from '../../api/generated/etcd-backup-schema.ts';
 import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import { BACKUP_RULES } from '../../api/validation/backup-rules.ts';
-import { fittingFields } from '../../api/validation/object-schema.ts';
-import { brokenRule, type Judged } from '../../api/validation/rule.ts';
+import { pickValidFields } from '../../api/validation/object-schema.ts';
+import { findViolatedRule, type RuleSubject } from '../../api/validation/rule.ts';
 import { valueAt } from '../../api/validation/value-at.ts';
 import { jobNameOf } from '../backup/backup-blueprint.ts';
 import { JOB_ANNOTATION, SCHEDULE_LABEL } from '../backup/backup-order.ts';
-import { whyNoJobPod } from '../backup/job-pod-settings.ts';
+import { validateJobPodTemplate } from '../backup/job-pod-settings.ts';
 
-export type KeptBackup = {
+export type CachedBackup = {
   readonly generation: number;
   readonly spec: EtcdBackupSpec;
   /** Why the spec is invalid. */
@@ -36,13 +36,13 @@ export type KeptBackup = {
   readonly isCarriedOut: boolean;
 };
 
-export function readBackup({ metadata, spec = {}, status }: LiveObject): KeptBackup {
-  const { fields, fault } = fittingFields(ETCD_BACKUP_SCHEMA, 'spec', spec);
+export function readBackup({ metadata, spec = {}, status }: LiveObject): CachedBackup {
+  const { fields, fault } = pickValidFields(ETCD_BACKUP_SCHEMA, 'spec', spec);
   const violated =
     fault === undefined
-      ? brokenRule(
+      ? findViolatedRule(
           BACKUP_RULES.filter(({ onCreateOnly }) => onCreateOnly !== true),
-          { metadata, spec } as Judged<EtcdBackupSpec>,
+          { metadata, spec } as RuleSubject<EtcdBackupSpec>,
         )
       : undefined;
   const job = metadata.annotations?.[JOB_ANNOTATION];
@@ -63,8 +63,9 @@ export function readBackup({ metadata, spec = {}, status }: LiveObject): KeptBac
     spec: fields as unknown as EtcdBackupSpec,
     invalid:
       fault === undefined
-        ? (violated?.message ?? whyNoJobPod('podTemplate', (fields as Partial<EtcdBackupSpec>).podTemplate))
+        ? (violated?.message ??
+          validateJobPodTemplate('podTemplate', (fields as Partial<EtcdBackupSpec>).podTemplate))
         : `${fault.field} ${fault.message}; correct the spec`,
-    status: fittingFields(ETCD_BACKUP_SCHEMA, 'status', status).fields as EtcdBackupStatus,
+    status: pickValidFields(ETCD_BACKUP_SCHEMA, 'status', status).fields as EtcdBackupStatus,
   };
 }

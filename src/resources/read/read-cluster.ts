@@ -1,7 +1,7 @@
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { ETCD_CLUSTER_SCHEMA } from '../../api/generated/etcd-cluster-schema.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
-import { fittingFields } from '../../api/validation/object-schema.ts';
+import { pickValidFields } from '../../api/validation/object-schema.ts';
 import type { TypedCluster } from './observed-cluster.ts';
 
 /**
@@ -12,8 +12,8 @@ import type { TypedCluster } from './observed-cluster.ts';
  */
 export function readCluster({ metadata, spec = {}, status }: LiveObject): TypedCluster {
   const { managedFields: _, ...trimmedMetadata } = metadata as typeof metadata & { managedFields?: unknown };
-  const validSpec = fittingFields(ETCD_CLUSTER_SCHEMA, 'spec', spec);
-  const validStatus = fittingFields(ETCD_CLUSTER_SCHEMA, 'status', status);
+  const validSpec = pickValidFields(ETCD_CLUSTER_SCHEMA, 'spec', spec);
+  const validStatus = pickValidFields(ETCD_CLUSTER_SCHEMA, 'status', status);
   return {
     apiVersion: 'etcd.etcd.io/v1alpha1',
     kind: 'EtcdCluster',

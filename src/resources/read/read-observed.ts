@@ -4,21 +4,21 @@
  */
 
 import * as v from 'valibot';
-import { numberOf } from '../../api/quantity.ts';
-import { APPLIED_KEY, appliedNoteIn } from '../../model/applied-note.ts';
-import { type DataReturn, parseDataReturn, RETURN_KEY } from '../../model/data-return.ts';
+import { parseQuantity } from '../../api/quantity.ts';
+import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-note.ts';
+import { type RollbackRecord, parseRollbackRecord, RETURN_KEY } from '../../model/data-return.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { FORM_WITHOUT_KEY, parseFormationRecord, parseFormWithout } from '../../model/formation-record.ts';
-import { HOLD_KEY, type HoldNote, parseHoldNote } from '../../model/hold-note.ts';
+import { HOLD_KEY, type FenceRecord, parseFenceRecord } from '../../model/hold-note.ts';
 import { ordinalOfPodName } from '../../model/naming.ts';
 import { parseRestoreRecord, RESTORES_KEY, type RestoreRecord } from '../../model/restore-record.ts';
 import { parseRestoreSource, RESTORE_KEY, type RestoreSource } from '../../model/restore-source.ts';
-import { KEPT_BY_ARGO_CD } from '../claim-template.ts';
+import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../claim-template.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
 import { TLS_ANNOTATION, tlsModeIn } from '../tls-mode.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteIn } from '../volumes-to-delete.ts';
 import type { ObservedClaim, ObservedPod, ObservedRecord, ObservedStatefulSet } from './observed-cluster.ts';
-import { maybe, type PodCondition, podStatusSchema, problemIn } from './pod-problem.ts';
+import { maybe, type PodCondition, podStatusSchema, findPodProblem } from './pod-problem.ts';
 
 /** A Pod without its agent's report. */
 export type PodFacts = Omit<ObservedPod, 'agent'>;
@@ -118,7 +118,7 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
     tls: tlsModeIn(metadata.annotations?.[TLS_ANNOTATION]),
     nodeName: spec?.nodeName ?? undefined,
     podIP: status?.podIP ?? undefined,
-    problem: status == null ? undefined : problemIn(status),
+    problem: status == null ? undefined : findPodProblem(status),
   };
 }
 
@@ -176,7 +176,9 @@ export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim |
           (spec?.volumeName == null || PROVISIONED.some((name) => metadata.annotations?.[name] != null)),
         hasVolume,
         ...(hasVolume || spec == null ? {} : { pendingSpec: spec }),
-        ...(Object.keys(KEPT_BY_ARGO_CD).every((name) => metadata.annotations?.[name] !== undefined)
+        ...(Object.keys(ARGO_CD_NO_PRUNE_ANNOTATIONS).every(
+          (name) => metadata.annotations?.[name] !== undefined,
+        )
           ? {}
           : { isPrunable: true }),
         requestedBytes: bytesIn(spec?.resources?.requests),
@@ -215,7 +217,7 @@ export function readRecord(object: unknown): ObservedRecord {
         ...restoreIn(notes[RESTORE_KEY]),
         ...returnIn(notes[RETURN_KEY]),
         ...holdIn(notes[HOLD_KEY]),
-        ...appliedNoteIn(notes[APPLIED_KEY]),
+        ...parseAppliedIndexRecord(notes[APPLIED_KEY]),
         ...(formWithout.length === 0 ? {} : { formWithout }),
       };
 }
@@ -230,13 +232,13 @@ function restoresIn(entry: string | undefined): { readonly restores?: RestoreRec
   return restores === undefined || 'invalid' in restores ? {} : { restores };
 }
 
-function returnIn(entry: string | undefined): { readonly returned?: DataReturn } {
-  const returned = entry === undefined ? undefined : parseDataReturn(entry);
+function returnIn(entry: string | undefined): { readonly returned?: RollbackRecord } {
+  const returned = entry === undefined ? undefined : parseRollbackRecord(entry);
   return returned === undefined || 'invalid' in returned ? {} : { returned };
 }
 
-function holdIn(entry: string | undefined): { readonly hold?: HoldNote } {
-  const hold = entry === undefined ? undefined : parseHoldNote(entry);
+function holdIn(entry: string | undefined): { readonly hold?: FenceRecord } {
+  const hold = entry === undefined ? undefined : parseFenceRecord(entry);
   return hold === undefined || 'invalid' in hold ? {} : { hold };
 }
 
@@ -249,5 +251,5 @@ function versionIn(labels: Readonly<Record<string, string>> | null | undefined):
 }
 
 function bytesIn(amounts: v.InferOutput<typeof quantities>): number | undefined {
-  return amounts?.storage == null ? undefined : numberOf(amounts.storage);
+  return amounts?.storage == null ? undefined : parseQuantity(amounts.storage);
 }

@@ -6,10 +6,10 @@ import { RESTORE_FINALIZER } from '../../api/annotations.ts';
 import { ETCD_RESTORE_SCHEMA } from '../../api/generated/etcd-restore-schema.ts';
 import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
 import type { EtcdRestoreSpec, EtcdRestoreStatus } from '../../api/types/etcd-restore.ts';
-import { fittingFields } from '../../api/validation/object-schema.ts';
+import { pickValidFields } from '../../api/validation/object-schema.ts';
 import { RESTORE_RULES } from '../../api/validation/restore-rules.ts';
-import { brokenRule, type Judged } from '../../api/validation/rule.ts';
-import { whyNoJobPod } from '../backup/job-pod-settings.ts';
+import { findViolatedRule, type RuleSubject } from '../../api/validation/rule.ts';
+import { validateJobPodTemplate } from '../backup/job-pod-settings.ts';
 
 export type CachedRestore = {
   readonly namespace: string;
@@ -28,10 +28,10 @@ export type CachedRestore = {
 };
 
 export function readRestore({ metadata, spec = {}, status }: LiveObject): CachedRestore {
-  const { fields, fault } = fittingFields(ETCD_RESTORE_SCHEMA, 'spec', spec);
+  const { fields, fault } = pickValidFields(ETCD_RESTORE_SCHEMA, 'spec', spec);
   const violated =
     fault === undefined
-      ? brokenRule(RESTORE_RULES, { metadata, spec } as Judged<EtcdRestoreSpec>)
+      ? findViolatedRule(RESTORE_RULES, { metadata, spec } as RuleSubject<EtcdRestoreSpec>)
       : undefined;
   return {
     name: metadata.name,
@@ -45,9 +45,10 @@ export function readRestore({ metadata, spec = {}, status }: LiveObject): Cached
     spec: fields as unknown as EtcdRestoreSpec,
     invalid:
       fault === undefined
-        ? (violated?.message ?? whyNoJobPod('podTemplate', (fields as Partial<EtcdRestoreSpec>).podTemplate))
+        ? (violated?.message ??
+          validateJobPodTemplate('podTemplate', (fields as Partial<EtcdRestoreSpec>).podTemplate))
         : `${fault.field} ${fault.message}; correct the spec`,
-    status: fittingFields(ETCD_RESTORE_SCHEMA, 'status', status).fields as EtcdRestoreStatus,
+    status: pickValidFields(ETCD_RESTORE_SCHEMA, 'status', status).fields as EtcdRestoreStatus,
   };
 }
 

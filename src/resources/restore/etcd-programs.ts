@@ -4,22 +4,26 @@
  * access its files through `/proc/PID/root`, as Kubernetes documents for a shared process namespace.
  */
 import type { PassThrough } from '../../api/types/kubernetes.ts';
-import { pipeMaker } from '../agent-container.ts';
+import { pipeInitContainer } from '../agent-container.ts';
 import { CONTAINER_SECURITY, type Container } from '../container.ts';
-import { LENT_RESOURCES, resourcesBesideEtcd, type StatedResources } from '../container-resources.ts';
+import {
+  ETCD_BINARIES_RESOURCES,
+  auxiliaryResources,
+  type ConfiguredResources,
+} from '../container-resources.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
-import { GATE_FOLDER, GATE_PATH } from '../paths.ts';
+import { GATE_DIRECTORY, GATE_PATH } from '../paths.ts';
 import type { ResourceSettings } from '../resource-settings.ts';
 import { GATE_VOLUME, gateVolume } from '../volumes.ts';
 
 /** Returns the Pod spec fields that provide the etcd binaries. `task` is the container that uses the binaries. */
-export function withEtcdPrograms(
+export function withEtcdBinaries(
   image: string,
   task: Container,
   {
     settings,
     configuredResources,
-  }: { readonly settings: ResourceSettings; readonly configuredResources: StatedResources },
+  }: { readonly settings: ResourceSettings; readonly configuredResources: ConfiguredResources },
 ): Readonly<Record<'initContainers' | 'containers', readonly Container[]>> & PassThrough {
   const provider: Container = {
     name: ETCD_CONTAINER,
@@ -27,8 +31,8 @@ export function withEtcdPrograms(
     imagePullPolicy: 'IfNotPresent',
     command: ['etcd', `--config-file=${GATE_PATH}`],
     workingDir: '/',
-    resources: resourcesBesideEtcd(LENT_RESOURCES, configuredResources),
-    volumeMounts: [{ name: GATE_VOLUME, mountPath: GATE_FOLDER, readOnly: true }],
+    resources: auxiliaryResources(ETCD_BINARIES_RESOURCES, configuredResources),
+    volumeMounts: [{ name: GATE_VOLUME, mountPath: GATE_DIRECTORY, readOnly: true }],
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: CONTAINER_SECURITY,
   };
@@ -36,10 +40,17 @@ export function withEtcdPrograms(
   return settings.sidecarMode === 'native'
     ? {
         ...shared,
-        initContainers: [pipeMaker(settings, configuredResources), { ...provider, restartPolicy: 'Always' }],
+        initContainers: [
+          pipeInitContainer(settings, configuredResources),
+          { ...provider, restartPolicy: 'Always' },
+        ],
         containers: [task],
       }
-    : { ...shared, initContainers: [pipeMaker(settings, configuredResources)], containers: [task, provider] };
+    : {
+        ...shared,
+        initContainers: [pipeInitContainer(settings, configuredResources)],
+        containers: [task, provider],
+      };
 }
 
-export const LENT_VOLUMES = [gateVolume];
+export const ETCD_BINARIES_VOLUMES = [gateVolume];

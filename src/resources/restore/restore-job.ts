@@ -3,7 +3,7 @@ import type { ResourceRequirements } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import type { AppliedObject } from '../applied-object.ts';
 import { membersOf } from '../backup/backup-job.ts';
-import type { OrderedStore } from '../backup/backup-order.ts';
+import type { StoreConfig } from '../backup/backup-order.ts';
 import type { JobPod } from '../backup/job-pod.ts';
 import { type JobSpec, jobSpecOf, jsonVariable } from '../backup/job-pod.ts';
 import { API_VOLUME, storeVolumes, tlsVolumes, workVolume } from '../backup/job-volumes.ts';
@@ -16,19 +16,19 @@ import type { TlsMode } from '../tls-mode.ts';
 import {
   POD_ADDRESS_VARIABLE,
   POD_UID_VARIABLE,
-  RESTORE_ORDER_VARIABLE,
+  RESTORE_CONFIG_VARIABLE,
   RESTORE_PORT,
-  type RestoreOrder,
+  type RestoreJobConfig,
 } from './restore-order.ts';
 
 /** All inputs for building the objects of one EtcdRestore. */
 export type ResolvedRestore = {
-  readonly restore: RestoreOrder['restore'];
+  readonly restore: RestoreJobConfig['restore'];
   /** Undefined if the data does not come from a backup. */
   readonly store: BackupStore | undefined;
   readonly encryption: BackupEncryption | undefined;
-  readonly pick: RestoreOrder['pick'];
-  readonly target: RestoreOrder['target'];
+  readonly pick: RestoreJobConfig['pick'];
+  readonly target: RestoreJobConfig['target'];
   readonly isReplacing: boolean;
   /** If not set, a ServiceAccount is created for the Job. */
   readonly serviceAccountName?: string | undefined;
@@ -130,9 +130,9 @@ function labelsOf(cluster: string): Readonly<Record<string, string>> {
 function jobOf(resolved: ResolvedRestore): Job {
   const { cluster, encryption, pick, restore, settings, target } = resolved;
   const isSecure = cluster.tls.client !== 'plain';
-  const config: RestoreOrder = {
+  const config: RestoreJobConfig = {
     restore,
-    store: resolved.store === undefined ? null : (storeOf(resolved.store) as OrderedStore),
+    store: resolved.store === undefined ? null : (storeOf(resolved.store) as StoreConfig),
     secrets: resolved.store === undefined ? [] : secretSourcesOf(resolved.store, encryption),
     isEncrypted: encryption !== undefined,
     pick,
@@ -149,7 +149,7 @@ function jobOf(resolved: ResolvedRestore): Job {
       labels: jobPodLabelsOf(cluster.name, restoreJobNameOf(restore.name), 'restore'),
       serviceAccount: resolved.serviceAccountName ?? restoreJobNameOf(restore.name),
       environment: [
-        jsonVariable(RESTORE_ORDER_VARIABLE, config),
+        jsonVariable(RESTORE_CONFIG_VARIABLE, config),
         { name: POD_ADDRESS_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
         { name: POD_UID_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'metadata.uid' } } },
       ],

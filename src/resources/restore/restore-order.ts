@@ -47,10 +47,10 @@ const configSchema = v.object({
   replaces: v.nullable(v.object({ cluster: text, members: membersSchema })),
 });
 
-export type RestoreOrder = v.InferOutput<typeof configSchema>;
+export type RestoreJobConfig = v.InferOutput<typeof configSchema>;
 
 /** Selects a backup in a store. */
-export type BackupPick = Exclude<RestoreOrder['pick'], { readonly kind: 'survivor' }>;
+export type BackupPick = Exclude<RestoreJobConfig['pick'], { readonly kind: 'survivor' }>;
 
 /** Returns the selection for the latest state of a schedule. */
 export function schedulePickOf(
@@ -66,7 +66,7 @@ export function schedulePickOf(
 }
 
 /** The environment variable that holds the job config. */
-export const RESTORE_ORDER_VARIABLE = 'QUORATE_RESTORE_ORDER';
+export const RESTORE_CONFIG_VARIABLE = 'QUORATE_RESTORE_ORDER';
 /** The environment variable that holds the Pod's IP address, from which the seed member downloads the data. */
 export const POD_ADDRESS_VARIABLE = 'QUORATE_POD_IP';
 export const POD_UID_VARIABLE = 'QUORATE_POD_UID';
@@ -78,6 +78,6 @@ export const WORK_PATH = '/work';
  * Parses the config of a restore Job.
  * @throws Error that names the first invalid field
  */
-export function parseRestoreOrder(json: string): RestoreOrder {
+export function parseRestoreJobConfig(json: string): RestoreJobConfig {
   return v.parse(configSchema, JSON.parse(json));
 }

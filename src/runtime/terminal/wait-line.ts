@@ -18,7 +18,7 @@ const COLUMNS_DEFAULT = 80;
 const CLEAR_LINE = '\r\u001b[2K';
 
 /** Creates a line that is redrawn in place on a terminal. Other streams get a new line whenever the text changes. */
-export function waitLine(stream: ProgressStream): ProgressLine {
+export function createProgressLine(stream: ProgressStream): ProgressLine {
   let shown = '';
   if (stream.isTTY !== true) {
     const show = (text: string): void => {

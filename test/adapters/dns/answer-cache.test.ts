@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { answerCache, CACHE_ENTRIES_MAX, CACHE_TTL_MS_MAX } from '../../../src/adapters/dns/answer-cache.ts';
+import {
+  createAnswerCache,
+  CACHE_ENTRIES_MAX,
+  CACHE_TTL_MS_MAX,
+} from '../../../src/adapters/dns/answer-cache.ts';
 
 it('caches an answer no longer than its TTL', () => {
   const clock = { nowMs: 0 };
-  const cache = answerCache(() => clock.nowMs);
+  const cache = createAnswerCache(() => clock.nowMs);
   const [brief, none, long] = [answerWithTtl(0.5), answerWithTtl(0), answerWithTtl(86_400)];
   cache.store('brief', brief);
   cache.store('none', none);
@@ -18,14 +22,14 @@ it('caches an answer no longer than its TTL', () => {
 });
 
 it('drops a cached answer when a newer answer has a TTL of zero', () => {
-  const cache = answerCache(() => 0);
+  const cache = createAnswerCache(() => 0);
   cache.store('name', answerWithTtl(5));
   cache.store('name', answerWithTtl(0));
   assert.equal(cache.find('name'), undefined);
 });
 
 it('evicts the oldest entry when it is full', () => {
-  const cache = answerCache(() => 0);
+  const cache = createAnswerCache(() => 0);
   for (let count = 0; count <= CACHE_ENTRIES_MAX; count++) {
     cache.store(`name-${count}`, answerWithTtl(1));
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type BootStatus, createBootStatusApi } from '../../../src/adapters/etcd/boot-status.ts';
 import type { PeerHttp } from '../../../src/adapters/etcd/peer-http.ts';
-import type { HttpAnswer, HttpClient } from '../../../src/runtime/http-client.ts';
+import type { HttpClientResult, HttpClient } from '../../../src/runtime/http-client.ts';
 import { CLUSTER, id } from '../../support/a-member-view.ts';
 
 const LEARNER = `# HELP etcd_server_is_learner Whether or not this member is a learner. 1 if is, 0 otherwise.
@@ -17,10 +17,10 @@ etcd_server_id{server_id="8211f1d0f64f3269"} 1
 
 function read(
   t: { signal: AbortSignal },
-  response: HttpAnswer | string,
+  response: HttpClientResult | string,
   list: 'answers' | 'silent' = 'answers',
 ): Promise<BootStatus> {
-  const answer: HttpAnswer =
+  const answer: HttpClientResult =
     typeof response === 'string'
       ? { kind: 'answered', status: 200, header: () => '', body: response }
       : response;
@@ -40,7 +40,7 @@ describe('the boot status of an etcd whose client port is not open', () => {
   it('is silent or late if the metrics listener returns no metrics', async (t) => {
     assert.deepEqual(await read(t, { kind: 'refused' }), { kind: 'silent' });
     assert.deepEqual(await read(t, { kind: 'unknown', why: 'no answer in time' }), { kind: 'late' });
-    const elsewhere: HttpAnswer = { kind: 'answered', status: 404, header: () => '', body: '' };
+    const elsewhere: HttpClientResult = { kind: 'answered', status: 404, header: () => '', body: '' };
     assert.deepEqual(await read(t, elsewhere), { kind: 'silent' });
   });
 

@@ -5,14 +5,14 @@ import { describe, it, type TestContext } from 'node:test';
 import {
   createEtcd3Clients,
   type Etcd3Clients,
-  type Whereabouts,
+  type DialUrlResolver,
 } from '../../../src/adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MemberApi } from '../../../src/adapters/etcd/etcd3-member-api.ts';
 
 /** A name that no resolver can resolve (RFC 2606). */
 const CLIENT_URL = 'http://demo-1.demo-peer.invalid:2379';
 
-function someClients(t: TestContext, find: Whereabouts): Etcd3Clients {
+function someClients(t: TestContext, find: DialUrlResolver): Etcd3Clients {
   const clients = createEtcd3Clients(find);
   t.after(() => clients.close());
   return clients;

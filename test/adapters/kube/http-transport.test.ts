@@ -3,7 +3,7 @@ import { describe, it, type TestContext } from 'node:test';
 import type { ApiCredentials } from '../../../src/adapters/kube/api-credentials.ts';
 import type { ApiRequest, ApiTransport } from '../../../src/adapters/kube/api-transport.ts';
 import { createHttpTransport } from '../../../src/adapters/kube/http-transport.ts';
-import { whyUnanswered } from '../../../src/runtime/http-answer.ts';
+import { noResponseText } from '../../../src/runtime/http-answer.ts';
 import { refusingOrigin, serveTcp } from '../../support/http-origin.ts';
 import { aStatus, serveScriptedApi } from '../../support/scripted-api-server.ts';
 
@@ -201,7 +201,7 @@ describe('transport failures', () => {
 
   it('times out', async (t) => {
     const unresponsive = await serveTcp(t);
-    const timedOut = { kind: 'unknown', why: whyUnanswered(new DOMException('', 'TimeoutError')) };
+    const timedOut = { kind: 'unknown', why: noResponseText(new DOMException('', 'TimeoutError')) };
     assert.deepEqual(await open(t, unresponsive).exchange({ ...GET, timeoutMs: 20 }, t.signal), timedOut);
     assert.deepEqual(await open(t, unresponsive).stream({ ...GET, timeoutMs: 20 }, t.signal), timedOut);
     const trickling = await serveTcp(t, (socket) =>

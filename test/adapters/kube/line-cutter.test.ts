@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { createLineCutter } from '../../../src/adapters/kube/line-cutter.ts';
+import { createLineSplitter } from '../../../src/adapters/kube/line-cutter.ts';
 import fc from '../../support/fast-check.ts';
 
 describe('createLineCutter', () => {
@@ -14,7 +14,7 @@ describe('createLineCutter', () => {
           ...cuts.map((cut) => cut % (bytes.length + 1)).toSorted((a, b) => a - b),
           bytes.length,
         ];
-        const splitter = createLineCutter(10_000);
+        const splitter = createLineSplitter(10_000);
         const found = edges.slice(1).flatMap((to, index) => {
           const pushed = splitter.push(bytes.subarray(edges[index], to));
           return pushed === 'too-long' ? ['too long'] : pushed;
@@ -26,7 +26,7 @@ describe('createLineCutter', () => {
   });
 
   it('reports an incomplete line', () => {
-    const splitter = createLineCutter(100);
+    const splitter = createLineSplitter(100);
     assert.deepEqual(splitter.push(Buffer.from('a\nb')), ['a']);
     assert.equal(splitter.isInsideLine(), true);
     assert.deepEqual(splitter.push(Buffer.from('\n')), ['b']);
@@ -34,10 +34,10 @@ describe('createLineCutter', () => {
   });
 
   it('rejects a line above the limit, in one chunk or in several', () => {
-    assert.equal(createLineCutter(3).push(Buffer.from('1234\n')), 'too-long');
-    const splitter = createLineCutter(3);
+    assert.equal(createLineSplitter(3).push(Buffer.from('1234\n')), 'too-long');
+    const splitter = createLineSplitter(3);
     assert.deepEqual(splitter.push(Buffer.from('12')), []);
     assert.equal(splitter.push(Buffer.from('34')), 'too-long');
-    assert.deepEqual(createLineCutter(3).push(Buffer.from('123\n')), ['123']);
+    assert.deepEqual(createLineSplitter(3).push(Buffer.from('123\n')), ['123']);
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ApiCredentials, Credentials } from '../../../src/adapters/kube/api-credentials.ts';
-import { rememberCredentials } from '../../../src/adapters/kube/remember-credentials.ts';
+import { cacheCredentials } from '../../../src/adapters/kube/remember-credentials.ts';
 import { aManualClock, type ManualClock } from '../../support/a-clock.ts';
 
 type Reader = {
@@ -18,7 +18,7 @@ function aReader(): Reader {
   const calls: string[] = [];
   const next: Reader['next'] = { readCredentials: undefined };
   const count = (what: string): number => calls.filter((each) => each === what).length;
-  const read = rememberCredentials<number>({
+  const read = cacheCredentials<number>({
     nowMs: () => clock.nowMs(),
     load: () => {
       calls.push('load');

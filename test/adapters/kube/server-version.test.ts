@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ApiAnswer } from '../../../src/adapters/kube/api-transport.ts';
-import { NATIVE_SIDECARS_SINCE, untilServerMinor } from '../../../src/adapters/kube/server-version.ts';
+import type { ApiResponse } from '../../../src/adapters/kube/api-transport.ts';
+import { NATIVE_SIDECARS_SINCE, waitForServerMinor } from '../../../src/adapters/kube/server-version.ts';
 
-const DOWN: ApiAnswer = { kind: 'unknown', why: 'connect ECONNREFUSED' };
+const DOWN: ApiResponse = { kind: 'unknown', why: 'connect ECONNREFUSED' };
 const BUSY = answered(503, 'not yet');
 const UP = answered(200, JSON.stringify({ major: '1', minor: '34+' }));
 
-function answered(status: number, body: string): ApiAnswer {
+function answered(status: number, body: string): ApiResponse {
   return { kind: 'answered', status, body };
 }
 
-function aFixture(answers: readonly ApiAnswer[], onFailure: (why: string) => void = () => {}) {
+function aFixture(answers: readonly ApiResponse[], onFailure: (why: string) => void = () => {}) {
   const left = [...answers];
   const pauses: number[] = [];
   return {
     pauses,
     ask: (signal: AbortSignal) =>
-      untilServerMinor(
+      waitForServerMinor(
         { exchange: async () => left.shift() ?? DOWN },
         { random: () => 1, pause: async (ms) => void pauses.push(ms), onFailure },
         signal,

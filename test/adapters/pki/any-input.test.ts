@@ -9,7 +9,7 @@ import {
   isSignedBy,
   readCertificate,
 } from '../../../src/adapters/pki/read-certificate.ts';
-import { readTlsFolder } from '../../../src/adapters/pki/tls-folder.ts';
+import { readTlsDirectory } from '../../../src/adapters/pki/tls-folder.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import fc from '../../support/fast-check.ts';
 import { aMountedSecret, tlsFilesOf } from '../../support/mounted-secret.ts';
@@ -97,7 +97,7 @@ describe('the directory of a mounted Secret', () => {
         async (file, harm) => {
           const text = typeof harm === 'string' ? harm : damaged(intact[file] ?? '', harm);
           await secret.put({ ...intact, [file]: text });
-          const reading = await readTlsFolder(secret.folder, t.signal);
+          const reading = await readTlsDirectory(secret.folder, t.signal);
           if (reading.kind === 'unreadable') {
             assert.ok(!secretsOf(leaf.key).some((line) => reading.why.includes(line)));
             return;
@@ -118,7 +118,7 @@ describe('the directory of a mounted Secret', () => {
       const secret = await aMountedSecret(t);
       const { [file]: _missing, ...rest } = intact;
       await secret.put(rest);
-      const reading = await readTlsFolder(secret.folder, t.signal);
+      const reading = await readTlsDirectory(secret.folder, t.signal);
       assert.ok(reading.kind === 'unreadable' && reading.why.includes(file));
     }
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { leadsTo } from '../../../src/adapters/pki/read-certificate.ts';
+import { chainsTo } from '../../../src/adapters/pki/read-certificate.ts';
 import { isValidAt, validityText } from '../../../src/adapters/pki/validity.ts';
 import { issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { aForeignCa } from './a-foreign-ca.ts';
@@ -20,21 +20,24 @@ describe('a certificate', () => {
     const root = await aForeignCa('root', 'P-256', NOW_MS);
     const intermediate = await aForeignCa('between', 'P-256', NOW_MS, root);
     const { certificate } = await issueLeaf(intermediate, REQUEST, NOW_MS);
-    assert.ok(leadsTo(certificate + intermediate.certificate, root.certificate), 'intermediate in the chain');
     assert.ok(
-      leadsTo(certificate, intermediate.certificate + root.certificate),
+      chainsTo(certificate + intermediate.certificate, root.certificate),
+      'intermediate in the chain',
+    );
+    assert.ok(
+      chainsTo(certificate, intermediate.certificate + root.certificate),
       'intermediate in the bundle',
     );
-    assert.ok(leadsTo(certificate, intermediate.certificate), 'intermediate without its root');
-    assert.ok(!leadsTo(certificate, root.certificate), 'missing intermediate');
+    assert.ok(chainsTo(certificate, intermediate.certificate), 'intermediate without its root');
+    assert.ok(!chainsTo(certificate, root.certificate), 'missing intermediate');
     const stranger = await aForeignCa('root', 'P-256', NOW_MS);
     assert.ok(
-      !leadsTo(certificate + intermediate.certificate, stranger.certificate),
+      !chainsTo(certificate + intermediate.certificate, stranger.certificate),
       'another root with the same name',
     );
-    assert.ok(!leadsTo('', root.certificate) && !leadsTo(certificate, ''));
-    assert.ok(leadsTo(root.certificate, root.certificate), 'self-signed certificate');
-    assert.ok(!leadsTo(certificate, certificate));
+    assert.ok(!chainsTo('', root.certificate) && !chainsTo(certificate, ''));
+    assert.ok(chainsTo(root.certificate, root.certificate), 'self-signed certificate');
+    assert.ok(!chainsTo(certificate, certificate));
   });
 
   it('is valid at both bounds of its validity period', () => {

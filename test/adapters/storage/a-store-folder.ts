@@ -7,6 +7,6 @@ const parent = mkdtempSync(join(tmpdir(), 'quorate-stores-'));
 process.once('exit', () => rmSync(parent, { recursive: true, force: true }));
 
 /** Creates an empty temporary directory for a store or for other test files. */
-export function aStoreFolder(): string {
+export function aStoreDirectory(): string {
   return mkdtempSync(join(parent, 'store-'));
 }

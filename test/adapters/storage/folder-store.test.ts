@@ -4,23 +4,23 @@ import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { createFolderStore } from '../../../src/adapters/storage/folder-store.ts';
 import { inChunks } from '../../jobs/some-bytes.ts';
-import { aStoreFolder } from './a-store-folder.ts';
-import { itIsAStore } from './store-contract.ts';
+import { aStoreDirectory } from './a-store-folder.ts';
+import { itSatisfiesStoreContract } from './store-contract.ts';
 
 const NEVER = new AbortController().signal;
 
 describe('a directory store', () => {
-  itIsAStore(async () => createFolderStore(aStoreFolder()));
+  itSatisfiesStoreContract(async () => createFolderStore(aStoreDirectory()));
 
   it("stores an object at the store's location plus the object name", async () => {
-    const folder = aStoreFolder();
+    const folder = aStoreDirectory();
     const store = createFolderStore(folder);
     await store.write('a/b', inChunks(Buffer.from('c')), NEVER);
     assert.equal(readFileSync(`${store.place}a/b`, 'utf8'), 'c');
   });
 
   it('removes only old partial files that belong to quorate', async () => {
-    const folder = aStoreFolder();
+    const folder = aStoreDirectory();
     const part = `.${crypto.randomUUID()}.part`;
     const files = [
       `other/ours.db${part}`,
@@ -44,14 +44,14 @@ describe('a directory store', () => {
   });
 
   it('does not enter lost+found, which only root can read', async () => {
-    const folder = aStoreFolder();
+    const folder = aStoreDirectory();
     mkdirSync(join(folder, 'lost+found'));
     writeFileSync(join(folder, 'lost+found', '#12'), '');
     assert.deepEqual(await Array.fromAsync(createFolderStore(folder).list('', NEVER)), []);
   });
 
   it('rejects a name that could point outside the directory', async () => {
-    const store = createFolderStore(aStoreFolder());
+    const store = createFolderStore(aStoreDirectory());
     for (const name of ['../x', 'a/../../x', '/x', 'a//b', '.']) {
       await assert.rejects(store.write(name, inChunks(Buffer.of(1)), NEVER), { code: 'STORE_REFUSED' });
     }
@@ -61,5 +61,5 @@ describe('a directory store', () => {
 describe('a volume without hard links, such as Azure Files', () => {
   const unsupported = () =>
     Promise.reject(Object.assign(new Error('link'), { code: 'ENOTSUP', syscall: 'link' }));
-  itIsAStore(async () => createFolderStore(aStoreFolder(), unsupported));
+  itSatisfiesStoreContract(async () => createFolderStore(aStoreDirectory(), unsupported));
 });

@@ -4,13 +4,13 @@ import type { BackupStore } from '../../../src/adapters/storage/backup-store.ts'
 import { createFolderStore } from '../../../src/adapters/storage/folder-store.ts';
 import { rateLimitedStore } from '../../../src/adapters/storage/rate-limited-store.ts';
 import { inChunks } from '../../jobs/some-bytes.ts';
-import { aStoreFolder } from './a-store-folder.ts';
-import { itIsAStore } from './store-contract.ts';
+import { aStoreDirectory } from './a-store-folder.ts';
+import { itSatisfiesStoreContract } from './store-contract.ts';
 
-const aFolder = (): BackupStore => createFolderStore(aStoreFolder());
+const aFolder = (): BackupStore => createFolderStore(aStoreDirectory());
 
 describe('a store with a rate limit', () => {
-  itIsAStore(async () => rateLimitedStore(aFolder(), 1e12));
+  itSatisfiesStoreContract(async () => rateLimitedStore(aFolder(), 1e12));
 
   for (const direction of ['write', 'read'] as const) {
     it(`limits the transfer rate: ${direction}`, async (t: TestContext) => {

@@ -7,7 +7,7 @@ import { seededBytes } from '../../support/test-seed.ts';
 const NEVER = new AbortController().signal;
 
 /** Registers the tests that every store must pass. `open` returns an empty store with its own path. */
-export function itIsAStore(open: (t: TestContext) => Promise<BackupStore>): void {
+export function itSatisfiesStoreContract(open: (t: TestContext) => Promise<BackupStore>): void {
   const names = async (store: BackupStore, prefix = ''): Promise<readonly string[]> =>
     (await Array.fromAsync(store.list(prefix, NEVER))).map(({ name }) => name);
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { findPlainData } from '../../../src/adapters/volume/plain-data.ts';
+import { findUnmanagedData } from '../../../src/adapters/volume/plain-data.ts';
 import { encodeSegmentHead } from '../../support/wal-segment.ts';
 
 const HEAD = encodeSegmentHead({ clusterId: 0xc1n, memberId: 0xa1n });
@@ -32,7 +32,7 @@ describe('the data of an unmanaged etcd', () => {
         'lost+found': undefined,
         'notes.txt': 'mine',
       });
-      assert.deepEqual(await findPlainData(root, t.signal), { ...IDENTITY, place });
+      assert.deepEqual(await findUnmanagedData(root, t.signal), { ...IDENTITY, place });
     }
   });
 
@@ -43,7 +43,7 @@ describe('the data of an unmanaged etcd', () => {
       [`lost+found/${SEGMENT}`]: HEAD,
       [`backups/monday/${SEGMENT}`]: HEAD,
     });
-    assert.deepEqual(await findPlainData(root, t.signal), { kind: 'none' });
+    assert.deepEqual(await findUnmanagedData(root, t.signal), { kind: 'none' });
   });
 
   it('is absent if there is neither a WAL nor a database', async (t) => {
@@ -53,15 +53,15 @@ describe('the data of an unmanaged etcd', () => {
       'c/member/snap': undefined,
       'member.txt': '',
     });
-    assert.deepEqual(await findPlainData(root, t.signal), { kind: 'none' });
+    assert.deepEqual(await findUnmanagedData(root, t.signal), { kind: 'none' });
   });
 
   it('is reported with all its locations if there are several', async (t) => {
     const both = aVolume(t, { [SEGMENT]: HEAD, [`old.etcd/${SEGMENT}`]: HEAD });
-    assert.deepEqual(await findPlainData(both, t.signal), { kind: 'several', places: ['.', 'old.etcd'] });
+    assert.deepEqual(await findUnmanagedData(both, t.signal), { kind: 'several', places: ['.', 'old.etcd'] });
     const linked = aVolume(t, { [`old.etcd/${SEGMENT}`]: HEAD });
     symlinkSync('old.etcd', join(linked, 'current'));
-    assert.deepEqual(await findPlainData(linked, t.signal), {
+    assert.deepEqual(await findUnmanagedData(linked, t.signal), {
       kind: 'several',
       places: ['current', 'old.etcd'],
     });
@@ -69,14 +69,17 @@ describe('the data of an unmanaged etcd', () => {
 
   it('counts as being in several locations if etcd has also started in data/', async (t) => {
     const root = aVolume(t, { [`old.etcd/${SEGMENT}`]: HEAD, 'data/member/snap': undefined });
-    assert.deepEqual(await findPlainData(root, t.signal), { kind: 'several', places: ['data', 'old.etcd'] });
+    assert.deepEqual(await findUnmanagedData(root, t.signal), {
+      kind: 'several',
+      places: ['data', 'old.etcd'],
+    });
   });
 
   it('is unreadable, not absent, if its WAL is torn or stored elsewhere', async (t) => {
-    const torn = await findPlainData(aVolume(t, { [`old.etcd/${SEGMENT}`]: 'garbage' }), t.signal);
+    const torn = await findUnmanagedData(aVolume(t, { [`old.etcd/${SEGMENT}`]: 'garbage' }), t.signal);
     assert.ok(torn.kind === 'unreadable');
     assert.equal(torn.place, 'old.etcd');
-    const bare = await findPlainData(aVolume(t, { 'old.etcd/member/snap/db': 'db' }), t.signal);
+    const bare = await findUnmanagedData(aVolume(t, { 'old.etcd/member/snap/db': 'db' }), t.signal);
     assert.ok(bare.kind === 'unreadable');
     assert.equal(bare.place, 'old.etcd');
     assert.match(bare.why, /database.*no WAL/);
@@ -84,10 +87,10 @@ describe('the data of an unmanaged etcd', () => {
 
   it('causes an error if a directory cannot be read', async (t) => {
     const root = aVolume(t, { 'old.etcd/member/wal': 'a file' });
-    await assert.rejects(findPlainData(root, t.signal), /ENOTDIR/);
+    await assert.rejects(findUnmanagedData(root, t.signal), /ENOTDIR/);
     symlinkSync('loop', join(root, 'loop'));
     rmSync(join(root, 'old.etcd'), { recursive: true });
-    await assert.rejects(findPlainData(root, t.signal), /ELOOP/);
-    await assert.rejects(findPlainData(join(root, 'vanished'), t.signal), /ENOENT/);
+    await assert.rejects(findUnmanagedData(root, t.signal), /ELOOP/);
+    await assert.rejects(findUnmanagedData(join(root, 'vanished'), t.signal), /ENOENT/);
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Performed } from '../../../src/agent/act/action-result.ts';
+import type { ActionResult } from '../../../src/agent/act/action-result.ts';
 import { createMembershipCalls } from '../../../src/agent/act/membership-calls.ts';
 import { type PerformDeps, perform } from '../../../src/agent/act/perform.ts';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
@@ -75,7 +75,7 @@ function anAgent() {
     t: { signal: AbortSignal },
     decision: Decision,
     view: MemberView = aMemberView(),
-  ): Promise<Performed> => perform(deps, view, decision, t.signal);
+  ): Promise<ActionResult> => perform(deps, view, decision, t.signal);
   return { deps, clock, gate, etcd, cluster, volume, log, act, compared, stopped, fetched };
 }
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../src/agent/decide/decide.ts';
-import { remember } from '../../../src/agent/decide/remember.ts';
-import { type Wants, planObservation } from '../../../src/agent/decide/wants.ts';
+import { updateHistory } from '../../../src/agent/decide/remember.ts';
+import { type ObservationPlan, planObservation } from '../../../src/agent/decide/wants.ts';
 import { type Decision, type DecisionKind, STAGES } from '../../../src/model/decision.ts';
 import type { MemberView } from '../../../src/model/member-view.ts';
 import { ordinalOfPeerUrl, peerUrlOf } from '../../../src/model/naming.ts';
@@ -43,7 +43,7 @@ describe('whatever an agent sees, it', () => {
       assert.ok(REASONS.includes(decision.reason));
       assert.ok(STAGES.includes(decision.stage));
       assert.match(decision.message, /\.$/);
-      assert.equal(remember(each, decision).stage, decision.stage);
+      assert.equal(updateHistory(each, decision).stage, decision.stage);
     });
   });
 
@@ -166,7 +166,7 @@ describe('whatever an agent sees, it', () => {
 
   it('joins only if all required facts were queried', () => {
     always((each, decision) => {
-      const wants: Wants = planObservation(each, false);
+      const wants: ObservationPlan = planObservation(each, false);
       if (decision.kind === 'join-as-learner' || decision.kind === 'start-joined') {
         assert.ok(wants.api && wants.contacts && wants.siblings && wants.ownName);
       }

@@ -22,7 +22,7 @@ export function describeCases(subject: string, cases: readonly DecisionCase[]): 
     for (const { behaviour, view, expected } of cases) {
       it(`${behaviour}: ${expected}`, () => {
         const decision = decide(view);
-        assert.equal(wordsOf(decision), expected);
+        assert.equal(kindAndReasonOf(decision), expected);
         assert.match(decision.message, /\.$/, 'the message is a full sentence');
       });
     }
@@ -30,6 +30,6 @@ export function describeCases(subject: string, cases: readonly DecisionCase[]): 
 }
 
 /** Returns a decision in the form of `ExpectedDecision`. */
-export function wordsOf(decision: Decision): ExpectedDecision {
+export function kindAndReasonOf(decision: Decision): ExpectedDecision {
   return `${decision.kind} ${decision.reason}`;
 }

@@ -11,7 +11,7 @@ import { leaveCases } from './leave/leave-table.ts';
 import { PEER_URL_CASES } from './membership/peer-url-cases.ts';
 import { PROMOTION_CASES } from './membership/promotion-cases.ts';
 import { RESTORE_CASES } from './restore/restore-cases.ts';
-import { RETURN_CASES } from './restore/return-cases.ts';
+import { RESTORE_ROLLBACK_CASES } from './restore/return-cases.ts';
 import { ROLLBACK_PEERS_CASES } from './restore/rollback-peers-cases.ts';
 import { CORRUPT_ALARM_CASES } from './running/corrupt-alarm-cases.ts';
 import { HASH_COMPARISON_CASES } from './running/hash-comparison-cases.ts';
@@ -19,7 +19,7 @@ import { HOUSEKEEPING_CASES } from './running/housekeeping-cases.ts';
 import { LATE_HEARTBEATS_CASES } from './running/late-heartbeats-cases.ts';
 import { RUNNING_CASES } from './running/running-cases.ts';
 import { SLOW_DISK_CASES } from './running/slow-disk-cases.ts';
-import { ROOM_CASES } from './space/room-cases.ts';
+import { FREE_SPACE_CASES } from './space/room-cases.ts';
 import { SPACE_CASES } from './space/space-cases.ts';
 import { FAILED_STARTS_CASES } from './startup/failed-starts-cases.ts';
 import { FIRST_START_CASES } from './startup/first-start-cases.ts';
@@ -46,10 +46,10 @@ const CASES: readonly DecisionCase[] = [
   ...LATE_HEARTBEATS_CASES,
   ...SLOW_DISK_CASES,
   ...SPACE_CASES,
-  ...ROOM_CASES,
+  ...FREE_SPACE_CASES,
   ...PEER_URL_CASES,
   ...OLD_LOG_CASES,
-  ...RETURN_CASES,
+  ...RESTORE_ROLLBACK_CASES,
   ...ROLLBACK_PEERS_CASES,
   ...RESTORE_CASES,
 ];

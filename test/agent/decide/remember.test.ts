@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { emptyHistory, remember } from '../../../src/agent/decide/remember.ts';
+import { emptyHistory, updateHistory } from '../../../src/agent/decide/remember.ts';
 import type { Decision } from '../../../src/model/decision.ts';
 import { waitedMs } from '../../../src/model/member-view.ts';
 import {
@@ -26,13 +26,16 @@ describe('the history', () => {
   it('records when the stage was entered', () => {
     const view = aMemberView({ history: aHistory('joining', 700) });
     assert.equal(waitedMs(view, 'joining'), 700);
-    assert.equal(remember(view, JOINING).stageSinceMs, NOW_MS - 700);
+    assert.equal(updateHistory(view, JOINING).stageSinceMs, NOW_MS - 700);
   });
 
   it('keeps the leadership and alarm times while etcd is unresponsive, but not if it is absent', () => {
     const history = aHistory('serving', 0, { leadingSinceMs: 1, corruptSinceMs: 2 });
     const after = (kind: 'unresponsive' | 'absent') => {
-      const { leadingSinceMs, corruptSinceMs } = remember(aMemberView({ history, etcd: { kind } }), JOINING);
+      const { leadingSinceMs, corruptSinceMs } = updateHistory(
+        aMemberView({ history, etcd: { kind } }),
+        JOINING,
+      );
       return [leadingSinceMs, corruptSinceMs];
     };
     assert.deepEqual(after('unresponsive'), [1, 2]);
@@ -42,38 +45,38 @@ describe('the history', () => {
   it('clears the alarm time when the alarm is disarmed', () => {
     const history = aHistory('serving', 0, { corruptSinceMs: 2 });
     const view = aMemberView({ history, etcd: running({ errors: ['alarm:CORRUPT'] }) });
-    assert.equal(remember(view, JOINING).corruptSinceMs, 2);
-    assert.equal(remember(view, { ...JOINING, kind: 'disarm-corrupt-alarm' }).corruptSinceMs, null);
+    assert.equal(updateHistory(view, JOINING).corruptSinceMs, 2);
+    assert.equal(updateHistory(view, { ...JOINING, kind: 'disarm-corrupt-alarm' }).corruptSinceMs, null);
   });
 
   it('restarts the stage time when the stage changes', () => {
     const view = aMemberView({ history: aHistory('gated', 700) });
     assert.equal(waitedMs(view, 'joining'), 0);
-    assert.equal(remember(view, JOINING).stageSinceMs, NOW_MS);
+    assert.equal(updateHistory(view, JOINING).stageSinceMs, NOW_MS);
   });
 
   it('records since when registration has been requested, until another decision is made', () => {
     const join: Decision = { ...JOINING, kind: 'join-as-learner', peerUrl: '', voterUrl: '' };
-    const first = remember(aMemberView(), join);
+    const first = updateHistory(aMemberView(), join);
     assert.equal(first.registeringSinceMs, NOW_MS);
     const later = aMemberView({ nowMs: NOW_MS + 700, history: first });
-    assert.equal(remember(later, join).registeringSinceMs, NOW_MS);
-    assert.equal(remember(later, JOINING).registeringSinceMs, null);
+    assert.equal(updateHistory(later, join).registeringSinceMs, NOW_MS);
+    assert.equal(updateHistory(later, JOINING).registeringSinceMs, null);
   });
 
   it('records since when the local etcd has been the leader', () => {
     const leading = aMemberView({ etcd: running({ leaderId: memberId(1) }) });
-    const first = remember(leading, JOINING);
+    const first = updateHistory(leading, JOINING);
     assert.equal(first.leadingSinceMs, NOW_MS);
     const later = { nowMs: NOW_MS + 700, history: first };
-    assert.equal(remember({ ...leading, ...later }, JOINING).leadingSinceMs, NOW_MS);
-    assert.equal(remember(aMemberView({ etcd: running(), ...later }), JOINING).leadingSinceMs, null);
+    assert.equal(updateHistory({ ...leading, ...later }, JOINING).leadingSinceMs, NOW_MS);
+    assert.equal(updateHistory(aMemberView({ etcd: running(), ...later }), JOINING).leadingSinceMs, null);
   });
 
   it('records when each unstarted member was first seen', () => {
     const idleSinceMs = new Map([[memberId(1), 17]]);
     const voters = aQuorum([aMember(0), anUnstartedLearner(1), anUnstartedLearner(2)]);
-    const history = remember(
+    const history = updateHistory(
       aMemberView({ voters, history: aHistory('gated', 0, { idleSinceMs }) }),
       JOINING,
     );
@@ -90,9 +93,9 @@ describe('the history', () => {
     const down = { contact: { kind: 'refuses' } } as const;
     const voters = aQuorum([aMember(1), aMember(0, down), aMember(2, { isLearner: true, ...down })]);
     const leading = aMemberView({ voters, etcd: running({ leaderId: memberId(1) }) });
-    assert.deepEqual([...remember(leading, JOINING).idleSinceMs], [[memberId(2), NOW_MS]]);
+    assert.deepEqual([...updateHistory(leading, JOINING).idleSinceMs], [[memberId(2), NOW_MS]]);
     const following = aMemberView({ voters, etcd: running({ leaderId: memberId(0) }) });
-    assert.equal(remember(following, JOINING).idleSinceMs.size, 0);
+    assert.equal(updateHistory(following, JOINING).idleSinceMs.size, 0);
   });
 
   it('forgets a member that has started or is no longer listed', () => {
@@ -101,7 +104,7 @@ describe('the history', () => {
       [memberId(9), 17],
     ]);
     const voters = aQuorum([aMember(0), aMember(1)]);
-    const history = remember(
+    const history = updateHistory(
       aMemberView({ voters, history: aHistory('gated', 0, { idleSinceMs }) }),
       JOINING,
     );
@@ -114,12 +117,12 @@ describe('the history', () => {
       voters: { kind: 'silent', why: 'no response' },
       history: aHistory('gated', 0, { idleSinceMs }),
     });
-    assert.equal(remember(view, JOINING).idleSinceMs, idleSinceMs);
+    assert.equal(updateHistory(view, JOINING).idleSinceMs, idleSinceMs);
   });
 
   it('keeps the result of the last hash comparison', () => {
     const hashCheck = { membershipKey: 'a0', verdict: 'equal', checkedAtMs: 5 } as const;
     const view = aMemberView({ history: aHistory('gated', 0, { hashCheck }) });
-    assert.equal(remember(view, JOINING).hashCheck, hashCheck);
+    assert.equal(updateHistory(view, JOINING).hashCheck, hashCheck);
   });
 });

@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
-import { StatusBoard } from '../../../src/agent/http/status-board.ts';
+import { StatusPublisher } from '../../../src/agent/http/status-board.ts';
 import { createStatusServer } from '../../../src/agent/http/status-server.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 import { aSelf } from '../../support/a-member-view.ts';
@@ -24,7 +24,7 @@ type Ask = (path: string) => Promise<{ readonly status: number; readonly body: s
 /** Starts a server. The ordinals that the agent dials are appended to `dialed`. */
 async function served(t: TestContext, dialed: number[]): Promise<Ask> {
   const server = createStatusServer({
-    board: new StatusBoard(aSelf(), aManualClock()),
+    board: new StatusPublisher(aSelf(), aManualClock()),
     registry: createAgentMetrics().registry,
     logger: captureLog().logger,
     isReady: async () => ({ ready: true, why: 'voter' }),

@@ -4,9 +4,9 @@ import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
 import { readCertificate } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
-import { Pages } from '../../../src/agent/http/pages.ts';
-import { StatusBoard } from '../../../src/agent/http/status-board.ts';
-import { createHttpClient, type HttpAnswer } from '../../../src/runtime/http-client.ts';
+import { AgentListeners } from '../../../src/agent/http/pages.ts';
+import { StatusPublisher } from '../../../src/agent/http/status-board.ts';
+import { createHttpClient, type HttpClientResult } from '../../../src/runtime/http-client.ts';
 import type { TlsMaterial } from '../../../src/runtime/tls-material.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 import { aSelf } from '../../support/a-member-view.ts';
@@ -37,8 +37,8 @@ async function material(commonName: string, by = ca, trusted = ca): Promise<TlsM
 async function served(t: TestContext, channel: 'plain' | 'either' | 'tls') {
   const addresses = await claimLoopbackAddresses();
   let presented = await material('root');
-  const listeners = new Pages({
-    board: new StatusBoard(aSelf(), aManualClock()),
+  const listeners = new AgentListeners({
+    board: new StatusPublisher(aSelf(), aManualClock()),
     registry: createAgentMetrics().registry,
     logger: captureLog().logger,
     isReady: async () => ({ ready: true, why: 'voter' }),
@@ -59,7 +59,11 @@ async function served(t: TestContext, channel: 'plain' | 'either' | 'tls') {
     listeners.close();
     await addresses[Symbol.asyncDispose]();
   });
-  const ask = async (scheme: 'http' | 'https', path: string, identity?: TlsMaterial): Promise<HttpAnswer> => {
+  const ask = async (
+    scheme: 'http' | 'https',
+    path: string,
+    identity?: TlsMaterial,
+  ): Promise<HttpClientResult> => {
     const http = createHttpClient({ identity: () => identity });
     const port = scheme === 'http' ? 2382 : 2383;
     const url = `${scheme}://${addresses.of(0)}:${port}${path}`;
@@ -79,7 +83,7 @@ async function served(t: TestContext, channel: 'plain' | 'either' | 'tls') {
   return { ask, askForMetrics, show };
 }
 
-function statusOf(answer: HttpAnswer): number | string {
+function statusOf(answer: HttpClientResult): number | string {
   return answer.kind === 'answered' ? answer.status : answer.kind;
 }
 

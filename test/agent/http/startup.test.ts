@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { mayTakeClients } from '../../../src/agent/http/startup.ts';
+import { canAcceptClients } from '../../../src/agent/http/startup.ts';
 
 it('accepts no clients while defragmentation is pending or etcd does not respond', () => {
-  assert.equal(mayTakeClients({ kind: 'answered', value: undefined }, false), true);
-  assert.equal(mayTakeClients({ kind: 'answered', value: undefined }, true), false);
+  assert.equal(canAcceptClients({ kind: 'answered', value: undefined }, false), true);
+  assert.equal(canAcceptClients({ kind: 'answered', value: undefined }, true), false);
   for (const why of ['14 UNAVAILABLE: No connection established', '4 DEADLINE_EXCEEDED']) {
-    assert.equal(mayTakeClients({ kind: 'unknown', why }, false), false, why);
+    assert.equal(canAcceptClients({ kind: 'unknown', why }, false), false, why);
   }
 });

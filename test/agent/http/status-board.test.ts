@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { StatusBoard } from '../../../src/agent/http/status-board.ts';
+import { StatusPublisher } from '../../../src/agent/http/status-board.ts';
 import { type AgentStatus, parseAgentStatus } from '../../../src/model/agent-status.ts';
 import type { Decision } from '../../../src/model/decision.ts';
 import { unknown } from '../../../src/model/known.ts';
@@ -24,9 +24,9 @@ import {
 const LONG_WAIT_MS = 1_000_000;
 const SERVING: Decision = { kind: 'settled', stage: 'serving', reason: 'Serving', message: 'Serving.' };
 
-function aBoard(): { board: StatusBoard; clock: ReturnType<typeof aManualClock> } {
+function aBoard(): { board: StatusPublisher; clock: ReturnType<typeof aManualClock> } {
   const clock = aManualClock(Date.UTC(2026, 0, 2, 3, 4, 5));
-  return { board: new StatusBoard(aSelf(), clock), clock };
+  return { board: new StatusPublisher(aSelf(), clock), clock };
 }
 
 function servingView(fields: Partial<MemberView> = {}): MemberView {

@@ -5,17 +5,17 @@ import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
-import { StatusBoard } from '../../../src/agent/http/status-board.ts';
+import { StatusPublisher } from '../../../src/agent/http/status-board.ts';
 import { createStatusServer, type StatusServerDeps } from '../../../src/agent/http/status-server.ts';
 import { parseAgentStatus } from '../../../src/model/agent-status.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 import { aMemberView, aSelf, dataVolume, running } from '../../support/a-member-view.ts';
 import { captureLog } from '../../support/captured-log.ts';
 
-type Served = { readonly port: number; readonly server: Server; readonly board: StatusBoard };
+type Served = { readonly port: number; readonly server: Server; readonly board: StatusPublisher };
 
 async function serve(t: TestContext, deps: Partial<StatusServerDeps> = {}): Promise<Served> {
-  const board = new StatusBoard(aSelf(), aManualClock());
+  const board = new StatusPublisher(aSelf(), aManualClock());
   const server = createStatusServer({
     board,
     registry: createAgentMetrics().registry,
@@ -51,7 +51,7 @@ async function ask(served: Served, path: string, method = 'GET'): Promise<Reply>
   };
 }
 
-function publishServing(board: StatusBoard): void {
+function publishServing(board: StatusPublisher): void {
   const view = aMemberView({ volume: dataVolume(), etcd: running() });
   board.publish(view, { kind: 'settled', stage: 'serving', reason: 'Serving', message: 'Serving.' }, 0);
 }

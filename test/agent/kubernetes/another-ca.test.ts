@@ -6,7 +6,7 @@ import { it } from 'node:test';
 import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
-import { openPorts } from '../../../src/agent/open-ports.ts';
+import { createAgentAdapters } from '../../../src/agent/open-ports.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { listenAt } from '../../../src/runtime/listen-address.ts';
 import { anAgentConfig } from '../../support/an-agent-config.ts';
@@ -42,7 +42,13 @@ it('an agent trusts the API server after a CA rotation, once its CA file is upda
   writeFileSync(apiCaFile, first.certificate);
   const apiUrl = `https://127.0.0.1:${typeof bound === 'object' ? bound?.port : ''}`;
   const config = anAgentConfig({ apiUrl, apiCaFile, dnsServers: [] });
-  const ports = await openPorts(config, systemClock, createAgentMetrics(), noCertificates(), t.signal);
+  const ports = await createAgentAdapters(
+    config,
+    systemClock,
+    createAgentMetrics(),
+    noCertificates(),
+    t.signal,
+  );
   t.after(() => ports.close());
   const isKnown = async (): Promise<boolean> => (await ports.api.readPod('demo-2', t.signal)).known;
   assert.ok(await isKnown());

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { apiCalls } from '../../../src/agent/kubernetes/api-calls.ts';
-import type { HttpAnswer, HttpClient } from '../../../src/runtime/http-client.ts';
+import { createApiCaller } from '../../../src/agent/kubernetes/api-calls.ts';
+import type { HttpClientResult, HttpClient } from '../../../src/runtime/http-client.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 
 /** Creates a fake API server that returns these responses in order, and counts the requests. */
-function answering(answers: readonly HttpAnswer[]): {
+function answering(answers: readonly HttpClientResult[]): {
   readonly http: HttpClient;
   readonly asked: () => number;
 } {
@@ -14,7 +14,7 @@ function answering(answers: readonly HttpAnswer[]): {
   return { http: { send, close: async () => undefined }, asked: () => asked };
 }
 
-function answered(status: number, retryAfter = ''): HttpAnswer {
+function answered(status: number, retryAfter = ''): HttpClientResult {
   return { kind: 'answered', status, header: (name) => (name === 'retry-after' ? retryAfter : ''), body: '' };
 }
 
@@ -25,7 +25,7 @@ for (const [header, waitMs] of [
   it(`after a 429 with Retry-After ${header}, the next request is sent after ${waitMs} ms`, async (t) => {
     const { http, asked } = answering([answered(429, header), answered(200)]);
     const clock = aManualClock(0);
-    const call = apiCalls({ http, clock, readAccess: async () => ({}) });
+    const call = createApiCaller({ http, clock, readAccess: async () => ({}) });
     await call('GET', 'http://api', t.signal);
     clock.advance(waitMs - 1);
     const early = await call('GET', 'http://api', t.signal);
@@ -39,7 +39,7 @@ for (const [header, waitMs] of [
 
 it('after any other rejection, the next request is sent immediately', async (t) => {
   const { http, asked } = answering([answered(403, '60'), answered(429), answered(200)]);
-  const call = apiCalls({ http, clock: aManualClock(0), readAccess: async () => ({}) });
+  const call = createApiCaller({ http, clock: aManualClock(0), readAccess: async () => ({}) });
   for (let count = 1; count <= 3; count++) {
     await call('GET', 'http://api', t.signal);
     assert.equal(asked(), count);

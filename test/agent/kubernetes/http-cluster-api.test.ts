@@ -6,7 +6,11 @@ import type { ApiAccess } from '../../../src/agent/kubernetes/api-calls.ts';
 import type { ClusterApi } from '../../../src/agent/kubernetes/cluster-api.ts';
 import { createHttpClusterApi } from '../../../src/agent/kubernetes/http-cluster-api.ts';
 import { formatFormationRecord, parseFormationRecord } from '../../../src/model/formation-record.ts';
-import { createHttpClient, type HttpAnswer, type HttpClient } from '../../../src/runtime/http-client.ts';
+import {
+  createHttpClient,
+  type HttpClientResult,
+  type HttpClient,
+} from '../../../src/runtime/http-client.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 import { formed, forming, RESTORE, unformed } from '../../support/a-member-view.ts';
 import fc from '../../support/fast-check.ts';
@@ -29,11 +33,11 @@ function apiOver(
 }
 
 /** Returns an HTTP client that always receives this response. */
-function always(answer: HttpAnswer): HttpClient {
+function always(answer: HttpClientResult): HttpClient {
   return { send: async () => answer, close: async () => undefined };
 }
 
-function answered(status: number, body: unknown): HttpAnswer {
+function answered(status: number, body: unknown): HttpClientResult {
   const written = typeof body === 'string' ? body : JSON.stringify(body);
   return { kind: 'answered', status, header: () => '', body: written };
 }
@@ -212,7 +216,7 @@ describe('the agent’s calls to the API', () => {
   });
 
   it('report why a result is unknown', async (t) => {
-    const cases: readonly (readonly [HttpAnswer, RegExp])[] = [
+    const cases: readonly (readonly [HttpClientResult, RegExp])[] = [
       [{ kind: 'refused' }, /refusing connections/],
       [{ kind: 'unresolved', why: 'api has no address' }, /\(api has no address\)/],
       [{ kind: 'unknown', why: 'no answer in time' }, /\(no answer in time\)/],
@@ -244,7 +248,7 @@ describe('the agent’s calls to the API', () => {
     const answer = fc.oneof(
       fc.tuple(fc.integer({ min: 100, max: 599 }), fc.json()).map(([status, body]) => answered(status, body)),
       fc.string().map((body) => answered(200, body)),
-      fc.constant<HttpAnswer>({ kind: 'unknown', why: 'reset' }),
+      fc.constant<HttpClientResult>({ kind: 'unknown', why: 'reset' }),
     );
     await fc.assert(
       fc.asyncProperty(answer, async (each) => {

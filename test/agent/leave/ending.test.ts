@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { LeaveVerdict } from '../../../src/agent/decide/leave/leave-verdict.ts';
-import { waitForEnd } from '../../../src/agent/leave/ending.ts';
+import { waitForEtcdExit } from '../../../src/agent/leave/ending.ts';
 import type { LocalEtcd } from '../../../src/model/local-etcd.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 import { memberId } from '../../support/a-member-view.ts';
@@ -32,7 +32,7 @@ function createWaiter(t: TestContext, states: readonly LocalEtcd[], runtimeLagMs
   return {
     looked: () => observations,
     wait: (verdict: LeaveVerdict, signal = t.signal) =>
-      waitForEnd({ clock, etcd: { observe }, config: { runtimeLagMs } }, verdict, signal),
+      waitForEtcdExit({ clock, etcd: { observe }, config: { runtimeLagMs } }, verdict, signal),
   };
 }
 

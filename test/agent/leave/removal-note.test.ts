@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { removalNote } from '../../../src/agent/leave/removal-note.ts';
+import { createRemovalRecorder } from '../../../src/agent/leave/removal-note.ts';
 import { aMarker, memberId } from '../../support/a-member-view.ts';
 import { aFakeVolume } from '../../support/fake-volume-store.ts';
 
 function createRecorder(signal: AbortSignal) {
   const volume = aFakeVolume();
   let written = 0;
-  const record = removalNote(
+  const record = createRemovalRecorder(
     volume.store,
     () => {
       written += 1;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { LogEndWatch } from '../../../src/agent/observe/log-end-watch.ts';
+import { WalEndMonitor } from '../../../src/agent/observe/log-end-watch.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 import { aMemberView, CLUSTER, memberId, running } from '../../support/a-member-view.ts';
 import { aFakeVolume } from '../../support/fake-volume-store.ts';
@@ -13,7 +13,7 @@ describe('the end of the WAL', () => {
     const volume = aFakeVolume();
     volume.putData(CLUSTER, memberId(1));
     volume.putLog(LOG);
-    const monitor = new LogEndWatch({ volume: volume.store, clock });
+    const monitor = new WalEndMonitor({ volume: volume.store, clock });
     const led = running();
     assert.ok(led.kind === 'running');
     assert.deepEqual(await monitor.observe(aMemberView({ etcd: led }), t.signal), {});

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { LogWatch } from '../../../src/agent/observe/log-watch.ts';
+import { WalMonitor } from '../../../src/agent/observe/log-watch.ts';
 import type { LogTail } from '../../../src/model/log-tail.ts';
 import type { MemberView } from '../../../src/model/member-view.ts';
 import { peerUrlOf } from '../../../src/model/naming.ts';
@@ -20,7 +20,7 @@ function createMonitor() {
   volume.putData(CLUSTER, memberId(1));
   volume.putLog(OLD);
   const cluster: { minor: number | undefined; asked: string[] } = { minor: 6, asked: [] };
-  const monitor = new LogWatch({
+  const monitor = new WalMonitor({
     clock,
     volume: volume.store,
     peers: {

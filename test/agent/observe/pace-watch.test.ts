@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { EtcdPace } from '../../../src/adapters/etcd/etcd-pace.ts';
-import { PaceWatch } from '../../../src/agent/observe/pace-watch.ts';
+import type { EtcdPerformanceCounters } from '../../../src/adapters/etcd/etcd-pace.ts';
+import { EtcdPerformanceMonitor } from '../../../src/agent/observe/pace-watch.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 import { aMemberView, running } from '../../support/a-member-view.ts';
 
@@ -13,13 +13,13 @@ type Counters = { readonly count: number; readonly seconds: number; readonly lat
 /** Creates a monitor and a fake etcd. Each observation sets etcd's counters, and then advances the clock by 10 s. */
 function anEtcd() {
   const clock = aManualClock();
-  let counters: EtcdPace | undefined;
+  let counters: EtcdPerformanceCounters | undefined;
   let reads = 0;
-  const read = async (): Promise<EtcdPace | undefined> => {
+  const read = async (): Promise<EtcdPerformanceCounters | undefined> => {
     reads += 1;
     return counters;
   };
-  const monitor = new PaceWatch({ clock, etcdPace: { read } });
+  const monitor = new EtcdPerformanceMonitor({ clock, etcdPace: { read } });
   const observe = async (next: Counters | undefined, view = RUNNING, thenMs = 10_000) => {
     counters =
       next === undefined

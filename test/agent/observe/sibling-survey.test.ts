@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createAgentHttp } from '../../../src/agent/observe/agent-http.ts';
 import {
-  type SiblingQuestion,
+  type SiblingQuery,
   type SiblingSurveyDeps,
   surveySiblings,
 } from '../../../src/agent/observe/sibling-survey.ts';
@@ -12,7 +12,7 @@ import { CLUSTER, NAMES } from '../../support/a-member-view.ts';
 import { anAgentStatus } from '../../support/an-agent-status.ts';
 import { aFakeClusterApi, type FakeClusterApi } from '../../support/fake-cluster-api.ts';
 
-const EVERYTHING: Omit<SiblingQuestion, 'ordinals'> = { pods: true, agents: true, reach: true };
+const EVERYTHING: Omit<SiblingQuery, 'ordinals'> = { pods: true, agents: true, reach: true };
 
 type Responses = Readonly<Record<string, unknown>>;
 

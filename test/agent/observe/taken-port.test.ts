@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { describe, it } from 'node:test';
-import { takenPort } from '../../../src/agent/observe/taken-port.ts';
+import { findPortInUse } from '../../../src/agent/observe/taken-port.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
 
 describe('the check for a port in use', () => {
@@ -12,13 +12,13 @@ describe('the check for a port in use', () => {
     const host = addresses.of(0);
     const occupant = createServer().listen({ host, port: 2380 });
     await once(occupant, 'listening');
-    assert.equal(await takenPort(host, [2379, 2380, 2381]), `${host}:2380`);
+    assert.equal(await findPortInUse(host, [2379, 2380, 2381]), `${host}:2380`);
     occupant.close();
     await once(occupant, 'close');
-    assert.equal(await takenPort(host, [2379, 2380, 2381]), undefined);
+    assert.equal(await findPortInUse(host, [2379, 2380, 2381]), undefined);
   });
 
   it('ignores errors other than EADDRINUSE', async () => {
-    assert.equal(await takenPort('203.0.113.1', [2380]), undefined);
+    assert.equal(await findPortInUse('203.0.113.1', [2380]), undefined);
   });
 });

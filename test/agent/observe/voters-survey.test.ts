@@ -4,7 +4,7 @@ import type { Resolver } from '../../../src/adapters/dns/resolver.ts';
 import type { MemberApi } from '../../../src/adapters/etcd/member-api.ts';
 import { createAddressBook } from '../../../src/agent/observe/address-book.ts';
 import {
-  type SurveyQuestion,
+  type VotersQuery,
   surveyVoters,
   type VotersSurveyDeps,
 } from '../../../src/agent/observe/voters-survey.ts';
@@ -21,7 +21,7 @@ const PUBLISHED: Readonly<Record<string, readonly string[]>> = {
   [dnsNameOf(NAMES, 2)]: ['127.80.0.12'],
 };
 
-const ALL: SurveyQuestion = { ordinals: [0, 1, 2], clusterId: CLUSTER, contacts: false };
+const ALL: VotersQuery = { ordinals: [0, 1, 2], clusterId: CLUSTER, contacts: false };
 
 function threeVoters(): FakeEtcd {
   return aFakeEtcd(3, {
@@ -184,7 +184,7 @@ describe('a survey of the voters', () => {
 });
 
 describe('the contact with each listed member', () => {
-  const withContacts: SurveyQuestion = { ...ALL, contacts: true };
+  const withContacts: VotersQuery = { ...ALL, contacts: true };
 
   it('reflects the state of its peer port', async (t) => {
     const etcd = threeVoters();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ETCD_OPTION_RULES } from '../../../src/api/validation/etcd-option-rules.ts';
-import { brokenRule } from '../../../src/api/validation/rule.ts';
+import { findViolatedRule } from '../../../src/api/validation/rule.ts';
 import { EXTRA_ARGS, extraEntryOf } from '../../../src/model/etcd-extra-args.ts';
 
 const VALUES = [
@@ -36,7 +36,11 @@ describe('the extraArgs rules', () => {
             spec: { version, etcd: { extraArgs: { [name]: value } } },
           };
           const isRejected = 'refused' in extraEntryOf(name, value, minor);
-          assert.equal(brokenRule(ETCD_OPTION_RULES, object) !== undefined, isRejected, `${name}=${value}`);
+          assert.equal(
+            findViolatedRule(ETCD_OPTION_RULES, object) !== undefined,
+            isRejected,
+            `${name}=${value}`,
+          );
         }
       }
     });

@@ -4,7 +4,11 @@ import { ETCD_BACKUP_SCHEMA } from '../../../src/api/generated/etcd-backup-schem
 import { ETCD_CLUSTER_SCHEMA } from '../../../src/api/generated/etcd-cluster-schema.ts';
 import { ETCD_RESTORE_SCHEMA } from '../../../src/api/generated/etcd-restore-schema.ts';
 import type { KindName } from '../../../src/api/validation/kind-rules.ts';
-import { fittingFields, type ObjectSchema, schemaFault } from '../../../src/api/validation/object-schema.ts';
+import {
+  pickValidFields,
+  type ObjectSchema,
+  findSchemaFault,
+} from '../../../src/api/validation/object-schema.ts';
 import fc from '../../support/fast-check.ts';
 import { anyOf, installedSchema } from '../../support/schema-arbitrary.ts';
 import { withAnyPart } from '../../support/wrong-types.ts';
@@ -25,14 +29,14 @@ const KINDS = ['EtcdCluster', 'EtcdBackup', 'EtcdRestore'] as const;
 describe('schema validation', () => {
   for (const { kind, spec, field, message } of TYPE_CASES) {
     it(`of ${kind} rejects ${JSON.stringify(spec)}, and reports the field and the reason`, () => {
-      assert.deepEqual(schemaFault(SCHEMAS[kind], spec, 'spec'), { field, message });
+      assert.deepEqual(findSchemaFault(SCHEMAS[kind], spec, 'spec'), { field, message });
     });
   }
 
   for (const kind of KINDS) {
     it(`of ${kind} accepts every object in the rule cases`, () => {
       for (const { title, object } of CASES[kind]) {
-        assert.equal(schemaFault(SCHEMAS[kind], object.spec, 'spec'), undefined, title);
+        assert.equal(findSchemaFault(SCHEMAS[kind], object.spec, 'spec'), undefined, title);
       }
     });
 
@@ -41,7 +45,7 @@ describe('schema validation', () => {
         const schema = installedSchema(PLURALS[kind]).properties?.[part] ?? {};
         fc.assert(
           fc.property(anyOf(schema), (value) => {
-            assert.equal(schemaFault(SCHEMAS[kind], value, part), undefined);
+            assert.equal(findSchemaFault(SCHEMAS[kind], value, part), undefined);
           }),
         );
       });
@@ -50,8 +54,8 @@ describe('schema validation', () => {
         const schema = installedSchema(PLURALS[kind]).properties?.[part] ?? {};
         fc.assert(
           fc.property(withAnyPart(anyOf(schema)), (value) => {
-            const { fields, fault } = fittingFields(SCHEMAS[kind], part, value);
-            const remaining = schemaFault(SCHEMAS[kind], fields, part);
+            const { fields, fault } = pickValidFields(SCHEMAS[kind], part, value);
+            const remaining = findSchemaFault(SCHEMAS[kind], fields, part);
             assert.ok(remaining === undefined || remaining.message === 'is missing');
             assert.ok(fault !== undefined || JSON.stringify(fields) === JSON.stringify(value));
           }),
@@ -61,7 +65,7 @@ describe('schema validation', () => {
   }
 
   it('treats null as a value of the wrong type', () => {
-    assert.deepEqual(schemaFault(ETCD_CLUSTER_SCHEMA, { podTemplate: null }, 'spec'), {
+    assert.deepEqual(findSchemaFault(ETCD_CLUSTER_SCHEMA, { podTemplate: null }, 'spec'), {
       field: 'spec.podTemplate',
       message: 'must be an object, but is null',
     });
@@ -69,17 +73,21 @@ describe('schema validation', () => {
 
   it('never mistakes a key for a schema path', () => {
     const odd = { 'storage.size': true, 'size[]': {}, ['__proto__']: null, 'podTemplate.env[]': 1 };
-    assert.equal(schemaFault(ETCD_CLUSTER_SCHEMA, odd, 'spec'), undefined);
+    assert.equal(findSchemaFault(ETCD_CLUSTER_SCHEMA, odd, 'spec'), undefined);
   });
 
   it('does not inspect pass-through structures, however deeply they are nested', () => {
     const affinity = JSON.parse(`{"a":${'['.repeat(50_000)}${']'.repeat(50_000)}}`);
-    assert.equal(schemaFault(ETCD_CLUSTER_SCHEMA, { podTemplate: { affinity } }, 'spec'), undefined);
+    assert.equal(findSchemaFault(ETCD_CLUSTER_SCHEMA, { podTemplate: { affinity } }, 'spec'), undefined);
   });
 
   it('never reports a string value, and truncates long keys', () => {
     const key = 'k'.repeat(1_000);
-    const fault = schemaFault(ETCD_CLUSTER_SCHEMA, { etcd: { extraArgs: { [key]: ['hunter2'] } } }, 'spec');
+    const fault = findSchemaFault(
+      ETCD_CLUSTER_SCHEMA,
+      { etcd: { extraArgs: { [key]: ['hunter2'] } } },
+      'spec',
+    );
     assert.ok(fault !== undefined && fault.field.length < 100);
     assert.doesNotMatch(JSON.stringify(fault), /hunter2/);
   });

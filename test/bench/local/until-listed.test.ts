@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdAccess } from '../../../bench/local/etcd-access.ts';
-import { matchesDesiredMembers, memberOf, untilListed } from '../../../bench/local/until-listed.ts';
+import {
+  matchesDesiredMembers,
+  memberOf,
+  waitForDesiredMemberList,
+} from '../../../bench/local/until-listed.ts';
 import type { Answer, MemberList } from '../../../src/adapters/etcd/member-api.ts';
 import type { Member } from '../../../src/model/member.ts';
 import { peerUrlOf } from '../../../src/model/naming.ts';
@@ -81,7 +85,7 @@ describe('waiting for a list', () => {
       { kind: 'answered', value: listOf(voter(0)) },
       { kind: 'answered', value: listOf(voter(0), voter(1)) },
     ]);
-    await untilListed(access, NAMES, TWO, 0, () => () => Promise.resolve(), t.signal);
+    await waitForDesiredMemberList(access, NAMES, TWO, 0, () => () => Promise.resolve(), t.signal);
   });
 
   it('polls if there is no notification', async (t) => {
@@ -90,14 +94,17 @@ describe('waiting for a list', () => {
       { kind: 'answered', value: listOf(voter(0), voter(1)) },
     ]);
     const never = () => (signal: AbortSignal) => aborted(signal);
-    await untilListed(access, NAMES, TWO, 0, never, t.signal);
+    await waitForDesiredMemberList(access, NAMES, TWO, 0, never, t.signal);
   });
 
   it('reports the last observed list when the signal is aborted', async () => {
     const stop = new AbortController();
     const access = accessWith([{ kind: 'answered', value: listOf({ ...voter(0), isLearner: true }) }]);
     const watchChanges = () => async () => stop.abort();
-    await assert.rejects(untilListed(access, NAMES, TWO, 0, watchChanges, stop.signal), /\(learner\)/);
+    await assert.rejects(
+      waitForDesiredMemberList(access, NAMES, TWO, 0, watchChanges, stop.signal),
+      /\(learner\)/,
+    );
   });
 });
 

@@ -4,7 +4,7 @@ import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { RUN_LABEL, TEST_PREFIX } from '../../../scripts/e2e/clear-namespaces.ts';
-import type { RunFacts } from '../../../scripts/e2e/run-facts.ts';
+import type { E2eRunInfo } from '../../../scripts/e2e/run-facts.ts';
 import { errorText } from '../../../src/runtime/error-text.ts';
 import { certificatesBinding } from './certificates-binding.ts';
 import { openClusterAccess } from './cluster-access.ts';
@@ -126,7 +126,7 @@ async function openGround(parts: GroundParts): Promise<Ground> {
 }
 
 function operatorFor(
-  { deployment, program, image, kubectl }: RunFacts,
+  { deployment, program, image, kubectl }: E2eRunInfo,
   namespaces: readonly string[],
   folder: string,
   signal: AbortSignal,
@@ -136,7 +136,7 @@ function operatorFor(
     : deployedOperator(createKubectl(kubectl, deployment.namespace, signal), deployment.name);
 }
 
-function namespaceList({ run, deployment }: RunFacts, names: readonly string[], backstage: string): string {
+function namespaceList({ run, deployment }: E2eRunInfo, names: readonly string[], backstage: string): string {
   const namespace = (name: string, level: 'restricted' | 'privileged'): unknown => ({
     apiVersion: 'v1',
     kind: 'Namespace',
@@ -167,7 +167,7 @@ async function removeClusters({ facts, spaces, note }: Ground): Promise<void> {
 
 /** What is stuck loses its finalizers when the whole run has ended, which also waits for the namespaces. */
 async function removeNamespaces(
-  facts: RunFacts,
+  facts: E2eRunInfo,
   names: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {

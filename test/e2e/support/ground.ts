@@ -1,6 +1,6 @@
 /** Where one test stands: its namespaces, its operator, and whom it asks. */
 import type { TestContext } from 'node:test';
-import type { RunFacts } from '../../../scripts/e2e/run-facts.ts';
+import type { E2eRunInfo } from '../../../scripts/e2e/run-facts.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import type { LogKeeper } from './follow-logs.ts';
 import type { Kubectl } from './kubectl.ts';
@@ -18,7 +18,7 @@ export type Space = {
 
 export type Ground = {
   readonly t: TestContext;
-  readonly facts: RunFacts;
+  readonly facts: E2eRunInfo;
   /** Where Pods run that the test needs and that are not under test, with every privilege. */
   readonly backstage: string;
   /** The first, for tests that need one. */

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
-import { within } from '../../../src/runtime/abort.ts';
+import { signalWithTimeout } from '../../../src/runtime/abort.ts';
 
 export type KubectlOutcome = { readonly code: number; readonly stdout: string; readonly stderr: string };
 
@@ -25,7 +25,7 @@ const KUBECTL_MS_MAX = 60_000;
 export function createKubectl(program: string, namespace: string | undefined, signal: AbortSignal): Kubectl {
   const place = namespace === undefined ? [] : ['--namespace', namespace];
   const run: Kubectl['run'] = async (args, { input = '', timeoutMs = KUBECTL_MS_MAX } = {}) => {
-    const child = spawn(program, [...place, ...args], { signal: within(signal, timeoutMs) });
+    const child = spawn(program, [...place, ...args], { signal: signalWithTimeout(signal, timeoutMs) });
     const ended = Promise.withResolvers<number>();
     child.once('error', ended.reject);
     child.once('close', (code) => ended.resolve(code ?? 1));

@@ -1,6 +1,6 @@
 /** What happens to machines: by the command that the run was told of. */
 import { spawnSync } from 'node:child_process';
-import type { RunFacts } from '../../../scripts/e2e/run-facts.ts';
+import type { E2eRunInfo } from '../../../scripts/e2e/run-facts.ts';
 
 export type NodeAction = 'stop' | 'start' | 'cut' | 'heal';
 
@@ -12,7 +12,7 @@ const ACTION_MS_MAX = 180_000;
  * end, and `{action}` for the action; without them, name and action are its last two words.
  * @throws Error when the command fails
  */
-export function actOnNode({ nodectl = [] }: RunFacts, node: string, action: NodeAction): void {
+export function actOnNode({ nodectl = [] }: E2eRunInfo, node: string, action: NodeAction): void {
   const [program = '', ...args] = nodeCommand(nodectl, node, action);
   const { status, stderr, error } = spawnSync(program, args, { encoding: 'utf8', timeout: ACTION_MS_MAX });
   if (status !== 0) {

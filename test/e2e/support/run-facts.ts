@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as v from 'valibot';
 import { SECURITY_MODES } from '../../../scripts/e2e/e2e-settings.ts';
-import type { RunFacts } from '../../../scripts/e2e/run-facts.ts';
+import type { E2eRunInfo } from '../../../scripts/e2e/run-facts.ts';
 
 const command = v.pipe(v.array(v.string()), v.minLength(1));
 const factsSchema = v.object({
@@ -19,7 +19,7 @@ const factsSchema = v.object({
 });
 
 /** What this run was told. @throws Error outside of a run */
-export function readRunFacts(): RunFacts {
+export function readRunFacts(): E2eRunInfo {
   const file = process.env['QUORATE_E2E_RUN'];
   if (file === undefined) {
     throw new Error('end-to-end tests need a set-up: run them by `make test-e2e` (scripts/e2e/run-e2e.ts)');

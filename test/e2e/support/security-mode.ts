@@ -1,5 +1,5 @@
 /** How clusters of a run are secured where a test does not say it itself. */
-import type { RunFacts } from '../../../scripts/e2e/run-facts.ts';
+import type { E2eRunInfo } from '../../../scripts/e2e/run-facts.ts';
 import type { EtcdClusterSpec } from '../../../src/api/types/etcd-cluster.ts';
 import type { SecuritySpec } from '../../../src/api/types/security-spec.ts';
 
@@ -21,7 +21,11 @@ export function withAuth(cluster: string): SecuritySpec {
 }
 
 /** The spec with the security of the run, unless it speaks of security. */
-export function secured(spec: EtcdClusterSpec, cluster: string, mode: RunFacts['security']): EtcdClusterSpec {
+export function secured(
+  spec: EtcdClusterSpec,
+  cluster: string,
+  mode: E2eRunInfo['security'],
+): EtcdClusterSpec {
   if (spec.security !== undefined || mode === 'plain') {
     return spec;
   }

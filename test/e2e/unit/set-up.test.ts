@@ -6,7 +6,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { parseAllDocuments } from 'yaml';
 import { isOnEveryNode } from '../../../scripts/e2e/node-images.ts';
 import { withImage } from '../../../scripts/e2e/operator-manifest.ts';
-import { operatorsAtWork } from '../../../scripts/e2e/other-operators.ts';
+import { findRunningOperators } from '../../../scripts/e2e/other-operators.ts';
 import { folderHash } from '../../../scripts/tools/folder-hash.ts';
 
 describe('folderHash', () => {
@@ -101,7 +101,7 @@ describe('operatorsAtWork', () => {
     spec: { holderIdentity, renewTime, leaseDurationSeconds: 15 },
   });
   const found = (...items: readonly unknown[]): readonly string[] =>
-    operatorsAtWork(JSON.stringify({ items }), at);
+    findRunningOperators(JSON.stringify({ items }), at);
 
   it('names who holds a Lease that was renewed of late', () => {
     assert.deepEqual(found(lease('quorate-operator', 'me', '2026-01-01T00:00:10Z')), ['n (me)']);

@@ -1,7 +1,7 @@
 /** However backups break, the cluster's condition, the alert and the plugin all say so. */
 
 import assert from 'node:assert/strict';
-import { ruleFile } from '../../../scripts/monitoring/rule-file.ts';
+import { renderRuleFile } from '../../../scripts/monitoring/rule-file.ts';
 import { errorText } from '../../../src/runtime/error-text.ts';
 import { promtool } from '../../support/promtool.ts';
 import { applyBackup } from '../support/a-backup.ts';
@@ -131,7 +131,7 @@ async function assertAlert({ ground, space }: TestCluster, isFiring: boolean): P
   const file = { rule_files: ['alerts.yaml'], tests: [{ interval: '1m', input_series, promql_expr_test }] };
   await promtool(
     ['test', 'rules'],
-    { 'alerts.yaml': ruleFile(), 'test.yaml': JSON.stringify(file) },
+    { 'alerts.yaml': renderRuleFile(), 'test.yaml': JSON.stringify(file) },
     ground.signal,
   );
 }

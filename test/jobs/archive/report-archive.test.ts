@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ArchiveState } from '../../../src/jobs/archive/archive-state.ts';
-import { afterNews, NO_ARCHIVE } from '../../../src/jobs/archive/archive-state.ts';
-import type { ArchiveNews } from '../../../src/jobs/archive/record-changes.ts';
+import { applyArchiveNotification, NO_ARCHIVE } from '../../../src/jobs/archive/archive-state.ts';
+import type { ArchiveNotification } from '../../../src/jobs/archive/record-changes.ts';
 import { archiveMetricsOf, archiveStatusOf } from '../../../src/jobs/archive/report-archive.ts';
 
 const START_MS = Date.parse('2026-03-01T12:00:00Z');
@@ -12,13 +12,13 @@ const FOLLOWING: ArchiveState = {
   newestRevision: 7n,
   newestAtMs: START_MS - 60_000,
 };
-const STORED: ArchiveNews = {
+const STORED: ArchiveNotification = {
   kind: 'stored',
   segment: { name: 'x', first: 8n, last: 12n, lastSeenAtMs: START_MS + 1_500, isLate: false, keyId: null },
 };
 
-const stateAfter = (...notifications: readonly ArchiveNews[]): ArchiveState =>
-  notifications.reduce(afterNews, FOLLOWING);
+const stateAfter = (...notifications: readonly ArchiveNotification[]): ArchiveState =>
+  notifications.reduce(applyArchiveNotification, FOLLOWING);
 
 describe('the status of an archive', () => {
   it('reports the newest restorable revision, and when it was last confirmed', () => {
@@ -56,7 +56,12 @@ describe('the status of an archive', () => {
     const state = stateAfter({ kind: 'gap', after: 7n, before: 20n }, { kind: 'interrupted', why: 'no' });
     const [first] = archiveStatusOf(state, undefined, 1, START_MS).conditions;
     assert.equal(first.status, 'False');
-    const [second] = archiveStatusOf(afterNews(state, STORED), first, 1, START_MS + 5_000).conditions;
+    const [second] = archiveStatusOf(
+      applyArchiveNotification(state, STORED),
+      first,
+      1,
+      START_MS + 5_000,
+    ).conditions;
     assert.match(second.message, /after revision 7 and before revision 20\b/);
     const [third] = archiveStatusOf(state, first, 1, START_MS + 9_000).conditions;
     assert.equal(third.lastTransitionTime, first.lastTransitionTime);

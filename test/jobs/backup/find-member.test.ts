@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { confirmedList } from '../../../src/jobs/backup/find-member.ts';
+import { listConfirmedMembers } from '../../../src/jobs/backup/find-member.ts';
 
 it('reports the error of the first URL, not of a member that never existed, if no member confirms the list', async (t) => {
   const lateAnswer = Promise.withResolvers<void>();
@@ -13,7 +13,7 @@ it('reports the error of the first URL, not of a member that never existed, if n
     return { kind: 'unknown', why: 'it has no address' } as const;
   };
   await assert.rejects(
-    confirmedList({ listMembers }, ['http://demo-0:2379', 'http://demo-8:2379'], t.signal),
+    listConfirmedMembers({ listMembers }, ['http://demo-0:2379', 'http://demo-8:2379'], t.signal),
     {
       code: 'BACKUP_NO_MEMBER',
       message: /demo-0:2379: etcdserver: request timed out/,

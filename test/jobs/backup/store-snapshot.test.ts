@@ -8,7 +8,7 @@ import { type SnapshotOrigin, storeSnapshot } from '../../../src/jobs/backup/sto
 import { type BackupKey, parseBackupKey } from '../../../src/jobs/format/key.ts';
 import { readSnapshot } from '../../../src/jobs/restore/read-snapshot.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
-import { aStoreFolder } from '../../adapters/storage/a-store-folder.ts';
+import { aStoreDirectory } from '../../adapters/storage/a-store-folder.ts';
 import { seededBytes } from '../../support/test-seed.ts';
 import { allOf, aSnapshot, flipped, inChunks } from '../some-bytes.ts';
 
@@ -33,7 +33,7 @@ const aKey = (): BackupKey => {
 
 /** Stores a snapshot, and returns it with its store and directory. */
 async function stored(key: BackupKey | undefined, compression: 'none' | 'zstd' = 'zstd') {
-  const folder = aStoreFolder();
+  const folder = aStoreDirectory();
   const store = createFolderStore(folder);
   const snapshot = aSnapshot();
   const progress: number[] = [];
@@ -56,7 +56,7 @@ describe('a stored snapshot', () => {
   });
 
   it('is not kept if the member sent only part of it', async () => {
-    const folder = aStoreFolder();
+    const folder = aStoreDirectory();
     const store = createFolderStore(folder);
     const deps = { store, key: undefined, compression: 'zstd' as const, onProgress: () => {} };
     const part = inChunks(aSnapshot().subarray(0, -5_000));
@@ -73,7 +73,7 @@ describe('a stored snapshot', () => {
   });
 
   it('is not kept if the store returns different data', async () => {
-    const store = createFolderStore(aStoreFolder());
+    const store = createFolderStore(aStoreDirectory());
     const faultyStore = { ...store, read: async () => inChunks(Buffer.from('other bytes')) };
     const deps = { store: faultyStore, key: undefined, compression: 'none' as const, onProgress: () => {} };
     const storing = storeSnapshot(deps, 'demo/1', inChunks(aSnapshot()), ORIGIN, NEVER);

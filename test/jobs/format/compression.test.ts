@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { zstdCompressSync } from 'node:zlib';
-import { decompressed, isDecompressionError } from '../../../src/jobs/format/compression.ts';
+import { decompressStream, isDecompressionError } from '../../../src/jobs/format/compression.ts';
 import { allOf } from '../some-bytes.ts';
 
 const PLAIN = Buffer.alloc(200_000, 'etcd');
@@ -21,18 +21,18 @@ describe('decompression', () => {
     for (let cut = 0; cut <= WITH_EMPTY_FRAME.length; cut++) {
       const onEnd = t.mock.fn();
       const chunks = [WITH_EMPTY_FRAME.subarray(0, cut), WITH_EMPTY_FRAME.subarray(cut)];
-      assert.ok(PLAIN.equals(await allOf(decompressed(endingLate(chunks, onEnd)))), `cut at ${cut}`);
+      assert.ok(PLAIN.equals(await allOf(decompressStream(endingLate(chunks, onEnd)))), `cut at ${cut}`);
       assert.equal(onEnd.mock.callCount(), 1, `cut at ${cut}`);
     }
   });
 
   it('fails with an error that its source throws at the very end', async () => {
     const source = endingLate([WITH_EMPTY_FRAME], () => assert.fail('another hash'));
-    await assert.rejects(allOf(decompressed(source)), /another hash/);
+    await assert.rejects(allOf(decompressStream(source)), /another hash/);
   });
 
   it('fails if the input is not zstd data', async () => {
-    await assert.rejects(allOf(decompressed(endingLate([PLAIN, PLAIN], () => {}))), isDecompressionError);
+    await assert.rejects(allOf(decompressStream(endingLate([PLAIN, PLAIN], () => {}))), isDecompressionError);
   });
 
   it('releases its source when the reader stops', async () => {
@@ -47,7 +47,7 @@ describe('decompression', () => {
         released.resolve(count);
       }
     }
-    for await (const _ of decompressed(source())) {
+    for await (const _ of decompressStream(source())) {
       break;
     }
     assert.ok((await released.promise) < 100);

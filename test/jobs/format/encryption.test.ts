@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { decrypted, encrypted } from '../../../src/jobs/format/encryption.ts';
+import { decryptStream, encryptStream } from '../../../src/jobs/format/encryption.ts';
 import { seededBytes } from '../../support/test-seed.ts';
 import { allOf, flipped, inChunks } from '../some-bytes.ts';
 
@@ -18,9 +18,9 @@ const MADE_BY_TINK = {
   plain: 'a snapshot of etcd',
 };
 
-const seal = (plain: Uint8Array): Promise<Buffer> => allOf(encrypted(inChunks(plain), KEY));
+const seal = (plain: Uint8Array): Promise<Buffer> => allOf(encryptStream(inChunks(plain), KEY));
 const open = (sealed: Uint8Array, key: Uint8Array = KEY): Promise<Buffer> =>
-  allOf(decrypted(inChunks(sealed), key));
+  allOf(decryptStream(inChunks(sealed), key));
 
 describe('encryption', () => {
   it('round-trips data of any length', async () => {

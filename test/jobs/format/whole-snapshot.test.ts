@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { wholeSnapshot } from '../../../src/jobs/format/whole-snapshot.ts';
+import { verifySnapshotStream } from '../../../src/jobs/format/whole-snapshot.ts';
 import { allOf, aSnapshot, flipped, inChunks } from '../some-bytes.ts';
 
 describe('snapshot verification', () => {
   it('passes a complete snapshot unchanged, in chunks of any size', async () => {
     const snapshot = aSnapshot(5_000);
     for (const chunkBytes of [1, 31, 32, 33, 4_999, 9_999]) {
-      assert.deepEqual(await allOf(wholeSnapshot(inChunks(snapshot, chunkBytes))), snapshot);
+      assert.deepEqual(await allOf(verifySnapshotStream(inChunks(snapshot, chunkBytes))), snapshot);
     }
   });
 
@@ -24,7 +24,7 @@ describe('snapshot verification', () => {
       flipped(snapshot, snapshot.length - 1),
     ];
     for (const each of damaged) {
-      await assert.rejects(allOf(wholeSnapshot(inChunks(each))), { code: 'SNAPSHOT_DAMAGED' });
+      await assert.rejects(allOf(verifySnapshotStream(inChunks(each))), { code: 'SNAPSHOT_DAMAGED' });
     }
   });
 });

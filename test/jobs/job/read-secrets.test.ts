@@ -7,7 +7,7 @@ import type { StoreSettings } from '../../../src/adapters/storage/store-settings
 import type { BackupStore as ApiStore } from '../../../src/api/types/backup-store.ts';
 import { readSecrets } from '../../../src/jobs/job/read-secrets.ts';
 import { storeSettingsOf } from '../../../src/jobs/job/store-settings-of.ts';
-import type { OrderedStore } from '../../../src/resources/backup/backup-order.ts';
+import type { StoreConfig } from '../../../src/resources/backup/backup-order.ts';
 import { storeVolumes } from '../../../src/resources/backup/job-volumes.ts';
 import { SECRETS_PATH, secretSourcesOf } from '../../../src/resources/backup/secret-files.ts';
 
@@ -23,7 +23,7 @@ function settingsOf(store: ApiStore, data: Readonly<Record<string, string>>): St
     }
   }
   return storeSettingsOf(
-    store as OrderedStore,
+    store as StoreConfig,
     readSecrets(secretSourcesOf(store, undefined), directory.path),
   );
 }

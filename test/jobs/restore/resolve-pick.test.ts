@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { createFolderStore } from '../../../src/adapters/storage/folder-store.ts';
-import { resolvePick } from '../../../src/jobs/restore/resolve-pick.ts';
+import { resolveBackupPath } from '../../../src/jobs/restore/resolve-pick.ts';
 
 const STEM = 'shop/demo/c1/snapshots/0000000000000000007-20260301T120000Z';
 
@@ -13,7 +13,8 @@ test('a backup is found by the path that its status shows, by a relative path, o
   t.after(() => rmSync(root, { recursive: true }));
   mkdirSync(dirname(join(root, STEM)), { recursive: true });
   writeFileSync(join(root, `${STEM}.json`), '{}');
-  const resolve = (name: string) => resolvePick(createFolderStore(root), { kind: 'named', name }, t.signal);
+  const resolve = (name: string) =>
+    resolveBackupPath(createFolderStore(root), { kind: 'named', name }, t.signal);
 
   for (const path of [`${STEM}.db.zst`, join(root, `${STEM}.db.zst`)]) {
     assert.deepEqual(await resolve(path), { kind: 'named', name: `${STEM}.db.zst` });

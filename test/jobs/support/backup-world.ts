@@ -9,10 +9,10 @@ import type { BackupStore } from '../../../src/adapters/storage/backup-store.ts'
 import type { History } from '../../../src/catalog/history.ts';
 import type { BackupManifest } from '../../../src/catalog/manifest.ts';
 import { readCatalog } from '../../../src/catalog/read-catalog.ts';
-import { afterNews, NO_ARCHIVE } from '../../../src/jobs/archive/archive-state.ts';
+import { applyArchiveNotification, NO_ARCHIVE } from '../../../src/jobs/archive/archive-state.ts';
 import { readChanges } from '../../../src/jobs/archive/read-changes.ts';
-import type { ArchiveNews } from '../../../src/jobs/archive/record-changes.ts';
-import { recordCluster } from '../../../src/jobs/archive/record-cluster.ts';
+import type { ArchiveNotification } from '../../../src/jobs/archive/record-changes.ts';
+import { archiveCluster } from '../../../src/jobs/archive/record-cluster.ts';
 import { takeCatalogedBackup } from '../../../src/jobs/backup/take-cataloged-backup.ts';
 import type { BackupKey } from '../../../src/jobs/format/key.ts';
 import { parseBackupKey } from '../../../src/jobs/format/key.ts';
@@ -20,7 +20,7 @@ import type { RestoreSourcePlan } from '../../../src/jobs/restore/plan-source.ts
 import { planSource } from '../../../src/jobs/restore/plan-source.ts';
 import { readSnapshot } from '../../../src/jobs/restore/read-snapshot.ts';
 import type { RetentionPolicy } from '../../../src/jobs/retention/expired-backups.ts';
-import type { Pruned } from '../../../src/jobs/retention/prune-backups.ts';
+import type { PruneResult } from '../../../src/jobs/retention/prune-backups.ts';
 import { pruneBackups } from '../../../src/jobs/retention/prune-backups.ts';
 import type { BackupPick } from '../../../src/resources/restore/restore-order.ts';
 import type { Clock } from '../../../src/runtime/clock.ts';
@@ -52,7 +52,7 @@ export class BackupWorld {
   readonly memory = aMemoryStore(() => this.nowMs);
   store: BackupStore = this.memory;
   readonly apis = modelApis(() => this.etcd);
-  readonly notifications: ArchiveNews[] = [];
+  readonly notifications: ArchiveNotification[] = [];
   state = NO_ARCHIVE;
   #archive: { readonly stop: AbortController; readonly over: Promise<void> } | undefined;
   #changed = Promise.withResolvers<void>();
@@ -114,7 +114,7 @@ export class BackupWorld {
     return manifest;
   }
 
-  prune(policy: Partial<RetentionPolicy>, schedule: string | null = 'nightly'): Promise<Pruned> {
+  prune(policy: Partial<RetentionPolicy>, schedule: string | null = 'nightly'): Promise<PruneResult> {
     const full = { maxBackups: undefined, maxAgeMs: undefined, keep: undefined, ...policy };
     return pruneBackups(this.store, FOLDER, { ...this.cluster, schedule }, full, this.wallMs(), NEVER);
   }
@@ -122,9 +122,9 @@ export class BackupWorld {
   async startArchive(): Promise<void> {
     await this.pass(1);
     const [stop, notificationCount] = [new AbortController(), this.notifications.length];
-    const onNotification = (news: ArchiveNews): void => {
+    const onNotification = (news: ArchiveNotification): void => {
       this.notifications.push(news);
-      this.state = afterNews(this.state, news);
+      this.state = applyArchiveNotification(this.state, news);
       this.#changed.resolve();
       this.#changed = Promise.withResolvers();
     };
@@ -139,7 +139,7 @@ export class BackupWorld {
       clientUrls: async () => ['http://m0'],
     };
     this.state = NO_ARCHIVE;
-    const over = recordCluster(deps, { ...this.#identity(), schedule: 'nightly' }, stop.signal, {
+    const over = archiveCluster(deps, { ...this.#identity(), schedule: 'nightly' }, stop.signal, {
       clock,
       wallMs,
       random: () => 0.5,
@@ -159,7 +159,7 @@ export class BackupWorld {
   }
 
   /** Waits for a notification of this kind at index `from` or later. Rejects if the archive stops first. */
-  waitForNotification(kind: ArchiveNews['kind'], from = 0): Promise<void> {
+  waitForNotification(kind: ArchiveNotification['kind'], from = 0): Promise<void> {
     return this.#until(() => this.notifications.slice(from).some((each) => each.kind === kind));
   }
 

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { AuthSpec } from '../../../src/api/types/security-spec.ts';
-import { AuthKeeper, type AuthKept, type AuthMember } from '../../../src/operator/auth/auth-keeper.ts';
+import {
+  AuthReconciler,
+  type AuthReconcileResult,
+  type AuthMember,
+} from '../../../src/operator/auth/auth-keeper.ts';
 import { objectNamesOf } from '../../../src/resources/names.ts';
 import { fakeRecords } from '../../adapters/controller-runtime/election/fake-records.ts';
 import { CLUSTER } from '../../support/a-member-view.ts';
@@ -37,8 +41,8 @@ export function aCluster(t: TestContext) {
   const connections: string[] = [];
   let nowMs = START_MS;
   let reconciler = newReconciler();
-  function newReconciler(): AuthKeeper {
-    return new AuthKeeper({
+  function newReconciler(): AuthReconciler {
+    return new AuthReconciler({
       secrets: records,
       nowMs: () => nowMs,
       open: async (members, { key }) => {
@@ -68,7 +72,7 @@ export function aCluster(t: TestContext) {
     },
     /** Returns and clears the calls to etcd. */
     takeCalls: () => etcd.calls.splice(0),
-    reconcile: (overrides: Overrides = {}): Promise<AuthKept> =>
+    reconcile: (overrides: Overrides = {}): Promise<AuthReconcileResult> =>
       reconciler.reconcile(
         {
           key: 'shop/demo',

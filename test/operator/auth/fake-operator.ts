@@ -5,7 +5,7 @@ import {
   type ObservedAuth,
   planAuth,
 } from '../../../src/operator/auth/plan-auth.ts';
-import type { WantedAuth, WantedUser } from '../../../src/operator/auth/wanted-auth.ts';
+import type { DesiredAuth, DesiredUser } from '../../../src/operator/auth/wanted-auth.ts';
 import { textOf } from '../../support/fake-auth-api.ts';
 import type { FakeAuthStore, FakeUser } from '../../support/fake-auth-store.ts';
 
@@ -15,10 +15,10 @@ export const NONE_WITHHELD: ReadonlySet<string> = new Set();
 /** A fake operator that plans and applies changes to a fake etcd, and remembers which passwords it has set. */
 export class FakeOperator {
   readonly store: FakeAuthStore;
-  readonly desired: WantedAuth;
+  readonly desired: DesiredAuth;
   readonly #known = new Set<string>();
 
-  constructor(store: FakeAuthStore, desired: WantedAuth) {
+  constructor(store: FakeAuthStore, desired: DesiredAuth) {
     this.store = store;
     this.desired = desired;
   }
@@ -57,7 +57,7 @@ export class FakeOperator {
     };
   }
 
-  #verdictOn(name: string, user: FakeUser, declared: WantedUser | undefined): CredentialsVerdict {
+  #verdictOn(name: string, user: FakeUser, declared: DesiredUser | undefined): CredentialsVerdict {
     if (this.#known.has(name) || declared === undefined || declared.credentials === 'withheld') {
       return 'matches';
     }

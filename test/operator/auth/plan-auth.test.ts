@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AuthSpec } from '../../../src/api/types/security-spec.ts';
 import { type AuthChange, ROOT } from '../../../src/model/etcd-auth.ts';
-import { rangeName, wantedAuth } from '../../../src/operator/auth/wanted-auth.ts';
+import { rangeName, desiredAuthOf } from '../../../src/operator/auth/wanted-auth.ts';
 import { textOf } from '../../support/fake-auth-api.ts';
 import { FakeAuthStore } from '../../support/fake-auth-store.ts';
 import fc from '../../support/fast-check.ts';
@@ -55,7 +55,7 @@ describe('the plan for users and roles', () => {
   it('reaches the declared state from any state, and is then empty', () => {
     fc.assert(
       fc.property(aStore, anAuthSpec, aWithheldSet, (store, spec, withheld) => {
-        const operator = new FakeOperator(copyOf(store), wantedAuth(spec, withheld));
+        const operator = new FakeOperator(copyOf(store), desiredAuthOf(spec, withheld));
         operator.apply(operator.plan());
         // A password that could not be checked before is checked once authentication is enabled.
         operator.apply(operator.plan().filter(({ kind }) => kind === 'change-password'));
@@ -68,7 +68,7 @@ describe('the plan for users and roles', () => {
   it('reaches the declared state after any interruption and an operator restart', () => {
     fc.assert(
       fc.property(aStore, anAuthSpec, fc.nat(), (store, spec, at) => {
-        const desired = wantedAuth(spec, NONE_WITHHELD);
+        const desired = desiredAuthOf(spec, NONE_WITHHELD);
         const first = new FakeOperator(copyOf(store), desired);
         const changes = first.plan();
         first.apply(changes.slice(0, at % (changes.length + 1)));
@@ -83,7 +83,7 @@ describe('the plan for users and roles', () => {
   it('never removes root or its role, and grants nothing while an undeclared user exists', () => {
     fc.assert(
       fc.property(aStore, anAuthSpec, (store, spec) => {
-        const operator = new FakeOperator(copyOf(store), wantedAuth(spec, NONE_WITHHELD));
+        const operator = new FakeOperator(copyOf(store), desiredAuthOf(spec, NONE_WITHHELD));
         const declared = new Set(operator.desired.users.map(({ name }) => name));
         for (const change of operator.plan()) {
           assert.notDeepEqual(change, { kind: 'delete-user', user: ROOT });
@@ -102,9 +102,9 @@ describe('the plan for users and roles', () => {
       fc.property(aStore, anAuthSpec, (store, spec) => {
         const operator = new FakeOperator(
           copyOf(store),
-          wantedAuth({ ...spec, unmanaged: 'Keep' }, NONE_WITHHELD),
+          desiredAuthOf({ ...spec, unmanaged: 'Keep' }, NONE_WITHHELD),
         );
-        const alone = new FakeOperator(copyOf(store), wantedAuth(spec, NONE_WITHHELD));
+        const alone = new FakeOperator(copyOf(store), desiredAuthOf(spec, NONE_WITHHELD));
         const [users, roles] = [operator.desired.users, operator.desired.roles].map(
           (list) => new Set(list.map(({ name }) => name)),
         );
@@ -126,7 +126,9 @@ describe('the plan for users and roles', () => {
   it('enables authentication last, and only if it is disabled', () => {
     fc.assert(
       fc.property(aStore, anAuthSpec, (store, spec) => {
-        const kinds = new FakeOperator(store, wantedAuth(spec, NONE_WITHHELD)).plan().map(({ kind }) => kind);
+        const kinds = new FakeOperator(store, desiredAuthOf(spec, NONE_WITHHELD))
+          .plan()
+          .map(({ kind }) => kind);
         assert.equal(kinds.indexOf('enable'), store.enabled ? -1 : kinds.length - 1);
       }),
     );
@@ -148,7 +150,7 @@ const declared: AuthSpec = { users: [app], roles: [reader] };
 function aSettledStore(
   ...changes: readonly (readonly [change: AuthChange, password?: string])[]
 ): FakeAuthStore {
-  const operator = new FakeOperator(new FakeAuthStore(), wantedAuth(declared, NONE_WITHHELD));
+  const operator = new FakeOperator(new FakeAuthStore(), desiredAuthOf(declared, NONE_WITHHELD));
   operator.apply(operator.plan());
   for (const [change, password] of changes) {
     assert.equal(operator.store.apply(change, password), undefined);
@@ -241,7 +243,7 @@ const CASES: readonly Case[] = [
 describe('the plan', () => {
   for (const [situation, store, spec, expected] of CASES) {
     it(`is ${expected.length === 0 ? 'empty' : expected.join(', ')} when ${situation}`, () => {
-      const operator = new FakeOperator(store, wantedAuth(spec, NONE_WITHHELD));
+      const operator = new FakeOperator(store, desiredAuthOf(spec, NONE_WITHHELD));
       assert.deepEqual(operator.plan().map(textOf), expected);
     });
   }
@@ -253,7 +255,7 @@ describe('the plan', () => {
       [{ kind: 'revoke-role', user: 'app', role: 'reader' }],
     );
     const [kept, fresh] = [changed, new FakeAuthStore()].map((store) =>
-      new FakeOperator(store, wantedAuth(declared, withheld)).plan().map(textOf),
+      new FakeOperator(store, desiredAuthOf(declared, withheld)).plan().map(textOf),
     );
     assert.deepEqual(kept, ['grant-role app reader']);
     assert.deepEqual(fresh, [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { wantedAuth } from '../../../src/operator/auth/wanted-auth.ts';
+import { desiredAuthOf } from '../../../src/operator/auth/wanted-auth.ts';
 import fc from '../../support/fast-check.ts';
 
 const NONE_WITHHELD: ReadonlySet<string> = new Set();
@@ -8,7 +8,7 @@ const NONE_WITHHELD: ReadonlySet<string> = new Set();
 /** Returns the start and the end, as text, of the range for a permission with this key. */
 function permissionOf(key: string, prefix?: boolean): readonly string[] {
   const declared = { access: 'Read', key, ...(prefix === undefined ? {} : { prefix }) } as const;
-  const [role] = wantedAuth({ roles: [{ name: 'r', permissions: [declared] }] }, NONE_WITHHELD).roles;
+  const [role] = desiredAuthOf({ roles: [{ name: 'r', permissions: [declared] }] }, NONE_WITHHELD).roles;
   const [permission] = role?.permissions ?? [];
   assert.ok(permission !== undefined && role?.permissions.length === 1);
   return [permission.key, permission.rangeEnd].map((end) => Buffer.from(end, 'hex').toString('latin1'));
@@ -16,7 +16,7 @@ function permissionOf(key: string, prefix?: boolean): readonly string[] {
 
 describe('the desired users and roles', () => {
   it('always include root, with only the root role', () => {
-    assert.deepEqual(wantedAuth({}, NONE_WITHHELD), {
+    assert.deepEqual(desiredAuthOf({}, NONE_WITHHELD), {
       unmanaged: 'Remove',
       roles: [],
       users: [{ name: 'root', roles: ['root'], credentials: 'password' }],
@@ -28,11 +28,11 @@ describe('the desired users and roles', () => {
       { name: 'app', passwordSecret: { name: 's' } },
       { name: 'machine', roles: ['root'] },
     ];
-    assert.deepEqual(wantedAuth({ users }, NONE_WITHHELD).users.slice(1), [
+    assert.deepEqual(desiredAuthOf({ users }, NONE_WITHHELD).users.slice(1), [
       { name: 'app', roles: [], credentials: 'password' },
       { name: 'machine', roles: ['root'], credentials: 'certificate' },
     ]);
-    const withheld = wantedAuth({ users }, new Set(['root', 'app', 'machine'])).users;
+    const withheld = desiredAuthOf({ users }, new Set(['root', 'app', 'machine'])).users;
     assert.deepEqual(
       withheld.map(({ credentials }) => credentials),
       ['withheld', 'withheld', 'certificate'],
@@ -72,7 +72,7 @@ describe('the desired users and roles', () => {
       { access: 'Write', key: 'b', prefix: false },
       { access: 'Read', key: 'a', prefix: true },
     ] as const;
-    const [role] = wantedAuth({ roles: [{ name: 'r', permissions }] }, NONE_WITHHELD).roles;
+    const [role] = desiredAuthOf({ roles: [{ name: 'r', permissions }] }, NONE_WITHHELD).roles;
     assert.deepEqual(role?.permissions, [
       { key: '61', rangeEnd: '', access: 'ReadWrite' },
       { key: '62', rangeEnd: '', access: 'Write' },

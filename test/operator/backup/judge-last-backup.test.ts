@@ -1,24 +1,27 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
-import { judgeLastBackup, LAST_BACKUP_MS_MAX } from '../../../src/operator/backup/judge-last-backup.ts';
-import { lastBackupName, onceLike } from '../../../src/resources/backup/one-off-backup.ts';
+import {
+  safetyBackupStatusOf,
+  SAFETY_BACKUP_MS_MAX,
+} from '../../../src/operator/backup/judge-last-backup.ts';
+import { safetyBackupName, oneOffBackupSpec } from '../../../src/resources/backup/one-off-backup.ts';
 
 const CREATED_MS = 1_000;
 
 describe('a safety or final backup', () => {
   it('is awaited while it runs, up to a time limit', () => {
     const running = { phase: 'Running' } as const;
-    const until = CREATED_MS + LAST_BACKUP_MS_MAX;
-    assert.deepEqual(judgeLastBackup(running, CREATED_MS, until - 1), { kind: 'under-way' });
-    assert.equal(judgeLastBackup(running, CREATED_MS, until).kind, 'given-up');
-    assert.deepEqual(judgeLastBackup({ phase: 'Completed' }, CREATED_MS, until), { kind: 'complete' });
+    const until = CREATED_MS + SAFETY_BACKUP_MS_MAX;
+    assert.deepEqual(safetyBackupStatusOf(running, CREATED_MS, until - 1), { kind: 'under-way' });
+    assert.equal(safetyBackupStatusOf(running, CREATED_MS, until).kind, 'given-up');
+    assert.deepEqual(safetyBackupStatusOf({ phase: 'Completed' }, CREATED_MS, until), { kind: 'complete' });
   });
 
   it('is abandoned with its error message once it has failed', () => {
     const ready = { type: 'Ready', status: 'False', reason: 'X', message: 'No such bucket.' } as const;
     const conditions = [{ ...ready, lastTransitionTime: '2026-01-01T00:00:00Z' }];
-    assert.deepEqual(judgeLastBackup({ phase: 'Failed', conditions }, CREATED_MS, CREATED_MS), {
+    assert.deepEqual(safetyBackupStatusOf({ phase: 'Failed', conditions }, CREATED_MS, CREATED_MS), {
       kind: 'given-up',
       why: 'No such bucket.',
     });
@@ -34,7 +37,7 @@ describe('a safety or final backup', () => {
       retentionPolicy: { maxBackups: 3 },
       ttl: '1h',
     };
-    assert.deepEqual(onceLike({ name: 'nightly', spec: nightly }, 'demo'), {
+    assert.deepEqual(oneOffBackupSpec({ name: 'nightly', spec: nightly }, 'demo'), {
       serviceAccountName: 'nightly-backup',
       clusterName: 'demo',
       storageType: 'S3',
@@ -44,8 +47,8 @@ describe('a safety or final backup', () => {
   });
 
   it('has a valid EtcdBackup name, even if the cluster name is long', () => {
-    assert.equal(lastBackupName('demo', 'end-1a2b3c4d'), 'demo-end-1a2b3c4d');
-    const long = lastBackupName(`${'a'.repeat(38)}-${'b'.repeat(14)}`, 'end-1a2b3c4d');
+    assert.equal(safetyBackupName('demo', 'end-1a2b3c4d'), 'demo-end-1a2b3c4d');
+    const long = safetyBackupName(`${'a'.repeat(38)}-${'b'.repeat(14)}`, 'end-1a2b3c4d');
     assert.equal(long, `${'a'.repeat(38)}-end-1a2b3c4d`);
     assert.ok(long.length <= 52);
   });

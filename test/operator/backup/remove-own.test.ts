@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
-import { removeOwn } from '../../../src/operator/backup/remove-own.ts';
+import { removeOwnedObject } from '../../../src/operator/backup/remove-own.ts';
 import { DEPLOYMENT } from '../../../src/resources/kinds.ts';
 
 const BACKUP = { namespace: 'team', uid: 'uid-b' };
@@ -17,7 +17,7 @@ async function removedOf(owner: string): Promise<readonly unknown[]> {
       ownerReferences: [{ kind: 'EtcdBackup', name: 'x', uid: owner }],
     },
   } as unknown as LiveObject;
-  await removeOwn(
+  await removeOwnedObject(
     { read: async () => ({ kind: 'done', value }) },
     {
       remove: async (_, { name }, { uid }) => {

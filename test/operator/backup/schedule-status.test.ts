@@ -9,7 +9,7 @@ import {
   predecessorText,
   scheduleStatusOf,
 } from '../../../src/operator/backup/schedule-status.ts';
-import type { KeptBackup } from '../../../src/resources/read/read-backup.ts';
+import type { CachedBackup } from '../../../src/resources/read/read-backup.ts';
 import { readBackup } from '../../../src/resources/read/read-backup.ts';
 import { aResolvedBackup } from '../../resources/backup/a-backup-blueprint.ts';
 
@@ -24,7 +24,7 @@ const CATALOG = {
 };
 const NIGHT = '2026-03-02T02:00:00Z';
 
-function aSchedule(status: EtcdBackupStatus, annotations = {}): KeptBackup {
+function aSchedule(status: EtcdBackupStatus, annotations = {}): CachedBackup {
   const metadata = { name: 'nightly', namespace: 'team', uid: 'u', resourceVersion: '1', annotations };
   return readBackup({ metadata, spec: aResolvedBackup().backup.spec, status });
 }

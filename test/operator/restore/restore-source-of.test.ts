@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { chosenBackup, type KnownBackup } from '../../../src/operator/restore/restore-source-of.ts';
+import { chooseBackup, type KnownBackup } from '../../../src/operator/restore/restore-source-of.ts';
 
 const STORE = { storageType: 'S3', s3: { bucket: 'backups', path: 'etcd' } } as const;
 const ONE: KnownBackup = {
@@ -15,7 +15,7 @@ const ONE: KnownBackup = {
 
 describe('the backup that is restored', () => {
   it('is the backup that the EtcdBackup stored, named relative to the path of the store', () => {
-    const chosen = chosenBackup({ clusterName: 'demo', backupName: 'one' }, ONE);
+    const chosen = chooseBackup({ clusterName: 'demo', backupName: 'one' }, ONE);
     assert.ok('pick' in chosen);
     assert.deepEqual(chosen.pick, {
       kind: 'named',
@@ -26,7 +26,7 @@ describe('the backup that is restored', () => {
   it('is the newest backup of a schedule up to a point in time', () => {
     const nightly = { ...ONE, name: 'nightly', spec: { ...ONE.spec, schedule: '@daily' }, status: {} };
     const pointInTime = { time: '2026-03-01T00:00:00Z' };
-    const chosen = chosenBackup({ clusterName: 'demo', backupName: 'nightly', pointInTime }, nightly);
+    const chosen = chooseBackup({ clusterName: 'demo', backupName: 'nightly', pointInTime }, nightly);
     assert.ok('pick' in chosen);
     const untilMs = Date.parse(pointInTime.time);
     assert.deepEqual(chosen.pick, { kind: 'newest', folder: 'team/demo/', schedule: 'nightly', untilMs });
@@ -34,7 +34,7 @@ describe('the backup that is restored', () => {
 
   it('needs no EtcdBackup if spec.source is set', () => {
     const source = { ...STORE, path: 'team/demo/c1/snapshots/7' };
-    const chosen = chosenBackup({ clusterName: 'demo', source }, undefined);
+    const chosen = chooseBackup({ clusterName: 'demo', source }, undefined);
     assert.deepEqual(chosen, {
       store: STORE,
       encryption: undefined,
@@ -46,12 +46,12 @@ describe('the backup that is restored', () => {
     const spec = { clusterName: 'demo', backupName: 'one' };
     const running = { ...ONE, status: { phase: 'Running' } as const };
     for (const backup of [undefined, running]) {
-      assert.partialDeepStrictEqual(chosenBackup(spec, backup), { reason: 'BackupMissing' });
+      assert.partialDeepStrictEqual(chooseBackup(spec, backup), { reason: 'BackupMissing' });
     }
   });
 
   it('is none if pointInTime is set for a single backup, instead of ignoring that field', () => {
-    const chosen = chosenBackup(
+    const chosen = chooseBackup(
       { clusterName: 'demo', backupName: 'one', pointInTime: { revision: 3 } },
       ONE,
     );

@@ -4,12 +4,15 @@ import { createHash } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import type { ObjectWriter } from '../../../src/adapters/kube/object-api.ts';
-import { leadsTo } from '../../../src/adapters/pki/read-certificate.ts';
+import { chainsTo } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { TlsSpec } from '../../../src/api/types/security-spec.ts';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
 import type { EtcdSide, Side } from '../../../src/model/certificates.ts';
-import { CertificateKeeper, type Keeping } from '../../../src/operator/tls/certificate-keeper.ts';
+import {
+  CertificateReconciler,
+  type CertificateOutcome,
+} from '../../../src/operator/tls/certificate-keeper.ts';
 import { dataIn } from '../../../src/operator/tls/secret-contents.ts';
 import { objectNamesOf } from '../../../src/resources/names.ts';
 import { ownerReferenceOf } from '../../../src/resources/object-metadata.ts';
@@ -30,7 +33,7 @@ const SECRET_OF: Readonly<Record<Side, string>> = {
 };
 
 /** The CAs that a member's etcd loaded at startup, and the files that are mounted in its Pod. */
-export type CertifiedMember = {
+export type TlsMember = {
   readonly loaded: Map<EtcdSide, string>;
   readonly files: Map<Side, { readonly certificate: string; readonly ca: string }>;
 };
@@ -39,7 +42,7 @@ const NO_CERT_MANAGER: Pick<ObjectWriter, 'apply'> = {
   apply: async () => ({ kind: 'not-found', message: 'the server could not find the requested resource' }),
 };
 
-export function aCertifiedCluster(
+export function aTlsCluster(
   t: TestContext,
   tls: TlsSpec = {},
   writer: Pick<ObjectWriter, 'apply'> = NO_CERT_MANAGER,
@@ -49,25 +52,25 @@ export function aCertifiedCluster(
   let request = '';
   let desired = tls;
   let users: readonly string[] = [];
-  const members: CertifiedMember[] = [];
+  const members: TlsMember[] = [];
   let isRenewOnly = false;
   let uid: string | undefined;
   let clusterDomain = 'cluster.local';
   const issuer = { ca: issueCa, leaf: issueLeaf };
   const newReconciler = () =>
-    new CertificateKeeper({ secrets: records, writer, issuer, nowMs: () => nowMs, random: seededRandom });
+    new CertificateReconciler({ secrets: records, writer, issuer, nowMs: () => nowMs, random: seededRandom });
   let reconciler = newReconciler();
   const textOf = (name: string, key: string): string => {
     const secret = records.get(name);
     return secret === undefined ? '' : (dataIn(secret).get(key) ?? '');
   };
-  const reloadFiles = (member: CertifiedMember): void => {
+  const reloadFiles = (member: TlsMember): void => {
     for (const side of ['client', 'peer', 'agent'] as const) {
       const name = SECRET_OF[side];
       member.files.set(side, { certificate: textOf(name, 'tls.crt'), ca: textOf(name, 'ca.crt') });
     }
   };
-  const restart = (member: CertifiedMember): void => {
+  const restart = (member: TlsMember): void => {
     reloadFiles(member);
     for (const side of ['client', 'peer'] as const) {
       member.loaded.set(side, member.files.get(side)?.ca ?? '');
@@ -80,7 +83,7 @@ export function aCertifiedCluster(
     reloadFiles,
     restart,
     join: () => {
-      const member: CertifiedMember = { loaded: new Map(), files: new Map() };
+      const member: TlsMember = { loaded: new Map(), files: new Map() };
       restart(member);
       members.push(member);
     },
@@ -118,7 +121,9 @@ export function aCertifiedCluster(
     putSecret: (name: string, texts: Readonly<Record<string, string>>) => {
       records.put(name, aSecret(name, texts));
     },
-    reconcile: (statuses: readonly (AgentStatus | undefined)[] = members.map(statusOf)): Promise<Keeping> =>
+    reconcile: (
+      statuses: readonly (AgentStatus | undefined)[] = members.map(statusOf),
+    ): Promise<CertificateOutcome> =>
       reconciler.reconcile(
         {
           names: NAMES,
@@ -143,15 +148,15 @@ export function aCertifiedCluster(
       members.every((one) =>
         members.every(
           (other) =>
-            leadsTo(other.files.get('peer')?.certificate ?? '', one.loaded.get('peer') ?? '') &&
-            leadsTo(other.files.get('agent')?.certificate ?? '', one.loaded.get('client') ?? '') &&
-            leadsTo(one.files.get('client')?.certificate ?? '', other.files.get('client')?.ca ?? ''),
+            chainsTo(other.files.get('peer')?.certificate ?? '', one.loaded.get('peer') ?? '') &&
+            chainsTo(other.files.get('agent')?.certificate ?? '', one.loaded.get('client') ?? '') &&
+            chainsTo(one.files.get('client')?.certificate ?? '', other.files.get('client')?.ca ?? ''),
         ),
       ),
   };
 }
 
-export function statusOf(member: CertifiedMember): AgentStatus {
+export function statusOf(member: TlsMember): AgentStatus {
   const certificates = [...member.files].map(([side, { certificate, ca }]) => ({
     side,
     certificate: digestOf(certificate),

@@ -7,8 +7,8 @@ import type { Failure } from '../../../src/adapters/kube/outcome.ts';
 import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { TlsSpec } from '../../../src/api/types/security-spec.ts';
-import type { Keeping } from '../../../src/operator/tls/certificate-keeper.ts';
-import { aCertifiedCluster, DAY_MS, HOSTS, START_MS } from './a-certified-cluster.ts';
+import type { CertificateOutcome } from '../../../src/operator/tls/certificate-keeper.ts';
+import { aTlsCluster, DAY_MS, HOSTS, START_MS } from './a-certified-cluster.ts';
 
 const TLS: TlsSpec = { issuerRef: { name: 'house', kind: 'ClusterIssuer' } };
 const SIDES = ['demo-server-issued', 'demo-peer-issued'];
@@ -50,7 +50,7 @@ function aClusterWith(t: TestContext, tls: TlsSpec = TLS) {
       return { kind: 'done', value: { ...object, metadata, status: { conditions } } };
     },
   };
-  const cluster = aCertifiedCluster(t, tls, writer);
+  const cluster = aTlsCluster(t, tls, writer);
   return {
     ...cluster,
     requested,
@@ -78,13 +78,13 @@ function aClusterWith(t: TestContext, tls: TlsSpec = TLS) {
   };
 }
 
-function problemOf(outcome: Keeping) {
+function problemOf(outcome: CertificateOutcome) {
   return 'problem' in outcome ? outcome.problem : undefined;
 }
 
 describe('cert-manager', () => {
   it('is reported as unavailable if it is not installed', async (t) => {
-    assert.equal(problemOf(await aCertifiedCluster(t, TLS).reconcile())?.reason, 'IssuerUnavailable');
+    assert.equal(problemOf(await aTlsCluster(t, TLS).reconcile())?.reason, 'IssuerUnavailable');
   });
 
   it('gets a request for the same names that the operator would use, and its message is reported until it issues', async (t) => {

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { certificatesIn, isSignedBy, readCertificate } from '../../../src/adapters/pki/read-certificate.ts';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
-import { CLIENTS_MS } from '../../../src/operator/tls/rotation.ts';
-import { aCertifiedCluster, DAY_MS, digestOf, START_MS, statusOf } from './a-certified-cluster.ts';
+import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/rotation.ts';
+import { aTlsCluster, DAY_MS, digestOf, START_MS, statusOf } from './a-certified-cluster.ts';
 
 /** The interval at which the reconciler checks operator-issued Secrets again. */
 const POLL_MS = 600_000;
 
 describe('the certificate reconciler', () => {
   it('creates a CA and a Secret for each use, and then leaves them unchanged', async (t) => {
-    const { reconcile, records, textOf, advance } = aCertifiedCluster(t);
+    const { reconcile, records, textOf, advance } = aTlsCluster(t);
     const result = await reconcile();
     assert.ok(result.kind === 'kept', JSON.stringify(result));
     for (const name of ['server', 'peer', 'agent', 'client']) {
@@ -32,7 +32,7 @@ describe('the certificate reconciler', () => {
   });
 
   it('issues a certificate for each user without a password, and renews it while the user exists', async (t) => {
-    const { reconcile, setUsers, advance, textOf } = aCertifiedCluster(t);
+    const { reconcile, setUsers, advance, textOf } = aTlsCluster(t);
     setUsers(['app', 'Data Team']);
     const result = await reconcile();
     assert.ok(result.kind === 'kept', JSON.stringify(result));
@@ -62,7 +62,7 @@ describe('the certificate reconciler', () => {
   });
 
   it('uses a privileged common name (root or quorate-operator) only for agents', async (t) => {
-    const { reconcile, textOf } = aCertifiedCluster(t);
+    const { reconcile, textOf } = aTlsCluster(t);
     await reconcile();
     const named = ['server', 'peer', 'agent', 'client'].map((leaf) => {
       const facts = readCertificate(textOf(`demo-${leaf}-tls`, 'tls.crt'));
@@ -75,7 +75,7 @@ describe('the certificate reconciler', () => {
   });
 
   it('renews a certificate after two thirds of its lifetime, without changing the trust bundle', async (t) => {
-    const { reconcile, advance, textOf, join } = aCertifiedCluster(t);
+    const { reconcile, advance, textOf, join } = aTlsCluster(t);
     await reconcile();
     join();
     const [before, trust] = [textOf('demo-peer-tls', 'tls.crt'), textOf('demo-ca', 'ca.crt')];
@@ -88,7 +88,7 @@ describe('the certificate reconciler', () => {
   });
 
   it('reissues only the server certificate for extra SANs, without changing the trust bundle', async (t) => {
-    const { reconcile, setTls, textOf } = aCertifiedCluster(t);
+    const { reconcile, setTls, textOf } = aTlsCluster(t);
     const before = await reconcile();
     const peer = textOf('demo-peer-tls', 'tls.crt');
     setTls({ extraSANs: ['etcd.example.com', '192.0.2.7'] });
@@ -100,7 +100,7 @@ describe('the certificate reconciler', () => {
   });
 
   it('keeps the names of running members when the cluster domain changes', async (t) => {
-    const { reconcile, join, members, setDomain, textOf } = aCertifiedCluster(t);
+    const { reconcile, join, members, setDomain, textOf } = aTlsCluster(t);
     await reconcile();
     join();
     const domains = (): readonly string[] => {
@@ -123,7 +123,7 @@ describe('the certificate reconciler', () => {
   });
 
   it('rotates the CA in three phases, each after every member has followed, without disconnecting any', async (t) => {
-    const cluster = aCertifiedCluster(t);
+    const cluster = aTlsCluster(t);
     await cluster.reconcile();
     for (const _ of [0, 1, 2]) {
       cluster.join();
@@ -132,7 +132,7 @@ describe('the certificate reconciler', () => {
     cluster.requestRotation('may');
     for (let round = 0; round < 40; round++) {
       await cluster.reconcile();
-      cluster.advance(CLIENTS_MS);
+      cluster.advance(CLIENT_RELOAD_MS);
       const member = cluster.members[round % 3];
       assert.ok(member !== undefined);
       // Each member receives the files, and restarts, at a different time.
@@ -150,7 +150,7 @@ describe('the certificate reconciler', () => {
   });
 
   it('requeues within seconds while a phase waits, because no event marks the end of the wait', async (t) => {
-    const { reconcile, join, requestRotation, advance, restart, members } = aCertifiedCluster(t);
+    const { reconcile, join, requestRotation, advance, restart, members } = aTlsCluster(t);
     await reconcile();
     join();
     requestRotation('may');
@@ -166,7 +166,7 @@ describe('the certificate reconciler', () => {
   });
 
   it('does not advance a rotation while a member has not reported', async (t) => {
-    const { reconcile, join, requestRotation, advance, textOf, members } = aCertifiedCluster(t);
+    const { reconcile, join, requestRotation, advance, textOf, members } = aTlsCluster(t);
     await reconcile();
     join();
     requestRotation('may');
@@ -177,7 +177,7 @@ describe('the certificate reconciler', () => {
   });
 
   it('leaves Secrets of other owners alone, and uses a fallback name permanently', async (t) => {
-    const { reconcile, records, putSecret, advance, textOf } = aCertifiedCluster(t);
+    const { reconcile, records, putSecret, advance, textOf } = aTlsCluster(t);
     const [theirs, fallback] = [{ 'ca.crt': 'theirs' }, 'demo-ca-quorate'];
     putSecret('demo-ca', theirs);
     putSecret('demo-server-tls', theirs);
@@ -198,14 +198,14 @@ describe('the certificate reconciler', () => {
   });
 
   it('reports name-taken if other owners have both the default and the fallback name', async (t) => {
-    const { reconcile, putSecret } = aCertifiedCluster(t);
+    const { reconcile, putSecret } = aTlsCluster(t);
     putSecret('demo-ca', {});
     putSecret('demo-ca-quorate', {});
     assert.deepEqual(await reconcile(), { kind: 'name-taken', secret: 'demo-ca-quorate' });
   });
 
   it('does not reuse the Secrets of a deleted cluster with the same name', async (t) => {
-    const { reconcile, records, own, textOf, restartOperator } = aCertifiedCluster(t);
+    const { reconcile, records, own, textOf, restartOperator } = aTlsCluster(t);
     own('first');
     await reconcile();
     const before = textOf('demo-ca', 'tls.crt');
@@ -219,7 +219,7 @@ describe('the certificate reconciler', () => {
   });
 
   it('creates no CA while the existing Secrets cannot be read', async (t) => {
-    const { reconcile, records } = aCertifiedCluster(t);
+    const { reconcile, records } = aTlsCluster(t);
     records.mode = { kind: 'unknown', why: 'no answer in time' };
     assert.deepEqual(await reconcile(), { kind: 'failed', why: 'no answer in time' });
     records.mode = { kind: 'refused', status: 403, reason: 'Forbidden', message: 'secrets is forbidden' };
@@ -231,7 +231,7 @@ describe('the certificate reconciler', () => {
 describe('a cluster in renew-only mode', () => {
   it('has its certificates renewed with their current names, and nothing else changes', async (t) => {
     const { reconcile, setRenewOnly, requestRotation, setUsers, setTls, join, advance, records, textOf } =
-      aCertifiedCluster(t);
+      aTlsCluster(t);
     setUsers(['app']);
     await reconcile();
     join();
@@ -257,7 +257,7 @@ describe('a cluster in renew-only mode', () => {
   });
 
   it('gets a lost certificate reissued, because a restarting member needs it', async (t) => {
-    const { reconcile, setRenewOnly, advance, records, textOf } = aCertifiedCluster(t);
+    const { reconcile, setRenewOnly, advance, records, textOf } = aTlsCluster(t);
     await reconcile();
     setRenewOnly(true);
     records.put('demo-peer-tls', undefined);
@@ -267,7 +267,7 @@ describe('a cluster in renew-only mode', () => {
   });
 
   it('gets no certificates if it never had any', async (t) => {
-    const { reconcile, setRenewOnly, records } = aCertifiedCluster(t);
+    const { reconcile, setRenewOnly, records } = aTlsCluster(t);
     setRenewOnly(true);
     assert.equal((await reconcile()).kind, 'unusable');
     assert.ok(records.calls.every((call) => call.startsWith('read ')));
@@ -275,7 +275,7 @@ describe('a cluster in renew-only mode', () => {
 });
 
 it('expiry times remain available while the Secrets cannot be read', async (t) => {
-  const { reconcile, records, advance, expiries } = aCertifiedCluster(t);
+  const { reconcile, records, advance, expiries } = aTlsCluster(t);
   const result = await reconcile();
   records.mode = { kind: 'refused', status: 403, reason: 'Forbidden', message: 'secrets is forbidden' };
   advance(POLL_MS);

@@ -5,7 +5,7 @@ import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certi
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { TlsSpec } from '../../../src/api/types/security-spec.ts';
 import { aForeignCa } from '../../adapters/pki/a-foreign-ca.ts';
-import { aCertifiedCluster, DAY_MS, HOSTS, START_MS } from './a-certified-cluster.ts';
+import { aTlsCluster, DAY_MS, HOSTS, START_MS } from './a-certified-cluster.ts';
 import { type Cluster, provideLeaf, reasonOf, settle } from './rotation-fixture.ts';
 
 const PROVIDED: TlsSpec = { certificateSecret: 'own-tls', caSecret: 'own-ca' };
@@ -29,7 +29,7 @@ before(async () => {
 
 /** Creates a cluster with three members that run with the stored certificates. */
 async function aRunningCluster(t: TestContext, tls: TlsSpec): Promise<Cluster> {
-  const cluster = aCertifiedCluster(t, tls);
+  const cluster = aTlsCluster(t, tls);
   provideLeaf(cluster, leaf, ca);
   const result = await cluster.reconcile();
   assert.equal(result.kind, 'kept', JSON.stringify(result));
@@ -54,7 +54,7 @@ describe('user-provided certificates', () => {
   });
 
   it('are awaited by a new cluster, which reports the missing Secret', async (t) => {
-    const cluster = aCertifiedCluster(t, PROVIDED);
+    const cluster = aTlsCluster(t, PROVIDED);
     const outcome = await cluster.reconcile();
     assert.ok(
       outcome.kind === 'unusable' && outcome.problem.message.includes('own-tls'),
@@ -117,7 +117,7 @@ describe('user-provided certificates', () => {
       START_MS,
       await aForeignCa('root', 'P-256', START_MS),
     );
-    const cluster = aCertifiedCluster(t, PROVIDED);
+    const cluster = aTlsCluster(t, PROVIDED);
     provideLeaf(cluster, await issueLeaf(intermediate, REQUEST, START_MS), intermediate);
     assert.equal(reasonOf(await cluster.reconcile()), undefined);
     assert.equal(cluster.textOf('demo-peer-tls', 'ca.crt'), intermediate.certificate);
@@ -127,14 +127,14 @@ describe('user-provided certificates', () => {
     const old = await aForeignCa('old', 'P-256', START_MS - 1_001 * DAY_MS);
     const intermediate = await aForeignCa('between', 'P-256', START_MS, old);
     const { certificate, key } = await issueLeaf(intermediate, REQUEST, START_MS);
-    const cluster = aCertifiedCluster(t, PROVIDED);
+    const cluster = aTlsCluster(t, PROVIDED);
     provideLeaf(cluster, { certificate: certificate + intermediate.certificate, key }, old);
     const outcome = await cluster.reconcile();
     assert.ok(outcome.kind === 'unusable' && outcome.problem.message.includes('has expired'));
   });
 
   it('are accepted with a wildcard name', async (t) => {
-    const cluster = aCertifiedCluster(t, PROVIDED);
+    const cluster = aTlsCluster(t, PROVIDED);
     const dnsNames = ['*.demo-peer.shop.svc.cluster.local'];
     provideLeaf(cluster, await issueLeaf(ca, { ...REQUEST, dnsNames }, START_MS), ca);
     assert.equal((await cluster.reconcile()).kind, 'kept');
@@ -211,7 +211,7 @@ describe('a user-provided CA', () => {
   };
 
   it('signs all certificates, and its key is not copied to another Secret', async (t) => {
-    const cluster = aCertifiedCluster(t, tls);
+    const cluster = aTlsCluster(t, tls);
     provideCa(cluster, ca);
     assert.equal((await cluster.reconcile()).kind, 'kept');
     for (const name of ['server', 'peer', 'agent', 'client']) {
@@ -222,7 +222,7 @@ describe('a user-provided CA', () => {
   });
 
   it('is replaced by another CA, and then by the operator’s CA, in three phases each', async (t) => {
-    const cluster = aCertifiedCluster(t, tls);
+    const cluster = aTlsCluster(t, tls);
     provideCa(cluster, ca);
     await cluster.reconcile();
     for (const _ of HOSTS) {
@@ -240,7 +240,7 @@ describe('a user-provided CA', () => {
   });
 
   it('is not replaced while it is missing or invalid, even after an operator restart, and signs again once restored', async (t) => {
-    const cluster = aCertifiedCluster(t, tls);
+    const cluster = aTlsCluster(t, tls);
     provideCa(cluster, ca);
     await cluster.reconcile();
     for (const _ of HOSTS) {
@@ -290,7 +290,7 @@ describe('a user-provided CA', () => {
   };
   for (const [what, make] of Object.entries(invalid)) {
     it(`${what} is reported, and no certificates are created instead`, async (t) => {
-      const cluster = aCertifiedCluster(t, tls);
+      const cluster = aTlsCluster(t, tls);
       cluster.putSecret('own-ca', await make());
       assert.equal(reasonOf(await cluster.reconcile()), 'CertificateUnusable');
       assert.equal(cluster.records.get('demo-server-tls'), undefined);

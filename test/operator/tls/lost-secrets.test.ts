@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
-import { SECRET_BACK_MS } from '../../../src/operator/tls/plan-own-ca.ts';
-import { CLIENTS_MS } from '../../../src/operator/tls/rotation.ts';
+import { MISSING_SECRET_GRACE_MS } from '../../../src/operator/tls/plan-own-ca.ts';
+import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/rotation.ts';
 import { dataIn } from '../../../src/operator/tls/secret-contents.ts';
-import { aCertifiedCluster } from './a-certified-cluster.ts';
+import { aTlsCluster } from './a-certified-cluster.ts';
 
 /** The interval at which the reconciler checks operator-issued Secrets again. */
 const POLL_MS = 600_000;
@@ -16,7 +16,7 @@ function without({ data }: LiveObject, lost: string): unknown {
 
 describe('the certificate reconciler after Secrets were lost', () => {
   it('restores a deleted or emptied CA Secret from its cache, so that no member restarts', async (t) => {
-    const { reconcile, join, records, textOf, advance } = aCertifiedCluster(t);
+    const { reconcile, join, records, textOf, advance } = aTlsCluster(t);
     await reconcile();
     join();
     const before = records.get('demo-ca') as LiveObject;
@@ -41,7 +41,7 @@ describe('the certificate reconciler after Secrets were lost', () => {
   });
 
   it('keeps trusting a lost CA, and replaces it after the grace period for its Secret (F80)', async (t) => {
-    const cluster = aCertifiedCluster(t);
+    const cluster = aTlsCluster(t);
     await cluster.reconcile();
     for (const _ of [0, 1, 2]) {
       cluster.join();
@@ -61,7 +61,7 @@ describe('the certificate reconciler after Secrets were lost', () => {
     cluster.records.put('demo-ca', undefined);
     cluster.restartOperator();
     await cluster.reconcile();
-    cluster.advance(SECRET_BACK_MS);
+    cluster.advance(MISSING_SECRET_GRACE_MS);
     await cluster.reconcile();
     const trusted = cluster.textOf('demo-ca', 'ca.crt');
     assert.ok(trusted.includes(lost), 'the lost CA is still trusted');
@@ -70,13 +70,13 @@ describe('the certificate reconciler after Secrets were lost', () => {
       cluster.restart(member);
       assert.ok(cluster.isMutuallyTrusted());
     }
-    cluster.advance(CLIENTS_MS);
+    cluster.advance(CLIENT_RELOAD_MS);
     await cluster.reconcile();
     assert.ok(!cluster.textOf('demo-ca', 'tls.crt').includes(lost), 'the new CA signs');
   });
 
   it('creates no certificates while members run if all Secrets and the cache are lost', async (t) => {
-    const { reconcile, join, members, records, restartOperator } = aCertifiedCluster(t);
+    const { reconcile, join, members, records, restartOperator } = aTlsCluster(t);
     await reconcile();
     join();
     for (const name of ['ca', 'server-tls', 'peer-tls', 'agent-tls', 'client-tls']) {
@@ -91,7 +91,7 @@ describe('the certificate reconciler after Secrets were lost', () => {
   });
 
   it('reissues a certificate whose Secret was deleted or corrupted', async (t) => {
-    const { reconcile, records, textOf, advance } = aCertifiedCluster(t);
+    const { reconcile, records, textOf, advance } = aTlsCluster(t);
     await reconcile();
     records.put('demo-peer-tls', undefined);
     advance(POLL_MS);

@@ -4,10 +4,10 @@ import {
   type CaFacts,
   type OwnCaView,
   planOwnCa,
-  SECRET_BACK_MS,
+  MISSING_SECRET_GRACE_MS,
   type StoredCa,
 } from '../../../src/operator/tls/plan-own-ca.ts';
-import { CLIENTS_MS } from '../../../src/operator/tls/rotation.ts';
+import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/rotation.ts';
 import fc from '../../support/fast-check.ts';
 
 const YEAR_MS = 365 * 86_400_000;
@@ -71,11 +71,13 @@ describe('planOwnCa', () => {
 
   it('waits for a missing Secret before it creates a CA, which would restart every member', () => {
     const lost = stored({ current: aCa('a', { canSign: false }) });
-    assert.deepEqual(plan({ stored: lost, missingSinceMs: NOW_MS - SECRET_BACK_MS + 1 }), {
+    assert.deepEqual(plan({ stored: lost, missingSinceMs: NOW_MS - MISSING_SECRET_GRACE_MS + 1 }), {
       kind: 'rest',
       waitingFor: 'Secret',
     });
-    assert.deepEqual(plan({ stored: lost, missingSinceMs: NOW_MS - SECRET_BACK_MS }), { kind: 'trust-both' });
+    assert.deepEqual(plan({ stored: lost, missingSinceMs: NOW_MS - MISSING_SECRET_GRACE_MS }), {
+      kind: 'trust-both',
+    });
   });
 
   it('replaces a CA whose key is lost, even if rotation is disabled and members have not reported', () => {
@@ -90,7 +92,7 @@ describe('planOwnCa', () => {
   });
 
   it('signs with the next CA only after every member trusts it and clients have had time to reload', () => {
-    const both = stored({ next: aCa('b'), sinceMs: NOW_MS - CLIENTS_MS });
+    const both = stored({ next: aCa('b'), sinceMs: NOW_MS - CLIENT_RELOAD_MS });
     const members = { isTrustLoaded: 'unknown', areLeavesLoaded: true } as const;
     assert.deepEqual(plan({ stored: both, members }), { kind: 'rest', waitingFor: 'TrustLoaded' });
     assert.deepEqual(plan({ stored: { ...both, sinceMs: NOW_MS } }), { kind: 'rest', waitingFor: 'Clients' });
@@ -98,7 +100,7 @@ describe('planOwnCa', () => {
   });
 
   it('drops the previous CA only after every member presents a certificate from the new CA', () => {
-    const after = stored({ previous: aCa('z'), sinceMs: NOW_MS - CLIENTS_MS });
+    const after = stored({ previous: aCa('z'), sinceMs: NOW_MS - CLIENT_RELOAD_MS });
     const members = { isTrustLoaded: true, areLeavesLoaded: false };
     assert.deepEqual(plan({ stored: after, members }), { kind: 'rest', waitingFor: 'LeavesTaken' });
     assert.deepEqual(plan({ stored: after }), { kind: 'trust-new' });
@@ -161,7 +163,7 @@ function aCluster(events: readonly number[]) {
   return {
     run: () => {
       for (const [index, event] of events.entries()) {
-        nowMs += CLIENTS_MS / 2;
+        nowMs += CLIENT_RELOAD_MS / 2;
         const member = members[event % 3];
         assert.ok(member !== undefined);
         if (event < 3) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { planTrust, type TrustView } from '../../../src/operator/tls/plan-trust.ts';
-import { CLIENTS_MS } from '../../../src/operator/tls/rotation.ts';
+import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/rotation.ts';
 
 const NOW_MS = 1_000_000_000;
 
@@ -9,7 +9,7 @@ function plan(fields: Partial<TrustView> = {}) {
   return planTrust({
     nowMs: NOW_MS,
     trusted: ['a'],
-    sinceMs: NOW_MS - CLIENTS_MS,
+    sinceMs: NOW_MS - CLIENT_RELOAD_MS,
     desired: ['a'],
     presented: { isDesired: true, isOfSameCa: false },
     members: { isTrustLoaded: true, areLeavesLoaded: true },

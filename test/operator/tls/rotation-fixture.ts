@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
-import type { Keeping } from '../../../src/operator/tls/certificate-keeper.ts';
-import type { Kept } from '../../../src/operator/tls/certificate-request.ts';
-import { CLIENTS_MS } from '../../../src/operator/tls/rotation.ts';
-import type { aCertifiedCluster } from './a-certified-cluster.ts';
+import type { CertificateOutcome } from '../../../src/operator/tls/certificate-keeper.ts';
+import type { ReconciledCertificates } from '../../../src/operator/tls/certificate-request.ts';
+import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/rotation.ts';
+import type { aTlsCluster } from './a-certified-cluster.ts';
 
-export type Cluster = ReturnType<typeof aCertifiedCluster>;
+export type Cluster = ReturnType<typeof aTlsCluster>;
 
 export function provideLeaf(cluster: Cluster, pair: KeyPair, by: KeyPair): void {
   cluster.putSecret('own-tls', { 'tls.crt': pair.certificate, 'tls.key': pair.key });
   cluster.putSecret('own-ca', { 'ca.crt': by.certificate });
 }
 
-export function reasonOf(outcome: Keeping): string | undefined {
+export function reasonOf(outcome: CertificateOutcome): string | undefined {
   return 'problem' in outcome ? outcome.problem?.reason : outcome.kind;
 }
 
@@ -26,7 +26,7 @@ export async function settle(cluster: Cluster): Promise<void> {
     assert.ok(round < ROUNDS_MAX, 'the rotation does not finish');
     const result = await cluster.reconcile();
     assert.ok(result.kind === 'kept', JSON.stringify(result));
-    cluster.advance(CLIENTS_MS);
+    cluster.advance(CLIENT_RELOAD_MS);
     const member = cluster.members[round % 3];
     assert.ok(member !== undefined);
     if (round % 2 === 0) {
@@ -43,6 +43,6 @@ export async function settle(cluster: Cluster): Promise<void> {
 const QUIET_PASSES = 6;
 const ROUNDS_MAX = 60;
 
-function isAtRest({ step, trustStep }: Kept): boolean {
+function isAtRest({ step, trustStep }: ReconciledCertificates): boolean {
   return [step, trustStep].every((each) => each.kind === 'rest' && each.waitingFor === undefined);
 }

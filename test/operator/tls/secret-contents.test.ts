@@ -13,13 +13,13 @@ import {
   readLeaf,
   withoutKeyOf,
 } from '../../../src/operator/tls/secret-contents.ts';
-import { wantedLeaves } from '../../../src/operator/tls/wanted-leaves.ts';
+import { desiredLeavesOf } from '../../../src/operator/tls/wanted-leaves.ts';
 import { objectNamesOf } from '../../../src/resources/names.ts';
 
 const NOW_MS = Date.parse('2026-05-01T12:00:00Z');
 const DAY_MS = 86_400_000;
 const METADATA = { name: 'demo-ca', namespace: 'shop', labels: {} };
-const LEAVES = wantedLeaves(objectNamesOf('demo'), 'shop', ['cluster.local'], {});
+const LEAVES = desiredLeavesOf(objectNamesOf('demo'), 'shop', ['cluster.local'], {});
 
 let one: KeyPair;
 let other: KeyPair;
@@ -141,7 +141,7 @@ describe('the certificates of a cluster', () => {
 
   it('add extra SANs, in any notation, only to the server certificate', async () => {
     const extraSANs = ['etcd.example.com', '*.Example.org', 'localhost', '192.0.2.7', '2001:DB8::7', '::1'];
-    const leaves = wantedLeaves(objectNamesOf('demo'), 'shop', ['cluster.local'], { extraSANs });
+    const leaves = desiredLeavesOf(objectNamesOf('demo'), 'shop', ['cluster.local'], { extraSANs });
     const request = leaves.find(({ name }) => name === 'server')?.request;
     assert.ok(request !== undefined);
     assert.deepEqual(request.dnsNames.slice(-3), ['localhost', 'etcd.example.com', '*.Example.org']);
@@ -159,7 +159,7 @@ describe('the certificates of a cluster', () => {
 
   it('can be issued with the longest possible names', async () => {
     const cluster = 'a'.repeat(52);
-    const leaves = wantedLeaves(objectNamesOf(cluster), 'b'.repeat(63), ['cluster.local'], {});
+    const leaves = desiredLeavesOf(objectNamesOf(cluster), 'b'.repeat(63), ['cluster.local'], {});
     for (const { request } of leaves) {
       assert.ok(request.commonName.length <= 64);
       assert.ok(request.dnsNames.every((name) => name.length <= 253));
@@ -169,7 +169,9 @@ describe('the certificates of a cluster', () => {
   });
 
   it('have a lifetime of 1.5 times the rotation period', () => {
-    const [year] = wantedLeaves(objectNamesOf('demo'), 'shop', ['cluster.local'], { rotationPeriod: '365d' });
+    const [year] = desiredLeavesOf(objectNamesOf('demo'), 'shop', ['cluster.local'], {
+      rotationPeriod: '365d',
+    });
     assert.equal(year?.request.lifeMs, 365 * 1.5 * DAY_MS);
     assert.equal(LEAVES[0]?.request.lifeMs, 90 * DAY_MS);
   });

@@ -1,6 +1,6 @@
 /** Builds admission reviews as the API server sends them. */
 import type { KindName } from '../../../src/api/validation/kind-rules.ts';
-import type { Judged } from '../../../src/api/validation/rule.ts';
+import type { RuleSubject } from '../../../src/api/validation/rule.ts';
 
 export const PLURALS: Readonly<Record<KindName, string>> = {
   EtcdCluster: 'etcdclusters',
@@ -9,14 +9,14 @@ export const PLURALS: Readonly<Record<KindName, string>> = {
 };
 
 type ReviewedChange = {
-  readonly next: Judged<unknown> | undefined;
-  readonly before: Judged<unknown> | undefined;
+  readonly next: RuleSubject<unknown> | undefined;
+  readonly before: RuleSubject<unknown> | undefined;
   readonly isScale?: boolean | undefined;
 };
 
 /** Returns the body of a review. Whether it is a create, an update or a delete depends on which objects are set. */
 export function aReview(kind: KindName, { next, before, isScale = false }: ReviewedChange): object {
-  const objectOf = (input: Judged<unknown> | undefined): object | null => {
+  const objectOf = (input: RuleSubject<unknown> | undefined): object | null => {
     if (input === undefined) {
       return null;
     }

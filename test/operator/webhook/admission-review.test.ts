@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { KIND_RULES, type KindName } from '../../../src/api/validation/kind-rules.ts';
 import {
-  answerTo,
+  buildReviewResponse,
   type Review,
   readReview,
-  takesLimits,
+  needsLimits,
 } from '../../../src/operator/webhook/admission-review.ts';
 import { BACKUP_CASES, BACKUP_CHANGES } from '../../api/backup-cases.ts';
 import { CLUSTER_CASES, CLUSTER_CHANGES } from '../../api/cluster-cases.ts';
@@ -24,7 +24,7 @@ function reviewOf(body: object): Review {
 }
 
 function responseTo(body: object, limits = {}): unknown {
-  const answer = answerTo(reviewOf(body), limits);
+  const answer = buildReviewResponse(reviewOf(body), limits);
   assert.equal(answer.kind, 'answered');
   return valueAt(answer, 'body');
 }
@@ -148,7 +148,7 @@ describe('a review', () => {
 
   it('needs the limits only if a cluster is created or updated', () => {
     const asks = (kind: KindName, next: typeof even | undefined) =>
-      takesLimits(reviewOf(aReview(kind, { next, before: even })));
+      needsLimits(reviewOf(aReview(kind, { next, before: even })));
     assert.deepEqual(
       [asks('EtcdCluster', even), asks('EtcdCluster', undefined), asks('EtcdBackup', even)],
       [true, false, false],
@@ -183,7 +183,7 @@ describe('invalid input', () => {
       fc.property(kinds, object, object, fc.boolean(), (kind, next, before, isScale) => {
         const reading = readReview(JSON.stringify(aReview(kind, { next, before, isScale })));
         assert.ok(reading.kind === 'read');
-        assert.match(answerTo(reading.review, {}).kind, /^(answered|unreadable)$/);
+        assert.match(buildReviewResponse(reading.review, {}).kind, /^(answered|unreadable)$/);
       }),
     );
   });

@@ -1,8 +1,8 @@
 /** An in-memory Secret with a resourceVersion, as in the API server. */
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
-import type { RecordKeeper } from '../../../src/adapters/kube/object-api.ts';
+import type { RecordClient } from '../../../src/adapters/kube/object-api.ts';
 
-export type FakeSecrets = RecordKeeper & {
+export type FakeSecrets = RecordClient & {
   /** The stored Secret, if there is one. */
   stored: LiveObject | undefined;
 };

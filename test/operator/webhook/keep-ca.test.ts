@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
-import { type KeptCa, keepCa } from '../../../src/operator/webhook/keep-ca.ts';
+import { type WebhookCaResult, reconcileWebhookCa } from '../../../src/operator/webhook/keep-ca.ts';
 import { CA_LIFE_MS, type WebhookCa } from '../../../src/operator/webhook/webhook-ca.ts';
 import { SECRET } from '../../../src/resources/kinds.ts';
 import { anEmptySecret, type FakeSecrets, fakeSecrets } from './fake-secrets.ts';
@@ -17,8 +17,12 @@ const LEAF = {
   lifeMs: 1e9,
 };
 
-function reconcile(records: FakeSecrets, nowMs = NOW_MS): Promise<KeptCa> {
-  return keepCa({ records, issueCa, nowMs: () => nowMs }, SECRET_NAME, AbortSignal.timeout(10_000));
+function reconcile(records: FakeSecrets, nowMs = NOW_MS): Promise<WebhookCaResult> {
+  return reconcileWebhookCa(
+    { records, issueCa, nowMs: () => nowMs },
+    SECRET_NAME,
+    AbortSignal.timeout(10_000),
+  );
 }
 
 async function reconciledCa(records: FakeSecrets, nowMs = NOW_MS): Promise<WebhookCa> {

@@ -7,9 +7,9 @@ import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import type { Outcome } from '../../../src/adapters/kube/outcome.ts';
 import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
-import { answerReviews, type ReviewOutcome } from '../../../src/operator/webhook/answer-reviews.ts';
+import { createReviewHandler, type ReviewOutcome } from '../../../src/operator/webhook/answer-reviews.ts';
 import { openWebhookServer } from '../../../src/operator/webhook/webhook-server.ts';
-import { showTo } from '../../../src/runtime/bounded-server.ts';
+import { setServerTlsMaterial } from '../../../src/runtime/bounded-server.ts';
 import { captureLog } from '../../support/captured-log.ts';
 import { valueAt } from '../../support/real-api-server-client.ts';
 import { aReview } from './a-review.ts';
@@ -35,7 +35,7 @@ type Send = (
 ) => Promise<readonly [number, string]>;
 
 async function serve(t: TestContext, limits: Outcome<LiveObject> = NONE, isReady = true): Promise<Send> {
-  const answer = answerReviews({
+  const answer = createReviewHandler({
     reader: { read: async () => limits },
     limits: { namespace: 'operators', name: 'limits' },
     logger: captureLog().logger,
@@ -43,7 +43,7 @@ async function serve(t: TestContext, limits: Outcome<LiveObject> = NONE, isReady
   });
   const server = await openWebhookServer({ host: '127.0.0.1', port: 0 }, answer);
   if (isReady) {
-    showTo(server, { ...(await issueLeaf(ca, LEAF, Date.now())), ca: ca.certificate });
+    setServerTlsMaterial(server, { ...(await issueLeaf(ca, LEAF, Date.now())), ca: ca.certificate });
   }
   const dispatcher = new Agent({ connect: { ca: ca.certificate } });
   t.after(async () => {
@@ -111,7 +111,7 @@ describe('the review handler', () => {
   it('counts each outcome, and logs the object and the rule of a denial', async () => {
     const outcomes: ReviewOutcome[] = [];
     const { logger, lines } = captureLog();
-    const answer = answerReviews({
+    const answer = createReviewHandler({
       reader: { read: async () => NONE },
       limits: { namespace: 'operators', name: 'limits' },
       logger,

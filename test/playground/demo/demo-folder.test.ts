@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { makeDemoFolder, sweepKilledDemos } from '../../../src/playground/demo/demo-folder.ts';
+import { makeDemoFolder, cleanUpKilledDemos } from '../../../src/playground/demo/demo-folder.ts';
 import { pathsOf } from '../../../src/playground/local/cluster-layout.ts';
 import { takeSupervisorLock } from '../../../src/playground/local/supervisor-lock.ts';
 import { temporaryFolder } from '../../support/local-cluster-kit.ts';
@@ -16,7 +16,7 @@ test('removes the directories of killed demos, and no others', async (t) => {
   const ended = makeDemoFolder(parent, false);
   const running = makeDemoFolder(parent, false);
   takeSupervisorLock(pathsOf(running).lockFile, running);
-  await sweepKilledDemos(parent, t.signal);
+  await cleanUpKilledDemos(parent, t.signal);
   assert.deepEqual(
     [killed, kept, ended, running].map((folder) => existsSync(folder)),
     [false, true, true, true],

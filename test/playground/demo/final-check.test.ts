@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { checkInTheEnd, type FinalCheck } from '../../../src/playground/demo/final-check.ts';
+import { runFinalCheck, type FinalCheck } from '../../../src/playground/demo/final-check.ts';
 import { keyOf, textOf } from '../../../src/playground/demo/write-keys.ts';
 import {
   aDemoCluster,
@@ -20,7 +20,7 @@ function checkOf(t: TestContext, stored: readonly number[]): Promise<FinalCheck>
   ledger.discarded.recordRestored(4n, 3, 5);
   const entries = stored.map((number) => ({ key: keyOf(number), value: textOf(number) }));
   const hash = { hash: 1, revision: 9n, compactRevision: 0n };
-  return checkInTheEnd(
+  return runFinalCheck(
     {
       cluster: aDemoCluster(1),
       watch,

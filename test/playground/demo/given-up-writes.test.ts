@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GivenUpWrites } from '../../../src/playground/demo/given-up-writes.ts';
+import { DiscardedWrites } from '../../../src/playground/demo/given-up-writes.ts';
 
-function discardedOf(writes: GivenUpWrites, last: number): readonly number[] {
+function discardedOf(writes: DiscardedWrites, last: number): readonly number[] {
   return Array.from({ length: last }, (_, index) => index + 1).filter((number) => writes.has(number));
 }
 
 test('a restore to before a deletion brings back the deleted writes and discards later writes', () => {
-  const writes = new GivenUpWrites();
+  const writes = new DiscardedWrites();
   writes.recordDeleted(3, 10n);
   assert.deepEqual(discardedOf(writes, 6), [1, 2, 3]);
   writes.recordRestored(9n, 3, 5);
@@ -15,7 +15,7 @@ test('a restore to before a deletion brings back the deleted writes and discards
 });
 
 test('writes that were deleted before the restored revision stay deleted', () => {
-  const writes = new GivenUpWrites();
+  const writes = new DiscardedWrites();
   writes.recordDeleted(2, 10n);
   writes.recordDeleted(4, 20n);
   writes.recordRestored(19n, 4, 6);
@@ -23,7 +23,7 @@ test('writes that were deleted before the restored revision stay deleted', () =>
 });
 
 test('writes that a restore discarded do not come back with the next restore', () => {
-  const writes = new GivenUpWrites();
+  const writes = new DiscardedWrites();
   writes.recordRestored(9n, 2, 4);
   writes.recordDeleted(6, 1_000n);
   writes.recordRestored(999n, 6, 7);

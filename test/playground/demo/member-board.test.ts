@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
 import {
-  boardAfter,
-  boardWithStatus,
+  applyMemberEvent,
+  applyAgentStatus,
   endpointsOf,
-  type MemberBoard,
+  type MemberStates,
   membersOf,
 } from '../../../src/playground/demo/member-board.ts';
 import { roleOf } from '../../../src/playground/demo/member-role.ts';
-import type { ClusterHappening } from '../../../src/playground/local/cluster-event.ts';
+import type { ClusterEventData } from '../../../src/playground/local/cluster-event.ts';
 import { anAgentStatus } from '../../support/an-agent-status.ts';
 
 /** When the statuses of `anAgentStatus` were observed. */
@@ -17,11 +17,14 @@ const OBSERVED_MS = Date.parse('2026-01-02T03:04:05.678Z');
 
 const POD = { ordinal: 1, podUid: 'uid-1' };
 
-function after(events: readonly ClusterHappening[], atMs = OBSERVED_MS - 1_000): MemberBoard {
-  return events.reduce<MemberBoard>((states, event) => boardAfter(states, { ...event, atMs }), new Map());
+function after(events: readonly ClusterEventData[], atMs = OBSERVED_MS - 1_000): MemberStates {
+  return events.reduce<MemberStates>(
+    (states, event) => applyMemberEvent(states, { ...event, atMs }),
+    new Map(),
+  );
 }
 
-const UP: readonly ClusterHappening[] = [
+const UP: readonly ClusterEventData[] = [
   { ...POD, kind: 'pod-created' },
   { ...POD, kind: 'container-started', container: 'agent', pid: 10, restarts: 0 },
   { ...POD, kind: 'container-started', container: 'etcd', pid: 11, restarts: 0 },
@@ -29,8 +32,8 @@ const UP: readonly ClusterHappening[] = [
 
 const KILLED = { code: null, signal: 'SIGKILL' } as const;
 
-function withStatus(states: MemberBoard, status: AgentStatus | null): MemberBoard {
-  return boardWithStatus(states, POD, status, OBSERVED_MS);
+function withStatus(states: MemberStates, status: AgentStatus | null): MemberStates {
+  return applyAgentStatus(states, POD, status, OBSERVED_MS);
 }
 
 test('tracks the processes of a Pod', () => {
@@ -42,7 +45,7 @@ test('tracks the processes of a Pod', () => {
 
 test('ignores updates for a Pod that was replaced', () => {
   const replaced = after([...UP, { ...POD, podUid: 'uid-2', kind: 'pod-created' }]);
-  assert.equal(boardAfter(replaced, { ...POD, kind: 'pod-gone', atMs: 0 }), replaced);
+  assert.equal(applyMemberEvent(replaced, { ...POD, kind: 'pod-gone', atMs: 0 }), replaced);
   assert.equal(withStatus(replaced, anAgentStatus()), replaced);
   assert.equal(replaced.get(1)?.agentPid, null);
 });
@@ -50,7 +53,7 @@ test('ignores updates for a Pod that was replaced', () => {
 test('a serving member is an endpoint until its Pod is being deleted', () => {
   const serving = withStatus(after(UP), anAgentStatus({ ordinal: 1 }));
   assert.deepEqual(endpointsOf(serving), [anAgentStatus({ ordinal: 1 }).clientUrl]);
-  const deleting = boardAfter(serving, { ...POD, kind: 'pod-deleting', graceSeconds: 30, atMs: 0 });
+  const deleting = applyMemberEvent(serving, { ...POD, kind: 'pod-deleting', graceSeconds: 30, atMs: 0 });
   assert.deepEqual(endpointsOf(deleting), []);
   assert.deepEqual(endpointsOf(withStatus(after(UP), anAgentStatus({ ordinal: 1, stage: 'joining' }))), []);
 });
@@ -62,7 +65,7 @@ test('keeps the last status of an unresponsive agent, and marks it as not curren
 });
 
 test('ignores a status that was observed before the current etcd process started', () => {
-  const restarted = boardAfter(withStatus(after(UP), anAgentStatus({ ordinal: 1 })), {
+  const restarted = applyMemberEvent(withStatus(after(UP), anAgentStatus({ ordinal: 1 })), {
     ...POD,
     kind: 'container-started',
     container: 'etcd',

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { renderPicture } from '../../../src/playground/demo/picture.ts';
-import type { PictureMember, PictureState } from '../../../src/playground/demo/picture-state.ts';
+import { renderDemoDashboard } from '../../../src/playground/demo/picture.ts';
+import type { DashboardMember, DashboardState } from '../../../src/playground/demo/picture-state.ts';
 import { ansiPaint, noPaint } from '../../../src/runtime/terminal/paint.ts';
 import fc from '../../support/fast-check.ts';
 
-function member(ordinal: number, change: Partial<PictureMember> = {}): PictureMember {
+function member(ordinal: number, change: Partial<DashboardMember> = {}): DashboardMember {
   return {
     name: `demo-${ordinal}`,
     role: 'voter',
@@ -20,7 +20,7 @@ function member(ordinal: number, change: Partial<PictureMember> = {}): PictureMe
   };
 }
 
-function state(change: Partial<PictureState> = {}): PictureState {
+function state(change: Partial<DashboardState> = {}): DashboardState {
   return {
     etcdVersion: '3.6.16',
     replicas: 3,
@@ -58,7 +58,7 @@ function state(change: Partial<PictureState> = {}): PictureState {
 
 test('shows steps, members, client and timeline on a wide terminal', () => {
   assert.deepEqual(
-    renderPicture(state(), { columns: 110, rows: 22 }, noPaint).map((line) => line.trimEnd()),
+    renderDemoDashboard(state(), { columns: 110, rows: 22 }, noPaint).map((line) => line.trimEnd()),
     [
       ' quorate  etcd 3.6.16 · 3 members desired · cluster c1d2                                                 1:23',
       '',
@@ -87,16 +87,20 @@ test('shows steps, members, client and timeline on a wide terminal', () => {
 });
 
 test('hides the least important columns on a narrow terminal, and truncates the rest', () => {
-  const lines = renderPicture(state(), { columns: 56, rows: 12 }, noPaint);
+  const lines = renderDemoDashboard(state(), { columns: 56, rows: 12 }, noPaint);
   assert.equal(lines[0], ' quorate  etcd 3.6.16 · 3 members desired · cluster c1d2');
   assert.equal(lines[7], ' demo-0 ◆ leader      1204     4100  settled Serving   …');
   assert.equal(lines.length, 12);
 });
 
 test('shows an ongoing write gap, and shows the client as paused during hibernation', () => {
-  const at = (change: Partial<PictureState['writes']>): string[] => {
+  const at = (change: Partial<DashboardState['writes']>): string[] => {
     const writes = { ...state().writes, ...change };
-    return renderPicture(state({ writes, members: [], replicas: 0 }), { columns: 100, rows: 12 }, noPaint);
+    return renderDemoDashboard(
+      state({ writes, members: [], replicas: 0 }),
+      { columns: 100, rows: 12 },
+      noPaint,
+    );
   };
   assert.match(at({ openGapMs: 812 }).join('\n'), /1,204 ms \w+ {3}no write for 812 ms/);
   const hibernated = at({ openGapMs: 812, isPaused: true }).join('\n');
@@ -111,7 +115,7 @@ test('shows only the lines around the current step of a long demo', () => {
     state: index < 30 ? ('done' as const) : ('pending' as const),
     seconds: index < 30 ? index : null,
   }));
-  const lines = renderPicture(state({ steps }), { columns: 60, rows: 20 }, noPaint);
+  const lines = renderDemoDashboard(state({ steps }), { columns: 60, rows: 20 }, noPaint);
   const section = lines.slice(3, lines.indexOf('', 3));
   assert.equal(section.length, 3);
   assert.match(section.join('\n'), /✓ scale:9 29\.0 s/);
@@ -120,10 +124,10 @@ test('shows only the lines around the current step of a long demo', () => {
 test('fills any terminal exactly, with or without color', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 200 }), fc.integer({ min: 1, max: 60 }), (columns, rows) => {
-      const plain = renderPicture(state(), { columns, rows }, noPaint);
+      const plain = renderDemoDashboard(state(), { columns, rows }, noPaint);
       assert.equal(plain.length, rows);
       assert.ok(plain.every((line) => line.length <= columns));
-      const painted = renderPicture(state(), { columns, rows }, ansiPaint);
+      const painted = renderDemoDashboard(state(), { columns, rows }, ansiPaint);
       assert.deepEqual(
         painted.map((line) => line.replaceAll(/\u001b\[[0-9;]*m/g, '')),
         plain,

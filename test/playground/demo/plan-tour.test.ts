@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseSteps } from '../../../src/playground/demo/parse-steps.ts';
-import { awakeSizeAfter, defaultSteps, planTour } from '../../../src/playground/demo/plan-tour.ts';
+import { memberCountAfter, defaultSteps, planDemoSteps } from '../../../src/playground/demo/plan-tour.ts';
 
-function plan(text: string, size: number): ReturnType<typeof planTour> {
+function plan(text: string, size: number): ReturnType<typeof planDemoSteps> {
   const steps = parseSteps(text);
   assert.ok(!('invalid' in steps));
-  return planTour(steps, size);
+  return planDemoSteps(steps, size);
 }
 
 function problem(text: string, size: number): string | undefined {
@@ -35,7 +35,7 @@ test('the default steps scale up, inject failures, scale down, hibernate and res
 test('the default steps are valid for every size', () => {
   for (let size = 1; size <= 9; size++) {
     const steps = defaultSteps(size);
-    assert.deepEqual(planTour(steps, size), steps, `size ${size}`);
+    assert.deepEqual(planDemoSteps(steps, size), steps, `size ${size}`);
   }
 });
 
@@ -89,7 +89,7 @@ test('tracks the number of members of a hibernated cluster', () => {
   const sizeAfter = (text: string): number => {
     const steps = parseSteps(text);
     assert.ok(!('invalid' in steps));
-    return awakeSizeAfter(steps, 3);
+    return memberCountAfter(steps, 3);
   };
   assert.equal(sizeAfter('form,hibernate'), 3);
   assert.equal(sizeAfter('form,scale:7,roll,hibernate,wait:1'), 7);

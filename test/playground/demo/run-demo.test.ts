@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../src/model/etcd-version.ts';
-import { startRecording } from '../../../src/playground/commands/start-recording.ts';
+import { startDemoBackup } from '../../../src/playground/commands/start-recording.ts';
 import { type DemoView, plainView } from '../../../src/playground/demo/demo-view.ts';
 import { parseSteps } from '../../../src/playground/demo/parse-steps.ts';
-import { renderPicture } from '../../../src/playground/demo/picture.ts';
-import type { PictureState } from '../../../src/playground/demo/picture-state.ts';
+import { renderDemoDashboard } from '../../../src/playground/demo/picture.ts';
+import type { DashboardState } from '../../../src/playground/demo/picture-state.ts';
 import { type DemoOptions, runDemo } from '../../../src/playground/demo/run-demo.ts';
 import type { Step } from '../../../src/playground/demo/step.ts';
 import { type EtcdBinaries, isInstallProblem } from '../../../src/playground/install/etcd-binaries.ts';
@@ -58,7 +58,7 @@ async function depsFor(
     etcdPath: etcd.etcd,
     agentEntry: [AGENT_ENTRY],
     environment: process.env,
-    startBackup: () => startRecording(folder, version, etcd),
+    startBackup: () => startDemoBackup(folder, version, etcd),
     recover: () => Promise.reject(new Error('unexpected recovery')),
     view,
   };
@@ -67,7 +67,7 @@ async function depsFor(
 test('a single-member demo loses no writes, even if it ends hibernated', async (t) => {
   const lines: string[] = [];
   const plain = plainView((line) => lines.push(line), Date.now());
-  let dashboard: (() => PictureState) | undefined;
+  let dashboard: (() => DashboardState) | undefined;
   const view: DemoView = {
     ...plain,
     start: (state) => {
@@ -94,7 +94,10 @@ test('a single-member demo loses no writes, even if it ends hibernated', async (
   const shown = dashboard?.();
   assert.ok(shown !== undefined);
   assert.equal(shown.clusterId, report.clusterIds[0]);
-  assert.match(renderPicture(shown, { columns: 100, rows: 30 }, noPaint).join('\n'), /✓ form .*✓ hibernate/);
+  assert.match(
+    renderDemoDashboard(shown, { columns: 100, rows: 30 }, noPaint).join('\n'),
+    /✓ form .*✓ hibernate/,
+  );
 });
 
 test('a restore brings back the deleted keys, under a new cluster ID', async (t) => {

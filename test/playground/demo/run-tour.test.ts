@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { MembershipCallCount } from '../../../src/playground/demo/membership-call-count.ts';
 import { createRandom } from '../../../src/playground/demo/random.ts';
-import { runTour, type StepProgress, type TourDeps } from '../../../src/playground/demo/run-tour.ts';
+import { runDemoSteps, type StepProgress, type RunStepsDeps } from '../../../src/playground/demo/run-tour.ts';
 import type { Step } from '../../../src/playground/demo/step.ts';
 import type { StepDeadline } from '../../../src/playground/demo/step-deadline.ts';
 import {
@@ -17,7 +17,7 @@ const FORM: Step = { kind: 'form', text: 'form' };
 const NOTHING: Step = { kind: 'wait', seconds: 0, text: 'wait:0' };
 
 type Fixture = {
-  readonly deps: TourDeps;
+  readonly deps: RunStepsDeps;
   readonly progress: readonly StepProgress[];
   readonly deadlines: readonly StepDeadline[];
 };
@@ -35,7 +35,7 @@ function createFixture(t: TestContext, serving: number, desired: number): Fixtur
   const progress: StepProgress[] = [];
   const deadlines: StepDeadline[] = [];
   const cluster = aDemoCluster(desired);
-  const deps: TourDeps = {
+  const deps: RunStepsDeps = {
     cluster,
     watch,
     writer,
@@ -57,7 +57,7 @@ function createFixture(t: TestContext, serving: number, desired: number): Fixtur
 
 test('a step ends when the cluster is fully healthy and has acknowledged a new write', async (t) => {
   const { deps, progress } = createFixture(t, 3, 3);
-  const [form, nothing] = await runTour([FORM, NOTHING], deps, t.signal);
+  const [form, nothing] = await runDemoSteps([FORM, NOTHING], deps, t.signal);
   assert.deepEqual(
     [form?.step, form?.voters, form?.clusterId, form?.problem, form?.writerPaused],
     ['form', 3, 'c1', null, false],
@@ -76,7 +76,7 @@ test('a step counts the membership calls that agents log while it runs', async (
   const call = (name: string): void =>
     deps.calls.recordLogLine({ membershipCall: name, outcome: { kind: 'done' }, durationMs: 1 });
   call('MemberAdd');
-  const counting: TourDeps = {
+  const counting: RunStepsDeps = {
     ...deps,
     onProgress: (index, { kind }) => {
       if (index === 1 && kind === 'running') {
@@ -85,7 +85,7 @@ test('a step counts the membership calls that agents log while it runs', async (
       }
     },
   };
-  const [form, nothing] = await runTour([FORM, NOTHING], counting, t.signal);
+  const [form, nothing] = await runDemoSteps([FORM, NOTHING], counting, t.signal);
   assert.deepEqual([form?.memberCalls, form?.lastMemberCallSeconds], [0, null]);
   assert.deepEqual([nothing?.memberCalls, nothing?.memberCallsByKind], [2, { MemberAdd: 1, MoveLeader: 1 }]);
   assert.notEqual(nothing?.lastMemberCallSeconds, null);
@@ -94,7 +94,7 @@ test('a step counts the membership calls that agents log while it runs', async (
 test('a hibernated cluster counts as healthy without members, and keeps its cluster ID', async (t) => {
   const { deps } = createFixture(t, 1, 1);
   const { watch } = deps;
-  const hibernating: TourDeps = {
+  const hibernating: RunStepsDeps = {
     ...deps,
     onProgress: (index, { kind }) => {
       const member = watch.states.get(0);
@@ -104,7 +104,7 @@ test('a hibernated cluster counts as healthy without members, and keeps its clus
     },
   };
   const sleep: Step = { kind: 'scale', replicas: 0, text: 'hibernate' };
-  const [, slept] = await runTour([FORM, sleep], hibernating, t.signal);
+  const [, slept] = await runDemoSteps([FORM, sleep], hibernating, t.signal);
   assert.deepEqual(
     [slept?.voters, slept?.clusterId, slept?.writerPaused, slept?.problem],
     [0, 'c1', true, null],
@@ -113,14 +113,14 @@ test('a hibernated cluster counts as healthy without members, and keeps its clus
 
 test('a backup step reports its result', async (t) => {
   const { deps } = createFixture(t, 1, 1);
-  const [form, backup] = await runTour([FORM, { kind: 'backup', text: 'backup' }], deps, t.signal);
+  const [form, backup] = await runDemoSteps([FORM, { kind: 'backup', text: 'backup' }], deps, t.signal);
   assert.deepEqual([form?.result, backup?.result], [null, 'backup is done']);
 });
 
 test('a step that times out ends the demo and reports the remaining problems', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const { deps, deadlines } = createFixture(t, 2, 3);
-  const late: TourDeps = {
+  const late: RunStepsDeps = {
     ...deps,
     onDeadline: (deadline) => {
       deps.onDeadline(deadline);
@@ -128,7 +128,7 @@ test('a step that times out ends the demo and reports the remaining problems', a
       setImmediate(() => t.mock.timers.tick(70_001));
     },
   };
-  const reports = await runTour([FORM, NOTHING], late, t.signal);
+  const reports = await runDemoSteps([FORM, NOTHING], late, t.signal);
   assert.equal(deadlines.length, 1);
   assert.equal(reports.length, 1);
   assert.match(reports[0]?.problem ?? '', /^form: .* after 70 s: demo-2: .*Pod/);
@@ -138,9 +138,9 @@ test('a step that times out ends the demo and reports the remaining problems', a
 test('an interrupted demo rejects with the abort reason', async (t) => {
   const { deps } = createFixture(t, 2, 3);
   const stop = new AbortController();
-  const stopping: TourDeps = {
+  const stopping: RunStepsDeps = {
     ...deps,
     onProgress: () => setImmediate(() => stop.abort(new Error('Ctrl-C'))),
   };
-  await assert.rejects(runTour([FORM], stopping, stop.signal), /Ctrl-C/);
+  await assert.rejects(runDemoSteps([FORM], stopping, stop.signal), /Ctrl-C/);
 });

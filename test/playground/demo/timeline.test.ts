@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { entryOfEvent, entryOfLine } from '../../../src/playground/demo/timeline.ts';
-import type { ClusterHappening } from '../../../src/playground/local/cluster-event.ts';
-import type { HttpAnswer } from '../../../src/runtime/http-client.ts';
+import type { ClusterEventData } from '../../../src/playground/local/cluster-event.ts';
+import type { HttpClientResult } from '../../../src/runtime/http-client.ts';
 
 const POD = { ordinal: 2, podUid: 'uid' };
 
-function answered(body: string): HttpAnswer {
+function answered(body: string): HttpClientResult {
   return { kind: 'answered', status: 200, header: () => '', body };
 }
 
 test('describes every supervisor event in one line', () => {
-  const cases: readonly (readonly [ClusterHappening, string, string])[] = [
+  const cases: readonly (readonly [ClusterEventData, string, string])[] = [
     [{ kind: 'scaled', replicas: 5, replicasBefore: 3 }, 'cluster', 'desired size 3 → 5'],
     [{ ...POD, kind: 'pod-created' }, 'demo-2', 'Pod created'],
     [{ ...POD, kind: 'pod-deleting', graceSeconds: 30 }, 'demo-2', 'Pod terminating'],

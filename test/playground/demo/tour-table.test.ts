@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { StepReport, TourReport } from '../../../src/playground/demo/tour-report.ts';
-import { renderTour } from '../../../src/playground/demo/tour-table.ts';
+import type { StepReport, DemoReport } from '../../../src/playground/demo/tour-report.ts';
+import { renderDemoReport } from '../../../src/playground/demo/tour-table.ts';
 import { noPaint } from '../../../src/runtime/terminal/paint.ts';
 
 function step(text: string, change: Partial<StepReport> = {}): StepReport {
@@ -23,7 +23,7 @@ function step(text: string, change: Partial<StepReport> = {}): StepReport {
   };
 }
 
-function report(steps: readonly StepReport[], change: Partial<TourReport> = {}): TourReport {
+function report(steps: readonly StepReport[], change: Partial<DemoReport> = {}): DemoReport {
   return {
     ok: true,
     acknowledged: 1_000,
@@ -53,7 +53,7 @@ test('renders a successful demo as a table followed by the checks', () => {
   };
   const steps = [step('form'), step('scale:5', { ...calls, voters: 5 })];
   assert.equal(
-    renderTour(report(steps), noPaint),
+    renderDemoReport(report(steps), noPaint),
     `┌─────────┬─────────┬───────────────────┬─────────────────────────────────────────┬────────┐
 │ step    │ seconds │ longest write gap │ membership calls                        │ voters │
 ├─────────┼─────────┼───────────────────┼─────────────────────────────────────────┼────────┤
@@ -76,14 +76,14 @@ test('explains how the write gap after hibernation is measured', () => {
     step('hibernate', { writerPaused: true, voters: 0 }),
     step('scale:3', { longestWriteGapMs: 1_500 }),
   ];
-  const text = renderTour(report(steps), noPaint);
+  const text = renderDemoReport(report(steps), noPaint);
   assert.match(text, /hibernate +│ +1\.23 │ +paused │/);
   assert.match(text, /scale:3 +│ +1\.23 │ +1500 ms ¹ │/);
   assert.match(text, /^¹ .*hibernated/m);
 });
 
 test('explains the waits that the table excludes, and the delays of etcd and the kubelet that it includes', () => {
-  const text = renderTour(
+  const text = renderDemoReport(
     report([
       step('kill:0', { settledSeconds: 4.6, backOffSeconds: 10 }),
       step('wipe:1', {
@@ -102,14 +102,14 @@ test('explains the waits that the table excludes, and the delays of etcd and the
 
 test('shows the result of a restore, and the writes that were removed on purpose', () => {
   const result = 'restored revision 155 with 154 keys';
-  const text = renderTour(report([step('restore', { result })], { givenUp: 264 }), noPaint);
+  const text = renderDemoReport(report([step('restore', { result })], { givenUp: 264 }), noPaint);
   assert.match(text, /^restore: restored revision 155 with 154 keys$/m);
   assert.match(text, /^264 .*on purpose/m);
 });
 
 test('lists every failed check', () => {
   const failed = step('scale:5', { problem: 'scale:5: the cluster is not fully healthy after 60 s' });
-  const text = renderTour(
+  const text = renderDemoReport(
     report([failed], {
       ok: false,
       lost: null,

@@ -2,12 +2,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Answer, MemberApi, MemberList } from '../../../src/adapters/etcd/member-api.ts';
 import type { Member } from '../../../src/model/member.ts';
-import type { MemberBoard, SeenMember } from '../../../src/playground/demo/member-board.ts';
-import { missingIn, proveWhole, type WantedMember } from '../../../src/playground/demo/wholeness.ts';
+import type { MemberStates, DemoMemberState } from '../../../src/playground/demo/member-board.ts';
+import {
+  findMemberProblems,
+  verifyMemberLists,
+  type DesiredMember,
+} from '../../../src/playground/demo/wholeness.ts';
 import { id } from '../../support/a-member-view.ts';
 import { anAgentStatus } from '../../support/an-agent-status.ts';
 
-function desired(size: number): readonly WantedMember[] {
+function desired(size: number): readonly DesiredMember[] {
   return Array.from({ length: size }, (_, ordinal) => ({
     ordinal,
     name: `demo-${ordinal}`,
@@ -16,7 +20,7 @@ function desired(size: number): readonly WantedMember[] {
   }));
 }
 
-function serving(ordinal: number, change: Partial<SeenMember> = {}): SeenMember {
+function serving(ordinal: number, change: Partial<DemoMemberState> = {}): DemoMemberState {
   return {
     ordinal,
     podUid: `uid-${ordinal}`,
@@ -31,17 +35,17 @@ function serving(ordinal: number, change: Partial<SeenMember> = {}): SeenMember 
   };
 }
 
-function states(...members: readonly SeenMember[]): MemberBoard {
+function states(...members: readonly DemoMemberState[]): MemberStates {
   return new Map(members.map((member) => [member.ordinal, member]));
 }
 
 test('finds no problem if exactly the desired members are serving', () => {
-  assert.deepEqual(missingIn(states(serving(0), serving(1)), desired(2)), []);
-  assert.deepEqual(missingIn(states(), []), []);
+  assert.deepEqual(findMemberProblems(states(serving(0), serving(1)), desired(2)), []);
+  assert.deepEqual(findMemberProblems(states(), []), []);
 });
 
 test('names each unhealthy member and the reason', () => {
-  const cases: readonly (readonly [SeenMember | undefined, RegExp])[] = [
+  const cases: readonly (readonly [DemoMemberState | undefined, RegExp])[] = [
     [undefined, /Pod does not exist/],
     [serving(0, { isDeleting: true }), /being deleted/],
     [serving(0, { agentPid: null }), /agent is not running/],
@@ -55,12 +59,15 @@ test('names each unhealthy member and the reason', () => {
     ],
   ];
   for (const [member, why] of cases) {
-    const problems = missingIn(member === undefined ? states() : states(member), desired(1));
+    const problems = findMemberProblems(member === undefined ? states() : states(member), desired(1));
     assert.equal(problems.length, 1);
     assert.match(problems[0] ?? '', /^demo-0: /);
     assert.match(problems[0] ?? '', why);
   }
-  assert.match(missingIn(states(serving(0), serving(3)), desired(1)).join('\n'), /^member 3 .*terminated.*$/);
+  assert.match(
+    findMemberProblems(states(serving(0), serving(3)), desired(1)).join('\n'),
+    /^member 3 .*terminated.*$/,
+  );
 });
 
 function member(ordinal: number, change: Partial<Member> = {}): Member {
@@ -98,7 +105,11 @@ function listed(members: readonly Member[], clusterId = id('c1')): Answer<Member
 
 test('accepts a cluster in which every member lists exactly the desired voters', async (t) => {
   const list = listed([member(0), member(1)]);
-  const proof = await proveWhole(answering({ 'http://c0': list, 'http://c1': list }), desired(2), t.signal);
+  const proof = await verifyMemberLists(
+    answering({ 'http://c0': list, 'http://c1': list }),
+    desired(2),
+    t.signal,
+  );
   assert.deepEqual(proof, { kind: 'whole', clusterId: 'c1', voters: 2 });
 });
 
@@ -111,7 +122,11 @@ test('rejects a cluster in which one member reports something different', async 
     [listed([member(0), member(1)], id('c2')), /\b2 .*clusters: c1, c2$/],
   ];
   for (const [odd, why] of cases) {
-    const proof = await proveWhole(answering({ 'http://c0': good, 'http://c1': odd }), desired(2), t.signal);
+    const proof = await verifyMemberLists(
+      answering({ 'http://c0': good, 'http://c1': odd }),
+      desired(2),
+      t.signal,
+    );
     assert.equal(proof.kind, 'not-yet');
     assert.match(proof.kind === 'not-yet' ? proof.why : '', why);
   }

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { binariesFromEnvironment } from '../../../src/playground/install/binaries-from-environment.ts';
-import type { SourceAnswer } from '../../../src/playground/install/etcd-binaries.ts';
+import type { EtcdSourceResult } from '../../../src/playground/install/etcd-binaries.ts';
 import { anInstallFixture, type InstallFixture, writeFakeEtcd } from '../../support/fake-etcd-install.ts';
 
 type Setting = { readonly fixture: InstallFixture; readonly folder: string };
@@ -15,7 +15,11 @@ async function aFolderOf(t: TestContext, version: string): Promise<Setting> {
   return { fixture, folder };
 }
 
-function findWith({ fixture }: Setting, etcdBin: string, t: TestContext): Promise<SourceAnswer | undefined> {
+function findWith(
+  { fixture }: Setting,
+  etcdBin: string,
+  t: TestContext,
+): Promise<EtcdSourceResult | undefined> {
   fixture.environment['ETCD_BIN'] = etcdBin;
   return binariesFromEnvironment('3.6.16', fixture.deps, t.signal);
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { request as httpRequest } from 'node:http';
 import { describe, it, type TestContext } from 'node:test';
 import { API_BODY_BYTES_MAX } from '../../../src/playground/local/api-requests.ts';
-import { type ApiStandIn, startApiStandIn } from '../../../src/playground/local/api-stand-in.ts';
+import { type FakeApiServer, startFakeApiServer } from '../../../src/playground/local/api-stand-in.ts';
 import {
   type ApiState,
   addPod,
@@ -18,7 +18,7 @@ const SET = '/apis/apps/v1/namespaces/default/statefulsets/demo';
 const RECORD = '/api/v1/namespaces/default/configmaps/demo-formation';
 const PODS = '/api/v1/namespaces/default/pods';
 
-type Served = { readonly api: ApiStandIn; readonly store: ApiStore };
+type Served = { readonly api: FakeApiServer; readonly store: ApiStore };
 
 async function serve(t: TestContext, persist: (state: ApiState) => void = () => undefined): Promise<Served> {
   const empty = createApiState({
@@ -32,7 +32,7 @@ async function serve(t: TestContext, persist: (state: ApiState) => void = () => 
     putConfigMap(empty, { name: 'demo-formation', uid: 'map-uid', data: { record: 'first' } }, NOW),
     persist,
   );
-  const api = await startApiStandIn({ store, address: '127.0.0.1', port: 0, now: () => NOW });
+  const api = await startFakeApiServer({ store, address: '127.0.0.1', port: 0, now: () => NOW });
   t.after(() => api.close());
   return { api, store };
 }
@@ -40,7 +40,7 @@ async function serve(t: TestContext, persist: (state: ApiState) => void = () => 
 type Answer = { readonly code: number; readonly json: Record<string, unknown> };
 
 async function call(
-  api: ApiStandIn,
+  api: FakeApiServer,
   method: string,
   path: string,
   body?: unknown,
@@ -141,7 +141,7 @@ describe('reading', () => {
 });
 
 describe('writing a ConfigMap', () => {
-  const write = (api: ApiStandIn, resourceVersion: string | undefined, record: string): Promise<Answer> =>
+  const write = (api: FakeApiServer, resourceVersion: string | undefined, record: string): Promise<Answer> =>
     call(api, 'PUT', RECORD, { metadata: { name: 'demo-formation', resourceVersion }, data: { record } });
 
   const versionOf = ({ json }: Answer): string =>
@@ -263,7 +263,7 @@ describe('scaling', () => {
 });
 
 describe('faults', () => {
-  const scaleTo = (api: ApiStandIn, replicas: number): Promise<Answer> =>
+  const scaleTo = (api: FakeApiServer, replicas: number): Promise<Answer> =>
     call(api, 'PATCH', `${SET}/scale`, { spec: { replicas } }, MERGE);
 
   it('resets new and existing connections while unreachable, and applies nothing', async (t) => {
@@ -334,7 +334,7 @@ describe('sockets', () => {
   it('reports that its address is in use', async (t) => {
     const { api, store } = await serve(t);
     const port = Number(new URL(api.url).port);
-    await assert.rejects(startApiStandIn({ store, address: '127.0.0.1', port }), {
+    await assert.rejects(startFakeApiServer({ store, address: '127.0.0.1', port }), {
       code: 'ADDRESS_IN_USE',
       message: new RegExp(`^127.0.0.1:${port} is in use.*ss -lntup`),
     });

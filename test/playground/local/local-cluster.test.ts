@@ -17,7 +17,7 @@ import {
 } from '../../../src/playground/local/cluster-layout.ts';
 import { listenOn } from '../../../src/playground/local/listen-on.ts';
 import { type LocalCluster, startLocalCluster } from '../../../src/playground/local/local-cluster.ts';
-import { endOrphans, findOrphans } from '../../../src/playground/local/orphans.ts';
+import { killOrphans, findOrphans } from '../../../src/playground/local/orphans.ts';
 import { identityOf, isAlive } from '../../../src/playground/local/process-identity.ts';
 import {
   aLocalCluster,
@@ -344,7 +344,7 @@ async function aSupervisor(t: TestContext): Promise<Supervisor> {
   });
   t.after(async () => {
     child.kill('SIGKILL');
-    await endOrphans(folder, new AbortController().signal);
+    await killOrphans(folder, new AbortController().signal);
     rmSync(folder, { recursive: true, force: true });
   });
   const pids: number[] = [];
@@ -383,7 +383,7 @@ describe('a supervisor', () => {
     child.stdin?.write('exit\n');
     assert.deepEqual(await once(child, 'exit'), [3, null]);
     // They were killed on exit, but the kernel may not have removed them yet.
-    await endOrphans(folder, t.signal);
+    await killOrphans(folder, t.signal);
     assert.ok(pids.every(isGone));
   });
 

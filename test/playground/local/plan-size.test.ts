@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
 import { memberNameOf, peerUrlOf } from '../../../src/model/naming.ts';
-import { planSize, type SizeFacts, sizeToBeginWith } from '../../../src/playground/local/plan-size.ts';
+import { planSize, type SizeFacts, initialReplicas } from '../../../src/playground/local/plan-size.ts';
 import { NAMES } from '../../support/a-member-view.ts';
 import { anAgentStatus } from '../../support/an-agent-status.ts';
 
@@ -83,7 +83,7 @@ describe('the size of a local cluster', () => {
   });
 
   it('starts with all existing members before it shrinks', () => {
-    assert.deepEqual([sizeToBeginWith(1, 3), sizeToBeginWith(5, 3), sizeToBeginWith(0, 3)], [3, 5, 0]);
+    assert.deepEqual([initialReplicas(1, 3), initialReplicas(5, 3), initialReplicas(0, 3)], [3, 5, 0]);
     assert.equal(planSize(facts([], { replicas: 0, desired: 1, sizeOnVolumes: 3 })).replicas, 3);
   });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { blockToTry, namesOf, pathsOf } from '../../../src/playground/local/cluster-layout.ts';
 import { agentCommand, etcdCommand, type PodTemplate } from '../../../src/playground/local/pod-commands.ts';
-import { FRUGAL_ENVIRONMENT } from '../../../src/runtime/frugal-process.ts';
+import { LOW_MEMORY_ENVIRONMENT } from '../../../src/runtime/frugal-process.ts';
 
 const BLOCK = blockToTry(0, 0);
 
@@ -29,7 +29,7 @@ describe('the commands of a Pod', () => {
     assert.deepEqual(env, {
       PATH: '/bin',
       ETCD_NAME: 'mine',
-      ...FRUGAL_ENVIRONMENT,
+      ...LOW_MEMORY_ENVIRONMENT,
       QUORATE_SUPERVISOR: '1:2:/state',
       QUORATE_CLUSTER: 'demo',
       QUORATE_CLUSTER_UID: 'set-1',

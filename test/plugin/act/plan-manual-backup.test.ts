@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { manualBackup, modelBackup } from '../../../src/plugin/act/plan-manual-backup.ts';
-import type { KeptBackup } from '../../../src/resources/read/read-backup.ts';
+import { buildManualBackup, findTemplateBackup } from '../../../src/plugin/act/plan-manual-backup.ts';
+import type { CachedBackup } from '../../../src/resources/read/read-backup.ts';
 
-function aBackup(name: string, spec: object, status: object = {}): KeptBackup {
+function aBackup(name: string, spec: object, status: object = {}): CachedBackup {
   const common = {
     ...{ resourceVersion: '1', cluster: 'demo', isSchedule: false, ignoredPredecessor: undefined },
     namespace: 'prod',
@@ -27,10 +27,10 @@ test('a manual backup uses the store of the schedule, or else of the latest back
     retentionPolicy: { maxBackups: 3 },
     compression: true,
   });
-  assert.equal(modelBackup([old, last])?.name, 'last');
-  assert.equal(modelBackup([last, nightly, old])?.name, 'nightly');
-  assert.equal(modelBackup([]), undefined);
-  const { metadata, spec } = manualBackup('demo', 'prod', nightly, Date.parse('2026-03-01T12:00:00Z'));
+  assert.equal(findTemplateBackup([old, last])?.name, 'last');
+  assert.equal(findTemplateBackup([last, nightly, old])?.name, 'nightly');
+  assert.equal(findTemplateBackup([]), undefined);
+  const { metadata, spec } = buildManualBackup('demo', 'prod', nightly, Date.parse('2026-03-01T12:00:00Z'));
   assert.deepEqual(metadata, { name: 'demo-now-20260301120000', namespace: 'prod' });
   assert.deepEqual(spec, {
     clusterName: 'demo',

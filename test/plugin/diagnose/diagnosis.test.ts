@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { diagnose, type Finding } from '../../../src/plugin/diagnose/diagnosis.ts';
+import { runDoctorChecks, type Finding } from '../../../src/plugin/diagnose/diagnosis.ts';
 import { aCondition, anExamination, aSeenPod, NOW_MS } from '../../support/an-observation.ts';
 
 const PROGRAMS = { program: 'kubectl etcd', kubectl: 'kubectl' };
 const GIB = 1024 ** 3;
 
 function finding(about: string, parts: Parameters<typeof anExamination>[0]): Finding | undefined {
-  return diagnose(anExamination(parts), PROGRAMS).find((each) => each.about === about);
+  return runDoctorChecks(anExamination(parts), PROGRAMS).find((each) => each.about === about);
 }
 
 function complaints(error: string, atMs = NOW_MS - 1_000) {
@@ -16,7 +16,7 @@ function complaints(error: string, atMs = NOW_MS - 1_000) {
 
 describe('doctor', () => {
   it('suggests a command for every finding that is not good, and only for those', () => {
-    const found = diagnose(anExamination({ pods: [aSeenPod(0)], storageClasses: [] }), PROGRAMS);
+    const found = runDoctorChecks(anExamination({ pods: [aSeenPod(0)], storageClasses: [] }), PROGRAMS);
     assert.ok(found.length >= 13);
     assert.ok(found.every(({ verdict, remedy }) => (verdict === 'good') === (remedy === null)));
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readComplaints } from '../../../src/plugin/inspect/examine-cluster.ts';
+import { readEtcdLogWarnings } from '../../../src/plugin/inspect/examine-cluster.ts';
 import { readDecisions } from '../../../src/plugin/inspect/read-decisions.ts';
 
 const time = '2026-03-01T12:00:00.000Z';
@@ -30,7 +30,7 @@ test("reads warnings from etcd's log without the requests that they quote", () =
     request: 'put key:"a" value:"b"',
   };
   const log = [JSON.stringify(line), JSON.stringify({ ...line, level: 'info' }), 'panic: x'].join('\n');
-  assert.deepEqual(readComplaints('demo-0', log), [
+  assert.deepEqual(readEtcdLogWarnings('demo-0', log), [
     { member: 'demo-0', atMs: Date.parse(time), message: line.msg, error: '' },
   ]);
 });

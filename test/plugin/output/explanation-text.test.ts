@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { diagnose } from '../../../src/plugin/diagnose/diagnosis.ts';
+import { runDoctorChecks } from '../../../src/plugin/diagnose/diagnosis.ts';
 import { explain } from '../../../src/plugin/diagnose/explanation.ts';
 import { explanationText } from '../../../src/plugin/output/explanation-text.ts';
 import { noPaint } from '../../../src/runtime/terminal/paint.ts';
@@ -126,7 +126,7 @@ describe('a cluster that is being created', () => {
     const { troubles, timeline, otherwise } = explanationOf(creating(5_000));
     assert.deepEqual([troubles, timeline.filter(({ isWarning }) => isWarning)], [[], []]);
     assert.match(otherwise, /^demo is being created/);
-    const findings = diagnose(anExamination(creating(5_000)), PROGRAMS);
+    const findings = runDoctorChecks(anExamination(creating(5_000)), PROGRAMS);
     assert.deepEqual(
       findings.filter(({ verdict }) => verdict === 'bad'),
       [],

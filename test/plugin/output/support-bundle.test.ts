@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readComplaints } from '../../../src/plugin/inspect/examine-cluster.ts';
+import { readEtcdLogWarnings } from '../../../src/plugin/inspect/examine-cluster.ts';
 import { supportBundle } from '../../../src/plugin/output/support-bundle.ts';
 import { anExamination } from '../../support/an-observation.ts';
 
@@ -14,7 +14,7 @@ test('a support bundle omits secrets that users put in free-form fields', () => 
   const log = JSON.stringify({ level: 'warn', ts: '2026-03-01T12:00:00Z', msg: 'slow', request: PLANTED });
   const seen = anExamination({
     spec: { podTemplate, clientService: { annotations } },
-    complaints: readComplaints('demo-0', log),
+    complaints: readEtcdLogWarnings('demo-0', log),
   });
   const cluster = { ...seen.cluster, metadata: { ...seen.cluster.metadata, annotations } };
   const programs = { program: 'kubectl etcd', kubectl: 'kubectl' };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { archiveDeployment } from '../../../src/resources/backup/archive-deployment.ts';
 import { backupCronJob } from '../../../src/resources/backup/backup-job.ts';
-import { ORDER_VARIABLE, parseBackupOrder } from '../../../src/resources/backup/backup-order.ts';
+import { BACKUP_CONFIG_VARIABLE, parseBackupJobConfig } from '../../../src/resources/backup/backup-order.ts';
 import { aResolvedBackup } from './a-backup-blueprint.ts';
 
 type Pod = {
@@ -20,7 +20,9 @@ function podOf(template: unknown): Pod {
 }
 
 function jobConfigIn({ spec: { containers } }: Pod) {
-  return parseBackupOrder(containers[0].env.find(({ name }) => name === ORDER_VARIABLE)?.value ?? '');
+  return parseBackupJobConfig(
+    containers[0].env.find(({ name }) => name === BACKUP_CONFIG_VARIABLE)?.value ?? '',
+  );
 }
 
 describe('the continuous backup Deployment', () => {

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AzureStore } from '../../../src/api/types/backup-store.ts';
 import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
-import { chosenBackup } from '../../../src/operator/restore/restore-source-of.ts';
+import { chooseBackup } from '../../../src/operator/restore/restore-source-of.ts';
 import { archiveDeployment } from '../../../src/resources/backup/archive-deployment.ts';
 import type { ResolvedBackup } from '../../../src/resources/backup/backup-blueprint.ts';
 import { backupCronJob } from '../../../src/resources/backup/backup-job.ts';
-import { parseBackupOrder } from '../../../src/resources/backup/backup-order.ts';
+import { parseBackupJobConfig } from '../../../src/resources/backup/backup-order.ts';
 import { checkJob } from '../../../src/resources/backup/check-job.ts';
 import { drillCronJob, drillNameOf } from '../../../src/resources/backup/drill-job.ts';
-import { whyNoJobPod } from '../../../src/resources/backup/job-pod-settings.ts';
-import { onceLike } from '../../../src/resources/backup/one-off-backup.ts';
+import { validateJobPodTemplate } from '../../../src/resources/backup/job-pod-settings.ts';
+import { oneOffBackupSpec } from '../../../src/resources/backup/one-off-backup.ts';
 import { runNameOf } from '../../../src/resources/backup/run-name.ts';
 import { selectorLabelsOf } from '../../../src/resources/labels.ts';
 import { aResolvedBackup } from './a-backup-blueprint.ts';
@@ -103,13 +103,13 @@ describe('the Pods of Jobs', () => {
       { metadata: { labels: { 'app.kubernetes.io/name': 'x' } } },
     ]) {
       assert.match(
-        whyNoJobPod('podTemplate', template) ?? '',
+        validateJobPodTemplate('podTemplate', template) ?? '',
         /^podTemplate\.\S+ cannot /,
         JSON.stringify(template),
       );
     }
     assert.equal(
-      whyNoJobPod('podTemplate', { spec: { containers: [{ name: 'proxy', image: 'proxy' }] } }),
+      validateJobPodTemplate('podTemplate', { spec: { containers: [{ name: 'proxy', image: 'proxy' }] } }),
       undefined,
     );
   });
@@ -130,7 +130,7 @@ describe('the Pods of Jobs', () => {
     const [pod = assert.fail()] = podsOf({ local: { claimName: 'b', path: '$$(HOME)' } });
     const { value } = mainOf(pod).env[0];
     assert.ok(!value.includes('$'));
-    assert.partialDeepStrictEqual(parseBackupOrder(value).store, { local: { path: '$$(HOME)' } });
+    assert.partialDeepStrictEqual(parseBackupJobConfig(value).store, { local: { path: '$$(HOME)' } });
   });
 });
 
@@ -166,9 +166,9 @@ describe('the CronJobs of a schedule', () => {
       local: undefined as never,
       resources: {},
     });
-    const restored = chosenBackup({ clusterName: 'demo', backupName: 'nightly' }, { ...backup, status: {} });
+    const restored = chooseBackup({ clusterName: 'demo', backupName: 'nightly' }, { ...backup, status: {} });
     assert.deepEqual(Object(restored).inherited, { serviceAccountName: 'nightly-backup' });
-    assert.partialDeepStrictEqual(onceLike(backup, 'demo'), {
+    assert.partialDeepStrictEqual(oneOffBackupSpec(backup, 'demo'), {
       serviceAccountName: 'nightly-backup',
       resources: {},
     });

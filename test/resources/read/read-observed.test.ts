@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { formatFormationRecord } from '../../../src/model/formation-record.ts';
-import { KEPT_BY_ARGO_CD } from '../../../src/resources/claim-template.ts';
+import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../../../src/resources/claim-template.ts';
 import {
   readClaim,
   readPod,
@@ -81,7 +81,7 @@ describe('readClaim', () => {
   });
 
   it('does not mark a PVC with the Argo CD annotations as prunable', () => {
-    const metadata = { ...claim.metadata, annotations: KEPT_BY_ARGO_CD };
+    const metadata = { ...claim.metadata, annotations: ARGO_CD_NO_PRUNE_ANNOTATIONS };
     assert.equal(readClaim({ ...claim, metadata }, PARTS)?.isPrunable, undefined);
   });
 

@@ -1,5 +1,5 @@
 /** Connects the shipped agents to the operator and to restore Jobs. */
-import { StatusBoard } from '../../../src/agent/http/status-board.ts';
+import { StatusPublisher } from '../../../src/agent/http/status-board.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import type { AgentPorts } from '../agent-process.ts';
 import type { Agent } from '../agent-state.ts';
@@ -18,7 +18,7 @@ export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): Age
     quotaBytes: 2 ** 31,
     comparesHashes: true,
   };
-  const board = new StatusBoard(
+  const board = new StatusPublisher(
     { ...self, ...(stage.isEphemeral ? { canStopEtcd: true } : {}) },
     ports.clock,
   );

@@ -1,10 +1,10 @@
 /** The Job controller, the garbage collector, and the Jobs of restores and backups with their object store. */
-import { placeForRecovery } from '../../../src/agent/decide/restore/held-data.ts';
+import { dataPathForRecovery } from '../../../src/agent/decide/restore/held-data.ts';
 import { startRevisionOf } from '../../../src/model/revision-bump.ts';
 import {
-  parseRestoreOrder,
-  RESTORE_ORDER_VARIABLE,
-  type RestoreOrder,
+  parseRestoreJobConfig,
+  RESTORE_CONFIG_VARIABLE,
+  type RestoreJobConfig,
 } from '../../../src/resources/restore/restore-order.ts';
 import { indexAt } from '../etcd-state.ts';
 import { createRestoredData } from '../foreign-cluster.ts';
@@ -44,7 +44,7 @@ async function runJob(stage: Stage, job: Json): Promise<void> {
   const { store, world } = stage;
   const { name, uid, ownerReferences } = job.metadata;
   const order = job.spec.template.spec.containers[0].env.find(
-    (each: Json) => each.name === RESTORE_ORDER_VARIABLE,
+    (each: Json) => each.name === RESTORE_CONFIG_VARIABLE,
   );
   const exists = (): boolean => store.get('Job', name)?.metadata.uid === uid;
   if (order === undefined) {
@@ -60,7 +60,7 @@ async function runJob(stage: Stage, job: Json): Promise<void> {
     if (!exists()) {
       return;
     }
-    await runPod(stage, job, parseRestoreOrder(order.value));
+    await runPod(stage, job, parseRestoreJobConfig(order.value));
   }
   if (exists()) {
     const conditions = [{ type: 'Failed', status: 'True', message: 'BackoffLimitExceeded' }];
@@ -69,7 +69,7 @@ async function runJob(stage: Stage, job: Json): Promise<void> {
 }
 
 /** Resolves when the Pod has failed or was deleted. */
-async function runPod(stage: Stage, job: Json, order: RestoreOrder): Promise<void> {
+async function runPod(stage: Stage, job: Json, order: RestoreJobConfig): Promise<void> {
   const { store, world } = stage;
   const key = world.kube.nextKey++;
   const name = `${job.metadata.name}-${key}`;
@@ -134,7 +134,7 @@ async function runPod(stage: Stage, job: Json, order: RestoreOrder): Promise<voi
 
 function sourceOf(
   stage: Stage,
-  { pick }: RestoreOrder,
+  { pick }: RestoreJobConfig,
 ): { revision: number; bytes: number } | { reason: string; isPermanent?: true } {
   if (pick.kind !== 'survivor') {
     return (
@@ -143,7 +143,7 @@ function sourceOf(
   }
   const pod = stage.world.kube.pods.find(({ ordinal }) => pick.member === `${CLUSTER}-${ordinal}`);
   const { view, decision } = pod?.agent ?? {};
-  const place = view && decision && placeForRecovery(view, decision);
+  const place = view && decision && dataPathForRecovery(view, decision);
   const dir =
     place === 'data'
       ? pod?.volume.data

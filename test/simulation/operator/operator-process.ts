@@ -1,9 +1,9 @@
 /** Runs the shipped operator, and starts a new process without any memory whenever it dies. */
 import { setMaxListeners } from 'node:events';
-import { operate } from '../../../src/operator/operate.ts';
+import { runControllers } from '../../../src/operator/operate.ts';
 import { createOperatorMetrics } from '../../../src/operator/operator-metrics.ts';
 import { type Clock, systemClock } from '../../../src/runtime/clock.ts';
-import type { HttpAnswer, HttpClient } from '../../../src/runtime/http-client.ts';
+import type { HttpClientResult, HttpClient } from '../../../src/runtime/http-client.ts';
 import { someSettings } from '../../resources/a-blueprint.ts';
 import { addressOf } from './member-objects.ts';
 import { type Connection, objectApiOf } from './object-api.ts';
@@ -47,7 +47,7 @@ export function startOperator(stage: Stage): void {
     ...{ agentPort: 2382, agentTlsPort: 2383, workers: 2, instance: 'sim', onReady: () => undefined },
     ...{ namespaces: undefined, secretsAccess: undefined, issuer: unused, openAuthClient: unused },
   };
-  operate(deps, stop.signal).catch((error: unknown) => {
+  runControllers(deps, stop.signal).catch((error: unknown) => {
     world.failure ??= error;
   });
 }
@@ -91,7 +91,7 @@ async function ask(
   stage: Stage,
   { hostname, pathname, searchParams }: URL,
   signal: AbortSignal,
-): Promise<HttpAnswer> {
+): Promise<HttpClientResult> {
   const pod = stage.world.kube.pods.find((each) => addressOf(each) === hostname);
   const board = pod?.agent && stage.boards.get(pod.agent);
   if (pod?.agent === undefined || board === undefined) {

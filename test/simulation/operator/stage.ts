@@ -1,5 +1,5 @@
 /** The state of one run: the agents' simulated world, the API server, and what only the judge knows. */
-import type { StatusBoard } from '../../../src/agent/http/status-board.ts';
+import type { StatusPublisher } from '../../../src/agent/http/status-board.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import { parseRestoreRecord, type RestoreRecord } from '../../../src/model/restore-record.ts';
 import type { Agent } from '../agent-state.ts';
@@ -30,7 +30,7 @@ export type Stage = {
   readonly world: World;
   readonly store: ObjectStore;
   readonly isEphemeral: boolean;
-  readonly boards: WeakMap<Agent, StatusBoard>;
+  readonly boards: WeakMap<Agent, StatusPublisher>;
   readonly copies: Map<EtcdId, Copy>;
   /** Data that was copied from another namespace. */
   readonly copiedData: Set<DataDir>;

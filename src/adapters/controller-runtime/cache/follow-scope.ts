@@ -1,4 +1,4 @@
-import { type BackOffRule, backOffDelayMs } from '../../../runtime/back-off.ts';
+import { type BackoffRule, backoffDelayMs } from '../../../runtime/back-off.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
 import type { ObjectReader, ObjectScope, WatchEnd } from '../../kube/object-api.ts';
 import { failureText } from '../../kube/outcome.ts';
@@ -6,7 +6,7 @@ import type { ResourceType } from '../../kube/resource-type.ts';
 import { type Change, keyOfObject, type ObjectStore } from './object-store.ts';
 
 /** The intervals, timeouts and limits for lists and watches. */
-export type FollowPace = {
+export type ReflectorTiming = {
   /** The number of objects per page. It is halved after each failed list, down to one. */
   readonly pageLimit: number;
   /** The server closes a watch after 1 to 1.5 times this duration. */
@@ -17,13 +17,13 @@ export type FollowPace = {
   readonly usefulWatchMs: number;
   /** Everything is listed again after this time, ±10%, regardless of what the watches reported. */
   readonly relistMs: number;
-  readonly backOff: BackOffRule;
+  readonly backOff: BackoffRule;
   /** The longest `Retry-After` delay from the server that is honored. */
   readonly retryAfterMsMax: number;
 };
 
 /** A notification from the list and watch loop, for metrics and logs. */
-export type FollowNews =
+export type ReflectorNotification =
   /** `corrections` counts the changes that a relist found and that no watch had reported. */
   | {
       readonly kind: 'listed';
@@ -45,9 +45,9 @@ type ListWatchOptions<T> = {
   readonly type: ResourceType;
   readonly scope: ObjectScope;
   readonly store: ObjectStore<T>;
-  readonly timing: FollowPace;
+  readonly timing: ReflectorTiming;
   readonly onChange: (change: Change<T>) => void;
-  readonly onNotification: (notification: FollowNews) => void;
+  readonly onNotification: (notification: ReflectorNotification) => void;
   /** Called whenever the API server sends something. */
   readonly onResponse: () => void;
   /** Called when the store contains the result of a complete list. */
@@ -62,7 +62,7 @@ type ListWatchOptions<T> = {
  * the resourceVersion at which the list or the last watch ended. It lists again when the server no longer has that
  * version, when an event cannot be parsed, when watches keep failing, and periodically.
  */
-export async function followScope<T>(options: ListWatchOptions<T>, signal: AbortSignal): Promise<void> {
+export async function listAndWatch<T>(options: ListWatchOptions<T>, signal: AbortSignal): Promise<void> {
   const watcher = new ListWatcher(options, signal);
   while (!signal.aborted) {
     const resourceVersion = await watcher.list();
@@ -220,7 +220,7 @@ class ListWatcher<T> {
     const { timing, random, pause, onNotification } = this.#options;
     this.#failures += 1;
     const retryAfterMs = 'retryAfterMs' in how ? Math.min(how.retryAfterMs ?? 0, timing.retryAfterMsMax) : 0;
-    const retryInMs = Math.max(retryAfterMs, backOffDelayMs(timing.backOff, this.#failures, random));
+    const retryInMs = Math.max(retryAfterMs, backoffDelayMs(timing.backOff, this.#failures, random));
     onNotification({ kind: 'failed', during, why: whyOf(how), retryInMs });
     await pause(retryInMs, this.#signal);
   }

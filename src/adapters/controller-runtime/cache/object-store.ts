@@ -1,7 +1,7 @@
 import type { LiveObject } from '../../kube/kube-object.ts';
 
 /** The last seen version of an object, reduced to the fields that its consumer needs. */
-export type Kept<T> = {
+export type CachedObject<T> = {
   /** `namespace/name`, or only the name for cluster-scoped objects. */
   readonly key: string;
   readonly uid: string;
@@ -11,9 +11,14 @@ export type Kept<T> = {
 
 /** A change to an object. An object that was deleted and re-created is reported as `removed` and then `added`. */
 export type Change<T> =
-  | { readonly kind: 'added'; readonly key: string; readonly now: Kept<T> }
-  | { readonly kind: 'changed'; readonly key: string; readonly now: Kept<T>; readonly old: Kept<T> }
-  | { readonly kind: 'removed'; readonly key: string; readonly old: Kept<T> };
+  | { readonly kind: 'added'; readonly key: string; readonly now: CachedObject<T> }
+  | {
+      readonly kind: 'changed';
+      readonly key: string;
+      readonly now: CachedObject<T>;
+      readonly old: CachedObject<T>;
+    }
+  | { readonly kind: 'removed'; readonly key: string; readonly old: CachedObject<T> };
 
 /** Returns the key of an object in stores and queues. */
 export function keyOf(namespace: string | undefined, name: string): string {
@@ -23,18 +28,18 @@ export function keyOf(namespace: string | undefined, name: string): string {
 /** Stores objects by key. Each write returns the changes that it caused. Writing a known version causes none. */
 export class ObjectStore<T> {
   readonly #transform: (object: LiveObject) => T;
-  readonly #objects = new Map<string, Kept<T>>();
+  readonly #objects = new Map<string, CachedObject<T>>();
 
   /** `transform` reduces an object to the fields that are worth caching. */
   constructor(transform: (object: LiveObject) => T) {
     this.#transform = transform;
   }
 
-  get(key: string): Kept<T> | undefined {
+  get(key: string): CachedObject<T> | undefined {
     return this.#objects.get(key);
   }
 
-  values(): Iterable<Kept<T>> {
+  values(): Iterable<CachedObject<T>> {
     return this.#objects.values();
   }
 
@@ -50,7 +55,7 @@ export class ObjectStore<T> {
     if (old?.uid === uid && old.resourceVersion === resourceVersion) {
       return [];
     }
-    const now: Kept<T> = { key, uid, resourceVersion, value: this.#transform(object) };
+    const now: CachedObject<T> = { key, uid, resourceVersion, value: this.#transform(object) };
     this.#objects.set(key, now);
     if (old === undefined) {
       return [{ kind: 'added', key, now }];
@@ -76,7 +81,7 @@ export class ObjectStore<T> {
     return gone.flatMap((old) => this.#remove(old));
   }
 
-  #remove(old: Kept<T>): readonly Change<T>[] {
+  #remove(old: CachedObject<T>): readonly Change<T>[] {
     this.#objects.delete(old.key);
     return [{ kind: 'removed', key: old.key, old }];
   }

@@ -3,8 +3,8 @@ import type { Clock } from '../../../runtime/clock.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
 import type { ObjectReader } from '../../kube/object-api.ts';
 import type { ResourceType } from '../../kube/resource-type.ts';
-import { type FollowNews, type FollowPace, followScope } from './follow-scope.ts';
-import { type Change, type Kept, keyOf, ObjectStore } from './object-store.ts';
+import { type ReflectorNotification, type ReflectorTiming, listAndWatch } from './follow-scope.ts';
+import { type Change, type CachedObject, keyOf, ObjectStore } from './object-store.ts';
 
 type ReflectorOptions<T> = {
   readonly reader: ObjectReader;
@@ -16,18 +16,18 @@ type ReflectorOptions<T> = {
   readonly transform: (object: LiveObject) => T;
   /** Called after the store has changed. The changes within a namespace are reported in order. */
   readonly onChange: (change: Change<T>) => void;
-  readonly onNotification?: (notification: FollowNews) => void;
+  readonly onNotification?: (notification: ReflectorNotification) => void;
   readonly clock: Clock;
   readonly random: () => number;
-  readonly timing?: FollowPace;
+  readonly timing?: ReflectorTiming;
 };
 
 /** An in-memory copy of all objects of one type, as the API server last reported them. */
 export type Reflector<T> = {
   /** Lists and watches until `signal` fires. Never rejects. */
   run(signal: AbortSignal): Promise<void>;
-  get(namespace: string | undefined, name: string): Kept<T> | undefined;
-  all(): readonly Kept<T>[];
+  get(namespace: string | undefined, name: string): CachedObject<T> | undefined;
+  all(): readonly CachedObject<T>[];
   /** Returns whether the initial list is complete. Until then, an object that is not in the store may still exist. */
   isSynced(): boolean;
   /** Resolves when the initial list is complete or `signal` fires. */
@@ -43,7 +43,7 @@ export type Reflector<T> = {
  * Watches last 5 to 7.5 minutes (client-go's informers: 5 to 10), and everything is relisted every 20 minutes. The API
  * server (1.34) sends a bookmark about once a minute, so the watch is reopened after three minutes without one.
  */
-const DEFAULT_TIMING: FollowPace = {
+const DEFAULT_TIMING: ReflectorTiming = {
   pageLimit: 250,
   watchMs: 300_000,
   silenceMsMax: 180_000,
@@ -101,7 +101,7 @@ function createPartition<T>(options: ReflectorOptions<T>, namespace: string | un
     isSynced: () => isSynced,
     lastResponseMs: () => lastResponseMs,
     run: (signal) =>
-      followScope(
+      listAndWatch(
         {
           reader: options.reader,
           type: options.type,

@@ -4,7 +4,7 @@ import { type LeaseElectionOptions, runLeaseElection, type Term } from './lease-
 const STOP_TIMEOUT_MS = 15_000;
 
 /** `stuck` means that the work continued after the Lease was lost, and only exiting the process stops it. */
-export type LeadingEnd = 'stopped' | 'stuck';
+export type LeadershipOutcome = 'stopped' | 'stuck';
 
 /**
  * Runs `lead` while this process is the leader, and rejoins the election whenever the Lease is lost, for example when
@@ -14,7 +14,7 @@ export async function leadWhenElected(
   options: LeaseElectionOptions,
   lead: (term: Term) => Promise<void>,
   signal: AbortSignal,
-): Promise<LeadingEnd> {
+): Promise<LeadershipOutcome> {
   for (;;) {
     let work: Promise<void> = Promise.resolve();
     const end = await runLeaseElection(

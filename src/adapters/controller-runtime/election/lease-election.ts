@@ -27,7 +27,7 @@ const ELECTION_TIMES: ElectionTimes = {
 };
 
 /** A notification about a leader change or a failed attempt. */
-export type ElectionNews =
+export type ElectionNotification =
   | { readonly kind: 'leading' }
   | { readonly kind: 'following'; readonly holder: string }
   | { readonly kind: 'attempt-failed'; readonly why: string }
@@ -39,7 +39,7 @@ export type LeaseElectionOptions = Omit<LeaseLockOptions, 'durationMs' | 'clock'
   /** Resolves after `ms` have passed on `clock`, or when the signal fires. */
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly times?: ElectionTimes;
-  readonly onNotification?: (notification: ElectionNews) => void;
+  readonly onNotification?: (notification: ElectionNotification) => void;
 };
 
 /** The period during which this process is the leader. */
@@ -52,7 +52,7 @@ export type Term = {
  * How an election ended. After `lost`, the process must stop working, because another process may already be the
  * leader.
  */
-export type ElectionEnd = 'stopped' | 'lost';
+export type ElectionOutcome = 'stopped' | 'lost';
 
 /**
  * Acquires the Lease, runs `lead` while renewing the Lease, and releases the Lease once `signal` has fired and `lead`
@@ -62,7 +62,7 @@ export async function runLeaseElection(
   options: LeaseElectionOptions,
   lead: (term: Term) => Promise<void>,
   signal: AbortSignal,
-): Promise<ElectionEnd> {
+): Promise<ElectionOutcome> {
   const election = new Election(options);
   const heldUntilMs = await election.acquire(signal);
   return heldUntilMs === undefined ? 'stopped' : election.lead(lead, heldUntilMs, signal);
@@ -77,7 +77,7 @@ class Election {
   readonly #options: LeaseElectionOptions;
   readonly #times: ElectionTimes;
   readonly #lock: LeaseLock;
-  readonly #notify: (notification: ElectionNews) => void;
+  readonly #notify: (notification: ElectionNotification) => void;
   #reportedHolder: string | undefined;
 
   constructor(options: LeaseElectionOptions) {
@@ -110,7 +110,7 @@ class Election {
     lead: (term: Term) => Promise<void>,
     firstHeldUntilMs: number,
     signal: AbortSignal,
-  ): Promise<ElectionEnd> {
+  ): Promise<ElectionOutcome> {
     const over = new AbortController();
     const held = { untilMs: firstHeldUntilMs };
     const termSignal = AbortSignal.any([signal, over.signal]);
@@ -129,7 +129,7 @@ class Election {
   }
 
   /** Renews until the term's signal fires or the deadline has passed. */
-  async #renew(held: { untilMs: number }, signal: AbortSignal): Promise<ElectionEnd> {
+  async #renew(held: { untilMs: number }, signal: AbortSignal): Promise<ElectionOutcome> {
     const { clock, pause } = this.#options;
     const { renewDeadlineMs, retryPeriodMs, renewPeriodMs } = this.#times;
     for (let periodMs = renewPeriodMs; ; ) {
@@ -174,7 +174,7 @@ class Election {
   }
 
   /** Waits for the work to stop for as long as no other process can become the leader, and then releases the Lease. */
-  async #finish(work: Promise<void>, held: { readonly untilMs: number }): Promise<ElectionEnd> {
+  async #finish(work: Promise<void>, held: { readonly untilMs: number }): Promise<ElectionOutcome> {
     const { clock, pause } = this.#options;
     const waiting = new AbortController();
     const leftMs = Math.max(0, held.untilMs - clock.nowMs());

@@ -1,12 +1,12 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
-import type { RecordKeeper } from '../../kube/object-api.ts';
+import type { RecordClient } from '../../kube/object-api.ts';
 import { failureText, type Outcome } from '../../kube/outcome.ts';
 import { LEASE } from '../../kube/resource-type.ts';
 import { type LeaseRecord, microTime, readLease, writeLease } from './lease-record.ts';
 
 export type LeaseLockOptions = {
-  readonly leases: RecordKeeper;
+  readonly leases: RecordClient;
   readonly namespace: string;
   readonly name: string;
   /** Must be unique to each process, even among successive processes in the same Pod. */

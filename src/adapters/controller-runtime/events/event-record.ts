@@ -13,7 +13,7 @@ export type EventSubject = {
 };
 
 /** The human-readable content of an Event. */
-export type EventNote = {
+export type EventDetails = {
   readonly type: 'Normal' | 'Warning';
   /** One word, such as `ScalingHeld`. */
   readonly reason: string;
@@ -31,7 +31,7 @@ export type EventSource = { readonly component: string; readonly instance: strin
 export function writeEvent(
   name: string,
   subject: EventSubject,
-  details: EventNote,
+  details: EventDetails,
   { count, first, last }: EventCount,
   source: EventSource,
 ): KubeObject {

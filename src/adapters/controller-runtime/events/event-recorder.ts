@@ -1,11 +1,11 @@
 import { pause } from '../../../runtime/abort.ts';
-import { type BackOffRule, backOffDelayMs } from '../../../runtime/back-off.ts';
+import { type BackoffRule, backoffDelayMs } from '../../../runtime/back-off.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { RecordKeeper } from '../../kube/object-api.ts';
+import type { RecordClient } from '../../kube/object-api.ts';
 import { failureText } from '../../kube/outcome.ts';
 import {
   EVENT,
-  type EventNote,
+  type EventDetails,
   type EventSource,
   type EventSubject,
   eventName,
@@ -14,16 +14,16 @@ import {
 import { type Bucket, type BucketRule, takeToken } from './token-bucket.ts';
 
 type EventRecorderOptions = {
-  readonly events: Pick<RecordKeeper, 'create' | 'update'>;
+  readonly events: Pick<RecordClient, 'create' | 'update'>;
   readonly source: EventSource;
   readonly clock: Clock;
   readonly random: () => number;
-  readonly onNotification?: (notification: RecorderNews) => void;
+  readonly onNotification?: (notification: RecorderNotification) => void;
   readonly rules?: RecorderRules;
 };
 
 /** A notification about the outcome of an Event, for metrics. */
-export type RecorderNews =
+export type RecorderNotification =
   | { readonly kind: 'written' }
   /** The Event was counted but not written, because its object is rate-limited or the queue is full. */
   | { readonly kind: 'withheld'; readonly why: 'too-many' | 'no-room' }
@@ -38,13 +38,13 @@ export type RecorderRules = {
   readonly pendingMax: number;
   /** The maximum number of Events that are cached to count repetitions. */
   readonly tallyMax: number;
-  readonly backOff: BackOffRule;
+  readonly backOff: BackoffRule;
 };
 
 /** Writes Events in the background. An Event that cannot be written never fails its caller. */
 export type EventRecorder = {
   /** Queues an Event and returns immediately. Never throws. */
-  record(subject: EventSubject, details: EventNote): void;
+  record(subject: EventSubject, details: EventDetails): void;
   /** Writes queued Events until `signal` fires, and then flushes the queue for up to one more second. */
   run(signal: AbortSignal): Promise<void>;
 };
@@ -70,7 +70,7 @@ const FLUSH_TIMEOUT_MS = 1_000;
 /** One Event about one object, and how often it occurred. */
 type Tally = {
   readonly subject: EventSubject;
-  readonly details: EventNote;
+  readonly details: EventDetails;
   readonly name: string;
   readonly first: string;
   last: string;
@@ -98,7 +98,7 @@ class TallyingRecorder implements EventRecorder {
     this.#rules = options.rules ?? RECORDER_RULES;
   }
 
-  record(subject: EventSubject, details: EventNote): void {
+  record(subject: EventSubject, details: EventDetails): void {
     const tally = this.#count(subject, details);
     if (this.#pending.has(tally)) {
       return;
@@ -138,7 +138,7 @@ class TallyingRecorder implements EventRecorder {
     }
   }
 
-  #count(subject: EventSubject, details: EventNote): Tally {
+  #count(subject: EventSubject, details: EventDetails): Tally {
     const { clock, random } = this.#options;
     const key = JSON.stringify([subject.uid, details.type, details.reason, details.message]);
     const last = clock.timestamp();
@@ -177,7 +177,7 @@ class TallyingRecorder implements EventRecorder {
         this.#notify({ kind: 'lost', why: failure.text });
         return;
       }
-      await pause(backOffDelayMs(this.#rules.backOff, attempt, random), signal);
+      await pause(backoffDelayMs(this.#rules.backOff, attempt, random), signal);
     }
   }
 
@@ -215,7 +215,7 @@ class TallyingRecorder implements EventRecorder {
     this.#wake = () => {};
   }
 
-  #notify(notification: RecorderNews): void {
+  #notify(notification: RecorderNotification): void {
     this.#options.onNotification?.(notification);
   }
 }

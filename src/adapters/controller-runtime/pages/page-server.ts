@@ -1,21 +1,25 @@
 /** Serves simple HTTP endpoints, such as `/healthz`, `/readyz` and `/metrics`. */
 import type { RequestListener, Server } from 'node:http';
-import { createBoundedServer, type Patience } from '../../../runtime/bounded-server.ts';
+import { createBoundedServer, type HttpServerTimeouts } from '../../../runtime/bounded-server.ts';
 import { type ListenAddress, listenAt } from '../../../runtime/listen-address.ts';
 
-export type Page = { readonly status: number; readonly body: string; readonly contentType: string };
+export type EndpointResponse = {
+  readonly status: number;
+  readonly body: string;
+  readonly contentType: string;
+};
 
 /** The handler for each path. If a handler throws, the response is a 500 with the error message. */
-export type Pages = Readonly<Record<string, () => Promise<Page>>>;
+export type Endpoints = Readonly<Record<string, () => Promise<EndpointResponse>>>;
 
 /** Probes and Prometheus need one connection each. */
 const CONNECTION_LIMITS = { connections: 64, perAddress: 32 } as const;
 
 /** Serves `endpoints` at `address` until the server is closed. Rejects if the address is in use. */
-export async function servePages(
-  endpoints: Pages,
+export async function serveEndpoints(
+  endpoints: Endpoints,
   address: ListenAddress,
-  timeouts?: Patience,
+  timeouts?: HttpServerTimeouts,
 ): Promise<Server> {
   const listener: RequestListener = (request, response) => {
     request.resume();
@@ -33,22 +37,25 @@ export async function servePages(
   return server;
 }
 
-async function handleRequest(endpoints: Pages, method: string, path: string): Promise<Page> {
+async function handleRequest(endpoints: Endpoints, method: string, path: string): Promise<EndpointResponse> {
   const endpoint = Object.hasOwn(endpoints, path) ? endpoints[path] : undefined;
   if (endpoint === undefined) {
-    return plain(404, `not found: ${path}; available endpoints: ${Object.keys(endpoints).join(', ')}\n`);
+    return plainTextResponse(
+      404,
+      `not found: ${path}; available endpoints: ${Object.keys(endpoints).join(', ')}\n`,
+    );
   }
   if (method !== 'GET' && method !== 'HEAD') {
-    return plain(405, 'method not allowed; use GET\n');
+    return plainTextResponse(405, 'method not allowed; use GET\n');
   }
   try {
     return await endpoint();
   } catch (error) {
-    return plain(500, `${error instanceof Error ? error.message : String(error)}\n`);
+    return plainTextResponse(500, `${error instanceof Error ? error.message : String(error)}\n`);
   }
 }
 
 /** Builds a plain text response. */
-export function plain(status: number, body: string): Page {
+export function plainTextResponse(status: number, body: string): EndpointResponse {
   return { status, body, contentType: 'text/plain; charset=utf-8' };
 }

@@ -1,4 +1,4 @@
-import { type BackOffRule, backOffDelayMs } from '../../../runtime/back-off.ts';
+import { type BackoffRule, backoffDelayMs } from '../../../runtime/back-off.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 
 /** The result of processing a key. */
@@ -11,7 +11,7 @@ export type WorkResult =
   | { readonly kind: 'failed'; readonly why: string };
 
 /** A notification from the queue, for metrics and logs. */
-export type QueueNews =
+export type QueueNotification =
   | { readonly kind: 'started'; readonly key: string; readonly waitedMs: number }
   /** After a failure, `retryInMs` is set, and `error` is the thrown value or the cause. */
   | {
@@ -34,8 +34,8 @@ export type WorkQueueOptions = {
   readonly workers: number;
   readonly clock: Clock;
   readonly random: () => number;
-  readonly onNotification?: (notification: QueueNews) => void;
-  readonly backOff?: BackOffRule;
+  readonly onNotification?: (notification: QueueNotification) => void;
+  readonly backOff?: BackoffRule;
   /** After this time, the work is canceled and its worker takes other keys. */
   readonly workMsMax?: number;
   /** The maximum number of keys that wait for a worker or for a delay. */
@@ -57,7 +57,7 @@ export type WorkQueue = {
 };
 
 /** The first retry is almost immediate. A cluster that keeps failing is retried every 30 seconds. */
-const BACK_OFF: BackOffRule = { baseMs: 200, capMs: 30_000 };
+const BACK_OFF: BackoffRule = { baseMs: 200, capMs: 30_000 };
 /** Processing a key takes a few calls of up to 15 s each, and normally finishes in a fraction of a second. */
 const WORK_MS_MAX = 120_000;
 /** A guard against bugs: far more than the number of clusters that one operator manages. */
@@ -72,7 +72,7 @@ export function createWorkQueue(options: WorkQueueOptions): WorkQueue {
 
 class KeyedQueue implements WorkQueue {
   readonly #options: WorkQueueOptions;
-  readonly #notify: (notification: QueueNews) => void;
+  readonly #notify: (notification: QueueNotification) => void;
   /** The keys that wait for a worker, in order of arrival, with their arrival times. */
   readonly #ready = new Map<string, number>();
   readonly #delayed = new Map<string, Delay>();
@@ -229,7 +229,7 @@ class KeyedQueue implements WorkQueue {
     }
     const failures = (this.#failures.get(key) ?? 0) + 1;
     this.#failures.set(key, failures);
-    const retryInMs = backOffDelayMs(this.#options.backOff ?? BACK_OFF, failures, this.#options.random);
+    const retryInMs = backoffDelayMs(this.#options.backOff ?? BACK_OFF, failures, this.#options.random);
     this.addAfter(key, retryInMs);
     return { result: result.kind, error: result.kind === 'thrown' ? result.error : result.why, retryInMs };
   }
@@ -239,4 +239,7 @@ type Delay = { readonly dueMs: number; readonly timer: NodeJS.Timeout };
 /** One run of the work for one key. */
 type Run = { isDirty: boolean; isOverdue: boolean };
 type Thrown = { readonly kind: 'thrown'; readonly error: unknown };
-type FinishedFields = Pick<Extract<QueueNews, { kind: 'finished' }>, 'result' | 'error' | 'retryInMs'>;
+type FinishedFields = Pick<
+  Extract<QueueNotification, { kind: 'finished' }>,
+  'result' | 'error' | 'retryInMs'
+>;

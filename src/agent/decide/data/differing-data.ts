@@ -8,10 +8,10 @@ import type { EtcdStatus } from '../../../model/local-etcd.ts';
 import { type Member, votersOf } from '../../../model/member.ts';
 import type { HashCheck, MemberView } from '../../../model/member-view.ts';
 import { wait } from '../because.ts';
-import { handOver } from '../membership/hand-over.ts';
+import { decideLeadershipTransfer } from '../membership/hand-over.ts';
 import type { Quorum } from '../membership/quorum.ts';
 import { removeMember } from '../membership/remove-member.ts';
-import { PATIENCE_MS } from '../patience.ts';
+import { TIMEOUTS_MS } from '../patience.ts';
 
 /** The name of the alarm in a member's `errors` (etcd 3.5–3.7). */
 const ALARM_CORRUPT = 'CORRUPT';
@@ -28,7 +28,11 @@ export function isCorrupt({ errors }: Pick<EtcdStatus, 'errors'>): boolean {
  * Returns the next step to resolve a CORRUPT alarm. The alarm is disarmed only if a comparison that started after the
  * alarm shows that all voters agree.
  */
-export function mendCorruption(view: MemberView, quorum: Quorum, status: EtcdStatus): Decision | undefined {
+export function resolveCorruptAlarm(
+  view: MemberView,
+  quorum: Quorum,
+  status: EtcdStatus,
+): Decision | undefined {
   if (!isCorrupt(status)) {
     return undefined;
   }
@@ -106,7 +110,7 @@ function verdictOn(
   { members }: Quorum,
 ): HashCheck['verdict'] | 'unasked' {
   const { membershipKey, verdict, checkedAtMs } = hashCheck;
-  const isRetryDue = verdict === 'unknown' && nowMs - checkedAtMs >= PATIENCE_MS.hashRetry;
+  const isRetryDue = verdict === 'unknown' && nowMs - checkedAtMs >= TIMEOUTS_MS.hashRetry;
   return membershipKey !== membershipKeyOf(members) || isRetryDue ? 'unasked' : verdict;
 }
 
@@ -128,7 +132,7 @@ function replaceInconsistentVoter(view: MemberView, quorum: Quorum): Decision | 
   }
   const found = `The data of member ${member.id} (${member.name}) differs from the data of a majority of the voters`;
   return member.id === quorum.leader.id
-    ? handOver(
+    ? decideLeadershipTransfer(
         quorum,
         successor.id,
         'HashMismatch',

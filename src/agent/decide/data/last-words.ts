@@ -27,16 +27,16 @@ const NEWER_DATA_PATTERN =
 
 const LINE_CHARS_MAX = 300;
 
-export function saysDamaged(output: string): boolean {
+export function indicatesDamagedData(output: string): boolean {
   return DAMAGED_DATA_PATTERNS.some((pattern) => pattern.test(output));
 }
 
-export function saysTooOld(output: string): boolean {
+export function indicatesEtcdTooOld(output: string): boolean {
   return NEWER_DATA_PATTERN.test(output);
 }
 
 /** Returns etcd's final error in a termination message, or an empty string if the message is empty. */
-export function lastSentence(output: string): string {
+export function extractFatalError(output: string): string {
   const lines = output.split('\n').filter((line) => line.trim() !== '');
   const fatal = lines.findLast((line) => /"level":"(fatal|panic)"/.test(line));
   const panic = lines.find((line) => /^(panic|fatal error): /.test(line));

@@ -9,10 +9,10 @@ import { markerOf } from '../startup/ownership.ts';
  * Returns the decision to record in the marker that the WAL needs no further scan under this minor version, if that is
  * proven.
  */
-export function noteCleanLog(view: MemberView, status: EtcdStatus): Decision | undefined {
+export function markLogClean(view: MemberView, status: EtcdStatus): Decision | undefined {
   const marker = markerOf(view);
   const { minor } = view.self.etcdVersion;
-  if (marker?.released !== true || isNoted(view, marker) || !isProvenClean(view)) {
+  if (marker?.released !== true || isLogMarkedClean(view, marker) || !isProvenClean(view)) {
     return undefined;
   }
   const { volumeId: _volumeId, ...fields } = marker;
@@ -41,7 +41,7 @@ function isProvenClean({ self, log, clusterMinor }: MemberView): boolean {
 }
 
 /** Returns whether the marker records that the WAL needs no further scan under this minor version. */
-export function isNoted(view: MemberView, marker: Marker | undefined): boolean {
+export function isLogMarkedClean(view: MemberView, marker: Marker | undefined): boolean {
   return (marker?.logCleanFor ?? 0) >= view.self.etcdVersion.minor;
 }
 
@@ -49,13 +49,13 @@ export function isNoted(view: MemberView, marker: Marker | undefined): boolean {
  * Returns whether a running 3.6 voter still has to record that its WAL is clean. That needs another scan, because 3.5
  * members may have sent entries since the start. Under 3.7, etcd would not run on such a WAL.
  */
-export function isLogToBeNoted(view: MemberView): boolean {
+export function needsCleanLogMark(view: MemberView): boolean {
   const marker = markerOf(view);
   return (
     view.self.etcdVersion.minor === CONVERTS_MINOR &&
     view.etcd.kind === 'running' &&
     !view.etcd.status.isLearner &&
     marker?.released === true &&
-    !isNoted(view, marker)
+    !isLogMarkedClean(view, marker)
   );
 }

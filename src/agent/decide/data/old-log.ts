@@ -14,7 +14,7 @@ import type { Wal } from '../../../model/volume.ts';
 import { wait } from '../because.ts';
 import { findQuorum } from '../membership/quorum.ts';
 import { markerOf } from '../startup/ownership.ts';
-import { isNoted } from './log-note.ts';
+import { isLogMarkedClean } from './log-note.ts';
 
 /**
  * A 3.6 leader keeps its raft log in memory since its start, and sends all of it to a new member unless it has made an
@@ -27,7 +27,7 @@ const LEADER_INDEX_MIN = 200n;
  * Returns whether the WAL must be scanned before etcd starts. After it is marked clean, it is not scanned again under
  * this minor version.
  */
-export function isLogInQuestion(view: MemberView): boolean {
+export function needsLogScan(view: MemberView): boolean {
   const { volume, self } = view;
   return (
     self.etcdVersion.minor >= CONVERTS_MINOR &&
@@ -35,18 +35,18 @@ export function isLogInQuestion(view: MemberView): boolean {
     volume.kind === 'readable' &&
     volume.wal.kind === 'present' &&
     volume.wal.place === undefined &&
-    !isNoted(view, markerOf(view))
+    !isLogMarkedClean(view, markerOf(view))
   );
 }
 
 /** Returns whether the WAL contains requests that this etcd version cannot read. */
-export function isTooOld(view: MemberView): boolean {
+export function isLogTooOld(view: MemberView): boolean {
   return view.self.etcdVersion.minor >= UNREADABLE_SINCE_MINOR && lastV2IndexOf(view.log) !== null;
 }
 
 /** Returns the decision for own data whose WAL would crash this etcd version, or undefined if etcd may start. */
 export function decideOldLog(view: MemberView, wal: Extract<Wal, { kind: 'present' }>): Decision | undefined {
-  if (!isTooOld(view)) {
+  if (!isLogTooOld(view)) {
     return undefined;
   }
   const marker = markerOf(view);
@@ -112,7 +112,7 @@ function versionOf(member: Contacted | undefined): EtcdVersion | undefined {
  * (`shouldSnapshotToDisk`). A higher value would delay the snapshot, and a lower value would cause needless snapshots
  * until the next start.
  */
-export function cleaningOf(view: MemberView): Pick<DecisionOf<'resume'>, 'snapshotCount'> {
+export function logCleanupOptions(view: MemberView): Pick<DecisionOf<'resume'>, 'snapshotCount'> {
   const { log, self } = view;
   if (self.etcdVersion.minor !== CONVERTS_MINOR || log.kind !== 'read' || log.lastV2Index === null) {
     return {};

@@ -18,9 +18,11 @@ export function decideRemovedData(
   wal: Extract<Wal, { kind: 'present' }>,
 ): Decision | undefined {
   const marker = markerOf(view);
-  const isMarked = isNotedAsRemoved(marker, wal.memberId);
+  const isMarked = isMarkedAsRemoved(marker, wal.memberId);
   if (view.voters.kind !== 'linearizable') {
-    return isMarked && !isCountedOn(view, wal.memberId) ? waitForVoters(view, wal.memberId) : undefined;
+    return isMarked && !isStillListedLocally(view, wal.memberId)
+      ? waitForVoters(view, wal.memberId)
+      : undefined;
   }
   if (!view.voters.members.some((member) => member.id === wal.memberId)) {
     return handleRemovedData(view, wal, isMarked ? undefined : marker);
@@ -29,14 +31,14 @@ export function decideRemovedData(
 }
 
 /** Returns whether the marker records that this member was removed. */
-export function isNotedAsRemoved(marker: Marker | undefined, memberId: EtcdId): boolean {
+export function isMarkedAsRemoved(marker: Marker | undefined, memberId: EtcdId): boolean {
   return marker?.removedMember === memberId;
 }
 
 /**
  * Returns the decision to record in the marker that `memberId` was removed. A quorum must have confirmed the removal.
  */
-export function noteRemoval({ volumeId: _volumeId, ...fields }: Marker, memberId: EtcdId): Decision {
+export function markRemoval({ volumeId: _volumeId, ...fields }: Marker, memberId: EtcdId): Decision {
   return {
     kind: 'write-marker',
     stage: 'gated',
@@ -57,7 +59,7 @@ function handleRemovedData(
 ): Decision {
   const staying = leaveDataInPlace(view, memberId);
   if (staying !== undefined) {
-    return unmarked === undefined ? staying : noteRemoval(unmarked, memberId);
+    return unmarked === undefined ? staying : markRemoval(unmarked, memberId);
   }
   return {
     kind: 'set-data-aside',
@@ -90,7 +92,7 @@ function leaveDataInPlace({ intent, self }: MemberView, memberId: EtcdId): Decis
  * commit of the removal needs this member's vote to learn of it. In a cluster of two, it would otherwise never regain a
  * quorum.
  */
-export function isCountedOn({ voters }: MemberView, memberId: EtcdId): boolean {
+export function isStillListedLocally({ voters }: MemberView, memberId: EtcdId): boolean {
   return voters.kind === 'local-list' && voters.members.some((member) => member.id === memberId);
 }
 

@@ -11,10 +11,10 @@ import type { LocalEtcd } from '../../../model/local-etcd.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import type { Intent, Self } from '../../../model/member-view.ts';
 import type { Volume, Wal } from '../../../model/volume.ts';
-import { isNotedAsRemoved } from '../data/removed-data.ts';
+import { isMarkedAsRemoved } from '../data/removed-data.ts';
 import { findQuorum } from '../membership/quorum.ts';
-import { decideDeparture, successor } from './departure.ts';
-import { type LeaveBecause, type LeaveVerdict, type LeaveView, lookAgain } from './leave-verdict.ts';
+import { decideDeparture, chooseNextLeader } from './departure.ts';
+import { type LeaveCause, type LeaveVerdict, type LeaveView, retryLeave } from './leave-verdict.ts';
 
 /**
  * How long the hook waits for an etcd that shows no sign of running, in ms. A terminating Pod does not restart its
@@ -52,7 +52,7 @@ export function decideLeave(view: LeaveView): LeaveVerdict {
     return decideWithoutEtcd(view, view.etcd, stayReason !== undefined);
   }
   if (!view.intent.known) {
-    return lookAgain(
+    return retryLeave(
       'IntentUnknown',
       `Cannot determine whether this is a restart or a scale-down (${view.intent.why}). Retrying the Kubernetes API.`,
     );
@@ -81,11 +81,11 @@ function decideWithoutEtcd(
     return decideDeparture(view, view.intent.value.replicas, own.memberId);
   }
   const isRunning = etcd.kind === 'unresponsive' || (etcd.kind === 'starting' && etcd.alive);
-  const cause: LeaveBecause = isRunning
+  const cause: LeaveCause = isRunning
     ? { reason: 'EtcdUnresponsive', message: 'etcd is running, but does not respond.' }
     : { reason: 'EtcdNotRunning', message: 'etcd is not running, so this member cannot leave the cluster.' };
   return !isStaying && (isRunning || mayYetRun(view, etcd))
-    ? lookAgain(cause.reason, cause.message)
+    ? retryLeave(cause.reason, cause.message)
     : { kind: 'stay', ...cause };
 }
 
@@ -114,10 +114,10 @@ function ownDataOn(volume: Volume): Extract<Wal, { kind: 'present' }> | undefine
     return undefined;
   }
   const marker = volume.marker.kind === 'present' ? volume.marker.marker : undefined;
-  return isNotedAsRemoved(marker, volume.wal.memberId) ? undefined : volume.wal;
+  return isMarkedAsRemoved(marker, volume.wal.memberId) ? undefined : volume.wal;
 }
 
-type StayReason = LeaveBecause & { readonly transfersLeadership: boolean };
+type StayReason = LeaveCause & { readonly transfersLeadership: boolean };
 
 /** Returns why the member stays in the cluster, or undefined if this is a scale-down. */
 function findReasonToStay(self: Self, intent: Intent): StayReason | undefined {
@@ -162,7 +162,7 @@ function decideRestart(view: LeaveView, self: EtcdId, cause: StayReason, replica
   if (view.handedOver || !finding.found || finding.quorum.leader.id !== self) {
     return stay;
   }
-  const target = successor(view, finding.quorum, self, (ordinal) => ordinal < replicas);
+  const target = chooseNextLeader(view, finding.quorum, self, (ordinal) => ordinal < replicas);
   return target === undefined
     ? stay
     : {

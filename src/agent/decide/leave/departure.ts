@@ -4,8 +4,8 @@ import type { Self } from '../../../model/member-view.ts';
 import { ordinalOfMember } from '../../../model/naming.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
 import { findQuorum, type Quorum } from '../membership/quorum.ts';
-import { voterToAsk } from '../membership/voter-to-ask.ts';
-import { type LeaveVerdict, type LeaveView, lookAgain } from './leave-verdict.ts';
+import { chooseVoterForChange } from '../membership/voter-to-ask.ts';
+import { type LeaveVerdict, type LeaveView, retryLeave } from './leave-verdict.ts';
 
 /**
  * How long a member waits for each higher ordinal that is also leaving, in ms. Of two concurrent removals, one can be
@@ -17,7 +17,7 @@ export const LEAVE_TURN_MAX_MS = 7_000;
 export function decideDeparture(view: LeaveView, replicas: number, self: EtcdId): LeaveVerdict {
   const finding = findQuorum(view.voters);
   if (!finding.found) {
-    return lookAgain(
+    return retryLeave(
       'QuorumLost',
       `This member cannot leave the cluster yet, because no quorum confirms the member list. ${finding.wait.message}`,
     );
@@ -63,7 +63,7 @@ function riskOfLeaving(
       replicas === 1
         ? 'the remaining member is not a voter'
         : `none of the ${replicas} remaining members is a voter`;
-    return lookAgain(
+    return retryLeave(
       'LastVoter',
       `This member cannot leave yet, because ${missingVoter}. Leaving now would soon leave the cluster without voters. Waiting for a promotion.`,
     );
@@ -71,7 +71,7 @@ function riskOfLeaving(
   const healthy = others.filter((member) => member.contact.kind === 'answers');
   const needed = quorumOf(others.length);
   return healthy.length < needed
-    ? lookAgain(
+    ? retryLeave(
         'QuorumAtRisk',
         `This member cannot leave without risking the quorum: ${healthy.length} of the ${others.length} other voters respond, and a quorum needs ${needed}. Waiting for more voters to respond.`,
       )
@@ -111,10 +111,10 @@ function transferLeadership(
   if (quorum.leader.id !== self) {
     return undefined;
   }
-  const target = successor(view, quorum, self, (ordinal) => ordinal < replicas);
+  const target = chooseNextLeader(view, quorum, self, (ordinal) => ordinal < replicas);
   // A leader cannot remove a member until its client port is open, which can take 7 s after it has joined.
   return target === undefined || !view.raftIndexes.has(target.id)
-    ? lookAgain(
+    ? retryLeave(
         'LeadingStill',
         'This member is the leader, and none of the remaining voters serves clients yet. Waiting for a voter that can take over leadership.',
       )
@@ -128,7 +128,7 @@ function transferLeadership(
 }
 
 function leave(view: LeaveView, quorum: Quorum, self: EtcdId, replicas: number): LeaveVerdict {
-  const { id, clientUrl, isPastLeader } = voterToAsk(
+  const { id, clientUrl, isPastLeader } = chooseVoterForChange(
     quorum,
     view.nowMs - (view.leavingSinceMs ?? view.nowMs),
     (member) => member.id !== self && staysFor(view, member, replicas),
@@ -146,7 +146,7 @@ function leave(view: LeaveView, quorum: Quorum, self: EtcdId, replicas: number):
 }
 
 /** Returns the next leader: the most up-to-date voter that responds and stays. The lowest ordinal wins a tie. */
-export function successor(
+export function chooseNextLeader(
   view: LeaveView,
   quorum: Quorum,
   self: EtcdId,

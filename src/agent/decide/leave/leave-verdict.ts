@@ -7,7 +7,7 @@ import type { Volume } from '../../../model/volume.ts';
 import type { VotersReport } from '../../../model/voters-report.ts';
 
 /** The requests that the preStop hook has sent to etcd so far. */
-export type LeaveAsked = {
+export type LeaveRequests = {
   /** Whether the hook has already requested a leadership transfer. */
   readonly handedOver: boolean;
   /** When the hook first requested the removal of its member. Null before that. */
@@ -15,7 +15,7 @@ export type LeaveAsked = {
 };
 
 /** The input of a leave decision. The member list is read again for each decision. */
-export type LeaveView = LeaveAsked & {
+export type LeaveView = LeaveRequests & {
   readonly nowMs: number;
   /** When the hook was called. */
   readonly calledAtMs: number;
@@ -56,9 +56,9 @@ export const LEAVE_REASONS = [
 export type LeaveReason = (typeof LEAVE_REASONS)[number];
 
 /** The reason and the message of a verdict. */
-export type LeaveBecause = { readonly reason: LeaveReason; readonly message: string };
+export type LeaveCause = { readonly reason: LeaveReason; readonly message: string };
 
-export type LeaveVerdict = LeaveBecause &
+export type LeaveVerdict = LeaveCause &
   (
     | { readonly kind: 'stay' }
     /** `leaderUrl` is the client URL of the leader, which must have the removal on disk. */
@@ -75,6 +75,6 @@ export type LeaveVerdict = LeaveBecause &
  * Returns a verdict to check again. The Pod terminates whatever the hook decides, and a member that stays listed can
  * cost the quorum. A temporary problem therefore never ends the hook before its deadline.
  */
-export function lookAgain(reason: LeaveReason, message: string): LeaveVerdict {
+export function retryLeave(reason: LeaveReason, message: string): LeaveVerdict {
   return { kind: 'look-again', reason, message };
 }

@@ -8,7 +8,7 @@ const ALL_ORDINALS: readonly number[] = Array.from({ length: ORDINAL_MAX + 1 }, 
  * cannot list members (etcd 3.5–3.7), and a member that has requested its removal (`isLeaving`) may already be removed.
  * In these cases all ordinals are queried, because the members that are also leaving may be the only voters.
  */
-export function whoListsMembers(ordinal: number, etcd: LocalEtcd, isLeaving: boolean): readonly number[] {
+export function memberListSources(ordinal: number, etcd: LocalEtcd, isLeaving: boolean): readonly number[] {
   if (isLeaving) {
     return ALL_ORDINALS;
   }

@@ -4,6 +4,11 @@ import type { Reason } from '../../../model/reason.ts';
 import type { Quorum } from './quorum.ts';
 
 /** Returns the decision of the leader's agent to transfer leadership to `target`. */
-export function handOver({ leader }: Quorum, target: EtcdId, reason: Reason, message: string): Decision {
+export function decideLeadershipTransfer(
+  { leader }: Quorum,
+  target: EtcdId,
+  reason: Reason,
+  message: string,
+): Decision {
   return { kind: 'hand-over', stage: 'serving', reason, message, target, leaderUrl: leader.clientUrl };
 }

@@ -14,20 +14,20 @@ import { isListedAs, memberNameOf } from '../../../model/naming.ts';
 import type { Sibling } from '../../../model/sibling.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
 import { wait } from '../because.ts';
-import { PATIENCE_MS } from '../patience.ts';
+import { TIMEOUTS_MS } from '../patience.ts';
 import type { Quorum } from './quorum.ts';
 
 /**
  * Returns a wait for a first start if a sibling is about to change the member list, or has changed it since the list
  * was read.
  */
-export function changeUnderWay(view: MemberView, quorum: Quorum): Decision | undefined {
+export function waitForListChange(view: MemberView, quorum: Quorum): Decision | undefined {
   const isListed = listedIn(view, quorum);
   const waited = waitedMs(view, 'registered');
   const ahead = view.siblings.filter(
     (sibling) =>
-      (waited < PATIENCE_MS.change && changesList(sibling, isListed(sibling.ordinal))) ||
-      (waited < PATIENCE_MS.lateAgent && !isListed(sibling.ordinal) && isLate(sibling)),
+      (waited < TIMEOUTS_MS.change && changesList(sibling, isListed(sibling.ordinal))) ||
+      (waited < TIMEOUTS_MS.lateAgent && !isListed(sibling.ordinal) && isLate(sibling)),
   );
   return ahead.length > 0
     ? wait(
@@ -39,7 +39,7 @@ export function changeUnderWay(view: MemberView, quorum: Quorum): Decision | und
 }
 
 /** Returns whether another desired member may still register, in which case a first start must be announced. */
-export function maySomebodyRegister(view: MemberView, quorum: Quorum): boolean {
+export function maySiblingRegister(view: MemberView, quorum: Quorum): boolean {
   const isListed = listedIn(view, quorum);
   const desiredSize = view.intent.known ? view.intent.value.replicas : Number.POSITIVE_INFINITY;
   return (
@@ -48,7 +48,7 @@ export function maySomebodyRegister(view: MemberView, quorum: Quorum): boolean {
 }
 
 /** Returns a wait for a membership change if a sibling's etcd is starting, or is about to start, for the first time. */
-export function startUnderWay(view: MemberView, quorum: Quorum): Decision | undefined {
+export function waitForFirstStarts(view: MemberView, quorum: Quorum): Decision | undefined {
   const waited = waitedMs(view, 'joining');
   const starting = quorum.members.filter((member) => {
     const sibling = siblingOf(view, member);
@@ -57,7 +57,7 @@ export function startUnderWay(view: MemberView, quorum: Quorum): Decision | unde
       !isStarted(member) &&
       member.contact.kind !== 'answers' &&
       sibling !== undefined &&
-      ((waited < PATIENCE_MS.start && starts(sibling)) || (waited < PATIENCE_MS.lateAgent && isLate(sibling)))
+      ((waited < TIMEOUTS_MS.start && starts(sibling)) || (waited < TIMEOUTS_MS.lateAgent && isLate(sibling)))
     );
   });
   return starting.length > 0

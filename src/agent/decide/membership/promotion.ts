@@ -4,8 +4,8 @@ import { isStarted, learnersOf, votersOf } from '../../../model/member.ts';
 import { isOwnPodStaying, type MemberView, waitedMs } from '../../../model/member-view.ts';
 import { isListedAs, memberNameOf, ordinalOfMember, ordinalOfPeerUrl } from '../../../model/naming.ts';
 import { stayOut, wait } from '../because.ts';
-import { isNotedAsRemoved, noteRemoval } from '../data/removed-data.ts';
-import { PATIENCE_MS, PROMOTION_LAG_MAX } from '../patience.ts';
+import { isMarkedAsRemoved, markRemoval } from '../data/removed-data.ts';
+import { TIMEOUTS_MS, PROMOTION_LAG_MAX } from '../patience.ts';
 import { markerOf, recordOf } from '../startup/ownership.ts';
 import { findQuorum, type Quorum } from './quorum.ts';
 
@@ -81,8 +81,8 @@ function checkListedMember(view: MemberView, quorum: Quorum, status: EtcdStatus)
   const listed = quorum.members.find((member) => member.id === status.memberId);
   if (listed === undefined) {
     const marker = markerOf(view);
-    if (marker !== undefined && !isNotedAsRemoved(marker, status.memberId)) {
-      return { ...noteRemoval(marker, status.memberId), stage: 'catching-up' };
+    if (marker !== undefined && !isMarkedAsRemoved(marker, status.memberId)) {
+      return { ...markRemoval(marker, status.memberId), stage: 'catching-up' };
     }
     return wait(
       'catching-up',
@@ -144,7 +144,7 @@ function waitForSiblingsToRegister(view: MemberView, quorum: Quorum): Decision |
       sibling.pod.value.kind === 'present' &&
       !sibling.pod.value.deleting,
   );
-  return missing.length > 0 && waitedMs(view, 'promoting') < PATIENCE_MS.promotionDelay
+  return missing.length > 0 && waitedMs(view, 'promoting') < TIMEOUTS_MS.promotionDelay
     ? wait(
         'promoting',
         'HoldingDoor',
@@ -163,7 +163,7 @@ function waitForPromotionTurn(view: MemberView, quorum: Quorum, status: EtcdStat
       ordinal < view.self.ordinal
     );
   });
-  return ahead.length > 0 && waitedMs(view, 'promoting') < PATIENCE_MS.promotionTurn * ahead.length
+  return ahead.length > 0 && waitedMs(view, 'promoting') < TIMEOUTS_MS.promotionTurn * ahead.length
     ? wait(
         'promoting',
         'PromotionTurn',

@@ -1,20 +1,20 @@
-import type { DiskPace } from '../../../model/disk-pace.ts';
+import type { DiskLatency } from '../../../model/disk-pace.ts';
 import { type Member, votersOf } from '../../../model/member.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import { ordinalOfMember } from '../../../model/naming.ts';
 import type { Quorum } from './quorum.ts';
 
-type ServingVoter = { readonly voter: Member; readonly diskPace: DiskPace | undefined };
+type ServingVoter = { readonly voter: Member; readonly diskPace: DiskLatency | undefined };
 
 /**
  * The sync latency at which a disk counts as slow, in ms. It equals etcd's heartbeat interval; etcd recommends at most
  * 10 ms.
  */
-export const SLOW_MS = 100;
+export const SLOW_DISK_MS = 100;
 
 /** Returns whether a disk is known to be slow. */
-export function isSlow(pace: DiskPace | undefined): boolean {
-  return pace !== undefined && pace.quickerMs >= SLOW_MS;
+export function isDiskSlow(pace: DiskLatency | undefined): boolean {
+  return pace !== undefined && pace.quickerMs >= SLOW_DISK_MS;
 }
 
 /**
@@ -32,6 +32,6 @@ export function servingVoters({ self, siblings }: MemberView, { members }: Quoru
     .toSorted((a, b) => slownessOf(a.diskPace) - slownessOf(b.diskPace));
 }
 
-function slownessOf(pace: DiskPace | undefined): number {
+function slownessOf(pace: DiskLatency | undefined): number {
   return pace?.slowerMs ?? Number.MAX_VALUE;
 }

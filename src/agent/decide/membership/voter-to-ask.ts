@@ -8,7 +8,7 @@
  */
 import { type EtcdId, votersOf } from '../../../model/member.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
-import { PATIENCE_MS } from '../patience.ts';
+import { TIMEOUTS_MS } from '../patience.ts';
 import type { Quorum } from './quorum.ts';
 
 type ChosenVoter = {
@@ -23,12 +23,12 @@ type ChosenVoter = {
  * allows. A leaving member must not ask itself, because it may be connected to two remaining voters that cannot reach
  * each other.
  */
-export function voterToAsk(
+export function chooseVoterForChange(
   { members, leader }: Quorum,
   askedMs: number,
   mayAsk: (voter: ContactedMember) => boolean,
 ): ChosenVoter {
-  const pastMs = askedMs - PATIENCE_MS.leaderAgrees;
+  const pastMs = askedMs - TIMEOUTS_MS.leaderAgrees;
   const others = votersOf(members).flatMap((voter) => {
     const [clientUrl] = voter.clientUrls;
     const isOther = voter.id !== leader.id && voter.contact.kind === 'answers' && mayAsk(voter);
@@ -40,7 +40,7 @@ export function voterToAsk(
   }
   const turns = [...others, first];
   return {
-    ...(turns[Math.floor(pastMs / PATIENCE_MS.voterAgrees) % turns.length] ?? first),
+    ...(turns[Math.floor(pastMs / TIMEOUTS_MS.voterAgrees) % turns.length] ?? first),
     isPastLeader: true,
   };
 }

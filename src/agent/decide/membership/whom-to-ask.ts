@@ -10,7 +10,7 @@ const ASSUMED_SIZE = 3;
  * `last` member list. If the last query found no quorum, it returns all possible ordinals, because the voters may all
  * be leaving and waiting for this member to take over.
  */
-export function ordinalsToAsk(
+export function peerOrdinalsToQuery(
   { self, intent }: Pick<MemberView, 'self' | 'intent'>,
   last: VotersReport | undefined,
 ): readonly number[] {

@@ -12,7 +12,7 @@ import { versionedRecordOf } from '../startup/ownership.ts';
 
 /** Returns a wait while a recovery compares the WALs or reads the data, or undefined if the member is not fenced. */
 export function waitForRecovery(view: MemberView): Decision | undefined {
-  return isHeld(view)
+  return isFencedForRecovery(view)
     ? wait(
         'gated',
         'HeldForRecovery',
@@ -25,11 +25,11 @@ export function waitForRecovery(view: MemberView): Decision | undefined {
  * Returns whether the end of the WAL must be read. Without a quorum, it shows which member has the newest data. Before
  * a start, it shows whether the volume was rolled back.
  */
-export function isLogEndWanted(view: MemberView): boolean {
+export function needsLogEnd(view: MemberView): boolean {
   const { etcd } = view;
   switch (etcd.kind) {
     case 'at-gate':
-      return isHeld(view) || mayBeRolledBack(view) || originOfCopy(view) !== undefined;
+      return isFencedForRecovery(view) || mayBeRolledBack(view) || originOfCopy(view) !== undefined;
     case 'starting':
       return etcd.alive && !etcd.hasLeader;
     case 'running':
@@ -40,7 +40,7 @@ export function isLogEndWanted(view: MemberView): boolean {
 }
 
 /** Returns the data directory, relative to the volume, that the Job of a recovery may read now. */
-export function placeForRecovery(view: MemberView, { reason }: Decision): string | undefined {
+export function dataPathForRecovery(view: MemberView, { reason }: Decision): string | undefined {
   if (reason === 'HeldForRecovery') {
     return 'data';
   }
@@ -53,7 +53,7 @@ export function placeForRecovery(view: MemberView, { reason }: Decision): string
   return copy === undefined ? undefined : `${copy.place}/data`;
 }
 
-export function isHeld(view: Pick<MemberView, 'record'>): boolean {
+export function isFencedForRecovery(view: Pick<MemberView, 'record'>): boolean {
   const { record, hold } = versionedRecordOf(view) ?? {};
   return record?.phase === 'Formed' && hold?.generation === record.generation;
 }

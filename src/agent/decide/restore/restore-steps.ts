@@ -3,7 +3,7 @@ import type { Decision } from '../../../model/decision.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import type { Wal } from '../../../model/volume.ts';
 import { markerOf, versionedRecordOf } from '../startup/ownership.ts';
-import { isHeld } from './held-data.ts';
+import { isFencedForRecovery } from './held-data.ts';
 
 /**
  * Stops an etcd that runs on fenced or replaced data. The operator deletes the Pod instead, unless that would delete
@@ -16,7 +16,7 @@ export function stopForRestore(view: MemberView): Decision | undefined {
   if (self.canStopEtcd !== true || !isStarted || !intent.known) {
     return undefined;
   }
-  const cause = isHeld(view)
+  const cause = isFencedForRecovery(view)
     ? 'A recovery needs the data'
     : isReplaced(view)
       ? 'A restore replaces the data'

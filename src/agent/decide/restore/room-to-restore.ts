@@ -7,28 +7,28 @@ import type { MemberView, Self } from '../../../model/member-view.ts';
 import { memberNameOf } from '../../../model/naming.ts';
 import type { VolumeSpace } from '../../../model/volume.ts';
 import { wait } from '../because.ts';
-import { neededToGoOn } from '../space/room.ts';
+import { requiredFreeBytes } from '../space/room.ts';
 import { versionedRecordOf } from '../startup/ownership.ts';
 
 /**
  * Returns a wait that keeps this member from claiming the seed, or undefined if the data fits or the free space is
  * unknown.
  */
-export function waitForRoomToRestore(view: MemberView): Decision | undefined {
+export function waitForRestoreSpace(view: MemberView): Decision | undefined {
   const { restore, record } = versionedRecordOf(view) ?? {};
   const space = view.volume.kind === 'readable' ? view.volume.space : undefined;
   const isRestoring = restore !== undefined && restore.generation === record?.generation;
-  const why = isRestoring ? checkFreeSpace(space, restore.bytes ?? 0, view.self) : undefined;
+  const why = isRestoring ? checkRestoreSpace(space, restore.bytes ?? 0, view.self) : undefined;
   return why === undefined ? undefined : wait('forming', 'RestoreLacksRoom', why);
 }
 
 /** Returns a message if `bytes` of restored data and etcd's working space do not fit on the volume. */
-export function checkFreeSpace(
+export function checkRestoreSpace(
   space: VolumeSpace | undefined,
   bytes: number,
   { names, ordinal }: Pick<Self, 'names' | 'ordinal'>,
 ): string | undefined {
-  const needed = space === undefined ? 0 : bytes + neededToGoOn(space);
+  const needed = space === undefined ? 0 : bytes + requiredFreeBytes(space);
   const missing = needed - (space?.leftBytes ?? 0);
   if (space === undefined || missing <= 0) {
     return undefined;

@@ -12,15 +12,15 @@ import { memberNameOf } from '../../../model/naming.ts';
 import type { Sibling } from '../../../model/sibling.ts';
 import type { DiscardedCopy } from '../../../model/volume.ts';
 import { wait } from '../because.ts';
-import { isCountedOn, isNotedAsRemoved } from '../data/removed-data.ts';
-import { PATIENCE_MS } from '../patience.ts';
-import { markerOf, recordOf, returnOf } from '../startup/ownership.ts';
+import { isStillListedLocally, isMarkedAsRemoved } from '../data/removed-data.ts';
+import { TIMEOUTS_MS } from '../patience.ts';
+import { markerOf, recordOf, restoreRollbackOf } from '../startup/ownership.ts';
 
 /**
  * Returns the next rollback step for an empty volume, or undefined if it has no valid quarantined copy and the member
  * must join.
  */
-export function decideTakingBack(view: MemberView): Decision | undefined {
+export function decideRestoreRollback(view: MemberView): Decision | undefined {
   const record = recordOf(view);
   const marker = markerOf(view);
   const copy = record?.phase === 'Formed' ? copyOf(view, record) : undefined;
@@ -31,7 +31,7 @@ export function decideTakingBack(view: MemberView): Decision | undefined {
   if (view.voters.kind === 'linearizable' && !view.voters.members.some(({ id }) => id === memberId)) {
     return invalidateCopy(copy);
   }
-  if (isNotedAsRemoved(copy.marker, memberId) && !isCountedOn(view, memberId)) {
+  if (isMarkedAsRemoved(copy.marker, memberId) && !isStillListedLocally(view, memberId)) {
     return undefined;
   }
   const serving = waitForRestored(view, record);
@@ -52,10 +52,10 @@ export function decideTakingBack(view: MemberView): Decision | undefined {
 }
 
 /** Returns the decision to update the marker to the current generation if the previous data never left `data/`. */
-export function bringMarkerOver(view: MemberView, memberId: EtcdId): Decision | undefined {
+export function updateMarkerAfterRollback(view: MemberView, memberId: EtcdId): Decision | undefined {
   const record = recordOf(view);
   const marker = markerOf(view);
-  return returnOf(view) === undefined ||
+  return restoreRollbackOf(view) === undefined ||
     record?.phase !== 'Formed' ||
     marker === undefined ||
     marker.generation === record.generation
@@ -64,8 +64,8 @@ export function bringMarkerOver(view: MemberView, memberId: EtcdId): Decision | 
 }
 
 /** Returns whether the rolled-back restore was the last to use the volume, so that `data/` holds restored data. */
-export function isOfGivenUpRestore(view: MemberView): boolean {
-  const rollback = returnOf(view);
+export function holdsRolledBackRestore(view: MemberView): boolean {
+  const rollback = restoreRollbackOf(view);
   const generation = markerOf(view)?.generation;
   return (
     rollback !== undefined &&
@@ -98,7 +98,7 @@ function writeRollbackMarker(
  */
 function copyOf(view: MemberView, { clusterId, generation }: FormedRecord): DiscardedCopy | undefined {
   const copies = view.volume.kind === 'readable' ? (view.volume.discarded ?? []) : [];
-  return returnOf(view) === undefined
+  return restoreRollbackOf(view) === undefined
     ? undefined
     : copies.findLast((copy) => copy.clusterId === clusterId && copy.generation < generation);
 }
@@ -152,7 +152,7 @@ function describeConflictingMember(view: MemberView, clusterId: EtcdId): string 
     return `${voters.from} still serves the data of another cluster`;
   }
   // A frozen agent or etcd can continue at any time.
-  const isEarly = waitedMs(view, 'gated') < PATIENCE_MS.restoredData;
+  const isEarly = waitedMs(view, 'gated') < TIMEOUTS_MS.restoredData;
   const unconfirmed = isEarly ? siblings.find((sibling) => mayServeOtherData(sibling, clusterId)) : undefined;
   return (
     unconfirmed &&

@@ -1,18 +1,18 @@
 import type { Decision } from '../../../model/decision.ts';
 import type { EtcdStatus } from '../../../model/local-etcd.ts';
 import { isStarted, learnersOf } from '../../../model/member.ts';
-import { type Intent, isBesideLeader, type MemberView } from '../../../model/member-view.ts';
+import { type Intent, isLocalEtcdLeader, type MemberView } from '../../../model/member-view.ts';
 import { ordinalListed } from '../../../model/naming.ts';
 import type { PeerContact } from '../../../model/voters-report.ts';
 import { wait } from '../because.ts';
-import { compareHashes, mendCorruption } from '../data/differing-data.ts';
+import { compareHashes, resolveCorruptAlarm } from '../data/differing-data.ts';
 import { findQuorum, type Quorum } from '../membership/quorum.ts';
 import { removeMember } from '../membership/remove-member.ts';
-import { PATIENCE_MS } from '../patience.ts';
-import { decideSpace, liftSpaceAlarm } from '../space/space.ts';
+import { TIMEOUTS_MS } from '../patience.ts';
+import { decideSpaceAlarm, disarmSpaceAlarm } from '../space/space.ts';
 import { recordOf } from '../startup/ownership.ts';
-import { leadFromHealthierNode } from './late-heartbeats.ts';
-import { leadFromQuickerDisk } from './slow-disk.ts';
+import { moveLeaderToHealthierNode } from './late-heartbeats.ts';
+import { moveLeaderToFasterDisk } from './slow-disk.ts';
 
 /**
  * Returns the next maintenance action, or undefined if there is none. Only the leader's agent does this, one action at
@@ -27,12 +27,12 @@ export function decideHousekeeping(view: MemberView, status: EtcdStatus): Decisi
   return (
     removeOrphan(view, quorum, status) ??
     removeIdleLearner(view, quorum) ??
-    mendCorruption(view, quorum, status) ??
-    liftSpaceAlarm(view, quorum, status) ??
-    leadFromQuickerDisk(view, quorum) ??
-    leadFromHealthierNode(view, quorum) ??
+    resolveCorruptAlarm(view, quorum, status) ??
+    disarmSpaceAlarm(view, quorum, status) ??
+    moveLeaderToFasterDisk(view, quorum) ??
+    moveLeaderToHealthierNode(view, quorum) ??
     reportUnhealthyMember(quorum, status) ??
-    decideSpace(view, quorum, status) ??
+    decideSpaceAlarm(view, quorum, status) ??
     compareHashes(view, quorum)
   );
 }
@@ -79,7 +79,7 @@ function removeIdleLearner(view: MemberView, quorum: Quorum): Decision | undefin
         const message = `Learner ${member.id} was registered ${seconds} s ago and has never started. Removing it to free its learner slot.`;
         return removeMember(member.id, quorum, 'LearnerNeverStarted', message);
       }
-    } else if (idleMs >= PATIENCE_MS.silentLearner && isSlotNeeded(view, quorum)) {
+    } else if (idleMs >= TIMEOUTS_MS.silentLearner && isSlotNeeded(view, quorum)) {
       const message = `Learner ${member.id} has not responded for ${seconds} s, and other members are waiting for its learner slot. Removing it.`;
       return removeMember(member.id, quorum, 'LearnerSilent', message);
     }
@@ -95,7 +95,7 @@ function unstartedTimeoutMs(view: MemberView, ordinal: number): number {
   const pod = view.siblings.find((candidate) => candidate.ordinal === ordinal)?.pod;
   const mayBeScheduled =
     pod?.known !== true || (pod.value.kind === 'present' && (pod.value.running || pod.value.address !== ''));
-  return mayBeScheduled ? PATIENCE_MS.unstartedWithPod : PATIENCE_MS.unstartedWithoutPod;
+  return mayBeScheduled ? TIMEOUTS_MS.unstartedWithPod : TIMEOUTS_MS.unstartedWithoutPod;
 }
 
 /** Returns whether a desired member cannot register because all learner slots are taken. */
@@ -151,8 +151,8 @@ function reportUnhealthyMember(quorum: Quorum, status: EtcdStatus): Decision | u
  * etcd does not respond while it hashes a large database, so aborting for that reason would restart the comparison
  * indefinitely.
  */
-export function isComparisonOfUse(view: MemberView): boolean {
-  return isBesideLeader(view) || view.etcd.kind === 'unresponsive';
+export function shouldKeepComparing(view: MemberView): boolean {
+  return isLocalEtcdLeader(view) || view.etcd.kind === 'unresponsive';
 }
 
 /**

@@ -3,11 +3,11 @@
  * election blocks writes for a second or more, so the agent transfers leadership first, which takes milliseconds.
  */
 import type { Decision } from '../../../model/decision.ts';
-import { isBesideLeader, type MemberView } from '../../../model/member-view.ts';
-import { handOver } from '../membership/hand-over.ts';
+import { isLocalEtcdLeader, type MemberView } from '../../../model/member-view.ts';
+import { decideLeadershipTransfer } from '../membership/hand-over.ts';
 import type { Quorum } from '../membership/quorum.ts';
-import { isSlow, servingVoters } from '../membership/serving-voters.ts';
-import { PATIENCE_MS } from '../patience.ts';
+import { isDiskSlow, servingVoters } from '../membership/serving-voters.ts';
+import { TIMEOUTS_MS } from '../patience.ts';
 
 /** The threshold of late heartbeats per follower, out of the 100 that each should receive in 10 s. */
 const LATE_PER_FOLLOWER_MIN = 10;
@@ -22,23 +22,23 @@ function hasLateHeartbeats({ lateHeartbeats = 0, history, nowMs, voters }: Membe
     followers > 0 &&
     lateHeartbeats >= LATE_PER_FOLLOWER_MIN * followers &&
     history.leadingSinceMs !== null &&
-    nowMs - history.leadingSinceMs >= PATIENCE_MS.leadership
+    nowMs - history.leadingSinceMs >= TIMEOUTS_MS.leadership
   );
 }
 
 /** Returns whether the other agents must be queried to find a better leader. */
-export function wantsHealthierLeader(view: MemberView): boolean {
-  return isBesideLeader(view) && hasLateHeartbeats(view);
+export function needsHealthierLeader(view: MemberView): boolean {
+  return isLocalEtcdLeader(view) && hasLateHeartbeats(view);
 }
 
 /** Transfers leadership to the voter with the fastest disk if heartbeats are late. */
-export function leadFromHealthierNode(view: MemberView, quorum: Quorum): Decision | undefined {
+export function moveLeaderToHealthierNode(view: MemberView, quorum: Quorum): Decision | undefined {
   const best = hasLateHeartbeats(view)
-    ? servingVoters(view, quorum).find(({ diskPace }) => !isSlow(diskPace))
+    ? servingVoters(view, quorum).find(({ diskPace }) => !isDiskSlow(diskPace))
     : undefined;
   return best === undefined
     ? undefined
-    : handOver(
+    : decideLeadershipTransfer(
         quorum,
         best.voter.id,
         'HeartbeatsLate',
@@ -48,7 +48,7 @@ export function leadFromHealthierNode(view: MemberView, quorum: Quorum): Decisio
 
 /** Returns the warning about late heartbeats, which is reported if there is no other decision. */
 export function describeLateHeartbeats(view: MemberView): string | undefined {
-  return isBesideLeader(view) && hasLateHeartbeats(view)
+  return isLocalEtcdLeader(view) && hasLateHeartbeats(view)
     ? 'etcd sends its heartbeats late. Give its node more CPU or a faster disk, or check which other workloads use them.'
     : undefined;
 }

@@ -5,11 +5,11 @@ import { quorumOf, votersOf } from '../../../model/member.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import { memberNameOf, ordinalOfMember } from '../../../model/naming.ts';
 import { wait } from '../because.ts';
-import { noteCleanLog } from '../data/log-note.ts';
+import { markLogClean } from '../data/log-note.ts';
 import { decidePeerUrl } from '../membership/peer-url.ts';
 import { decidePromotion } from '../membership/promotion.ts';
-import { PATIENCE_MS, QUARANTINE_KEEP } from '../patience.ts';
-import { decideRoom, lacksRoom } from '../space/room.ts';
+import { TIMEOUTS_MS, QUARANTINE_KEEP } from '../patience.ts';
+import { decideFreeSpace, lacksFreeSpace } from '../space/room.ts';
 import { isSpaceExhausted } from '../space/space.ts';
 import { defragBeforeReady } from '../startup/defrag-at-start.ts';
 import { isSeedOf, markerOf, versionedRecordOf } from '../startup/ownership.ts';
@@ -131,9 +131,9 @@ function waitIfUnsealed(view: MemberView, versioned: VersionedRecord | undefined
  */
 function pruneQuarantine(view: MemberView, status: EtcdStatus): Decision | undefined {
   const { volume, etcd } = view;
-  const isLowOnSpace = lacksRoom(view);
+  const isLowOnSpace = lacksFreeSpace(view);
   const keep = isLowOnSpace ? 0 : QUARANTINE_KEEP;
-  const delayMs = PATIENCE_MS[isLowOnSpace ? 'healthyBeforePruningInNeed' : 'healthyBeforePruning'];
+  const delayMs = TIMEOUTS_MS[isLowOnSpace ? 'healthyBeforePruningInNeed' : 'healthyBeforePruning'];
   if (volume.kind !== 'readable' || volume.prunable <= keep || status.leaderId === null) {
     return undefined;
   }
@@ -177,10 +177,10 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
   const first =
     defragBeforeReady(view, status) ??
     pruneQuarantine(view, status) ??
-    (isSpaceExhausted(status) ? undefined : decideRoom(view, status));
+    (isSpaceExhausted(status) ? undefined : decideFreeSpace(view, status));
   if (first !== undefined) {
     return first;
   }
   const housekeeping = status.leaderId === status.memberId ? decideHousekeeping(view, status) : undefined;
-  return housekeeping ?? correction ?? noteCleanLog(view, status) ?? settled(view, status);
+  return housekeeping ?? correction ?? markLogClean(view, status) ?? settled(view, status);
 }

@@ -4,29 +4,29 @@
  * back and forth.
  */
 import type { Decision } from '../../../model/decision.ts';
-import { isBesideLeader, type MemberView } from '../../../model/member-view.ts';
-import { handOver } from '../membership/hand-over.ts';
+import { isLocalEtcdLeader, type MemberView } from '../../../model/member-view.ts';
+import { decideLeadershipTransfer } from '../membership/hand-over.ts';
 import type { Quorum } from '../membership/quorum.ts';
-import { isSlow, SLOW_MS, servingVoters } from '../membership/serving-voters.ts';
+import { isDiskSlow, SLOW_DISK_MS, servingVoters } from '../membership/serving-voters.ts';
 
 /** How many times faster the other disk must be. */
 const SPEEDUP_MIN = 2;
 
 /** Returns whether the other agents must be queried for their disk latency. */
-export function wantsQuickerDisk(view: MemberView): boolean {
-  return isBesideLeader(view) && isSlow(view.diskPace);
+export function needsFasterLeaderDisk(view: MemberView): boolean {
+  return isLocalEtcdLeader(view) && isDiskSlow(view.diskPace);
 }
 
 /** Transfers leadership to the voter with the fastest disk, if that disk is sufficiently faster. */
-export function leadFromQuickerDisk(view: MemberView, quorum: Quorum): Decision | undefined {
+export function moveLeaderToFasterDisk(view: MemberView, quorum: Quorum): Decision | undefined {
   const { diskPace } = view;
-  if (diskPace === undefined || !isSlow(diskPace)) {
+  if (diskPace === undefined || !isDiskSlow(diskPace)) {
     return undefined;
   }
   const [best] = servingVoters(view, quorum);
   return best?.diskPace === undefined || best.diskPace.slowerMs * SPEEDUP_MIN > diskPace.quickerMs
     ? undefined
-    : handOver(
+    : decideLeadershipTransfer(
         quorum,
         best.voter.id,
         'DiskSlow',
@@ -36,7 +36,7 @@ export function leadFromQuickerDisk(view: MemberView, quorum: Quorum): Decision 
 
 /** Returns the warning about a slow disk, which is reported if there is no other decision. */
 export function describeSlowDisk(view: MemberView): string | undefined {
-  return isSlow(view.diskPace)
-    ? `The disk is slow: a write takes more than ${SLOW_MS} ms. Give this member a faster volume, or check which other workloads use the disk.`
+  return isDiskSlow(view.diskPace)
+    ? `The disk is slow: a write takes more than ${SLOW_DISK_MS} ms. Give this member a faster volume, or check which other workloads use the disk.`
     : undefined;
 }

@@ -1,12 +1,12 @@
 import type { MemberView } from '../../../model/member-view.ts';
-import { type BudgetedSpace, quotaFitting } from '../../../model/space-budget.ts';
+import { type QuotaInputs, quotaFitting } from '../../../model/space-budget.ts';
 import { markerOf } from '../startup/ownership.ts';
 
 /**
  * Returns the size of the volume and of the database that it must hold: the member's own, or the database that a
  * joining member receives. Returns undefined if the file system does not report its size.
  */
-export function budgetedSpace(view: MemberView): BudgetedSpace | undefined {
+export function quotaInputsOf(view: MemberView): QuotaInputs | undefined {
   const space = view.volume.kind === 'readable' ? view.volume.space : undefined;
   if (space === undefined || space.databaseBytes > 0) {
     return space && { ...space, quotaBytes: markerOf(view)?.quotaBytes };

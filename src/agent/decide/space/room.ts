@@ -26,10 +26,10 @@ const SMALL_VOLUME_NEEDED_BYTES = 16_000_000;
 const DISARM_MARGIN = 1.5;
 
 /** The free space on a member's volume and the space that etcd needs to keep running, in bytes. See `AgentStatus`. */
-export type Room = Required<AgentStatus>['room'] & { readonly ordinal: number };
+export type FreeSpace = Required<AgentStatus>['room'] & { readonly ordinal: number };
 
 /** Raises the NOSPACE alarm if too few voters have enough free space. The leader's agent disarms it. */
-export function decideRoom(view: MemberView, { memberId }: EtcdStatus): Decision | undefined {
+export function decideFreeSpace(view: MemberView, { memberId }: EtcdStatus): Decision | undefined {
   const free = ownFreeSpace(view);
   return free === undefined || !isShort(free, 1) || hasQuorumWithSpace(view, 1)
     ? undefined
@@ -37,13 +37,13 @@ export function decideRoom(view: MemberView, { memberId }: EtcdStatus): Decision
         kind: 'raise-space-alarm',
         stage: 'serving',
         reason: 'VolumeFilling',
-        message: `${describeRoom(view, free)}. Too few other voters have enough free space, so the agent raises the NOSPACE alarm to reject writes before the volumes are full.`,
+        message: `${describeFreeSpace(view, free)}. Too few other voters have enough free space, so the agent raises the NOSPACE alarm to reject writes before the volumes are full.`,
         memberId,
       };
 }
 
 /** Returns whether this member's volume has less free space than etcd needs to keep running. */
-export function lacksRoom(view: MemberView): boolean {
+export function lacksFreeSpace(view: MemberView): boolean {
   return isShort(ownFreeSpace(view), 1);
 }
 
@@ -51,14 +51,14 @@ export function lacksRoom(view: MemberView): boolean {
  * Returns whether there is enough space to disarm the alarm: a quorum has the required margin, or no agent reports a
  * shortage. Without the second rule, unresponsive agents would block all writes.
  */
-export function hasRoomAgain(view: MemberView): boolean {
-  return hasQuorumWithSpace(view, DISARM_MARGIN) || shortRoom(view, votersIn(view)) === undefined;
+export function hasSpaceToDisarm(view: MemberView): boolean {
+  return hasQuorumWithSpace(view, DISARM_MARGIN) || findLowVolume(view, votersIn(view)) === undefined;
 }
 
 /** Returns whether a quorum of the voters is known to have enough free space. */
 function hasQuorumWithSpace(view: MemberView, margin: number): boolean {
   const voters = votersIn(view);
-  const reports = voters.map((voter) => roomOf(view, voter));
+  const reports = voters.map((voter) => freeSpaceOfVoter(view, voter));
   const ample = reports.filter((free) => free !== 'silent' && !isShort(free, margin));
   return ample.length >= quorumOf(voters.length);
 }
@@ -67,19 +67,19 @@ function votersIn({ voters }: MemberView): readonly Member[] {
   return voters.kind === 'linearizable' ? votersOf(voters.members) : [];
 }
 
-function isShort(free: Room | undefined, margin: number): boolean {
+function isShort(free: FreeSpace | undefined, margin: number): boolean {
   return free !== undefined && free.leftBytes < free.neededBytes * margin;
 }
 
 /** Returns the free space of the first voter that has too little to disarm the alarm. */
-export function shortRoom(view: MemberView, voters: readonly Member[]): Room | undefined {
+export function findLowVolume(view: MemberView, voters: readonly Member[]): FreeSpace | undefined {
   return voters
-    .map((voter) => roomOf(view, voter))
-    .find((free): free is Room => free !== 'silent' && isShort(free, DISARM_MARGIN));
+    .map((voter) => freeSpaceOfVoter(view, voter))
+    .find((free): free is FreeSpace => free !== 'silent' && isShort(free, DISARM_MARGIN));
 }
 
 /** Returns the free space that a voter's agent reports, or undefined for an older agent that does not report it. */
-export function roomOf(view: MemberView, voter: Member): Room | 'silent' | undefined {
+export function freeSpaceOfVoter(view: MemberView, voter: Member): FreeSpace | 'silent' | undefined {
   const { names, ordinal: own } = view.self;
   const ordinal = ordinalOfMember(names, voter);
   if (ordinal === own) {
@@ -96,30 +96,33 @@ export function roomOf(view: MemberView, voter: Member): Room | 'silent' | undef
  * Returns a sentence without a period, such as `The volume of demo-1 has only 45 MB free, and etcd needs 80 MB to keep
  * running`.
  */
-export function describeRoom({ self }: MemberView, { ordinal, leftBytes, neededBytes }: Room): string {
+export function describeFreeSpace(
+  { self }: MemberView,
+  { ordinal, leftBytes, neededBytes }: FreeSpace,
+): string {
   return `The volume of ${memberNameOf(self.names, ordinal)} has only ${megabytes(leftBytes)} free, and etcd needs ${megabytes(neededBytes)} to keep running`;
 }
 
-function ownFreeSpace(view: MemberView): Room | undefined {
-  const free = roomIn(view);
+function ownFreeSpace(view: MemberView): FreeSpace | undefined {
+  const free = reportedFreeSpace(view);
   return free === undefined ? undefined : { ordinal: view.self.ordinal, ...free };
 }
 
 /** Returns this member's free space as its agent reports it to the others. */
-export function roomIn(view: MemberView): AgentStatus['room'] {
+export function reportedFreeSpace(view: MemberView): AgentStatus['room'] {
   const space = view.volume.kind === 'readable' ? view.volume.space : undefined;
   const quotaBytes = markerOf(view)?.quotaBytes;
   return space === undefined
     ? undefined
     : {
         leftBytes: space.leftBytes,
-        neededBytes: neededToGoOn(space),
+        neededBytes: requiredFreeBytes(space),
         ...(quotaBytes === undefined ? {} : { quotaBytes }),
       };
 }
 
 /** Returns the free space that etcd needs to keep running on a volume of this size, in bytes. */
-export function neededToGoOn({ sizeBytes }: Pick<VolumeSpace, 'sizeBytes'>): number {
+export function requiredFreeBytes({ sizeBytes }: Pick<VolumeSpace, 'sizeBytes'>): number {
   return sizeBytes < VOLUME_BYTES_MIN ? SMALL_VOLUME_NEEDED_BYTES : NEEDED_BYTES;
 }
 

@@ -5,9 +5,16 @@ import type { MemberView } from '../../../model/member-view.ts';
 import { LOG_SEGMENT_BYTES } from '../../../model/space-budget.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
 import { wait } from '../because.ts';
-import { handOver } from '../membership/hand-over.ts';
+import { decideLeadershipTransfer } from '../membership/hand-over.ts';
 import type { Quorum } from '../membership/quorum.ts';
-import { describeRoom, hasRoomAgain, megabytes, roomIn, roomOf, shortRoom } from './room.ts';
+import {
+  describeFreeSpace,
+  hasSpaceToDisarm,
+  megabytes,
+  reportedFreeSpace,
+  freeSpaceOfVoter,
+  findLowVolume,
+} from './room.ts';
 
 /** The name of the alarm in a member's `errors` (etcd 3.5–3.7). */
 const ALARM_NOSPACE = 'NOSPACE';
@@ -37,14 +44,14 @@ export function isSpaceExhausted(status: EtcdStatus): boolean {
  * Disarms the alarm if every database is well below its quota and the volumes have enough free space. A voter that is
  * down is ignored, because the others would otherwise reject writes until it returns.
  */
-export function liftSpaceAlarm(view: MemberView, quorum: Quorum, status: EtcdStatus): Decision | undefined {
+export function disarmSpaceAlarm(view: MemberView, quorum: Quorum, status: EtcdStatus): Decision | undefined {
   const answering = votersOf(quorum.members).filter(({ contact }) => contact.kind === 'answers');
   const known = reportsOf(view, answering);
   return isSpaceExhausted(status) &&
     known.length > 0 &&
     known.length === answering.length &&
     known.every((voter) => isWellBelowQuota(view, voter)) &&
-    hasRoomAgain(view)
+    hasSpaceToDisarm(view)
     ? {
         kind: 'disarm-space-alarm',
         stage: 'serving',
@@ -59,7 +66,7 @@ export function liftSpaceAlarm(view: MemberView, quorum: Quorum, status: EtcdSta
  * Handles the NOSPACE alarm by defragmenting one voter at a time, followers first and the leader last. The agent never
  * compacts, because the user decides how much history to keep.
  */
-export function decideSpace(view: MemberView, quorum: Quorum, status: EtcdStatus): Decision | undefined {
+export function decideSpaceAlarm(view: MemberView, quorum: Quorum, status: EtcdStatus): Decision | undefined {
   if (!isSpaceExhausted(status)) {
     return undefined;
   }
@@ -81,19 +88,19 @@ export function decideSpace(view: MemberView, quorum: Quorum, status: EtcdStatus
   if (fragmented.length > 0) {
     return defragmentLeader(voters, status, quorum);
   }
-  const short = shortRoom(view, voters);
+  const short = findLowVolume(view, voters);
   return short !== undefined && known.every((voter) => isWellBelowQuota(view, voter))
     ? wait(
         'serving',
         'VolumeFilling',
-        `${describeRoom(view, short)}, so writes are rejected (NOSPACE alarm). etcd purges old WAL segments within 30 s. If that does not free enough space, increase the volume size.`,
+        `${describeFreeSpace(view, short)}, so writes are rejected (NOSPACE alarm). etcd purges old WAL segments within 30 s. If that does not free enough space, increase the volume size.`,
       )
     : waitWithSpaceAlarm(status, 'Defragmentation cannot reclaim more space.');
 }
 
 /** Returns an early warning if the database is close to its quota. */
 export function describeLowSpace(view: MemberView, { dbSizeBytes }: EtcdStatus): string | undefined {
-  const quotaBytes = roomIn(view)?.quotaBytes ?? view.self.quotaBytes;
+  const quotaBytes = reportedFreeSpace(view)?.quotaBytes ?? view.self.quotaBytes;
   return dbSizeBytes < quotaBytes * QUOTA_SHARE_WARNING
     ? undefined
     : `The database uses more than ${QUOTA_SHARE_WARNING * 100}% of its quota of ${megabytes(quotaBytes)}. etcd rejects writes when the quota is reached. Delete keys, compact and defragment, or increase the volume size and the quota.`;
@@ -110,7 +117,7 @@ function defragmentLeader(voters: readonly ContactedMember[], status: EtcdStatus
         )
       : defragment(self);
   }
-  return handOver(
+  return decideLeadershipTransfer(
     quorum,
     successor.id,
     'SpaceExhausted',
@@ -148,8 +155,8 @@ function reportsOf(view: MemberView, voters: readonly ContactedMember[]): readon
 
 /** Returns whether a database is well below the quota that its etcd was started with. */
 function isWellBelowQuota(view: MemberView, { voter, reported }: VoterReport): boolean {
-  const free = roomOf(view, voter);
-  const { quotaBytes = view.self.quotaBytes } = (free === 'silent' ? roomIn(view) : free) ?? {};
+  const free = freeSpaceOfVoter(view, voter);
+  const { quotaBytes = view.self.quotaBytes } = (free === 'silent' ? reportedFreeSpace(view) : free) ?? {};
   return reported.dbSizeBytes < quotaBytes * QUOTA_SHARE_MAX;
 }
 
@@ -171,6 +178,6 @@ function isWorthDefragmenting(view: MemberView, report: VoterReport): boolean {
  * assumed to be enough.
  */
 function hasSpaceForCopy(view: MemberView, { voter, reported }: VoterReport): boolean {
-  const free = roomOf(view, voter);
+  const free = freeSpaceOfVoter(view, voter);
   return free === undefined || free === 'silent' || free.leftBytes > reported.dbSizeInUseBytes;
 }

@@ -4,8 +4,8 @@ import type { Marker } from '../../../model/marker.ts';
 import { type MemberView, waitedMs } from '../../../model/member-view.ts';
 import { memberNameOf } from '../../../model/naming.ts';
 import { wait } from '../because.ts';
-import { PATIENCE_MS } from '../patience.ts';
-import { waitForRoomToRestore } from '../restore/room-to-restore.ts';
+import { TIMEOUTS_MS } from '../patience.ts';
+import { waitForRestoreSpace } from '../restore/room-to-restore.ts';
 import { isSeedOf, versionedRecordOf } from './ownership.ts';
 import { isLeftOut, waitForVolumes } from './unheard-volumes.ts';
 
@@ -33,7 +33,7 @@ export function decideUnformed(
   return (
     waitForVolumes(view, record) ??
     waitForSeedTurn(view) ??
-    waitForRoomToRestore(view) ??
+    waitForRestoreSpace(view) ??
     claimSeed(view, record, resourceVersion, marker, 1)
   );
 }
@@ -54,7 +54,7 @@ export function decideForming(
   }
   if (record.seed.volumeId !== marker.volumeId) {
     return (
-      waitForRoomToRestore(view) ?? claimSeed(view, record, resourceVersion, marker, record.seed.attempt + 1)
+      waitForRestoreSpace(view) ?? claimSeed(view, record, resourceVersion, marker, record.seed.attempt + 1)
     );
   }
   if (!isSeedOf(marker, record)) {
@@ -134,7 +134,7 @@ function waitForSeedTurn(view: MemberView): Decision | undefined {
       `Waiting for ${memberNameOf(view.self.names, 0)} to create the cluster. This member joins afterward.`,
     );
   }
-  const dueMs = PATIENCE_MS.seedPerOrdinal * view.self.ordinal;
+  const dueMs = TIMEOUTS_MS.seedPerOrdinal * view.self.ordinal;
   return waitedMs(view, 'forming') < dueMs
     ? wait(
         'forming',

@@ -6,7 +6,7 @@ import type { MemberView } from '../../../model/member-view.ts';
 import { isListedAs, peerUrlOf } from '../../../model/naming.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
 import { wait } from '../because.ts';
-import { startUnderWay } from '../membership/list-change.ts';
+import { waitForFirstStarts } from '../membership/list-change.ts';
 import { findQuorum, type Quorum } from '../membership/quorum.ts';
 import { decideOldEtcd } from './failed-starts.ts';
 import { decideFirstStart } from './first-start.ts';
@@ -59,7 +59,7 @@ function decideListed(
         `Another etcd responds as member ${listed.id} at this Pod's peer URL, although etcd is not running in this Pod. The member is not removed. Check what the Pod's DNS name resolves to.`,
       );
     }
-    const starting = startUnderWay(view, quorum);
+    const starting = waitForFirstStarts(view, quorum);
     if (starting !== undefined) {
       return starting;
     }

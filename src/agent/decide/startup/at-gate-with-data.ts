@@ -5,12 +5,12 @@ import type { Wal } from '../../../model/volume.ts';
 import { wait } from '../because.ts';
 import { decideBlankLog } from '../data/blank-log.ts';
 import { waitAsCopy } from '../data/copied-data.ts';
-import { cleaningOf, decideOldLog } from '../data/old-log.ts';
+import { logCleanupOptions, decideOldLog } from '../data/old-log.ts';
 import { decideRemovedData } from '../data/removed-data.ts';
 import { decideRolledBack } from '../data/rolled-back.ts';
 import { waitForRecovery } from '../restore/held-data.ts';
 import { commitRestoredData } from '../restore/restore-steps.ts';
-import { bringMarkerOver, isOfGivenUpRestore } from '../restore/taking-back.ts';
+import { updateMarkerAfterRollback, holdsRolledBackRestore } from '../restore/taking-back.ts';
 import { defragAtStart, startsWithoutHashes } from './defrag-at-start.ts';
 import { decideFailedStarts, decideOldEtcd } from './failed-starts.ts';
 import { markerOf, ownershipOf, recordOf, versionedRecordOf } from './ownership.ts';
@@ -54,7 +54,7 @@ export function decideUnreadableData(view: MemberView, wal: Extract<Wal, { kind:
       `The WAL cannot be read (${wal.why}). A quorum has all committed entries, so the data is quarantined and the member rejoins as a new member.`,
     );
   }
-  if (isOfGivenUpRestore(view)) {
+  if (holdsRolledBackRestore(view)) {
     return quarantine(
       wal,
       'ForeignData',
@@ -148,7 +148,7 @@ function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>)
   }
   return (
     waitForRecovery(view) ??
-    bringMarkerOver(view, wal.memberId) ??
+    updateMarkerAfterRollback(view, wal.memberId) ??
     waitAsCopy(view) ??
     decideOldEtcd(view) ??
     moveIntoDataDirectory(wal) ??
@@ -178,7 +178,7 @@ function moveIntoDataDirectory({
 }
 
 function resume(view: MemberView, { memberId, clusterId }: Extract<Wal, { kind: 'present' }>): Decision {
-  const cleaning = cleaningOf(view);
+  const cleaning = logCleanupOptions(view);
   const defrag = defragAtStart(view);
   const how =
     cleaning.snapshotCount === undefined

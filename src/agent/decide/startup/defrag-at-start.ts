@@ -1,7 +1,7 @@
 import type { Decision, DecisionOf } from '../../../model/decision.ts';
 import type { EtcdStatus } from '../../../model/local-etcd.ts';
 import { quorumOf } from '../../../model/member.ts';
-import { type History, isBesideLeader, type MemberView } from '../../../model/member-view.ts';
+import { type History, isLocalEtcdLeader, type MemberView } from '../../../model/member-view.ts';
 import { clientUrlOf } from '../../../model/naming.ts';
 
 /** Lowers the threshold, because clients fill some of the free pages while a member restarts. */
@@ -50,7 +50,7 @@ export function defragBeforeReady(view: MemberView, status: EtcdStatus): Decisio
     history.startDefrag?.isRepeated === false &&
     status.dbSizeBytes - status.dbSizeInUseBytes >=
       Math.max(RECLAIMED_BYTES_MIN, history.startDefrag.fromBytes);
-  return isDue && !isBesideLeader(view) && leftBytes > status.dbSizeInUseBytes
+  return isDue && !isLocalEtcdLeader(view) && leftBytes > status.dbSizeInUseBytes
     ? {
         kind: 'defragment',
         stage: 'serving',

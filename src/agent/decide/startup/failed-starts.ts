@@ -6,8 +6,8 @@ import type { Decision } from '../../../model/decision.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import type { Wal } from '../../../model/volume.ts';
 import { wait } from '../because.ts';
-import { lastSentence, saysDamaged, saysTooOld } from '../data/last-words.ts';
-import { FAILED_STARTS_MAX, FREE_BYTES_MIN, PATIENCE_MS } from '../patience.ts';
+import { extractFatalError, indicatesDamagedData, indicatesEtcdTooOld } from '../data/last-words.ts';
+import { FAILED_STARTS_MAX, FREE_BYTES_MIN, TIMEOUTS_MS } from '../patience.ts';
 
 /** Returns the decision after failed starts, or undefined if etcd should be started again. */
 export function decideFailedStarts(
@@ -28,14 +28,16 @@ export function decideFailedStarts(
   }
   const isPersistent = etcd.failedStarts >= FAILED_STARTS_MAX;
   const output = lastTerminationOf(view)?.words ?? '';
-  if (saysDamaged(output)) {
+  if (indicatesDamagedData(output)) {
     return isPersistent && voters.kind === 'linearizable'
       ? quarantineDamagedData(wal, etcd.failedStarts, output)
       : undefined;
   }
   // The cause may have been fixed manually, so the start is retried periodically.
-  const isDue = view.nowMs - etcd.sinceMs >= PATIENCE_MS.failedStart;
-  return isDue || !(isPersistent || saysTooOld(output)) ? undefined : waitForRemedy(view, etcd.failedStarts);
+  const isDue = view.nowMs - etcd.sinceMs >= TIMEOUTS_MS.failedStart;
+  return isDue || !(isPersistent || indicatesEtcdTooOld(output))
+    ? undefined
+    : waitForRemedy(view, etcd.failedStarts);
 }
 
 /** Returns a wait if this etcd is older than the cluster version. etcd would exit, even at a first start. */
@@ -62,8 +64,8 @@ function waitWithOldEtcd(minor: number, why: string): Decision {
 
 function waitForRemedy(view: MemberView, failedStarts: number): Decision {
   const end = lastTerminationOf(view);
-  const output = lastSentence(end?.words ?? '');
-  if (saysTooOld(end?.words ?? '')) {
+  const output = extractFatalError(end?.words ?? '');
+  if (indicatesEtcdTooOld(end?.words ?? '')) {
     return waitWithOldEtcd(view.self.etcdVersion.minor, `a newer version wrote the data (${output})`);
   }
   if (end?.reason === 'OOMKilled' || /cannot allocate memory|out of memory/.test(output)) {
@@ -91,7 +93,7 @@ function quarantineDamagedData(
     kind: 'set-data-aside',
     stage: 'gated',
     reason: 'DataUnusable',
-    message: `etcd failed to start ${failedStarts} times in a row because its data is damaged (${lastSentence(output)}). The other members have a quorum, so the data is quarantined and the member rejoins as a new member.`,
+    message: `etcd failed to start ${failedStarts} times in a row because its data is damaged (${extractFatalError(output)}). The other members have a quorum, so the data is quarantined and the member rejoins as a new member.`,
     ...(place === undefined ? {} : { place }),
   };
 }

@@ -4,9 +4,9 @@ import { type MemberView, waitedMs } from '../../../model/member-view.ts';
 import { memberNameOf, ordinalOfPeerUrl } from '../../../model/naming.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
 import { wait } from '../because.ts';
-import { changeUnderWay, maySomebodyRegister } from '../membership/list-change.ts';
+import { waitForListChange, maySiblingRegister } from '../membership/list-change.ts';
 import type { Quorum } from '../membership/quorum.ts';
-import { PATIENCE_MS } from '../patience.ts';
+import { TIMEOUTS_MS } from '../patience.ts';
 
 /**
  * Starts etcd as the registered learner `self` when no listed peer would block the start. Each peer URL must resolve,
@@ -22,7 +22,7 @@ export function decideFirstStart(
   return (
     waitForMisdirectedPeer(others) ??
     waitForUnresponsivePeer(view, others) ??
-    changeUnderWay(view, quorum) ??
+    waitForListChange(view, quorum) ??
     waitForStartTurn(view, others) ?? {
       kind: 'start-joined',
       stage: 'registered',
@@ -35,7 +35,7 @@ export function decideFirstStart(
         name: member.id === self.id ? memberNameOf(view.self.names, view.self.ordinal) : nameOf(view, member),
         peerUrl: member.peerUrls[0] ?? '',
       })),
-      ...(maySomebodyRegister(view, quorum) ? { unannounced: true } : {}),
+      ...(maySiblingRegister(view, quorum) ? { unannounced: true } : {}),
     }
   );
 }
@@ -65,7 +65,7 @@ function waitForUnresponsivePeer(view: MemberView, others: readonly ContactedMem
     return undefined;
   }
   const hangsIndefinitely = stuck.contact.kind === 'silent' && view.self.etcdVersion.minor < 6;
-  if (!hangsIndefinitely && waitedMs(view, 'registered') >= PATIENCE_MS.peerNotAnswering) {
+  if (!hangsIndefinitely && waitedMs(view, 'registered') >= TIMEOUTS_MS.peerNotAnswering) {
     return undefined;
   }
   const what =
@@ -93,7 +93,7 @@ function waitForStartTurn(view: MemberView, others: readonly ContactedMember[]):
       sibling?.agent.kind === 'answers'
     );
   });
-  return ahead.length > 0 && waitedMs(view, 'registered') < PATIENCE_MS.startTurn * ahead.length
+  return ahead.length > 0 && waitedMs(view, 'registered') < TIMEOUTS_MS.startTurn * ahead.length
     ? wait(
         'registered',
         'StartTurn',

@@ -1,4 +1,4 @@
-import type { DataReturn } from '../../../model/data-return.ts';
+import type { RollbackRecord } from '../../../model/data-return.ts';
 import {
   type FormationRecord,
   type FormingRecord,
@@ -26,10 +26,10 @@ export function ownershipOf(view: MemberView, wal: Extract<Wal, { kind: 'present
     return marker !== undefined && isOwnWithoutRecord(view, marker, wal) ? 'own' : 'unknown';
   }
   if (record.phase === 'Formed') {
-    const isOwn = isOfGeneration(marker, record) || predatesRestore(marker, returnOf(view));
+    const isOwn = isOfGeneration(marker, record) || predatesRestore(marker, restoreRollbackOf(view));
     return wal.clusterId === record.clusterId && isOwn ? 'own' : 'foreign';
   }
-  if (marker !== undefined && sawItFormed(marker, record) && marker.clusterId === wal.clusterId) {
+  if (marker !== undefined && isMarkedAsFormed(marker, record) && marker.clusterId === wal.clusterId) {
     return 'own';
   }
   if (record.phase === 'Forming') {
@@ -69,7 +69,7 @@ export function recordOf(view: Pick<MemberView, 'record'>): FormationRecord | un
 }
 
 /** Returns the rollback that created this generation, or undefined if there was none. */
-export function returnOf(view: Pick<MemberView, 'record'>): DataReturn | undefined {
+export function restoreRollbackOf(view: Pick<MemberView, 'record'>): RollbackRecord | undefined {
   const { record, dataReturn } = versionedRecordOf(view) ?? {};
   return record?.phase === 'Formed' && dataReturn?.generation === record.generation ? dataReturn : undefined;
 }
@@ -77,7 +77,7 @@ export function returnOf(view: Pick<MemberView, 'record'>): DataReturn | undefin
 /**
  * Returns whether the volume holds data from before the rolled-back restore. Its marker can predate the last rollback.
  */
-function predatesRestore(marker: Marker | undefined, dataReturn: DataReturn | undefined): boolean {
+function predatesRestore(marker: Marker | undefined, dataReturn: RollbackRecord | undefined): boolean {
   return marker !== undefined && dataReturn !== undefined && marker.generation <= dataReturn.fromGeneration;
 }
 
@@ -99,7 +99,7 @@ function isOfGeneration(marker: Marker | undefined, record: FormationRecord): bo
  * Returns whether the marker shows that this cluster UID and generation were formed. That overrides a record in an
  * earlier phase: the record never moves backward on its own, so it is stale or was reset manually.
  */
-export function sawItFormed(marker: Marker, record: FormationRecord): boolean {
+export function isMarkedAsFormed(marker: Marker, record: FormationRecord): boolean {
   return (
     marker.clusterId !== null &&
     marker.clusterUid === record.clusterUid &&

@@ -13,10 +13,10 @@ import {
 } from '../../../model/naming.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
 import { wait } from '../because.ts';
-import { startUnderWay } from '../membership/list-change.ts';
+import { waitForFirstStarts } from '../membership/list-change.ts';
 import type { Quorum } from '../membership/quorum.ts';
-import { voterToAsk } from '../membership/voter-to-ask.ts';
-import { PATIENCE_MS } from '../patience.ts';
+import { chooseVoterForChange } from '../membership/voter-to-ask.ts';
+import { TIMEOUTS_MS } from '../patience.ts';
 
 /** Registers this member as a learner when that cannot block other members or conflict with their changes. */
 export function decideRegistration(view: MemberView, record: FormedRecord, quorum: Quorum): Decision {
@@ -33,14 +33,18 @@ export function decideRegistration(view: MemberView, record: FormedRecord, quoru
     waitForLearnerSlot(view, record, quorum) ??
     waitForPeerUrlUpdate(view, quorum) ??
     waitForJoinTurn(view, quorum) ??
-    startUnderWay(view, quorum) ??
+    waitForFirstStarts(view, quorum) ??
     register(view, quorum)
   );
 }
 
 function register(view: MemberView, quorum: Quorum): Decision {
   const polledSinceMs = view.history.registeringSinceMs ?? view.nowMs;
-  const { id, clientUrl, isPastLeader } = voterToAsk(quorum, view.nowMs - polledSinceMs, () => true);
+  const { id, clientUrl, isPastLeader } = chooseVoterForChange(
+    quorum,
+    view.nowMs - polledSinceMs,
+    () => true,
+  );
   return {
     kind: 'join-as-learner',
     stage: 'joining',
@@ -88,7 +92,7 @@ function waitForPeerUrlUpdate(view: MemberView, quorum: Quorum): Decision | unde
     const ordinal = ordinalOfMember(names, member);
     return ordinal !== undefined && !member.peerUrls.includes(peerUrlOf(names, ordinal));
   });
-  return elsewhere !== undefined && waitedMs(view, 'joining') < PATIENCE_MS.peerUrl
+  return elsewhere !== undefined && waitedMs(view, 'joining') < TIMEOUTS_MS.peerUrl
     ? wait(
         'joining',
         'PeerUrlDiffers',
@@ -124,7 +128,7 @@ function waitForJoinTurn(view: MemberView, quorum: Quorum): Decision | undefined
       sibling.agent.kind === 'answers' &&
       sibling.agent.stage === 'joining',
   );
-  return ahead.length > 0 && waitedMs(view, 'joining') < PATIENCE_MS.joinTurn * ahead.length
+  return ahead.length > 0 && waitedMs(view, 'joining') < TIMEOUTS_MS.joinTurn * ahead.length
     ? wait(
         'joining',
         'JoinTurn',

@@ -2,7 +2,7 @@ import type { Decision } from '../../../model/decision.ts';
 import type { LocalEtcd } from '../../../model/local-etcd.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import { wait } from '../because.ts';
-import { PATIENCE_MS } from '../patience.ts';
+import { TIMEOUTS_MS } from '../patience.ts';
 import { markerOf } from './ownership.ts';
 
 /** Returns the decision while etcd is starting. The agent always waits; only the reason differs. */
@@ -18,7 +18,7 @@ export function decideStarting(view: MemberView, etcd: Extract<LocalEtcd, { kind
       'etcd has joined the cluster and follows the leader. It opens its client port when it has caught up.',
     );
   }
-  return view.history.isFirstStart && view.nowMs - etcd.sinceMs < PATIENCE_MS.firstLeader
+  return view.history.isFirstStart && view.nowMs - etcd.sinceMs < TIMEOUTS_MS.firstLeader
     ? wait('starting', 'EtcdStarting', 'etcd is starting for the first time. Waiting for a leader.')
     : wait(
         'starting',

@@ -1,6 +1,6 @@
 /** Determines which members vote, lead and serve, from agent reports and kubelet readiness probes. */
 import type { AgentStatus } from '../../../model/agent-status.ts';
-import { getsDataBack, missesQuorum } from '../../../resources/diagnosis/attention.ts';
+import { isRestoreRollbackReason, isNoQuorumReason } from '../../../resources/diagnosis/attention.ts';
 import type { AgentReport, ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { FIRST_ANSWER_MS_MAX } from '../observe/agent-watch.ts';
 import { clusterIdOf, generationOf } from './formation.ts';
@@ -37,7 +37,7 @@ function statusIfFromPod(
 }
 
 /** Returns whether the agent was polled and did not respond. */
-export function isSilent(observed: At, pod: ObservedPod): boolean {
+export function isAgentUnresponsive(observed: At, pod: ObservedPod): boolean {
   if (pod.agent.kind === 'heard') {
     return freshStatus(observed, pod) === undefined;
   }
@@ -46,14 +46,14 @@ export function isSilent(observed: At, pod: ObservedPod): boolean {
 }
 
 /** Returns whether the agent reports that its etcd is a voter of this cluster and has a leader. */
-export function saysItServes(observed: ObservedCluster, status: AgentStatus): boolean {
+export function reportsServing(observed: ObservedCluster, status: AgentStatus): boolean {
   const { etcd, decision } = status;
   return (
     etcd.state === 'running' &&
     !etcd.isLearner &&
     etcd.leaderId !== null &&
     !isInOtherCluster(observed, status) &&
-    !missesQuorum(decision.reason)
+    !isNoQuorumReason(decision.reason)
   );
 }
 
@@ -61,10 +61,10 @@ export function saysItServes(observed: ObservedCluster, status: AgentStatus): bo
  * Returns whether any member is serving, according to its readiness probe (a quorum read) or to its agent, which
  * reports sooner.
  */
-export function anybodyServes(observed: ObservedCluster, byKubelet: typeof mayServe): boolean {
+export function isAnyMemberServing(observed: ObservedCluster, byKubelet: typeof mayServe): boolean {
   return observed.pods.some((pod) => {
     const status = freshStatus(observed, pod);
-    return byKubelet(observed, pod) || (status !== undefined && saysItServes(observed, status));
+    return byKubelet(observed, pod) || (status !== undefined && reportsServing(observed, status));
   });
 }
 
@@ -81,7 +81,7 @@ export function waitsWithoutData(observed: ObservedCluster, status: AgentStatus)
     formation === 'Formed' &&
     generation === (generationOf(observed) ?? generation) &&
     decision.stage === 'gated' &&
-    !getsDataBack(decision.reason)
+    !isRestoreRollbackReason(decision.reason)
   );
 }
 
@@ -99,13 +99,13 @@ export function servesClients(observed: ObservedCluster, pod: ObservedPod): bool
  */
 export function readinessDoubtedUntilMs(observed: ObservedCluster, pod: ObservedPod): number | undefined {
   const unresponsiveSinceMs = pod.agent.kind === 'heard' ? pod.agent.reportedAtMs : pod.agent.polledSinceMs;
-  if (!pod.ready || !isSilent(observed, pod) || unresponsiveSinceMs === undefined) {
+  if (!pod.ready || !isAgentUnresponsive(observed, pod) || unresponsiveSinceMs === undefined) {
     return undefined;
   }
   const voters = observed.pods
     .flatMap((each) => freshStatus(observed, each) ?? [])
     .filter((status) => status.etcd.state === 'running' && !reportsNotServing(observed, status));
-  const lacksQuorum = voters.length > 0 && voters.every(({ decision }) => missesQuorum(decision.reason));
+  const lacksQuorum = voters.length > 0 && voters.every(({ decision }) => isNoQuorumReason(decision.reason));
   const untilMs = unresponsiveSinceMs + NODE_NOTICED_MS_MAX;
   return lacksQuorum && observed.nowMs < untilMs ? untilMs : undefined;
 }
@@ -140,7 +140,7 @@ export function isHealthyVoter(observed: ObservedCluster, pod: ObservedPod): boo
   return (
     status !== undefined &&
     servesClients(observed, pod) &&
-    saysItServes(observed, status) &&
+    reportsServing(observed, status) &&
     status.decision.stage === 'serving'
   );
 }
@@ -158,9 +158,9 @@ export function whyUnhealthy(observed: ObservedCluster, pod: ObservedPod): strin
   }
   const status = freshStatus(observed, pod);
   if (status === undefined) {
-    return isSilent(observed, pod) ? 'agent is not responding' : 'agent has not responded yet';
+    return isAgentUnresponsive(observed, pod) ? 'agent is not responding' : 'agent has not responded yet';
   }
-  return saysItServes(observed, status) && status.decision.stage === 'serving'
+  return reportsServing(observed, status) && status.decision.stage === 'serving'
     ? 'Pod is not ready'
     : status.decision.reason;
 }

@@ -4,7 +4,7 @@ import type { AgentStatus, AgentStatusMember } from '../../../model/agent-status
 import { ordinalOfPodName } from '../../../model/naming.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { clusterIdOf, generationOf } from './formation.ts';
-import { freshStatus, lastStatus, raftNumber, saysItServes } from './member-health.ts';
+import { freshStatus, lastStatus, raftNumber, reportsServing } from './member-health.ts';
 
 export type ListedMember = {
   /** The name of the member's Pod, or the member's name in the list. */
@@ -38,7 +38,7 @@ export function membershipOf(observed: ObservedCluster): Membership {
       source: report.serves ? 'voter' : 'agent',
     };
   }
-  const members = rememberedRows(observed).flatMap((row) => fromStatus(observed, row));
+  const members = previousMemberStatuses(observed).flatMap((row) => fromStatus(observed, row));
   return { members, source: members.length > 0 ? 'status' : 'none' };
 }
 
@@ -61,7 +61,7 @@ export function isListedVoter(observed: ObservedCluster, name: string): boolean 
 }
 
 /** Returns the members in the last status, if that status describes the same etcd cluster. */
-export function rememberedRows(observed: ObservedCluster): readonly MemberStatus[] {
+export function previousMemberStatuses(observed: ObservedCluster): readonly MemberStatus[] {
   const { status } = observed.cluster;
   return status?.clusterID !== undefined && status.clusterID === clusterIdOf(observed)
     ? (status.members ?? [])
@@ -91,7 +91,7 @@ function bestReport(observed: ObservedCluster): Report | undefined {
     ) {
       return [];
     }
-    const serves = freshStatus(observed, pod) !== undefined && saysItServes(observed, status);
+    const serves = freshStatus(observed, pod) !== undefined && reportsServing(observed, status);
     const applied = serves ? (raftNumber(status.etcd.raftAppliedIndex) ?? 0n) : 0n;
     return [{ status, serves, applied, reportedAtMs: pod.agent.reportedAtMs }];
   });

@@ -1,7 +1,7 @@
-import { needsHuman } from '../../../resources/diagnosis/attention.ts';
+import { needsManualIntervention } from '../../../resources/diagnosis/attention.ts';
 import { withRemedy } from '../../../resources/diagnosis/remedies.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import { freshStatus, saysItServes } from './member-health.ts';
+import { freshStatus, reportsServing } from './member-health.ts';
 
 /**
  * Describes a Pod in a sentence: the problem that Kubernetes reports, or else the agent's last decision. Returns
@@ -15,7 +15,7 @@ export function podReport(observed: ObservedCluster, pod: ObservedPod): string |
   if (status === undefined) {
     return undefined;
   }
-  return !pod.ready && saysItServes(observed, status)
+  return !pod.ready && reportsServing(observed, status)
     ? `${pod.name}: the agent reports that etcd is serving, but the Pod is not ready yet.`
     : `${pod.name}: ${status.decision.reason}: ${withRemedy(status.decision.message, status.decision.reason)}`;
 }
@@ -31,5 +31,5 @@ export function firstReport(observed: ObservedCluster, pods: readonly ObservedPo
 /** Returns whether a Pod requires manual intervention. */
 export function isStuck(observed: ObservedCluster, pod: ObservedPod): boolean {
   const reason = freshStatus(observed, pod)?.decision.reason;
-  return pod.problem !== undefined || (reason !== undefined && needsHuman(reason));
+  return pod.problem !== undefined || (reason !== undefined && needsManualIntervention(reason));
 }

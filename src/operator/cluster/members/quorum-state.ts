@@ -2,10 +2,10 @@
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import { quorumOf } from '../../../model/member.ts';
-import { missesQuorum } from '../../../resources/diagnosis/attention.ts';
+import { isNoQuorumReason } from '../../../resources/diagnosis/attention.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { generationOf } from './formation.ts';
-import { freshStatus, isSilent, waitsWithoutData } from './member-health.ts';
+import { freshStatus, isAgentUnresponsive, waitsWithoutData } from './member-health.ts';
 import { mayHaveVoted, membershipOf } from './membership.ts';
 
 /** Starting voters find each other within seconds. After this time, quorum is considered lost. */
@@ -20,11 +20,11 @@ export function currentReports(observed: ObservedCluster): readonly AgentStatus[
 }
 
 /** Returns an agent report that shows a lost quorum, unless the members may only be starting. */
-export function quorumComplaint(observed: ObservedCluster): AgentStatus | undefined {
+export function findQuorumLossReport(observed: ObservedCluster): AgentStatus | undefined {
   const reports = currentReports(observed);
   return (
     reports.find(({ decision }) => decision.reason === 'DataCopied') ??
-    reports.find((each) => missesQuorum(each.decision.reason) && !isStarting(observed, each))
+    reports.find((each) => isNoQuorumReason(each.decision.reason) && !isStarting(observed, each))
   );
 }
 
@@ -32,16 +32,16 @@ export function quorumComplaint(observed: ObservedCluster): AgentStatus | undefi
 export function mayQuorumReturn(observed: ObservedCluster): boolean {
   const { pods, statefulSet } = observed;
   const arePodsComing = pods.length < (statefulSet?.replicas ?? 0) && statefulSet?.problem === undefined;
-  return quorumComplaint(observed) === undefined && (arePodsComing || canFormQuorum(observed));
+  return findQuorumLossReport(observed) === undefined && (arePodsComing || canFormQuorum(observed));
 }
 
 /**
  * Returns when the first starting member without a quorum exceeds the startup timeout. The caller must reconcile at
  * that time, because the agent's report does not change.
  */
-export function startOverAtMs(observed: ObservedCluster): number | undefined {
+export function quorumStartupDeadlineMs(observed: ObservedCluster): number | undefined {
   const deadlines = currentReports(observed)
-    .filter((status) => missesQuorum(status.decision.reason) && isStarting(observed, status))
+    .filter((status) => isNoQuorumReason(status.decision.reason) && isStarting(observed, status))
     .map(({ decision }) => Date.parse(decision.since) + START_MS_MAX + 1);
   return deadlines.length === 0 ? undefined : Math.min(...deadlines);
 }
@@ -70,7 +70,7 @@ function mayServeSoon(observed: ObservedCluster, pod: ObservedPod): boolean {
   }
   const status = freshStatus(observed, pod);
   return status === undefined
-    ? !isStuck(observed, pod) && !isSilent(observed, pod)
+    ? !isStuck(observed, pod) && !isAgentUnresponsive(observed, pod)
     : !waitsWithoutData(observed, status) || status.data !== null;
 }
 

@@ -4,7 +4,7 @@ import { freshStatus, isHealthyVoter, whyUnhealthy } from './member-health.ts';
 import { membershipOf } from './membership.ts';
 
 /** A member or Pod that keeps the cluster from being fully healthy. */
-export type Gap = {
+export type HealthGap = {
   /** The name of the Pod or the member. */
   readonly name: string;
   readonly pod: ObservedPod | undefined;
@@ -17,9 +17,9 @@ export type Gap = {
  * StatefulSet exists and is a healthy voter, and there are no other Pods or members. Only such a cluster can spare a
  * voter temporarily.
  */
-export function gapsOf(observed: ObservedCluster): readonly Gap[] {
+export function healthGapsOf(observed: ObservedCluster): readonly HealthGap[] {
   const replicas = observed.statefulSet?.replicas ?? 0;
-  const gaps = [...ordinalsOf(replicas).flatMap((ordinal) => gapAt(observed, ordinal))];
+  const gaps = [...ordinalsOf(replicas).flatMap((ordinal) => healthGapAt(observed, ordinal))];
   for (const pod of observed.pods) {
     if (pod.ordinal >= replicas) {
       gaps.push({ name: pod.name, pod, why: 'Pod is being removed by a scale-down' });
@@ -35,7 +35,7 @@ export function gapsOf(observed: ObservedCluster): readonly Gap[] {
 }
 
 /** Returns why the member with this ordinal is not a healthy voter, or an empty list. */
-export function gapAt(observed: ObservedCluster, ordinal: number): readonly Gap[] {
+export function healthGapAt(observed: ObservedCluster, ordinal: number): readonly HealthGap[] {
   const pod = observed.pods.find((each) => each.ordinal === ordinal);
   if (pod === undefined) {
     const name = podNameOf(observed.cluster.metadata.name, ordinal);
@@ -44,7 +44,7 @@ export function gapAt(observed: ObservedCluster, ordinal: number): readonly Gap[
   if (!isHealthyVoter(observed, pod)) {
     return [{ name: pod.name, pod, why: whyUnhealthy(observed, pod) }];
   }
-  return isListedOtherwise(observed, pod)
+  return hasStalePeerUrl(observed, pod)
     ? [{ name: pod.name, pod, why: 'member list still has the old peer URL' }]
     : [];
 }
@@ -53,7 +53,7 @@ export function gapAt(observed: ObservedCluster, ordinal: number): readonly Gap[
  * Returns whether the member list has a different peer URL than the member uses. When a member switches to or from TLS,
  * or gets a new DNS name, the list is updated after the member serves under the new URL.
  */
-export function isListedOtherwise(observed: ObservedCluster, pod: ObservedPod): boolean {
+export function hasStalePeerUrl(observed: ObservedCluster, pod: ObservedPod): boolean {
   const scheme = pod.tls.peer === 'tls' ? 'https://' : 'http://';
   const { members, source } = membershipOf(observed);
   const listed = members.find(({ name }) => name === pod.name)?.peerURL;
@@ -79,6 +79,6 @@ export function ordinalsOf(size: number): readonly number[] {
 }
 
 /** Formats a list such as `demo-1 (agent is not responding), demo-2 (EtcdStarting)`. */
-export function nameGaps(gaps: readonly Gap[]): string {
+export function formatHealthGaps(gaps: readonly HealthGap[]): string {
   return gaps.map(({ name, why }) => `${name} (${why})`).join(', ');
 }

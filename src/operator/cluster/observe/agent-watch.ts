@@ -3,9 +3,9 @@
 import { parseAgentStatus } from '../../../model/agent-status.ts';
 import type { AgentReport } from '../../../resources/read/observed-cluster.ts';
 import { pause } from '../../../runtime/abort.ts';
-import { type BackOffRule, backOffDelayMs } from '../../../runtime/back-off.ts';
+import { type BackoffRule, backoffDelayMs } from '../../../runtime/back-off.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { HttpAnswer, HttpClient } from '../../../runtime/http-client.ts';
+import type { HttpClientResult, HttpClient } from '../../../runtime/http-client.ts';
 import { urlHostOf } from '../../../runtime/ip-address.ts';
 import { parseJson } from '../../../runtime/parse-json.ts';
 
@@ -46,7 +46,7 @@ const ANSWER_MS_MAX = 3_000;
 /**
  * An agent responds within a second after its Pod gets an IP address, and polling stops soon after a Pod is deleted.
  */
-const BACKOFF: BackOffRule = { baseMs: 100, capMs: 5_000 };
+const BACKOFF: BackoffRule = { baseMs: 100, capMs: 5_000 };
 
 /** A running agent responds to the first request within this time. Until then, a missing response is not a failure. */
 export const FIRST_ANSWER_MS_MAX = 5_000;
@@ -164,7 +164,7 @@ export class AgentWatch {
       const isReachable = followed.report?.reachable === true;
       failures = isReachable ? 0 : failures + 1;
       if (failures > 0) {
-        await pause(backOffDelayMs(BACKOFF, failures, this.#deps.random), signal);
+        await pause(backoffDelayMs(BACKOFF, failures, this.#deps.random), signal);
       } else if (followed.report?.status.etag === before?.status.etag) {
         await pause(Math.max(0, UNCHANGED_POLL_MS_MIN - (this.#deps.clock.nowMs() - requestedMs)), signal);
       }
@@ -176,7 +176,7 @@ export class AgentWatch {
     pod: FollowedPod,
     report: ReceivedReport | undefined,
     signal: AbortSignal,
-  ): Promise<HttpAnswer> {
+  ): Promise<HttpClientResult> {
     if (report?.reachable !== true) {
       return this.#send(cluster, pod, '/status', ANSWER_MS_MAX, signal);
     }
@@ -190,7 +190,7 @@ export class AgentWatch {
     path: string,
     timeoutMs: number,
     signal: AbortSignal,
-  ): Promise<HttpAnswer> {
+  ): Promise<HttpClientResult> {
     const { http, secureHttp, agentPort, agentTlsPort } = this.#deps;
     const client = secureName === undefined ? http : secureHttp(cluster);
     if (client === undefined) {
@@ -208,7 +208,7 @@ export class AgentWatch {
    * reused.
    */
   reportAfter(
-    answer: HttpAnswer,
+    answer: HttpClientResult,
     podUid: string,
     before: ReceivedReport | undefined,
   ): ReceivedReport | undefined {

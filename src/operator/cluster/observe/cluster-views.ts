@@ -1,6 +1,6 @@
 /** The views: in-memory caches of the API server's objects, reduced to the fields that the operator uses. */
 
-import type { FollowNews } from '../../../adapters/controller-runtime/cache/follow-scope.ts';
+import type { ReflectorNotification } from '../../../adapters/controller-runtime/cache/follow-scope.ts';
 import { type Change, keyOf } from '../../../adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../../adapters/controller-runtime/cache/reflector.ts';
 import type { ObjectReader } from '../../../adapters/kube/object-api.ts';
@@ -11,14 +11,14 @@ import { CLUSTER_LABEL, MANAGED_BY } from '../../../resources/labels.ts';
 import type { TypedCluster } from '../../../resources/read/observed-cluster.ts';
 import { readCluster } from '../../../resources/read/read-cluster.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { type LiveMark, markOf } from '../../objects/live-mark.ts';
-import { type KeptPart, keepPart } from './keep-parts.ts';
+import { type VersionMark, versionMarkOf } from '../../objects/live-mark.ts';
+import { type CachedPart, toCachedPart } from './keep-parts.ts';
 
 /** A cached child object: its cluster, a version marker that shows changes, and the cached part of its content. */
-type Child = LiveMark & {
+type Child = VersionMark & {
   /** The key of the cluster that the object belongs to. */
   readonly cluster: string;
-  readonly part: KeptPart;
+  readonly part: CachedPart;
 };
 
 type ClusterViewsOptions = {
@@ -29,7 +29,7 @@ type ClusterViewsOptions = {
   readonly random: () => number;
   /** Called with the key of a cluster whenever one of the cluster's objects changes. */
   readonly onChange: (cluster: string) => void;
-  readonly onNotification: (type: ResourceType, news: FollowNews) => void;
+  readonly onNotification: (type: ResourceType, news: ReflectorNotification) => void;
 };
 
 export type ClusterViews = {
@@ -76,7 +76,7 @@ function followChildren(options: ClusterViewsOptions, type: ResourceType): Refle
     transform: (object) => {
       const name = object.metadata.labels?.[CLUSTER_LABEL] ?? '';
       const cluster = keyOf(object.metadata.namespace, name);
-      return { ...markOf(object), cluster, part: keepPart(type, name, object) };
+      return { ...versionMarkOf(object), cluster, part: toCachedPart(type, name, object) };
     },
     onChange: (change) => {
       for (const cluster of clustersOf(change)) {

@@ -2,7 +2,7 @@
  * Tracks the last UID of each cluster name. A cluster can be deleted and re-created under the same name between two
  * reconciles.
  */
-export class Incarnations {
+export class ClusterUidTracker {
   readonly #uids = new Map<string, string>();
 
   /** Returns whether the cluster with this `key` had a different UID at the previous call. */

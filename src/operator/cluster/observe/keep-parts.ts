@@ -27,17 +27,17 @@ type CachedSet = {
 };
 
 /** The cached part of a child object, by kind. `mark` means that only the version marker is needed, to detect edits. */
-export type KeptPart =
+export type CachedPart =
   | { readonly kind: 'set'; readonly value: CachedSet }
   | { readonly kind: 'pod'; readonly value: PodFacts }
   | { readonly kind: 'claim'; readonly value: ObservedClaim; readonly createdAtMs: number }
   | { readonly kind: 'record'; readonly value: ObservedRecord; readonly ownerUid: string | undefined }
   | { readonly kind: 'mark' };
 
-const MARK: KeptPart = { kind: 'mark' };
+const MARK: CachedPart = { kind: 'mark' };
 
 /** Reduces an object of the cluster named `cluster` to its cached part. */
-export function keepPart(type: ResourceType, cluster: string, object: LiveObject): KeptPart {
+export function toCachedPart(type: ResourceType, cluster: string, object: LiveObject): CachedPart {
   const parts = { cluster, claims: `${DATA_VOLUME}-${cluster}`, etcdContainer: ETCD_CONTAINER };
   switch (type) {
     case STATEFUL_SET: {

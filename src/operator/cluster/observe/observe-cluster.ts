@@ -12,11 +12,11 @@ import type {
   ObservedStatefulSet,
 } from '../../../resources/read/observed-cluster.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { isOfAnother } from '../../objects/is-ours.ts';
-import type { LiveMark } from '../../objects/live-mark.ts';
+import { isOwnedByOtherCluster } from '../../objects/is-ours.ts';
+import type { VersionMark } from '../../objects/live-mark.ts';
 import type { AgentWatch } from './agent-watch.ts';
 import { type ClusterViews, splitKey } from './cluster-views.ts';
-import type { KeptPart } from './keep-parts.ts';
+import type { CachedPart } from './keep-parts.ts';
 import type { KnownSchedules } from './known-schedules.ts';
 import type { OwnWrites } from './own-writes.ts';
 import type { Warnings } from './warnings.ts';
@@ -36,7 +36,7 @@ export type ClusterObservation = ObservedCluster & {
    * Returns the version marker that shows whether a child object has changed, or undefined if the object does not
    * exist.
    */
-  readonly markOf: (object: ObjectKey) => LiveMark | undefined;
+  readonly markOf: (object: ObjectKey) => VersionMark | undefined;
   /** Returns whether any Pod has started terminating or has disappeared since this observation. */
   readonly hasPodLeft: () => boolean;
 };
@@ -47,7 +47,7 @@ export type ObserveDeps = {
   readonly clock: Clock;
   readonly applied: {
     /** Returns whether the cached object `live` is older than the version that this operator last applied. */
-    isAheadOf(cluster: string, object: ObjectKey, live: LiveMark | undefined): boolean;
+    isAheadOf(cluster: string, object: ObjectKey, live: VersionMark | undefined): boolean;
   };
   readonly own: OwnWrites;
   readonly warnings: Pick<Warnings, 'of'>;
@@ -70,7 +70,7 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
   if (cluster === undefined || uid === undefined) {
     return undefined;
   }
-  const part = (type: ResourceType, child: string): KeptPart | undefined =>
+  const part = (type: ResourceType, child: string): CachedPart | undefined =>
     views.child(type, namespace, child)?.part;
   const set = part(STATEFUL_SET, name);
   const record = part(CONFIG_MAP, objectNamesOf(name).formation);
@@ -122,8 +122,10 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
  * Returns the formation record of the cluster with this `uid`. A record with another owner belongs to a deleted cluster
  * of the same name. That record is about to be garbage-collected, and is treated as absent.
  */
-function recordOf(part: KeptPart | undefined, uid: string): ObservedCluster['record'] {
-  return part?.kind === 'record' && !isOfAnother(part.ownerUid, uid) ? part.value : { kind: 'absent' };
+function recordOf(part: CachedPart | undefined, uid: string): ObservedCluster['record'] {
+  return part?.kind === 'record' && !isOwnedByOtherCluster(part.ownerUid, uid)
+    ? part.value
+    : { kind: 'absent' };
 }
 
 /**

@@ -1,10 +1,10 @@
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 
 /** A stuck object whose Events may explain the cause. */
-export type Suspect = { readonly uid: string; readonly name: string };
+export type StuckObject = { readonly uid: string; readonly name: string };
 
 type StuckObjects = {
-  readonly stuck: readonly Suspect[];
+  readonly stuck: readonly StuckObject[];
   /** When the next object counts as stuck unless it makes progress. Undefined if there is no such object. */
   readonly nextAtMs: number | undefined;
 };
@@ -19,7 +19,7 @@ const POD_STARTS_MS = 5_000;
  * Returns the stuck objects whose Events should be read. Some problems appear only in Events: a quota that rejects a
  * StatefulSet's Pods, a StorageClass that does not exist, or a Secret or volume that cannot be mounted.
  */
-export function suspectsOf(observed: ObservedCluster): StuckObjects {
+export function findStuckObjects(observed: ObservedCluster): StuckObjects {
   const { statefulSet, pods, nowMs } = observed;
   const hanging = pods.filter(
     ({ etcdRuns, deleting, problem }) =>

@@ -1,7 +1,7 @@
 /**
  * Decides when to record the voters' applied indexes. Agents use this record to detect a volume that was rolled back.
  */
-import { type AppliedNote, appliedBy } from '../../../model/applied-note.ts';
+import { type AppliedIndexRecord, appliedBy } from '../../../model/applied-note.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
@@ -11,21 +11,21 @@ import { survivorsOf } from '../members/survivors.ts';
 
 type AppliedPlan =
   | { readonly kind: 'none' }
-  | { readonly kind: 'record'; readonly note: AppliedNote }
+  | { readonly kind: 'record'; readonly note: AppliedIndexRecord }
   /** All volumes were rolled back to the same entry, so no newer data exists and the WALs agree. Clear the indexes. */
-  | { readonly kind: 'reset'; readonly note: AppliedNote; readonly index: bigint };
+  | { readonly kind: 'reset'; readonly note: AppliedIndexRecord; readonly index: bigint };
 
 /**
  * The minimum interval between updates while all members serve. These updates matter only if the operator does not see
  * a member stop, and volume snapshots are rarely newer than this.
  */
-export const NOTE_MS_MIN = 15 * 60_000;
+export const APPLIED_INDEX_INTERVAL_MS_MIN = 15 * 60_000;
 
 /**
  * Plans the update of the applied indexes. When a member stops serving, its last reported index is recorded
  * immediately, because a volume is never rolled back while etcd is running.
  */
-export function planAppliedNote(observed: ObservedCluster): AppliedPlan {
+export function planAppliedIndexes(observed: ObservedCluster): AppliedPlan {
   const { record, nowMs } = observed;
   const voters = membershipOf(observed).members.filter(mayHaveVoted);
   if (record.kind !== 'present' || record.record.phase !== 'Formed' || voters.length === 0) {
@@ -33,7 +33,7 @@ export function planAppliedNote(observed: ObservedCluster): AppliedPlan {
   }
   const { clusterId } = record.record;
   const before = record.applied?.clusterId === clusterId ? record.applied : undefined;
-  const blank: AppliedNote = { clusterId, notedAt: timestampOf(nowMs), indexes: {} };
+  const blank: AppliedIndexRecord = { clusterId, notedAt: timestampOf(nowMs), indexes: {} };
   if (voters.length === 1) {
     // A rollback of the only copy of the data is assumed to be intentional.
     return Object.keys(before?.indexes ?? {}).length === 0
@@ -50,7 +50,7 @@ export function planAppliedNote(observed: ObservedCluster): AppliedPlan {
   const changed = reports.filter((report) => appliedBy(before, report) !== report.index);
   const isOld = !(
     nowMs - Date.parse(before?.notedAt ?? observed.cluster.metadata.creationTimestamp ?? '') <
-    NOTE_MS_MIN
+    APPLIED_INDEX_INTERVAL_MS_MIN
   );
   if (!changed.some(({ pod }) => isOld || !mayServe(observed, pod))) {
     return { kind: 'none' };

@@ -7,7 +7,7 @@ import { clusterIdOf, formationOf, generationOf } from '../members/formation.ts'
 const OFF: ConditionReason = 'AuthDisabled';
 
 /** Returns whether the spec enables authentication. */
-export function isAuthWanted({ cluster }: ObservedCluster): boolean {
+export function isAuthDesired({ cluster }: ObservedCluster): boolean {
   return cluster.spec.security?.auth?.enabled === true;
 }
 
@@ -46,7 +46,7 @@ export function lastAuthCondition(observed: ObservedCluster): Condition | undefi
 /** Returns whether authentication was checked for the current cluster ID and matches the spec. */
 export function isAuthSettled(observed: ObservedCluster): boolean {
   const reason = lastAuthCondition(observed)?.reason;
-  return isAuthWanted(observed)
+  return isAuthDesired(observed)
     ? reason !== undefined && !UNSETTLED.includes(reason)
     : !mayAuthBeOn(observed);
 }

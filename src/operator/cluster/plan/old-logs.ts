@@ -21,7 +21,7 @@ type OldWalEntries = {
 };
 
 /** Returns the Pods that block the upgrade from `running` to `desired`. */
-export function oldLogs(
+export function findOldWalEntries(
   observed: ObservedCluster,
   running: EtcdVersion,
   desired: EtcdVersion,

@@ -6,13 +6,13 @@
 
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { formationOf } from '../members/formation.ts';
-import { freshStatus, saysItServes } from '../members/member-health.ts';
+import { freshStatus, reportsServing } from '../members/member-health.ts';
 import { isListedVoter, mayHaveVoted, membershipOf } from '../members/membership.ts';
 import { isStuck } from '../members/pod-report.ts';
-import { gapsOf, isListedOtherwise } from '../members/wholeness.ts';
+import { healthGapsOf, hasStalePeerUrl } from '../members/wholeness.ts';
 
 /** With fewer voters, the cluster cannot accept writes while one of them restarts. */
-export const VOTERS_THAT_SPARE_ONE = 3;
+export const FAULT_TOLERANT_VOTERS_MIN = 3;
 
 /** Members that are starting, or that briefly lose contact, serve again within this time. */
 const DOWN_MS = 60_000;
@@ -25,7 +25,7 @@ const DOWN_MS = 60_000;
  *
  * The last case does not apply to ephemeral storage, because the volume may hold the last copy of a voter's data.
  */
-export function outOfTurn(
+export function findEarlyReplacement(
   observed: ObservedCluster,
   outdated: readonly ObservedPod[],
 ): ObservedPod | undefined {
@@ -34,7 +34,7 @@ export function outOfTurn(
   if (newcomer !== undefined) {
     return newcomer;
   }
-  const gaps = gapsOf(observed);
+  const gaps = healthGapsOf(observed);
   const only = gaps.length === 1 ? candidates.find((pod) => pod === gaps[0]?.pod) : undefined;
   if (only !== undefined && isBroken(observed, only) && !isTooSmallToRoll(observed)) {
     return only;
@@ -48,7 +48,7 @@ export function outOfTurn(
 }
 
 /** Returns when a timeout next allows one of the `outdated` Pods to be replaced early. */
-export function nextOutOfTurnMs(
+export function nextEarlyReplacementMs(
   observed: ObservedCluster,
   outdated: readonly ObservedPod[],
 ): number | undefined {
@@ -65,7 +65,12 @@ function recoveryDeadlineMs(observed: ObservedCluster, pod: ObservedPod): number
   }
   const status = freshStatus(observed, pod);
   // A newly started agent reports `absent` until it has checked etcd.
-  if (pod.ready || status === undefined || status.etcd.state === 'absent' || saysItServes(observed, status)) {
+  if (
+    pod.ready ||
+    status === undefined ||
+    status.etcd.state === 'absent' ||
+    reportsServing(observed, status)
+  ) {
     return undefined;
   }
   const available = observed.cluster.status?.conditions?.find(({ type }) => type === 'Available');
@@ -93,12 +98,12 @@ export function isEphemeral({ cluster }: ObservedCluster): boolean {
  */
 function isBroken(observed: ObservedCluster, pod: ObservedPod): boolean {
   const status = freshStatus(observed, pod);
-  const seemsToServe = pod.ready || (status !== undefined && saysItServes(observed, status));
-  return pod.problem !== undefined || !seemsToServe || isListedOtherwise(observed, pod);
+  const seemsToServe = pod.ready || (status !== undefined && reportsServing(observed, status));
+  return pod.problem !== undefined || !seemsToServe || hasStalePeerUrl(observed, pod);
 }
 
 /** Returns whether replacing a voter's Pod would delete data that no remaining quorum could restore. */
 export function isTooSmallToRoll(observed: ObservedCluster): boolean {
   const voters = membershipOf(observed).members.filter(mayHaveVoted).length;
-  return isEphemeral(observed) && formationOf(observed) === 'Formed' && voters < VOTERS_THAT_SPARE_ONE;
+  return isEphemeral(observed) && formationOf(observed) === 'Formed' && voters < FAULT_TOLERANT_VOTERS_MIN;
 }

@@ -1,10 +1,15 @@
 import type { Reason } from '../../../model/reason.ts';
-import { saysDataDiffers } from '../../../resources/diagnosis/attention.ts';
+import { isDataMismatchReason } from '../../../resources/diagnosis/attention.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { freshStatus, isMember, lastStatus, leaderIdOf } from '../members/member-health.ts';
 import { isListedVoter } from '../members/membership.ts';
-import { type Gap, gapsOf, nameGaps, serviceOf } from '../members/wholeness.ts';
-import { isTooSmallToRoll, nextOutOfTurnMs, outOfTurn, VOTERS_THAT_SPARE_ONE } from './out-of-turn.ts';
+import { type HealthGap, healthGapsOf, formatHealthGaps, serviceOf } from '../members/wholeness.ts';
+import {
+  isTooSmallToRoll,
+  nextEarlyReplacementMs,
+  findEarlyReplacement,
+  FAULT_TOLERANT_VOTERS_MIN,
+} from './out-of-turn.ts';
 
 /** The Pod to replace next so that it gets the current template. */
 export type RolloutPlan =
@@ -36,7 +41,7 @@ export function planRollout(observed: ObservedCluster, restart: readonly Observe
     return { kind: 'unseen' };
   }
   const outdated = pods.filter((pod) => pod.ordinal < replicas && pod.revision !== updateRevision);
-  const broken = outOfTurn(observed, outdated);
+  const broken = findEarlyReplacement(observed, outdated);
   if (broken !== undefined) {
     return replace(
       broken,
@@ -53,7 +58,7 @@ export function planRollout(observed: ObservedCluster, restart: readonly Observe
   if (waits === undefined) {
     return replace(next, why, whyIsNext(observed, next));
   }
-  const againAtMs = nextOutOfTurnMs(observed, due);
+  const againAtMs = nextEarlyReplacementMs(observed, due);
   const again = againAtMs === undefined ? {} : { againAtMs };
   return { kind: 'waiting', message: `${pendingText(due)} to be replaced; ${waits}.`, ...again };
 }
@@ -69,15 +74,15 @@ export function isRollingOut({ kind }: RolloutPlan): boolean {
 
 /** Returns why no voter may be restarted now, as a clause. */
 function whyNotNext(observed: ObservedCluster, due: readonly ObservedPod[]): string | undefined {
-  const gaps = gapsOf(observed).filter((gap) => !cannotJoinYet(observed, gap, due));
+  const gaps = healthGapsOf(observed).filter((gap) => !cannotJoinYet(observed, gap, due));
   if (gaps.length > 0) {
-    return `waiting for ${nameGaps(gaps)}`;
+    return `waiting for ${formatHealthGaps(gaps)}`;
   }
   if (isTooSmallToRoll(observed)) {
-    return `the rollout is blocked because a cluster this small would lose its ephemeral data. Set spec.size to ${VOTERS_THAT_SPARE_ONE} first`;
+    return `the rollout is blocked because a cluster this small would lose its ephemeral data. Set spec.size to ${FAULT_TOLERANT_VOTERS_MIN} first`;
   }
   const decisions = observed.pods.flatMap((pod) => freshStatus(observed, pod)?.decision ?? []);
-  const differs = decisions.find(({ reason }) => saysDataDiffers(reason));
+  const differs = decisions.find(({ reason }) => isDataMismatchReason(reason));
   if (differs !== undefined) {
     return `the rollout is blocked because the members have inconsistent data (${differs.reason})`;
   }
@@ -89,7 +94,11 @@ function whyNotNext(observed: ObservedCluster, due: readonly ObservedPod[]): str
  * another domain that does not resolve. The new member's own names are valid, because an agent registers its member
  * only after they are published.
  */
-function cannotJoinYet(observed: ObservedCluster, { name, pod }: Gap, due: readonly ObservedPod[]): boolean {
+function cannotJoinYet(
+  observed: ObservedCluster,
+  { name, pod }: HealthGap,
+  due: readonly ObservedPod[],
+): boolean {
   const status = pod === undefined || due.includes(pod) ? undefined : freshStatus(observed, pod);
   if (
     status === undefined ||
@@ -121,7 +130,7 @@ function followersFirst(observed: ObservedCluster, pods: readonly ObservedPod[])
 }
 
 function whyIsNext(observed: ObservedCluster, pod: ObservedPod): string {
-  if (observed.pods.length < VOTERS_THAT_SPARE_ONE) {
+  if (observed.pods.length < FAULT_TOLERANT_VOTERS_MIN) {
     return 'With so few members, the cluster has no quorum until the Pod is back';
   }
   return isMember(observed, pod, leaderIdOf(observed))

@@ -6,7 +6,7 @@ import { formationOf } from '../members/formation.ts';
 import { hasQuorum } from '../members/has-quorum.ts';
 import { freshStatus, isHealthyVoter } from '../members/member-health.ts';
 import { type ListedMember, mayVote, membershipOf } from '../members/membership.ts';
-import { gapAt, nameGaps, ordinalsOf } from '../members/wholeness.ts';
+import { healthGapAt, formatHealthGaps, ordinalsOf } from '../members/wholeness.ts';
 import { isTooSmallToRoll } from './out-of-turn.ts';
 
 /** The replica count for the StatefulSet, and the reason if it differs from the spec. */
@@ -41,7 +41,7 @@ const SLOW_RESPONSE_MS_MAX = 10_000;
 const SIZE_DEFAULT = 3;
 
 /** Returns the size that the spec requests. */
-export function wantedSize({ cluster }: Pick<ObservedCluster, 'cluster'>): number {
+export function desiredSizeOf({ cluster }: Pick<ObservedCluster, 'cluster'>): number {
   return cluster.spec.size ?? SIZE_DEFAULT;
 }
 
@@ -59,7 +59,7 @@ export function wantedSize({ cluster }: Pick<ObservedCluster, 'cluster'>): numbe
  * Size 0 is hibernation. It removes no member, so it is always safe.
  */
 export function planSize(observed: ObservedCluster, isVersionRolling: boolean): SizePlan {
-  const desired = wantedSize(observed);
+  const desired = desiredSizeOf(observed);
   const current = observed.statefulSet?.replicas ?? 0;
   if (desired > 0 && formationOf(observed) === 'Blocked') {
     return planSurvey(observed, desired);
@@ -119,14 +119,14 @@ function waitForSlowMembers(
   desired: number,
   size: number,
 ): SizePlan | undefined {
-  const gaps = ordinalsOf(size).flatMap((ordinal) => gapAt(observed, ordinal));
+  const gaps = ordinalsOf(size).flatMap((ordinal) => healthGapAt(observed, ordinal));
   const untilMs = gaps.map(({ pod }) => (pod === undefined ? 0 : slowUntilMs(observed, pod)));
   return gaps.length > 0 && untilMs.every((ms) => ms > observed.nowMs)
     ? {
         ...blocked(
           current,
           'MembersBusy',
-          `Waiting for ${nameGaps(gaps)} to respond before scaling down from ${current} to ${desired}.`,
+          `Waiting for ${formatHealthGaps(gaps)} to respond before scaling down from ${current} to ${desired}.`,
         ),
         againAtMs: Math.min(...untilMs),
       }
@@ -216,9 +216,9 @@ function whyNotShrink(observed: ObservedCluster, desired: number): string | unde
   if (source === 'voter' && leaving.length === 0 && !anyVoterFrom(observed, desired)) {
     return undefined;
   }
-  const unhealthy = ordinalsOf(desired).flatMap((ordinal) => gapAt(observed, ordinal));
+  const unhealthy = ordinalsOf(desired).flatMap((ordinal) => healthGapAt(observed, ordinal));
   if (unhealthy.length > 0) {
-    return `all remaining members must be healthy voters, but ${nameGaps(unhealthy)} ${unhealthy.length === 1 ? 'is' : 'are'} not.`;
+    return `all remaining members must be healthy voters, but ${formatHealthGaps(unhealthy)} ${unhealthy.length === 1 ? 'is' : 'are'} not.`;
   }
   const lingering = leaving.filter((member) => mayKeepVote(observed, member)).map(({ name }) => name);
   return lingering.length < desired

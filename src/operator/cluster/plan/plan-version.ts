@@ -11,9 +11,9 @@ import type { ObservedCluster, ObservedPod } from '../../../resources/read/obser
 import { formationOf } from '../members/formation.ts';
 import { lastStatus } from '../members/member-health.ts';
 import { membershipOf } from '../members/membership.ts';
-import { type Gap, gapsOf, nameGaps } from '../members/wholeness.ts';
-import { oldLogs } from './old-logs.ts';
-import { wantedSize } from './plan-size.ts';
+import { type HealthGap, healthGapsOf, formatHealthGaps } from '../members/wholeness.ts';
+import { findOldWalEntries } from './old-logs.ts';
+import { desiredSizeOf } from './plan-size.ts';
 
 /** The etcd version for the Pod template, and the reason if it differs from the spec. */
 export type VersionPlan = {
@@ -65,7 +65,7 @@ export function planVersion(observed: ObservedCluster): VersionPlan {
  */
 function convertWalsFirst(observed: ObservedCluster, plan: VersionPlan): VersionPlan {
   const { version, desiredVersion: desired } = plan;
-  const { old, unknown } = oldLogs(observed, version, desired);
+  const { old, unknown } = findOldWalEntries(observed, version, desired);
   const to = formatEtcdVersion(desired);
   const names = (pods: readonly ObservedPod[]): string => pods.map(({ name }) => name).join(', ');
   if (old.length > 0) {
@@ -118,10 +118,10 @@ function whyNotNow(
   desired: EtcdVersion,
   isKnown: boolean,
 ): VersionPlan['blocked'] {
-  const size = wantedSize(observed);
+  const size = desiredSizeOf(observed);
   const replicas = observed.statefulSet?.replicas ?? 0;
   const isHibernated = size === 0 && replicas === 0;
-  const gaps = gapsOf(observed);
+  const gaps = healthGapsOf(observed);
   if (isVersionRolling(observed) || (isHibernated && isKnown) || mayVersionFixPods(gaps)) {
     return undefined;
   }
@@ -138,7 +138,7 @@ function whyNotNow(
     ? undefined
     : {
         reason: 'MembersUnhealthy',
-        message: `Waiting for ${nameGaps(gaps)} before changing the version to ${to}. Every member must be a healthy voter first.`,
+        message: `Waiting for ${formatHealthGaps(gaps)} before changing the version to ${to}. Every member must be a healthy voter first.`,
       };
 }
 
@@ -146,7 +146,7 @@ function whyNotNow(
  * Returns whether a version change may fix the unhealthy Pods. Members without a Pod are ignored, because they are
  * waiting for the StatefulSet to create their Pods or for the leader to remove them.
  */
-function mayVersionFixPods(gaps: readonly Gap[]): boolean {
+function mayVersionFixPods(gaps: readonly HealthGap[]): boolean {
   const pods = gaps.flatMap(({ pod }) => pod ?? []);
   return (
     pods.length > 0 &&

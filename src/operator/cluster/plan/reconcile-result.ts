@@ -1,6 +1,6 @@
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem.ts';
-import type { AuthEnd } from '../../auth/auth-keeper.ts';
+import type { AuthOutcome } from '../../auth/auth-keeper.ts';
 import type { Expiry } from '../../tls/expiry.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import type { TlsPlan } from './plan-tls.ts';
@@ -26,7 +26,7 @@ export type TlsResult = TlsPlan & {
 };
 
 export type AuthResult =
-  | Exclude<AuthEnd, { kind: 'unknown' | 'forbidden' | 'name-taken' }>
+  | Exclude<AuthOutcome, { kind: 'unknown' | 'forbidden' | 'name-taken' }>
   | { readonly kind: 'blocked'; readonly problem: Problem<ConditionReason> };
 
 /** Records an Event for an action of a reconcile step that would leave no other trace. */

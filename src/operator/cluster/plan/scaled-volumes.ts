@@ -7,8 +7,8 @@
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { formationOf } from '../members/formation.ts';
 import { membershipOf } from '../members/membership.ts';
-import { gapsOf, ordinalsOf } from '../members/wholeness.ts';
-import { wantedSize } from './plan-size.ts';
+import { healthGapsOf, ordinalsOf } from '../members/wholeness.ts';
+import { desiredSizeOf } from './plan-size.ts';
 
 /**
  * Returns the ordinals to mark for deletion on a StatefulSet that is scaled to `replicas`: those removed now and those
@@ -33,14 +33,14 @@ export function volumesToDelete(observed: ObservedCluster, replicas: number): re
  */
 export function claimsToDelete(observed: ObservedCluster): readonly ObservedClaim[] {
   const { statefulSet, claims } = observed;
-  const size = wantedSize(observed);
+  const size = desiredSizeOf(observed);
   const isFullyHealthy =
     size > 0 &&
     statefulSet?.replicas === size &&
     !statefulSet.deleting &&
     formationOf(observed) === 'Formed' &&
     membershipOf(observed).source === 'voter' &&
-    gapsOf(observed).length === 0;
+    healthGapsOf(observed).length === 0;
   const marked = isFullyHealthy ? volumesToDelete(observed, size) : [];
   return claims.filter(
     ({ ordinal }) => marked.includes(ordinal) && statefulSet?.volumesToDelete.includes(ordinal),

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { numberOf } from '../../../api/quantity.ts';
+import { parseQuantity } from '../../../api/quantity.ts';
 import type { PassThrough } from '../../../api/types/kubernetes.ts';
 import type { ClaimTemplate } from '../../../resources/claim-template.ts';
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
@@ -103,7 +103,7 @@ function isSameTemplate(live: PassThrough | undefined, desired: ClaimTemplate | 
 function isSameSpec(spec: PassThrough, { spec: desired }: ClaimTemplate): boolean {
   const requests = Object(Object(spec['resources'])['requests']) as PassThrough;
   const [bytes = 0, desiredBytes = 0] = [requests, desired.resources.requests].map(({ storage }) =>
-    Math.floor(numberOf(String(storage)) ?? 0),
+    Math.floor(parseQuantity(String(storage)) ?? 0),
   );
   return (
     bytes <= desiredBytes &&

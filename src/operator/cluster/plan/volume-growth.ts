@@ -1,5 +1,5 @@
 /** Volumes are expanded through their PVCs, because a StatefulSet's volumeClaimTemplates are immutable. */
-import { numberOf } from '../../../api/quantity.ts';
+import { parseQuantity } from '../../../api/quantity.ts';
 import { volumeSizeOf } from '../../../api/validation/storage-rules.ts';
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 
@@ -14,7 +14,7 @@ type VolumeGrowth = {
 export function planVolumeGrowth({ cluster, claims }: ObservedCluster): VolumeGrowth {
   const { storage } = cluster.spec;
   const size = String(volumeSizeOf(storage));
-  const desired = storage?.medium === 'Ephemeral' ? 0 : (numberOf(size) ?? 0);
+  const desired = storage?.medium === 'Ephemeral' ? 0 : (parseQuantity(size) ?? 0);
   return {
     size,
     claims: claims.filter(
@@ -26,7 +26,7 @@ export function planVolumeGrowth({ cluster, claims }: ObservedCluster): VolumeGr
 
 /** Returns the capacity of the smallest member volume in bytes while it is below the spec, otherwise undefined. */
 export function bytesWhileGrowing({ cluster, claims, statefulSet }: ObservedCluster): number | undefined {
-  const desired = numberOf(volumeSizeOf(cluster.spec.storage)) ?? 0;
+  const desired = parseQuantity(volumeSizeOf(cluster.spec.storage)) ?? 0;
   // The volumes of members that a scale-down removed may not be expanded until they are used again.
   const used = claims.filter(({ ordinal }) => ordinal < (statefulSet?.replicas ?? 0));
   const smaller = used.flatMap(({ capacityBytes = desired }) =>

@@ -1,6 +1,6 @@
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import { CLUSTER_RULES } from '../../../api/validation/cluster-rules.ts';
-import { brokenRule } from '../../../api/validation/rule.ts';
+import { findViolatedRule } from '../../../api/validation/rule.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../model/etcd-version.ts';
 import type { Problem } from '../../../model/problem.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
@@ -25,7 +25,7 @@ export function whyBlocked(
   const rules = CLUSTER_RULES.filter(
     ({ onCreateOnly }) => onCreateOnly !== true || statefulSet === undefined,
   );
-  const broken = brokenRule(rules, cluster);
+  const broken = findViolatedRule(rules, cluster);
   if (broken !== undefined) {
     return invalid(`${broken.field}: ${broken.message}`);
   }

@@ -4,14 +4,14 @@ import type { AppliedObject } from '../../../resources/applied-object.ts';
 import { clusterObjects, surplusObjects } from '../../../resources/cluster-objects.ts';
 import { appliedKindOf, CRON_JOB } from '../../../resources/kinds.ts';
 import { defragCronJob } from '../../../resources/maintenance/defrag-cron-job.ts';
-import { wantsDefrag } from '../../../resources/maintenance/defrag-wish.ts';
+import { isDefragScheduled } from '../../../resources/maintenance/defrag-wish.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
-import { isOurs, ownerUidOf } from '../../objects/is-ours.ts';
+import { isManagedForCluster, ownerUidOf } from '../../objects/is-ours.ts';
 import { volumesToDelete } from '../plan/scaled-volumes.ts';
 import { nameTaken } from './name-taken.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
-import { blockedBy, CONTINUE, failed, type StepEnd, unlessChanged } from './step.ts';
+import { blockedBy, CONTINUE, failed, type ReconcileStepResult, unlessChanged } from './step.ts';
 
 /** The cache shows the deletion within this time, which triggers a reconcile anyway. */
 const DELETION_SEEN_MS = 5_000;
@@ -41,7 +41,9 @@ export const applyObjects: ReconcileStep = {
 export const applyDefragSchedule: ReconcileStep = {
   name: 'defrag',
   run: async (context, signal) =>
-    wantsDefrag(context.resolved) ? applyOne(context, defragCronJob(context.resolved), signal) : CONTINUE,
+    isDefragScheduled(context.resolved)
+      ? applyOne(context, defragCronJob(context.resolved), signal)
+      : CONTINUE,
 };
 
 /**
@@ -65,7 +67,7 @@ async function applyOne(
   context: ReconcileContext,
   object: AppliedObject,
   signal: AbortSignal,
-): Promise<StepEnd> {
+): Promise<ReconcileStepResult> {
   const { observed, applied, reader } = context;
   const live = observed.markOf(object);
   const taken =
@@ -91,7 +93,7 @@ async function applyOne(
 async function waitIfClusterDeleting(
   { observed, reader }: ReconcileContext,
   signal: AbortSignal,
-): Promise<StepEnd> {
+): Promise<ReconcileStepResult> {
   const { namespace, name, uid } = observed;
   const query = { namespace, fieldSelector: `metadata.name=${name}`, limit: 1 };
   const found = await reader.list(ETCD_CLUSTER, query, signal);
@@ -112,14 +114,14 @@ async function checkNameAvailable(
   cluster: string,
   object: AppliedObject,
   signal: AbortSignal,
-): Promise<StepEnd | undefined> {
+): Promise<ReconcileStepResult | undefined> {
   const { namespace, name } = object.metadata;
   const found = await reader.read(appliedKindOf(object), { namespace, name }, signal);
   switch (found.kind) {
     case 'not-found':
       return undefined;
     case 'done':
-      return isOurs(found.value, cluster) ? undefined : blockedBy(nameTaken(titleOf(object)));
+      return isManagedForCluster(found.value, cluster) ? undefined : blockedBy(nameTaken(titleOf(object)));
     default:
       return failed(titleOf(object), found);
   }
@@ -151,13 +153,13 @@ async function remove(
   { observed, reader, writer }: Pick<ReconcileContext, 'observed' | 'reader' | 'writer'>,
   object: AppliedObject,
   signal: AbortSignal,
-): Promise<StepEnd> {
+): Promise<ReconcileStepResult> {
   const place = { namespace: observed.namespace, name: object.metadata.name };
   const found = await reader.read(appliedKindOf(object), place, signal);
   if (found.kind !== 'done') {
     return unlessChanged(titleOf(object), found);
   }
-  if (!isOurs(found.value, observed.name) || ownerUidOf(found.value) !== observed.uid) {
+  if (!isManagedForCluster(found.value, observed.name) || ownerUidOf(found.value) !== observed.uid) {
     return CONTINUE;
   }
   const { uid, resourceVersion } = found.value.metadata;

@@ -1,4 +1,4 @@
-import { makeLastBackup } from '../../backup/make-last-backup.ts';
+import { ensureSafetyBackup } from '../../backup/make-last-backup.ts';
 import { formationOf } from '../members/formation.ts';
 import type { ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE } from './step.ts';
@@ -22,7 +22,7 @@ export const backUpBeforeUpgrade: ReconcileStep = {
     }
     const operationId = `before-3-${to.minor}-g${cluster.metadata.generation ?? 1}`;
     const request = { namespace, cluster: name, operationId, templateName: undefined, nowMs };
-    const backup = await makeLastBackup(context, request, signal);
+    const backup = await ensureSafetyBackup(context, request, signal);
     if (backup?.kind === 'under-way') {
       const message = `Waiting for a safety backup of ${name} to complete before upgrading to 3.${to.minor}.`;
       const awaited = { reason: 'BackingUp' as const, message };

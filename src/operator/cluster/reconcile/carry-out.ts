@@ -1,9 +1,9 @@
 /** Applies the plan for a cluster: first its certificates, then its objects, then etcd's users and roles. */
 
-import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../../adapters/kube/object-api.ts';
+import type { ObjectReader, ObjectWriter, RecordClient } from '../../../adapters/kube/object-api.ts';
 import { resolveSpec } from '../../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../../resources/resource-settings.ts';
-import { specOfVersion } from '../../../resources/spec-of-version.ts';
+import { specForVersion } from '../../../resources/spec-of-version.ts';
 import type { AppliedObjects } from '../../objects/applied-objects.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { OwnWrites } from '../observe/own-writes.ts';
@@ -13,42 +13,46 @@ import { applyDefragSchedule, applyObjects, removeSurplus } from './apply-object
 import { awaitRestore, freezeForRestore } from './await-restore.ts';
 import { backUpBeforeUpgrade } from './back-up-before-upgrade.ts';
 import { beginRecovery } from './begin-recovery.ts';
-import { claimCluster } from './claim-cluster.ts';
-import { claimVolumes } from './claim-volumes.ts';
+import { ensureClusterFinalizer } from './claim-cluster.ts';
+import { createMemberPvcs } from './claim-volumes.ts';
 import { correctStorage } from './correct-storage.ts';
 import { deleteVolumes } from './delete-volumes.ts';
 import { ensureRecord } from './ensure-record.ts';
 import { growVolumes } from './grow-volumes.ts';
-import { guardClaims } from './guard-claims.ts';
-import { type AuthKept, type KeepAuthDeps, keepAuth } from './keep-auth.ts';
-import { type KeepCertificatesDeps, keepCertificates, type TlsKept } from './keep-certificates.ts';
-import { leaveLostNodes } from './leave-lost-nodes.ts';
-import { noteAppliedIndexes } from './note-applied-indexes.ts';
+import { protectPvcsFromPruning } from './guard-claims.ts';
+import { type ClusterAuthOutcome, type ReconcileAuthDeps, reconcileClusterAuth } from './keep-auth.ts';
+import {
+  type ReconcileCertificatesDeps,
+  reconcileClusterCertificates,
+  type ClusterTlsOutcome,
+} from './keep-certificates.ts';
+import { replaceLostVolumes } from './leave-lost-nodes.ts';
+import { recordAppliedIndexes } from './note-applied-indexes.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
 import { rollOut } from './roll-out.ts';
-import { settleOldData } from './settle-old-data.ts';
-import { blockedBy, runSteps, type StepEnd } from './step.ts';
-import { vouchForVolumes } from './vouch-for-volumes.ts';
+import { applyOldDataDecision } from './settle-old-data.ts';
+import { blockedBy, runSteps, type ReconcileStepResult } from './step.ts';
+import { confirmNewVolumes } from './vouch-for-volumes.ts';
 
-export type CarryOutDeps = {
+export type ApplyClusterPlanDeps = {
   readonly settings: ResourceSettings;
   readonly reader: Pick<ObjectReader, 'read' | 'list'>;
   readonly writer: ObjectWriter;
-  readonly records: RecordKeeper;
+  readonly records: RecordClient;
   readonly applied: AppliedObjects;
   readonly own: OwnWrites;
   readonly announce: ReconcileContext['announce'];
-  readonly encryption: KeepCertificatesDeps;
-  readonly auth: KeepAuthDeps;
+  readonly encryption: ReconcileCertificatesDeps;
+  readonly auth: ReconcileAuthDeps;
 };
 
-export type CarriedOut = {
+export type ClusterPlanOutcome = {
   /** Undefined if the reconcile stopped before this step. */
-  readonly tls?: TlsKept;
-  readonly auth?: AuthKept;
+  readonly tls?: ClusterTlsOutcome;
+  readonly auth?: ClusterAuthOutcome;
   /** The step at which the reconcile stopped. `end` is its result. */
   readonly step: string;
-  readonly end: StepEnd;
+  readonly end: ReconcileStepResult;
 };
 
 /**
@@ -56,46 +60,46 @@ export type CarriedOut = {
  * and the defragmentation schedule come last, because they may fail permanently.
  */
 const STEPS: readonly ReconcileStep[] = [
-  claimCluster,
+  ensureClusterFinalizer,
   ensureRecord,
   awaitRestore,
   beginRecovery,
-  settleOldData,
+  applyOldDataDecision,
   freezeForRestore,
   correctStorage,
-  claimVolumes,
+  createMemberPvcs,
   backUpBeforeUpgrade,
   applyObjects,
   removeSurplus,
   rollOut,
   deleteVolumes,
-  guardClaims,
-  leaveLostNodes,
+  protectPvcsFromPruning,
+  replaceLostVolumes,
   growVolumes,
-  vouchForVolumes,
+  confirmNewVolumes,
   applyDefragSchedule,
 ];
 
 /** Runs the steps. Each step does what is possible now, and the next reconcile does the rest. */
-export async function carryOut(
-  deps: CarryOutDeps,
+export async function applyClusterPlan(
+  deps: ApplyClusterPlanDeps,
   observed: ClusterObservation,
   plan: ClusterPlan,
   signal: AbortSignal,
-): Promise<CarriedOut> {
+): Promise<ClusterPlanOutcome> {
   const { name, namespace, uid, cluster } = observed;
   const { version } = plan.version;
-  const tls = await keepCertificates(deps.encryption, observed, version, signal);
+  const tls = await reconcileClusterCertificates(deps.encryption, observed, version, signal);
   if (tls.resolved === undefined) {
     // Pods without certificates could not join the cluster, so nothing is created. Existing Pods keep running.
     const { problem } = tls.result;
-    const end: StepEnd =
+    const end: ReconcileStepResult =
       problem === undefined
         ? { kind: 'failed', why: 'the certificates are not available' }
         : blockedBy(problem);
     return { tls, step: 'certificates', end };
   }
-  const spec = specOfVersion(cluster.spec, version, observed.statefulSet?.templateImage);
+  const spec = specForVersion(cluster.spec, version, observed.statefulSet?.templateImage);
   const source = { name, namespace, uid, spec, volumeBytes: bytesWhileGrowing(observed) };
   const resolved = resolveSpec(source, deps.settings, tls.resolved);
   if ('reason' in resolved) {
@@ -104,7 +108,7 @@ export async function carryOut(
   const context: ReconcileContext = { ...deps, observed, plan, resolved };
   const result = await runSteps(STEPS, context, signal);
   // These two run regardless of the result of the steps, because etcd may be serving anyway.
-  const recorded = await runSteps([noteAppliedIndexes], context, signal);
-  const auth = await keepAuth(deps.auth, observed, version, signal);
+  const recorded = await runSteps([recordAppliedIndexes], context, signal);
+  const auth = await reconcileClusterAuth(deps.auth, observed, version, signal);
   return { tls, auth, ...(result.end.kind === 'continue' ? recorded : result) };
 }

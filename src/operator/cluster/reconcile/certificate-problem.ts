@@ -1,7 +1,7 @@
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem.ts';
-import type { Keeping } from '../../tls/certificate-keeper.ts';
-import type { Kept } from '../../tls/certificate-request.ts';
+import type { CertificateOutcome } from '../../tls/certificate-keeper.ts';
+import type { ReconciledCertificates } from '../../tls/certificate-request.ts';
 import { nameTaken } from './name-taken.ts';
 
 /** The names for a RoleBinding that lets the operator manage Secrets in a namespace. */
@@ -13,7 +13,7 @@ export type SecretsAccess = {
 
 /** Returns the problem to report in the status when the certificate Secrets could not be reconciled. */
 export function certificateProblem(
-  failure: Exclude<Keeping, Kept>,
+  failure: Exclude<CertificateOutcome, ReconciledCertificates>,
   namespace: string,
   access: SecretsAccess | undefined,
 ): Problem<ConditionReason> {

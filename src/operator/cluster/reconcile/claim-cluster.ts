@@ -9,7 +9,7 @@ export const FINALIZER = 'etcd.etcd.io/finalizer';
 const MAX_LEARNERS_ANNOTATION = 'etcd.etcd.io/max-learners';
 
 /** Adds the finalizer before any child object exists, so that the cluster is always torn down in order. */
-export const claimCluster: ReconcileStep = {
+export const ensureClusterFinalizer: ReconcileStep = {
   name: 'claim',
   run: async ({ observed, writer, resolved }, signal) => {
     const { cluster, record } = observed;

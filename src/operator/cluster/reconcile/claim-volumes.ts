@@ -13,7 +13,7 @@ import { CONTINUE } from './step.ts';
  * Errors, such as an exceeded quota, are ignored: the controller gets the same errors and reports them on the
  * StatefulSet.
  */
-export const claimVolumes: ReconcileStep = {
+export const createMemberPvcs: ReconcileStep = {
   name: 'claims',
   run: async (context, signal) => {
     const { observed, records, resolved } = context;

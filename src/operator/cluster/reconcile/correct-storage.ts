@@ -1,15 +1,15 @@
 import { claimTemplateOf } from '../../../resources/claim-template.ts';
 import { CLAIM, STATEFUL_SET } from '../../../resources/kinds.ts';
 import type { ObservedClaim } from '../../../resources/read/observed-cluster.ts';
-import { keepPart } from '../observe/keep-parts.ts';
+import { toCachedPart } from '../observe/keep-parts.ts';
 import { planStorageCorrection } from '../plan/storage-correction.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
-import { CONTINUE, failed, type StepEnd, unlessChanged } from './step.ts';
+import { CONTINUE, failed, type ReconcileStepResult, unlessChanged } from './step.ts';
 
 /** Pods that never ran etcd terminate immediately, and each removed object triggers a reconcile. */
 const REMOVED_MS = 10_000;
 
-const AWAITED: StepEnd = {
+const AWAITED: ReconcileStepResult = {
   kind: 'wait',
   why: 're-creating PVCs and Pods because the storage settings changed',
   afterMs: REMOVED_MS,
@@ -32,7 +32,7 @@ export const correctStorage: ReconcileStep = {
     }
     if (plan.kind === 'remove-set') {
       const options = { uid: statefulSet?.uid, propagation: 'Foreground' } as const;
-      const end: StepEnd =
+      const end: ReconcileStepResult =
         statefulSet?.deleting === true
           ? CONTINUE
           : unlessChanged(
@@ -56,12 +56,12 @@ async function removeUnused(
   { observed: { namespace, name: cluster }, reader, writer }: ReconcileContext,
   { name, uid }: ObservedClaim,
   signal: AbortSignal,
-): Promise<StepEnd> {
+): Promise<ReconcileStepResult> {
   const found = await reader.read(CLAIM, { namespace, name }, signal);
   if (found.kind !== 'done') {
     return found.kind === 'not-found' ? CONTINUE : failed(`PersistentVolumeClaim ${name}`, found);
   }
-  const part = keepPart(CLAIM, cluster, found.value);
+  const part = toCachedPart(CLAIM, cluster, found.value);
   if (part.kind !== 'claim' || part.value.hasVolume) {
     return CONTINUE;
   }

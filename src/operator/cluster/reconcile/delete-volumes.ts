@@ -4,7 +4,7 @@ import { readStatefulSet } from '../../../resources/read/read-observed.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { claimsToDelete } from '../plan/scaled-volumes.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
-import { CONTINUE, failed, type StepEnd, unlessChanged } from './step.ts';
+import { CONTINUE, failed, type ReconcileStepResult, unlessChanged } from './step.ts';
 
 /** Deletes the volumes of members that have left after a scale-down, if the spec requests it. */
 export const deleteVolumes: ReconcileStep = {
@@ -21,7 +21,7 @@ type Context = {
 export async function deleteScaledVolumes(
   { observed, reader, writer }: Context,
   signal: AbortSignal,
-): Promise<StepEnd> {
+): Promise<ReconcileStepResult> {
   const { namespace, name } = observed;
   const claims = claimsToDelete(observed);
   if (claims.length === 0) {

@@ -6,12 +6,12 @@ import type { FormationRecord } from '../../../model/formation-record.ts';
 import { etcdIdOfHex } from '../../../model/member.ts';
 import { formationConfigMap } from '../../../resources/config-map.ts';
 import { CONFIG_MAP } from '../../../resources/kinds.ts';
-import { isOfAnother, isOurs, ownerUidOf } from '../../objects/is-ours.ts';
+import { isOwnedByOtherCluster, isManagedForCluster, ownerUidOf } from '../../objects/is-ours.ts';
 import { maxLearnersFor } from './claim-cluster.ts';
 import { nameTaken } from './name-taken.ts';
 import { findOldVolumes } from './old-volumes.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
-import { blockedBy, CONTINUE, failed, type StepEnd } from './step.ts';
+import { blockedBy, CONTINUE, failed, type ReconcileStepResult } from './step.ts';
 
 /** A record disappears when a user deletes it or restores an older backup. Both take a while to fix. */
 const RECORD_LOST_MS = 60_000;
@@ -53,15 +53,15 @@ async function checkExistingRecord(
   { observed, reader }: ReconcileContext,
   name: string,
   signal: AbortSignal,
-): Promise<StepEnd> {
+): Promise<ReconcileStepResult> {
   const found = await reader.read(CONFIG_MAP, { namespace: observed.namespace, name }, signal);
   if (found.kind !== 'done') {
     return failed('the formation record', found);
   }
-  if (!isOurs(found.value, observed.name)) {
+  if (!isManagedForCluster(found.value, observed.name)) {
     return blockedBy(nameTaken(`ConfigMap ${name}`));
   }
-  return isOfAnother(ownerUidOf(found.value), observed.uid)
+  return isOwnedByOtherCluster(ownerUidOf(found.value), observed.uid)
     ? {
         kind: 'wait',
         why: `waiting for the removal of ConfigMap ${name}, which belongs to a deleted cluster of the same name`,

@@ -5,13 +5,13 @@
 import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
 import { failureText } from '../../../adapters/kube/outcome.ts';
 import { ETCD_BACKUP } from '../../../api/own-kinds.ts';
-import { lastBackupName } from '../../../resources/backup/one-off-backup.ts';
+import { safetyBackupName } from '../../../resources/backup/one-off-backup.ts';
 import { CLAIM } from '../../../resources/kinds.ts';
 import { readBackup } from '../../../resources/read/read-backup.ts';
-import type { LastBackup } from '../../backup/judge-last-backup.ts';
-import { judgeLastBackup, LAST_BACKUP_MS_MAX, occasionOf } from '../../backup/judge-last-backup.ts';
-import type { LastBackupDeps } from '../../backup/make-last-backup.ts';
-import { makeLastBackup } from '../../backup/make-last-backup.ts';
+import type { SafetyBackupStatus } from '../../backup/judge-last-backup.ts';
+import { safetyBackupStatusOf, SAFETY_BACKUP_MS_MAX, operationIdOf } from '../../backup/judge-last-backup.ts';
+import type { SafetyBackupDeps } from '../../backup/make-last-backup.ts';
+import { ensureSafetyBackup } from '../../backup/make-last-backup.ts';
 import { sentenceOf } from '../../backup/workload-problems.ts';
 import { formationOf } from '../members/formation.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
@@ -20,7 +20,7 @@ import type { Announce } from '../plan/reconcile-result.ts';
 import type { Step } from './step.ts';
 import { CONTINUE, unlessChanged } from './step.ts';
 
-type FinalBackupContext = LastBackupDeps & {
+type FinalBackupContext = SafetyBackupDeps & {
   readonly observed: ClusterObservation;
   readonly writer: ObjectWriter;
   readonly announce: Announce;
@@ -39,7 +39,7 @@ export const awaitFinalBackup: Step<FinalBackupContext> = {
       return CONTINUE;
     }
     const deletedAtMs = Date.parse(cluster.metadata.deletionTimestamp ?? '');
-    if (backup.kind === 'under-way' && nowMs - deletedAtMs < LAST_BACKUP_MS_MAX) {
+    if (backup.kind === 'under-way' && nowMs - deletedAtMs < SAFETY_BACKUP_MS_MAX) {
       return { kind: 'wait', why: 'waiting for the final backup', afterMs: POLL_MS };
     }
     const why = backup.kind === 'given-up' ? backup.why : 'the backup did not complete in time';
@@ -77,7 +77,7 @@ export const deleteBackedUpVolumes: Step<FinalBackupContext> = {
 async function finalBackup(
   context: FinalBackupContext,
   signal: AbortSignal,
-): Promise<LastBackup | undefined> {
+): Promise<SafetyBackupStatus | undefined> {
   const { statefulSet, cluster, namespace, name, uid, nowMs } = context.observed;
   const templateName = cluster.spec.backupBeforeDelete?.backupName;
   if (
@@ -86,13 +86,13 @@ async function finalBackup(
   ) {
     return undefined;
   }
-  const request = { namespace, cluster: name, operationId: occasionOf('end', uid), templateName, nowMs };
+  const request = { namespace, cluster: name, operationId: operationIdOf('end', uid), templateName, nowMs };
   if (statefulSet !== undefined && !statefulSet.deleting && statefulSet.replicas !== 0) {
-    return makeLastBackup(context, request, signal);
+    return ensureSafetyBackup(context, request, signal);
   }
   const found = await context.reader.read(
     ETCD_BACKUP,
-    { namespace, name: lastBackupName(name, request.operationId) },
+    { namespace, name: safetyBackupName(name, request.operationId) },
     signal,
   );
   if (found.kind !== 'done' && found.kind !== 'not-found') {
@@ -100,7 +100,7 @@ async function finalBackup(
   }
   // Later passes of the deletion report the same cause as the first one, so that they repeat one Event.
   const backup = found.kind === 'done' ? readBackup(found.value) : undefined;
-  const result = backup && judgeLastBackup(backup.status, backup.createdAtMs, nowMs);
+  const result = backup && safetyBackupStatusOf(backup.status, backup.createdAtMs, nowMs);
   if (result !== undefined && result.kind !== 'under-way') {
     return result;
   }

@@ -1,4 +1,4 @@
-import { KEPT_BY_ARGO_CD } from '../../../resources/claim-template.ts';
+import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../../../resources/claim-template.ts';
 import { CLAIM } from '../../../resources/kinds.ts';
 import type { ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE, unlessChanged } from './step.ts';
@@ -13,12 +13,12 @@ const FIELD_MANAGER = 'quorate-claims';
  * Prevents Argo CD from pruning PVCs that were created without the protecting annotations. The annotations cannot be
  * added to an existing volumeClaimTemplate.
  */
-export const guardClaims: ReconcileStep = {
+export const protectPvcsFromPruning: ReconcileStep = {
   name: 'claims-kept',
   run: async ({ observed, writer }, signal) => {
     const { namespace } = observed;
     for (const { name, uid } of observed.claims.filter((claim) => claim.isPrunable && !claim.deleting)) {
-      const metadata = { name, namespace, uid, annotations: KEPT_BY_ARGO_CD };
+      const metadata = { name, namespace, uid, annotations: ARGO_CD_NO_PRUNE_ANNOTATIONS };
       const outcome = await writer.apply(CLAIM, { metadata }, signal, FIELD_MANAGER);
       const end = unlessChanged(`PersistentVolumeClaim ${name}`, outcome);
       if (end.kind !== 'continue') {

@@ -7,21 +7,26 @@ import { objectMetadata } from '../../../resources/object-metadata.ts';
 import { PORTS } from '../../../resources/ports.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { urlHostOf } from '../../../runtime/ip-address.ts';
-import type { AuthEnd, AuthKeeper, AuthMember, AuthOf } from '../../auth/auth-keeper.ts';
+import type {
+  AuthOutcome,
+  AuthReconciler,
+  AuthMember,
+  AuthReconcileRequest,
+} from '../../auth/auth-keeper.ts';
 import { clusterIdOf } from '../members/formation.ts';
 import { isHealthyVoter, isMember, leaderIdOf } from '../members/member-health.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import { isAuthAnnounced, isAuthWanted, mayAuthBeOn } from '../plan/auth-intent.ts';
+import { isAuthAnnounced, isAuthDesired, mayAuthBeOn } from '../plan/auth-intent.ts';
 import type { AuthResult } from '../plan/reconcile-result.ts';
 import { certificateProblem } from './certificate-problem.ts';
-import { isSettled, type KeepCertificatesDeps } from './keep-certificates.ts';
+import { isSettled, type ReconcileCertificatesDeps } from './keep-certificates.ts';
 
-export type KeepAuthDeps = {
-  readonly reconciler: AuthKeeper;
-  readonly encryption: Pick<KeepCertificatesDeps, 'identities' | 'clusterDomain' | 'secretsAccess'>;
+export type ReconcileAuthDeps = {
+  readonly reconciler: AuthReconciler;
+  readonly encryption: Pick<ReconcileCertificatesDeps, 'identities' | 'clusterDomain' | 'secretsAccess'>;
 };
 
-export type AuthKept = {
+export type ClusterAuthOutcome = {
   /** Undefined if no member could be queried. */
   readonly result: AuthResult | undefined;
   /** The changes that this reconcile made. */
@@ -30,13 +35,13 @@ export type AuthKept = {
 };
 
 /** Reconciles authentication. Contacts no member if authentication is disabled and should stay disabled. */
-export async function keepAuth(
-  deps: KeepAuthDeps,
+export async function reconcileClusterAuth(
+  deps: ReconcileAuthDeps,
   observed: ClusterObservation,
   version: EtcdVersion,
   signal: AbortSignal,
-): Promise<AuthKept> {
-  if (!isAuthWanted(observed) && !mayAuthBeOn(observed)) {
+): Promise<ClusterAuthOutcome> {
+  if (!isAuthDesired(observed) && !mayAuthBeOn(observed)) {
     return { result: { kind: 'off' }, changes: [], againAtMs: undefined };
   }
   const clusterId = clusterIdOf(observed);
@@ -44,7 +49,7 @@ export async function keepAuth(
   if (clusterId === undefined || members.length === 0) {
     return { result: undefined, changes: [], againAtMs: undefined };
   }
-  if (isAuthWanted(observed) && !isAuthAnnounced(observed)) {
+  if (isAuthDesired(observed) && !isAuthAnnounced(observed)) {
     // First let the status show that authentication is being enabled. If this operator is replaced after enabling it,
     // the next operator then knows that authentication may be on.
     return { result: { kind: 'held' }, changes: [], againAtMs: observed.nowMs };
@@ -57,12 +62,12 @@ export async function keepAuth(
 }
 
 function authOf(
-  { encryption: { identities } }: KeepAuthDeps,
+  { encryption: { identities } }: ReconcileAuthDeps,
   observed: ClusterObservation,
   version: EtcdVersion,
   clusterId: string,
   members: readonly AuthMember[],
-): AuthOf {
+): AuthReconcileRequest {
   const { key, namespace, name, uid: ownerUid } = observed;
   const names = objectNamesOf(name);
   return {
@@ -71,7 +76,7 @@ function authOf(
     names,
     clusterId,
     members,
-    auth: isAuthWanted(observed) ? observed.cluster.spec.security?.auth : undefined,
+    auth: isAuthDesired(observed) ? observed.cluster.spec.security?.auth : undefined,
     mayEnable: mayEnable(observed),
     metadataOf: (secret) => objectMetadata({ names, namespace, ownerUid, version }, secret),
     identity: () => identities.asRoot(key),
@@ -91,7 +96,7 @@ function mayEnable(observed: ObservedCluster): boolean {
  * changes to it.
  */
 function membersToQuery(
-  { encryption: { clusterDomain } }: KeepAuthDeps,
+  { encryption: { clusterDomain } }: ReconcileAuthDeps,
   observed: ClusterObservation,
 ): readonly AuthMember[] {
   const leaderId = leaderIdOf(observed);
@@ -116,9 +121,9 @@ function clientUrlOf(host: string): string {
 }
 
 function resultOf(
-  { encryption: { secretsAccess } }: KeepAuthDeps,
+  { encryption: { secretsAccess } }: ReconcileAuthDeps,
   { namespace }: ClusterObservation,
-  outcome: AuthEnd,
+  outcome: AuthOutcome,
 ): AuthResult | undefined {
   switch (outcome.kind) {
     case 'unknown':

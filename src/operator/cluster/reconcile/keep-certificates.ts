@@ -6,29 +6,29 @@ import { memberHostOf, objectNamesOf } from '../../../resources/names.ts';
 import { objectMetadata } from '../../../resources/object-metadata.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isPlain, PLAIN, type ResolvedTls } from '../../../resources/tls-mode.ts';
-import type { CertificateKeeper } from '../../tls/certificate-keeper.ts';
-import type { CertificatesOf, Kept } from '../../tls/certificate-request.ts';
+import type { CertificateReconciler } from '../../tls/certificate-keeper.ts';
+import type { ClusterCertificateOptions, ReconciledCertificates } from '../../tls/certificate-request.ts';
 import type { OperatorIdentities } from '../../tls/operator-identities.ts';
-import { CLIENTS_MS, rotationText } from '../../tls/rotation.ts';
-import { certifiedUsers } from '../../tls/wanted-leaves.ts';
+import { CLIENT_RELOAD_MS, rotationText } from '../../tls/rotation.ts';
+import { certificateUsersOf } from '../../tls/wanted-leaves.ts';
 import { freshStatus } from '../members/member-health.ts';
-import { gapsOf, ordinalsOf } from '../members/wholeness.ts';
+import { healthGapsOf, ordinalsOf } from '../members/wholeness.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { mayAuthBeOn } from '../plan/auth-intent.ts';
-import { wantedSize } from '../plan/plan-size.ts';
+import { desiredSizeOf } from '../plan/plan-size.ts';
 import { needsNoCertificates, planTls, type TlsPlan, tlsGoalOf } from '../plan/plan-tls.ts';
 import type { TlsResult } from '../plan/reconcile-result.ts';
 import { certificateProblem, type SecretsAccess } from './certificate-problem.ts';
 
-export type KeepCertificatesDeps = {
-  readonly certificates: CertificateKeeper;
+export type ReconcileCertificatesDeps = {
+  readonly certificates: CertificateReconciler;
   readonly identities: OperatorIdentities;
   readonly clusterDomain: string;
   /** The names for the suggested command that grants the operator access to Secrets. */
   readonly secretsAccess: SecretsAccess | undefined;
 };
 
-export type TlsKept = {
+export type ClusterTlsOutcome = {
   readonly result: TlsResult;
   /** The TLS settings for new Pods. Undefined if their certificates are not available. */
   readonly resolved: ResolvedTls | 'plain' | undefined;
@@ -38,12 +38,12 @@ export type TlsKept = {
 /** Changing the value of this annotation requests a new CA. */
 const ROTATE_ANNOTATION = 'etcd.etcd.io/rotate-authority';
 
-export async function keepCertificates(
-  deps: KeepCertificatesDeps,
+export async function reconcileClusterCertificates(
+  deps: ReconcileCertificatesDeps,
   observed: ClusterObservation,
   version: EtcdVersion,
   signal: AbortSignal,
-): Promise<TlsKept> {
+): Promise<ClusterTlsOutcome> {
   const switchDeadlineMs = clientSwitchDeadlineMs(observed);
   const plan = planTls({
     security: observed.cluster.spec.security,
@@ -74,11 +74,11 @@ export async function keepCertificates(
  * the members have no certificates.
  */
 export async function renewCertificates(
-  deps: KeepCertificatesDeps,
+  deps: ReconcileCertificatesDeps,
   observed: ClusterObservation,
   version: EtcdVersion,
   signal: AbortSignal,
-): Promise<TlsKept | undefined> {
+): Promise<ClusterTlsOutcome | undefined> {
   const mode = observed.statefulSet?.tls ?? PLAIN;
   if (isPlain(mode)) {
     return undefined;
@@ -89,12 +89,12 @@ export async function renewCertificates(
 }
 
 async function reconcileSecrets(
-  deps: KeepCertificatesDeps,
+  deps: ReconcileCertificatesDeps,
   observed: ClusterObservation,
   plan: TlsPlan,
-  request: CertificatesOf,
+  request: ClusterCertificateOptions,
   signal: AbortSignal,
-): Promise<TlsKept> {
+): Promise<ClusterTlsOutcome> {
   const reconciled = await deps.certificates.reconcile(request, signal);
   if (reconciled.kind !== 'kept') {
     const problem = certificateProblem(reconciled, observed.namespace, deps.secretsAccess);
@@ -113,7 +113,7 @@ async function reconcileSecrets(
 
 /** Returns the deadline for clients to switch, counted from the creation of the newest Pod. */
 function clientSwitchDeadlineMs({ pods }: ObservedCluster): number {
-  return Math.max(...pods.map(({ createdAtMs }) => createdAtMs), 0) + CLIENTS_MS;
+  return Math.max(...pods.map(({ createdAtMs }) => createdAtMs), 0) + CLIENT_RELOAD_MS;
 }
 
 /** Returns whether every member runs with the current template and serves under its URL in the member list. */
@@ -123,7 +123,7 @@ export function isSettled(observed: ObservedCluster): boolean {
     statefulSet !== undefined &&
     statefulSet.updateRevision !== null &&
     pods.every(({ revision }) => revision === statefulSet.updateRevision) &&
-    gapsOf(observed).length === 0
+    healthGapsOf(observed).length === 0
   );
 }
 
@@ -132,10 +132,10 @@ function resultOf(plan: TlsPlan): TlsResult {
 }
 
 function certificatesOf(
-  { clusterDomain }: KeepCertificatesDeps,
+  { clusterDomain }: ReconcileCertificatesDeps,
   observed: ClusterObservation,
   version: EtcdVersion,
-): CertificatesOf {
+): ClusterCertificateOptions {
   const { name, namespace, uid: ownerUid } = observed;
   const names = objectNamesOf(name);
   return {
@@ -143,10 +143,10 @@ function certificatesOf(
     namespace,
     clusterDomain,
     tls: observed.cluster.spec.security?.tls ?? {},
-    hosts: ordinalsOf(wantedSize(observed)).map((ordinal) =>
+    hosts: ordinalsOf(desiredSizeOf(observed)).map((ordinal) =>
       memberHostOf(names, podNameOf(name, ordinal), namespace, clusterDomain),
     ),
-    users: certifiedUsers(observed.cluster.spec.security ?? {}),
+    users: certificateUsersOf(observed.cluster.spec.security ?? {}),
     request: observed.cluster.metadata.annotations?.[ROTATE_ANNOTATION] ?? '',
     statuses: observed.pods.map((pod) => freshStatus(observed, pod)),
     isInUse: observed.pods.some(({ etcdRuns, tls }) => etcdRuns && !isPlain(tls)),
@@ -155,7 +155,10 @@ function certificatesOf(
   };
 }
 
-function resolveTls({ mode }: TlsPlan, { trust, ca, takenNames }: Kept): ResolvedTls | 'plain' {
+function resolveTls(
+  { mode }: TlsPlan,
+  { trust, ca, takenNames }: ReconciledCertificates,
+): ResolvedTls | 'plain' {
   const { client, peer } = trust;
   const { aside: _, ...bare } = mode;
   return isPlain(mode)
@@ -168,6 +171,6 @@ function resolveTls({ mode }: TlsPlan, { trust, ca, takenNames }: Kept): Resolve
       };
 }
 
-function rotationOf({ step, trustStep }: Kept): string | undefined {
+function rotationOf({ step, trustStep }: ReconciledCertificates): string | undefined {
   return [step, trustStep].flatMap((each) => rotationText(each) ?? []).join('; ') || undefined;
 }

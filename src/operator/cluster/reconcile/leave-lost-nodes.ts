@@ -6,7 +6,7 @@ import { isOutOfService, nodeOfVolume } from '../observe/local-volume.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { type StrandedMember, strandedMembers } from '../plan/stranded-members.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
-import { CONTINUE, type StepEnd, unlessChanged } from './step.ts';
+import { CONTINUE, type ReconcileStepResult, unlessChanged } from './step.ts';
 
 /** How long to wait for a deleted Node to return. A kubelet that registers its node again does so within seconds. */
 const NODE_MISSING_MS = 60_000;
@@ -15,7 +15,7 @@ const NODE_MISSING_MS = 60_000;
  * Abandons a local volume whose node was declared lost, by the out-of-service taint or by deleting the Node. The member
  * gets a new volume on another node and rejoins as a new member.
  */
-export const leaveLostNodes: ReconcileStep = { name: 'lost-nodes', run: leaveLostNode };
+export const replaceLostVolumes: ReconcileStep = { name: 'lost-nodes', run: replaceLostVolume };
 
 type Context = {
   readonly observed: ObservedCluster & Pick<ClusterObservation, 'namespace'>;
@@ -25,7 +25,7 @@ type Context = {
 };
 
 /** Replaces at most one volume, so that the next reconcile checks again whether a quorum is serving. */
-export async function leaveLostNode(context: Context, signal: AbortSignal): Promise<StepEnd> {
+export async function replaceLostVolume(context: Context, signal: AbortSignal): Promise<ReconcileStepResult> {
   const { observed, writer, announce } = context;
   const { namespace } = observed;
   for (const member of strandedMembers(observed)) {

@@ -1,15 +1,15 @@
-import { APPLIED_KEY, formatAppliedNote } from '../../../model/applied-note.ts';
+import { APPLIED_KEY, formatAppliedIndexRecord } from '../../../model/applied-note.ts';
 import { CONFIG_MAP } from '../../../resources/kinds.ts';
 import { objectNamesOf } from '../../../resources/names.ts';
-import { planAppliedNote } from '../plan/applied-indexes.ts';
+import { planAppliedIndexes } from '../plan/applied-indexes.ts';
 import type { ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE, unlessChanged } from './step.ts';
 
 /** Records the voters' applied indexes in the formation ConfigMap, and leaves its other keys unchanged. */
-export const noteAppliedIndexes: ReconcileStep = {
+export const recordAppliedIndexes: ReconcileStep = {
   name: 'applied-indexes',
   run: async ({ observed, records, announce }, signal) => {
-    const plan = planAppliedNote(observed);
+    const plan = planAppliedIndexes(observed);
     const { namespace, name, record } = observed;
     if (plan.kind === 'none' || record.kind !== 'present') {
       return CONTINUE;
@@ -19,7 +19,7 @@ export const noteAppliedIndexes: ReconcileStep = {
       return unlessChanged('the formation record', live);
     }
     const before = live.value['data'] as Readonly<Record<string, string>>;
-    const data = { ...before, [APPLIED_KEY]: formatAppliedNote(plan.note) };
+    const data = { ...before, [APPLIED_KEY]: formatAppliedIndexRecord(plan.note) };
     const outcome = await records.update(CONFIG_MAP, { ...live.value, data }, signal);
     if (outcome.kind === 'done' && plan.kind === 'reset') {
       announce(

@@ -7,9 +7,9 @@ import { ORDINAL_MAX } from '../../../model/naming.ts';
 import { CLAIM } from '../../../resources/kinds.ts';
 import { selectorLabelsOf } from '../../../resources/labels.ts';
 import { claimNameOf } from '../../../resources/names.ts';
-import { keepPart } from '../observe/keep-parts.ts';
+import { toCachedPart } from '../observe/keep-parts.ts';
 import type { ReconcileContext } from './reconcile-step.ts';
-import { failed, type StepEnd } from './step.ts';
+import { failed, type ReconcileStepResult } from './step.ts';
 
 type OldVolumes = { readonly names: readonly string[] };
 
@@ -17,7 +17,7 @@ type OldVolumes = { readonly names: readonly string[] };
 export async function findOldVolumes(
   context: ReconcileContext,
   signal: AbortSignal,
-): Promise<OldVolumes | StepEnd> {
+): Promise<OldVolumes | ReconcileStepResult> {
   const { observed } = context;
   const cached = new Set(observed.claims.map(({ name }) => name));
   const uncached = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) =>
@@ -37,7 +37,7 @@ async function labelAndCheckPvc(
   { observed, reader, writer }: ReconcileContext,
   name: string,
   signal: AbortSignal,
-): Promise<string | undefined | StepEnd> {
+): Promise<string | undefined | ReconcileStepResult> {
   const { namespace } = observed;
   const found = await reader.read(CLAIM, { namespace, name }, signal);
   if (found.kind === 'not-found') {
@@ -53,7 +53,7 @@ async function labelAndCheckPvc(
     return failed(`PersistentVolumeClaim ${name}`, labeled);
   }
   const clusterCreatedAtMs = Date.parse(observed.cluster.metadata.creationTimestamp ?? '');
-  const claim = keepPart(CLAIM, observed.name, found.value);
+  const claim = toCachedPart(CLAIM, observed.name, found.value);
   return claim.kind !== 'claim' || (claim.value.hasVolume && claim.createdAtMs < clusterCreatedAtMs)
     ? name
     : undefined;

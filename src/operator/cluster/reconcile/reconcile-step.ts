@@ -1,4 +1,4 @@
-import type { ObjectReader, ObjectWriter, RecordKeeper } from '../../../adapters/kube/object-api.ts';
+import type { ObjectReader, ObjectWriter, RecordClient } from '../../../adapters/kube/object-api.ts';
 import type { ResolvedSpec } from '../../../resources/resolved-spec.ts';
 import type { AppliedObjects } from '../../objects/applied-objects.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
@@ -14,7 +14,7 @@ export type ReconcileContext = {
   readonly resolved: ResolvedSpec;
   readonly reader: Pick<ObjectReader, 'read' | 'list'>;
   readonly writer: ObjectWriter;
-  readonly records: RecordKeeper;
+  readonly records: RecordClient;
   readonly applied: AppliedObjects;
   readonly own: OwnWrites;
   readonly announce: Announce;

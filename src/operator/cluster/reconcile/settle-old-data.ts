@@ -7,7 +7,7 @@ import { CONTINUE, failed } from './step.ts';
 /**
  * Writes the user's decision about old data to the formation record. The operator changes nothing else in the record.
  */
-export const settleOldData: ReconcileStep = {
+export const applyOldDataDecision: ReconcileStep = {
   name: 'old-data',
   run: async ({ observed, records, resolved }, signal) => {
     const plan = planOldData(observed);

@@ -6,7 +6,7 @@ import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem.ts';
 import { withRemedy } from '../../../resources/diagnosis/remedies.ts';
 
-export type StepEnd =
+export type ReconcileStepResult =
   | { readonly kind: 'continue' }
   /** The later steps must wait. The next reconcile runs on the next change, or after `afterMs`. */
   | {
@@ -21,10 +21,10 @@ export type StepEnd =
 
 export type Step<T> = {
   readonly name: string;
-  readonly run: (context: T, signal: AbortSignal) => Promise<StepEnd>;
+  readonly run: (context: T, signal: AbortSignal) => Promise<ReconcileStepResult>;
 };
 
-export const CONTINUE: StepEnd = { kind: 'continue' };
+export const CONTINUE: ReconcileStepResult = { kind: 'continue' };
 
 /**
  * Runs `steps` in order until one returns something other than `continue`. Returns the name and the result of that
@@ -34,7 +34,7 @@ export async function runSteps<T>(
   steps: readonly Step<T>[],
   context: T,
   signal: AbortSignal,
-): Promise<{ readonly step: string; readonly end: StepEnd }> {
+): Promise<{ readonly step: string; readonly end: ReconcileStepResult }> {
   for (const step of steps) {
     const end = await step.run(context, signal);
     if (end.kind !== 'continue') {
@@ -48,14 +48,14 @@ export async function runSteps<T>(
  * Returns the result of a write that can race with other writers. If the object is gone or has changed, the steps
  * continue, and the next reconcile decides again.
  */
-export function unlessChanged(what: string, outcome: Outcome<unknown>): StepEnd {
+export function unlessChanged(what: string, outcome: Outcome<unknown>): ReconcileStepResult {
   return outcome.kind === 'done' || outcome.kind === 'not-found' || outcome.kind === 'conflict'
     ? CONTINUE
     : failed(what, outcome);
 }
 
 /** Fails a step with a problem that is shown in the status. */
-export function blockedBy(problem: Problem<ConditionReason>): StepEnd {
+export function blockedBy(problem: Problem<ConditionReason>): ReconcileStepResult {
   return { kind: 'failed', why: problem.message, problem };
 }
 
@@ -65,7 +65,7 @@ const NAMESPACE_TERMINATING = /because it is being terminated$/;
 const NAMESPACE_TERMINATING_MS = 5_000;
 
 /** Returns the result of a step whose API request failed. `what` is a noun phrase for the object or the operation. */
-export function failed(what: string, failure: Failure): StepEnd {
+export function failed(what: string, failure: Failure): ReconcileStepResult {
   if (failure.kind === 'refused' && NAMESPACE_TERMINATING.test(failure.message)) {
     return { kind: 'wait', why: 'the namespace is being deleted', afterMs: NAMESPACE_TERMINATING_MS };
   }

@@ -6,15 +6,15 @@
 import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
 import { ETCD_CLUSTER } from '../../../api/own-kinds.ts';
 import { CONFIG_MAP, keyOfRecord, STATEFUL_SET } from '../../../resources/kinds.ts';
-import type { LastBackupDeps } from '../../backup/make-last-backup.ts';
+import type { SafetyBackupDeps } from '../../backup/make-last-backup.ts';
 import { ownerUidOf } from '../../objects/is-ours.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { Announce } from '../plan/reconcile-result.ts';
 import { FINALIZER } from './claim-cluster.ts';
 import { awaitFinalBackup, deleteBackedUpVolumes } from './final-backup.ts';
-import { CONTINUE, failed, runSteps, type Step, type StepEnd, unlessChanged } from './step.ts';
+import { CONTINUE, failed, runSteps, type Step, type ReconcileStepResult, unlessChanged } from './step.ts';
 
-type TeardownContext = LastBackupDeps & {
+type TeardownContext = SafetyBackupDeps & {
   readonly observed: ClusterObservation;
   readonly writer: ObjectWriter;
   readonly announce: Announce;
@@ -109,10 +109,10 @@ const TEARDOWN_STEPS: readonly Step<TeardownContext>[] = [
 ];
 
 /** Runs the teardown steps that are possible now. Returns the name and the result of the step that stopped. */
-export async function takeDown(
+export async function tearDownCluster(
   context: TeardownContext,
   signal: AbortSignal,
-): Promise<{ readonly step: string; readonly end: StepEnd }> {
+): Promise<{ readonly step: string; readonly end: ReconcileStepResult }> {
   const isOrphaned = await checkOrphaned(context, signal);
   return typeof isOrphaned === 'boolean'
     ? runSteps(isOrphaned ? [removeFinalizer] : TEARDOWN_STEPS, context, signal)
@@ -131,7 +131,7 @@ const ORPHANED_MS = 10_000;
 async function checkOrphaned(
   { observed, reader }: TeardownContext,
   signal: AbortSignal,
-): Promise<boolean | StepEnd> {
+): Promise<boolean | ReconcileStepResult> {
   const { cluster, statefulSet, namespace, name } = observed;
   if (cluster.metadata.finalizers?.includes(ORPHAN_FINALIZER) === true) {
     return {

@@ -9,7 +9,7 @@ import { CONTINUE, failed } from './step.ts';
  * Allows a new cluster to form without the members whose volumes are known to be new. Writes their names to the
  * formation ConfigMap, and leaves the record itself unchanged.
  */
-export const vouchForVolumes: ReconcileStep = {
+export const confirmNewVolumes: ReconcileStep = {
   name: 'new-volumes',
   run: async ({ observed, records, resolved }, signal) => {
     const plan = planNewVolumes(observed);

@@ -3,15 +3,15 @@ import type { EtcdClusterStatus, MemberStatus } from '../../../api/types/cluster
 import { quorumOf } from '../../../model/member.ts';
 import { podNameOf } from '../../../model/naming.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { freshStatus, isSilent } from '../members/member-health.ts';
+import { freshStatus, isAgentUnresponsive } from '../members/member-health.ts';
 import { isStuck } from '../members/pod-report.ts';
 import { ordinalsOf } from '../members/wholeness.ts';
-import { wantedSize } from '../plan/plan-size.ts';
+import { desiredSizeOf } from '../plan/plan-size.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
 import { failureOf } from './conditions/failure.ts';
 import { featuresOf, knownBugsOf } from './conditions/known-bugs.ts';
 
-export type ClusterFigures = {
+export type ClusterStats = {
   readonly observedAtMs: number;
   readonly desiredSize: number;
   /** The number of entries in etcd's member list. */
@@ -45,18 +45,18 @@ type MemberStats = {
 };
 
 /** Computes the values. The third argument is the status that was just derived from `observed` and `reconciled`. */
-export function clusterFigures(
+export function computeClusterStats(
   observed: ObservedCluster,
   reconciled: Reconciled,
   { members: rows = [], readyReplicas = 0 }: Pick<EtcdClusterStatus, 'members' | 'readyReplicas'>,
-): ClusterFigures {
+): ClusterStats {
   const listed = rows.filter(({ id }) => id !== undefined && id !== '');
   const voters = listed.filter((row) => !isLearner(row));
   const servingVoters = voters.filter(({ ready }) => ready === true).length;
   const { running, version } = reconciled.version;
   return {
     observedAtMs: observed.nowMs,
-    desiredSize: wantedSize(observed),
+    desiredSize: desiredSizeOf(observed),
     listed: listed.length,
     voting: voters.length,
     serving: readyReplicas,
@@ -67,13 +67,13 @@ export function clusterFigures(
       observed.pods.some((pod) => isStuck(observed, pod)),
     hasKnownBugs: knownBugsOf(running ?? version, featuresOf(observed)) !== undefined,
     database: fullestDatabase(observed),
-    members: isResting(observed) ? [] : membersOf(observed, rows),
+    members: isHibernatedOrDeleting(observed) ? [] : membersOf(observed, rows),
   };
 }
 
 /** Returns whether the cluster is hibernated or being deleted, and so is not expected to serve. */
-export function isResting(observed: Pick<ObservedCluster, 'cluster'>): boolean {
-  return wantedSize(observed) === 0 || observed.cluster.metadata.deletionTimestamp !== undefined;
+export function isHibernatedOrDeleting(observed: Pick<ObservedCluster, 'cluster'>): boolean {
+  return desiredSizeOf(observed) === 0 || observed.cluster.metadata.deletionTimestamp !== undefined;
 }
 
 /** Returns whether a member is a learner. Agents add only learners, so a member that never started is a learner too. */
@@ -82,7 +82,7 @@ function isLearner({ role }: MemberStatus): boolean {
 }
 
 function membersOf(observed: ObservedCluster, rows: readonly MemberStatus[]): readonly MemberStats[] {
-  const desired = ordinalsOf(wantedSize(observed)).map((ordinal) =>
+  const desired = ordinalsOf(desiredSizeOf(observed)).map((ordinal) =>
     podNameOf(observed.cluster.metadata.name, ordinal),
   );
   const names = new Set([...desired, ...rows.map(({ name }) => name)]);
@@ -94,7 +94,8 @@ function membersOf(observed: ObservedCluster, rows: readonly MemberStatus[]): re
       name,
       isLearner: row !== undefined && isLearner(row),
       serves: row?.ready === true,
-      agentAnswers: isResponding || (pod !== undefined && isSilent(observed, pod) ? false : undefined),
+      agentAnswers:
+        isResponding || (pod !== undefined && isAgentUnresponsive(observed, pod) ? false : undefined),
     };
   });
 }

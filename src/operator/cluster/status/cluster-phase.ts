@@ -3,10 +3,10 @@ import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { formationOf, generationOf } from '../members/formation.ts';
 import { servesClients } from '../members/member-health.ts';
-import { membershipOf, rememberedRows } from '../members/membership.ts';
+import { membershipOf, previousMemberStatuses } from '../members/membership.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import { isRollingOut } from '../plan/plan-rollout.ts';
-import { wantedSize } from '../plan/plan-size.ts';
+import { desiredSizeOf } from '../plan/plan-size.ts';
 import { isSameVersion, isVersionRolling } from '../plan/plan-version.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
 import type { Finding } from './conditions/conditions.ts';
@@ -31,7 +31,7 @@ export function clusterPhase(
   if (restoreInEffect(observed) !== undefined) {
     return 'Restoring';
   }
-  if (wantedSize(observed) === 0) {
+  if (desiredSizeOf(observed) === 0) {
     return observed.pods.length === 0 && plan.size.replicas === 0 ? 'Stopped' : 'Scaling';
   }
   if (formationOf(observed) !== 'Formed') {
@@ -75,7 +75,7 @@ function isUpgrading(observed: ObservedCluster, { version, rollout }: ClusterPla
 /** Returns whether the size differs from the spec, or members are still joining or leaving after a size change. */
 function isScaling(observed: ObservedCluster): boolean {
   const { status } = observed.cluster;
-  const size = wantedSize(observed);
+  const size = desiredSizeOf(observed);
   const isSurplus = ({ ordinal }: { readonly ordinal: number | undefined }): boolean =>
     ordinal !== undefined && ordinal >= size;
   return (
@@ -90,7 +90,7 @@ function isScaling(observed: ObservedCluster): boolean {
 
 /** Returns whether a member has stopped serving since the last status. That is a failure, not scaling. */
 function hasLostMember(observed: ObservedCluster): boolean {
-  const served = rememberedRows(observed).filter(({ ready }) => ready === true);
+  const served = previousMemberStatuses(observed).filter(({ ready }) => ready === true);
   return served.some(
     ({ name }) => !observed.pods.some((pod) => pod.name === name && servesClients(observed, pod)),
   );

@@ -5,7 +5,7 @@
 import type { EtcdClusterStatus } from '../../../api/types/cluster-status.ts';
 import { formatEtcdVersion } from '../../../model/etcd-version.ts';
 import { serviceHostOf } from '../../../model/naming.ts';
-import { warns } from '../../../resources/diagnosis/attention.ts';
+import { isAgentWarningReason } from '../../../resources/diagnosis/attention.ts';
 import { objectNamesOf } from '../../../resources/names.ts';
 import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
@@ -13,7 +13,7 @@ import { timestampOf } from '../../../runtime/timestamp.ts';
 import { clusterIdOf, generationOf } from '../members/formation.ts';
 import { freshStatus } from '../members/member-health.ts';
 import { firstReport } from '../members/pod-report.ts';
-import { wantedSize } from '../plan/plan-size.ts';
+import { desiredSizeOf } from '../plan/plan-size.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
 import { clusterPhase } from './cluster-phase.ts';
 import { conditionsOf, type Finding, shortened, worstMessage } from './conditions/conditions.ts';
@@ -48,7 +48,7 @@ export function clusterStatus(
   );
   return {
     phase: clusterPhase(observed, plan, findings),
-    size: wantedSize(observed),
+    size: desiredSizeOf(observed),
     currentReplicas: observed.pods.length,
     readyReplicas: servingPods(observed).length,
     ...(leader === undefined ? {} : { leader }),
@@ -88,7 +88,9 @@ function messageOf(observed: ObservedCluster, plan: Reconciled, findings: readon
 
 /** Returns an agent's warning about a problem that does not affect the cluster yet. */
 function earlyWarning(observed: ObservedCluster): string | undefined {
-  const warning = observed.pods.filter((pod) => warns(freshStatus(observed, pod)?.decision.reason ?? ''));
+  const warning = observed.pods.filter((pod) =>
+    isAgentWarningReason(freshStatus(observed, pod)?.decision.reason ?? ''),
+  );
   return firstReport(observed, warning);
 }
 

@@ -5,13 +5,13 @@ import type { ObservedCluster, ObservedPod } from '../../../resources/read/obser
 import {
   freshStatus,
   isMember,
-  isSilent,
+  isAgentUnresponsive,
   lastStatus,
   leaderIdOf,
   raftNumber,
   servesClients,
 } from '../members/member-health.ts';
-import { type ListedMember, membershipOf, rememberedRows } from '../members/membership.ts';
+import { type ListedMember, membershipOf, previousMemberStatuses } from '../members/membership.ts';
 import { shortened } from './conditions/conditions.ts';
 
 /**
@@ -32,7 +32,7 @@ type Context = {
 export function memberStatuses(observed: ObservedCluster): readonly MemberStatus[] {
   const leaderId = leaderIdOf(observed) ?? previousLeaderId(observed);
   const leader = observed.pods.find((pod) => isMember(observed, pod, leaderId));
-  const before = new Map(rememberedRows(observed).map((row) => [row.name, row]));
+  const before = new Map(previousMemberStatuses(observed).map((row) => [row.name, row]));
   const context: Context = { observed, leaderId, leader, before };
   const rows = new Map<string, MemberStatus>();
   for (const member of membershipOf(observed).members) {
@@ -65,14 +65,14 @@ export function leaderOf(observed: ObservedCluster): { readonly id?: string; rea
  */
 function previousLeaderId(observed: ObservedCluster): string | undefined {
   const { leaderID } = observed.cluster.status ?? {};
-  const row = rememberedRows(observed).find(({ id }) => id === leaderID);
+  const row = previousMemberStatuses(observed).find(({ id }) => id === leaderID);
   const pod = observed.pods.find(({ name }) => name === row?.name);
   return pod !== undefined && awaitsFirstResponse(observed, pod) ? leaderID : undefined;
 }
 
 /** Returns whether the member is serving and its agent has not had time to respond yet. */
 function awaitsFirstResponse(observed: ObservedCluster, pod: ObservedPod): boolean {
-  return pod.agent.kind === 'never' && !isSilent(observed, pod) && servesClients(observed, pod);
+  return pod.agent.kind === 'never' && !isAgentUnresponsive(observed, pod) && servesClients(observed, pod);
 }
 
 function fromMemberList({ leaderId, before }: Context, name: string, member: ListedMember): MemberStatus {

@@ -9,7 +9,7 @@ import { freshStatus, whyUnhealthy } from '../members/member-health.ts';
 import { mayVote, membershipOf } from '../members/membership.ts';
 import { survivorsOf } from '../members/survivors.ts';
 import { isEphemeral } from '../plan/out-of-turn.ts';
-import { wantedSize } from '../plan/plan-size.ts';
+import { desiredSizeOf } from '../plan/plan-size.ts';
 
 /** Describes a cluster that is known to have lost quorum. */
 export function quorumLossOf(observed: ObservedCluster): QuorumLossStatus {
@@ -36,7 +36,7 @@ export function quorumLossOf(observed: ObservedCluster): QuorumLossStatus {
 export function votersScaledDown(observed: ObservedCluster): MissingVoters | undefined {
   const ordinals = observed.pods.filter(({ deleting }) => !deleting).map(({ ordinal }) => ordinal);
   const missing = missingVoters(membershipOf(observed).members.filter(mayVote), ordinals);
-  return missing !== undefined && missing.size > wantedSize(observed) ? missing : undefined;
+  return missing !== undefined && missing.size > desiredSizeOf(observed) ? missing : undefined;
 }
 
 function causeOf(

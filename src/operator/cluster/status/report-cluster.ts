@@ -12,7 +12,7 @@ import type { Expiry } from '../../tls/expiry.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { OwnWrites } from '../observe/own-writes.ts';
 import type { Announce, Reconciled } from '../plan/reconcile-result.ts';
-import { type ClusterFigures, clusterFigures, isResting } from './cluster-figures.ts';
+import { type ClusterStats, computeClusterStats, isHibernatedOrDeleting } from './cluster-figures.ts';
 import { clusterStatus } from './cluster-status.ts';
 import { findingsOf } from './conditions/findings.ts';
 import { authEvents } from './events/auth-events.ts';
@@ -32,7 +32,7 @@ type ClusterGauges = {
 export type ClusterMetrics = {
   setCluster(gauges: ClusterGauges): void;
   /** Replaces the metrics about the cluster's members, database and version. */
-  setStats(namespace: string, cluster: string, figures: ClusterFigures): void;
+  setStats(namespace: string, cluster: string, figures: ClusterStats): void;
   /** Replaces the metrics about certificate expiry. */
   setCertificates(namespace: string, cluster: string, expiries: readonly Expiry[]): void;
   /** Replaces the metrics about backup schedules, such as the times of the last backup and the last restore test. */
@@ -54,7 +54,7 @@ type Reported =
   | { readonly kind: 'failed'; readonly why: string };
 
 /** Writes the status if it has changed. Events are recorded only after the write has succeeded. */
-export async function report(
+export async function reportClusterState(
   deps: ClusterReportDeps,
   observed: ClusterObservation,
   reconciled: Reconciled,
@@ -68,9 +68,9 @@ export async function report(
     clientPort: PORTS.client,
   });
   const isAvailable = findings.some((finding) => finding.type === 'Available' && finding.status === 'True');
-  const isHealthy = isResting(observed) ? undefined : isAvailable;
+  const isHealthy = isHibernatedOrDeleting(observed) ? undefined : isAvailable;
   deps.metrics.setCluster({ namespace, cluster: name, members: status.members?.length ?? 0, isHealthy });
-  deps.metrics.setStats(namespace, name, clusterFigures(observed, reconciled, status));
+  deps.metrics.setStats(namespace, name, computeClusterStats(observed, reconciled, status));
   deps.metrics.setCertificates(namespace, name, reconciled.tls?.expiries ?? []);
   deps.metrics.setSchedules(namespace, name, observed.schedules ?? []);
   const before = observed.cluster.status;

@@ -13,13 +13,13 @@ type StatusChange =
  * The minimum interval between writes for member changes. While members join and leave, there are a dozen changes per
  * second, which is too fast to follow and loads the API server.
  */
-export const ROWS_MS_MIN = 1_000;
+export const MEMBERS_WRITE_MS_MIN = 1_000;
 /** The minimum interval between writes for message changes. A message with a counter changes on every agent check. */
-export const TEXT_MS_MIN = 2_000;
+export const MESSAGES_WRITE_MS_MIN = 2_000;
 /**
  * The minimum interval between writes for counters such as the raft index, which change constantly while clients write.
  */
-export const FIGURES_MS_MIN = 300_000;
+export const COUNTERS_WRITE_MS_MIN = 300_000;
 
 /**
  * Decides whether to write `after` over `before`, the status on the API server. Fields and conditions of other writers
@@ -50,9 +50,9 @@ export function statusChange(
  */
 const WAITS: readonly (readonly [view: (status: EtcdClusterStatus) => unknown, waitMs: number])[] = [
   [urgentFieldsOf, 0],
-  [withoutTexts, ROWS_MS_MIN],
-  [withoutCounters, TEXT_MS_MIN],
-  [countersOf, FIGURES_MS_MIN],
+  [withoutTexts, MEMBERS_WRITE_MS_MIN],
+  [withoutCounters, MESSAGES_WRITE_MS_MIN],
+  [countersOf, COUNTERS_WRITE_MS_MIN],
 ];
 
 function write(status: EtcdClusterStatus, nowMs: number): StatusChange {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type {
-  FollowNews,
-  FollowPace,
+  ReflectorNotification,
+  ReflectorTiming,
 } from '../../../../src/adapters/controller-runtime/cache/follow-scope.ts';
 import type { Change } from '../../../../src/adapters/controller-runtime/cache/object-store.ts';
 import {
@@ -21,7 +21,7 @@ import {
 } from '../../../support/scripted-api-server.ts';
 
 /** Long timeouts and quick retries. */
-export const TEST_PACE: FollowPace = {
+export const TEST_TIMING: ReflectorTiming = {
   pageLimit: 8,
   watchMs: 60_000,
   silenceMsMax: 60_000,
@@ -32,12 +32,12 @@ export const TEST_PACE: FollowPace = {
 };
 
 /** A running ConfigMap reflector, the scripted server that it talks to, and what the reflector reported. */
-export type FollowedServer = {
+export type ReflectorFixture = {
   readonly server: ScriptedApiServer;
   readonly reflector: Reflector<string>;
   /** Returns and clears the reported changes, such as `added ns/a 1`. */
   readonly changes: () => readonly string[];
-  readonly notifications: readonly FollowNews[];
+  readonly notifications: readonly ReflectorNotification[];
   readonly stop: AbortController;
   readonly ended: Promise<void>;
   /** Responds to the next list request, and opens the watch that follows it. */
@@ -48,19 +48,22 @@ export type FollowedServer = {
   readonly seen: (name: string, resourceVersion: number | undefined) => Promise<void>;
 };
 
-export type FollowedOptions = {
-  readonly timing?: Partial<FollowPace>;
+export type ReflectorFixtureOptions = {
+  readonly timing?: Partial<ReflectorTiming>;
   readonly namespaces?: readonly string[];
   readonly labelSelector?: string;
   readonly onChange?: (change: Change<string>) => void;
 };
 
 /** Starts the server and the reflector. Both stop when the test ends. */
-export async function followServer(t: TestContext, options: FollowedOptions = {}): Promise<FollowedServer> {
+export async function startReflector(
+  t: TestContext,
+  options: ReflectorFixtureOptions = {},
+): Promise<ReflectorFixture> {
   const server = await serveScriptedApi(t);
   const transport = createHttpTransport(server.credentials);
   const changes: string[] = [];
-  const notifications: FollowNews[] = [];
+  const notifications: ReflectorNotification[] = [];
   let onReported: () => void = () => {};
   const reflector = createReflector<string>({
     reader: createHttpObjectApi({ transport, fieldManager: 'quorate' }),
@@ -76,7 +79,7 @@ export async function followServer(t: TestContext, options: FollowedOptions = {}
     onNotification: (each) => notifications.push(each),
     clock: systemClock,
     random: () => 0.5,
-    timing: { ...TEST_PACE, ...options.timing },
+    timing: { ...TEST_TIMING, ...options.timing },
   });
   const stop = new AbortController();
   const ended = reflector.run(stop.signal);

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { aLiveObject, aPage, aStatus } from '../../../support/scripted-api-server.ts';
-import { followServer } from './followed-server.ts';
+import { startReflector } from './followed-server.ts';
 
 const bookmark = (resourceVersion: number) => ({ metadata: { resourceVersion: String(resourceVersion) } });
 
 describe('a reflector', () => {
   it('lists page by page, then watches from the resourceVersion of the list', async (t) => {
-    const { server, reflector, changes, watched } = await followServer(t, { labelSelector: 'a=b' });
+    const { server, reflector, changes, watched } = await startReflector(t, { labelSelector: 'a=b' });
     const first = await server.next();
     assert.equal(first.path, '/api/v1/configmaps');
     assert.deepEqual(Object.fromEntries(first.query), { labelSelector: 'a=b', limit: '8' });
@@ -29,7 +29,7 @@ describe('a reflector', () => {
   });
 
   it('reports watch events', async (t) => {
-    const { changes, listed, seen } = await followServer(t);
+    const { changes, listed, seen } = await startReflector(t);
     const watch = await listed([aLiveObject('a', 1)], 10);
     watch.say('MODIFIED', aLiveObject('a', 11));
     watch.say('ADDED', aLiveObject('b', 12));
@@ -39,7 +39,7 @@ describe('a reflector', () => {
   });
 
   it('resumes a watch from the last resourceVersion, without a list', async (t) => {
-    const { changes, listed, watched, seen } = await followServer(t);
+    const { changes, listed, watched, seen } = await startReflector(t);
     const first = await listed([], 10);
     first.say('ADDED', aLiveObject('a', 11));
     first.say('BOOKMARK', bookmark(19));
@@ -54,7 +54,7 @@ describe('a reflector', () => {
   });
 
   it('records when the server last responded', async (t) => {
-    const { server, reflector, watched } = await followServer(t);
+    const { server, reflector, watched } = await startReflector(t);
     const list = await server.next();
     assert.equal(reflector.lastResponseMs(), undefined);
     list.answer(200, aPage([], 1));
@@ -64,7 +64,7 @@ describe('a reflector', () => {
   });
 
   it('watches each namespace separately', async (t) => {
-    const { server, reflector, changes } = await followServer(t, { namespaces: ['ns', 'other'] });
+    const { server, reflector, changes } = await startReflector(t, { namespaces: ['ns', 'other'] });
     const lists = [await server.next(), await server.next()];
     const [first, second] = lists.toSorted((a, b) => (a.path < b.path ? -1 : 1));
     assert.equal(first?.path, '/api/v1/namespaces/ns/configmaps');
@@ -82,14 +82,14 @@ describe('a reflector', () => {
   });
 
   it('stops on its signal, and releases callers that wait for the sync', async (t) => {
-    const { server, reflector, stop, ended } = await followServer(t);
+    const { server, reflector, stop, ended } = await startReflector(t);
     const waiting = reflector.whenSynced(stop.signal);
     const list = await server.next();
     stop.abort();
     await Promise.all([ended, waiting, list.closed]);
     assert.equal(reflector.isSynced(), false);
 
-    const other = await followServer(t);
+    const other = await startReflector(t);
     const watch = await other.listed([], 1);
     other.stop.abort();
     await Promise.all([other.ended, watch.closed]);
@@ -98,7 +98,7 @@ describe('a reflector', () => {
 
 describe('a reflector that missed changes', () => {
   it('relists when its resourceVersion is too old, and finds deleted, new, changed and re-created objects', async (t) => {
-    const { changes, listed, server, notifications } = await followServer(t);
+    const { changes, listed, server, notifications } = await startReflector(t);
     const watch = await listed(
       [
         aLiveObject('gone', 1),
@@ -134,7 +134,7 @@ describe('a reflector that missed changes', () => {
   });
 
   it('relists after an error in the middle of a watch', async (t) => {
-    const { changes, listed } = await followServer(t);
+    const { changes, listed } = await startReflector(t);
     const watch = await listed([aLiveObject('a', 1)], 10);
     watch.say('BOOKMARK', bookmark(12));
     watch.say('ERROR', aStatus(410, 'Expired'));
@@ -143,7 +143,7 @@ describe('a reflector that missed changes', () => {
   });
 
   it('relists after an invalid line, which a resumed watch would receive again', async (t) => {
-    const { changes, listed } = await followServer(t);
+    const { changes, listed } = await startReflector(t);
     const watch = await listed([aLiveObject('a', 1)], 10);
     watch.write('{"type":"MODIFIED","object":{}}\n');
     await listed([aLiveObject('a', 11)], 20);
@@ -151,7 +151,7 @@ describe('a reflector that missed changes', () => {
   });
 
   it('relists periodically, and reports only the differences', async (t) => {
-    const { server, changes, listed, notifications, watched } = await followServer(t, {
+    const { server, changes, listed, notifications, watched } = await startReflector(t, {
       timing: { relistMs: 20, usefulWatchMs: 0 },
     });
     let visit = await listed([aLiveObject('a', 1), aLiveObject('b', 2)], 10);
@@ -173,7 +173,7 @@ describe('a reflector that missed changes', () => {
   });
 
   it('does not remove objects after an incomplete list', async (t) => {
-    const { changes, listed, server, reflector } = await followServer(t);
+    const { changes, listed, server, reflector } = await startReflector(t);
     const watch = await listed([aLiveObject('a', 1), aLiveObject('b', 2)], 10);
     watch.say('ERROR', aStatus(410, 'Expired'));
     (await server.next()).answer(200, aPage([aLiveObject('a', 1)], 20, 'more'));
@@ -186,7 +186,7 @@ describe('a reflector that missed changes', () => {
 
 describe('reflector error handling', () => {
   it('recovers from any response to a list, and requests smaller pages', async (t) => {
-    const { server, listed, changes, notifications } = await followServer(t);
+    const { server, listed, changes, notifications } = await startReflector(t);
     const limits: (string | null)[] = [];
     for (const status of [401, 401, 403, 404, 429, 500, 503]) {
       const visit = await server.next();
@@ -204,7 +204,7 @@ describe('reflector error handling', () => {
   });
 
   it('recovers from any end of a watch', async (t) => {
-    const { server, listed, changes } = await followServer(t);
+    const { server, listed, changes } = await startReflector(t);
     const first = await listed([aLiveObject('a', 1)], 10);
     first.reset();
     for (const status of [403, 429, 404]) {
@@ -220,7 +220,7 @@ describe('reflector error handling', () => {
   });
 
   it('detects a connection that has stopped sending data', async (t) => {
-    const { listed, watched } = await followServer(t, { timing: { silenceMsMax: 30 } });
+    const { listed, watched } = await startReflector(t, { timing: { silenceMsMax: 30 } });
     const idle = await listed([], 10);
     const next = await watched();
     await idle.closed;
@@ -228,7 +228,7 @@ describe('reflector error handling', () => {
   });
 
   it('relists after consecutive watch failures, whatever their cause', async (t) => {
-    const { server, listed } = await followServer(t);
+    const { server, listed } = await startReflector(t);
     (await listed([], 10)).reset();
     (await server.next()).answer(504, aStatus(504, 'Timeout', 'Too large resource version'));
     (await server.next()).reset();
@@ -236,7 +236,7 @@ describe('reflector error handling', () => {
   });
 
   it('backs off after each failure, and honors Retry-After up to a limit', async (t) => {
-    const { server, listed, notifications } = await followServer(t, { timing: { retryAfterMsMax: 50 } });
+    const { server, listed, notifications } = await startReflector(t, { timing: { retryAfterMsMax: 50 } });
     (await server.next()).reset();
     (await server.next()).reset();
     (await server.next()).reset();
@@ -249,7 +249,7 @@ describe('reflector error handling', () => {
   });
 
   it('continues when a handler throws', async (t) => {
-    const { listed, seen, notifications } = await followServer(t, {
+    const { listed, seen, notifications } = await startReflector(t, {
       onChange: () => {
         throw new Error('a bug');
       },

@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
 import {
-  type ElectionEnd,
-  type ElectionNews,
+  type ElectionOutcome,
+  type ElectionNotification,
   runLeaseElection,
   type Term,
 } from '../../../../src/adapters/controller-runtime/election/lease-election.ts';
@@ -12,13 +12,13 @@ export const NAME = 'quorate-operator';
 
 /** A process that takes part in the election. */
 type Candidate = {
-  readonly notifications: ElectionNews[];
+  readonly notifications: ElectionNotification[];
   readonly term: () => Term | undefined;
   readonly stop: AbortController;
   /** Makes the leader's work return on its own. */
   readonly endWork: (error?: Error) => void;
-  readonly end: Promise<ElectionEnd>;
-  readonly ended: () => ElectionEnd | undefined;
+  readonly end: Promise<ElectionOutcome>;
+  readonly ended: () => ElectionOutcome | undefined;
 };
 
 type CandidateOptions = {
@@ -34,11 +34,11 @@ export function aCandidate(
   time: ManualTime,
   options: CandidateOptions = {},
 ): Candidate {
-  const notifications: ElectionNews[] = [];
+  const notifications: ElectionNotification[] = [];
   const stop = new AbortController();
   const work = Promise.withResolvers<void>();
   let term: Term | undefined;
-  let ended: ElectionEnd | undefined;
+  let ended: ElectionOutcome | undefined;
   const { random = 0, isObedient: stopsOnSignal = true } = options;
   const end = runLeaseElection(
     {

@@ -1,7 +1,7 @@
 import { describe } from 'node:test';
 import { fakeRecords } from './fake-records.ts';
-import { itKeepsRecords } from './record-keeper-contract.ts';
+import { itMeetsRecordContract } from './record-keeper-contract.ts';
 
 describe('the fake records', () => {
-  itKeepsRecords(async () => ({ records: fakeRecords(), namespace: 'ns' }));
+  itMeetsRecordContract(async () => ({ records: fakeRecords(), namespace: 'ns' }));
 });

@@ -1,5 +1,5 @@
 import { isLiveObject, type KubeObject, type LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
-import type { RecordKeeper } from '../../../../src/adapters/kube/object-api.ts';
+import type { RecordClient } from '../../../../src/adapters/kube/object-api.ts';
 import type { Failure, Outcome } from '../../../../src/adapters/kube/outcome.ts';
 
 /** How the fake responds. */
@@ -14,7 +14,7 @@ export type FakeMode =
   | 'lost-response-once';
 
 /** An in-memory `RecordClient` that behaves like the API server. `kube-client.test.ts` runs the same contract. */
-export type FakeRecords = RecordKeeper & {
+export type FakeRecords = RecordClient & {
   mode: FakeMode;
   /** Every call, such as `update ns/name`. */
   readonly calls: string[];

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
-import type { RecordKeeper } from '../../../../src/adapters/kube/object-api.ts';
+import type { RecordClient } from '../../../../src/adapters/kube/object-api.ts';
 import { LEASE } from '../../../../src/adapters/kube/resource-type.ts';
 
 /** A client for Leases, and a namespace that contains no other Leases. */
-export type KeeperUnderTest = { readonly records: RecordKeeper; readonly namespace: string };
+export type RecordClientUnderTest = { readonly records: RecordClient; readonly namespace: string };
 
 /** Defines the tests for what leader election relies on. Both the real API server and the fake must pass them. */
-export function itKeepsRecords(open: (t: TestContext) => Promise<KeeperUnderTest>): void {
+export function itMeetsRecordContract(open: (t: TestContext) => Promise<RecordClientUnderTest>): void {
   const lease = (namespace: string, holder: string, metadata: object = {}) => ({
     metadata: { name: 'a', namespace, ...metadata },
     spec: { holderIdentity: holder, leaseDurationSeconds: 15, renewTime: '2025-01-01T00:00:00.000000Z' },

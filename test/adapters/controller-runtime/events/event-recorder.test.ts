@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
 import type {
-  EventNote,
+  EventDetails,
   EventSubject,
 } from '../../../../src/adapters/controller-runtime/events/event-record.ts';
 import {
   createEventRecorder,
   type EventRecorder,
   RECORDER_RULES,
-  type RecorderNews,
+  type RecorderNotification,
   type RecorderRules,
 } from '../../../../src/adapters/controller-runtime/events/event-recorder.ts';
 import { aManualClock, type ManualClock } from '../../../support/a-clock.ts';
@@ -22,13 +22,13 @@ const SUBJECT: EventSubject = {
   name: 'main',
   uid: 'uid-main',
 };
-const HELD: EventNote = { type: 'Warning', reason: 'ScalingHeld', message: 'main-1 is unhealthy' };
+const HELD: EventDetails = { type: 'Warning', reason: 'ScalingHeld', message: 'main-1 is unhealthy' };
 
 type Fixture = {
   readonly recorder: EventRecorder;
   readonly events: FakeRecords;
   readonly clock: ManualClock;
-  readonly notifications: readonly RecorderNews[];
+  readonly notifications: readonly RecorderNotification[];
   readonly stop: AbortController;
   readonly ended: Promise<void>;
   /** Returns the stored Events. */
@@ -39,7 +39,7 @@ type Fixture = {
 
 function aFixture(t: TestContext, rules: Partial<RecorderRules> = {}): Fixture {
   const [events, clock, stop] = [fakeRecords(), aManualClock(), new AbortController()];
-  const notifications: RecorderNews[] = [];
+  const notifications: RecorderNotification[] = [];
   let draws = 0;
   const recorder = createEventRecorder({
     events,
@@ -79,7 +79,7 @@ function aFixture(t: TestContext, rules: Partial<RecorderRules> = {}): Fixture {
   };
 }
 
-const eventOf = (reason: string): EventNote => ({ type: 'Normal', reason, message: 'something happened' });
+const eventOf = (reason: string): EventDetails => ({ type: 'Normal', reason, message: 'something happened' });
 
 describe('the event recorder', () => {
   it('writes the fields that kubectl describe shows', async (t) => {

@@ -2,20 +2,20 @@ import assert from 'node:assert/strict';
 import type { AddressInfo } from 'node:net';
 import { describe, it, type TestContext } from 'node:test';
 import {
-  type Pages,
-  plain,
-  servePages,
+  type Endpoints,
+  plainTextResponse,
+  serveEndpoints,
 } from '../../../../src/adapters/controller-runtime/pages/page-server.ts';
 
-const ENDPOINTS: Pages = {
-  '/healthz': async () => plain(200, 'ok\n'),
+const ENDPOINTS: Endpoints = {
+  '/healthz': async () => plainTextResponse(200, 'ok\n'),
   '/broken': async () => {
     throw new Error('out of order');
   },
 };
 
 async function serve(t: TestContext): Promise<string> {
-  const server = await servePages(ENDPOINTS, { host: '127.0.0.1', port: 0 });
+  const server = await serveEndpoints(ENDPOINTS, { host: '127.0.0.1', port: 0 });
   t.after(() => {
     server.closeAllConnections();
     server.close();
@@ -65,6 +65,6 @@ describe('the HTTP endpoints of the operator', () => {
 
   it('cannot be served on an address that is in use', async (t) => {
     const port = Number(new URL(await serve(t)).port);
-    await assert.rejects(servePages(ENDPOINTS, { host: '127.0.0.1', port }), /EADDRINUSE/);
+    await assert.rejects(serveEndpoints(ENDPOINTS, { host: '127.0.0.1', port }), /EADDRINUSE/);
   });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import {
   createWorkQueue,
-  type QueueNews,
+  type QueueNotification,
   type WorkQueue,
   type WorkQueueOptions,
   type WorkResult,
@@ -23,7 +23,7 @@ type Fixture = {
   readonly begun: () => Promise<Run>;
   /** Returns the keys of the runs that have started but that the test has not taken yet. */
   readonly untakenKeys: () => readonly string[];
-  readonly notifications: readonly QueueNews[];
+  readonly notifications: readonly QueueNotification[];
   readonly stop: AbortController;
   readonly ended: Promise<void>;
 };
@@ -33,7 +33,7 @@ const DONE: WorkResult = { kind: 'done' };
 function aFixture(t: TestContext, options: Partial<WorkQueueOptions> = {}): Fixture {
   const untaken: Run[] = [];
   const takers: ((run: Run) => void)[] = [];
-  const notifications: QueueNews[] = [];
+  const notifications: QueueNotification[] = [];
   const queue = createWorkQueue({
     workers: 2,
     clock: systemClock,
@@ -178,7 +178,7 @@ describe('a work queue’s delays', () => {
 });
 
 describe('work queue failures and limits', () => {
-  const retries = (notifications: readonly QueueNews[]) =>
+  const retries = (notifications: readonly QueueNotification[]) =>
     notifications.flatMap((each) => (each.kind === 'finished' ? [each.retryInMs] : []));
 
   it('retries work that failed or threw, with a growing backoff', async (t) => {

@@ -46,7 +46,7 @@ export function anOldLog(minor: number, fields: Partial<MemberView> = {}): Membe
 }
 
 /** Returns ordinal 1 as a serving voter with etcd 3.`minor`, whose WAL is not marked clean. */
-export function anUnnotedVoter(minor: number, fields: Partial<MemberView> = {}): MemberView {
+export function anUnmarkedVoter(minor: number, fields: Partial<MemberView> = {}): MemberView {
   return aMemberView({
     self: selfOf(minor),
     volume: dataVolume(),
@@ -165,47 +165,47 @@ export const OLD_LOG_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'a 3.6 voter marks a clean log when the cluster version is 3.6',
-    view: anUnnotedVoter(6, { log: CLEAN_LOG, clusterMinor: 6 }),
+    view: anUnmarkedVoter(6, { log: CLEAN_LOG, clusterMinor: 6 }),
     expected: 'write-marker LogClean',
   },
   {
     behaviour: 'a 3.6 voter does not mark the log while 3.5 members may add to it',
-    view: anUnnotedVoter(6, { log: CLEAN_LOG, clusterMinor: 5 }),
+    view: anUnmarkedVoter(6, { log: CLEAN_LOG, clusterMinor: 5 }),
     expected: 'settled Serving',
   },
   {
     behaviour: 'a 3.6 voter does not mark the log while the cluster version is unknown',
-    view: anUnnotedVoter(6, { log: CLEAN_LOG }),
+    view: anUnmarkedVoter(6, { log: CLEAN_LOG }),
     expected: 'settled Serving',
   },
   {
     behaviour: 'a 3.6 voter does not mark an old log',
-    view: anUnnotedVoter(6, { log: OLD_LOG, clusterMinor: 6 }),
+    view: anUnmarkedVoter(6, { log: OLD_LOG, clusterMinor: 6 }),
     expected: 'settled Serving',
   },
   {
     behaviour: 'a 3.6 voter does not mark a log that could not be read',
-    view: anUnnotedVoter(6, { log: UNKNOWN_LOG, clusterMinor: 6 }),
+    view: anUnmarkedVoter(6, { log: UNKNOWN_LOG, clusterMinor: 6 }),
     expected: 'settled Serving',
   },
   {
     behaviour: 'a 3.7 voter marks its log as clean',
-    view: anUnnotedVoter(7),
+    view: anUnmarkedVoter(7),
     expected: 'write-marker LogClean',
   },
   {
     behaviour: 'a 3.7 voter marks the log again if it was marked for 3.6',
-    view: anUnnotedVoter(7, { volume: dataVolume({ logCleanFor: 6 }) }),
+    view: anUnmarkedVoter(7, { volume: dataVolume({ logCleanFor: 6 }) }),
     expected: 'write-marker LogClean',
   },
   {
     behaviour: 'a 3.5 voter does not mark the log',
-    view: anUnnotedVoter(5, { log: CLEAN_LOG, clusterMinor: 6 }),
+    view: anUnmarkedVoter(5, { log: CLEAN_LOG, clusterMinor: 6 }),
     expected: 'settled Serving',
   },
   {
     behaviour: 'a 3.6 voter that previously ran 3.7 keeps the mark for 3.7',
-    view: anUnnotedVoter(6, { volume: dataVolume({ logCleanFor: 7 }), log: CLEAN_LOG, clusterMinor: 6 }),
+    view: anUnmarkedVoter(6, { volume: dataVolume({ logCleanFor: 7 }), log: CLEAN_LOG, clusterMinor: 6 }),
     expected: 'settled Serving',
   },
 ];

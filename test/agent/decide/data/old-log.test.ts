@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { isLogToBeNoted } from '../../../../src/agent/decide/data/log-note.ts';
-import { isLogInQuestion } from '../../../../src/agent/decide/data/old-log.ts';
+import { needsCleanLogMark } from '../../../../src/agent/decide/data/log-note.ts';
+import { needsLogScan } from '../../../../src/agent/decide/data/old-log.ts';
 import { decide } from '../../../../src/agent/decide/decide.ts';
 import { planObservation } from '../../../../src/agent/decide/wants.ts';
 import type { LogTail } from '../../../../src/model/log-tail.ts';
@@ -15,7 +15,7 @@ import {
   running,
 } from '../../../support/a-member-view.ts';
 import { describeCases } from '../decision-case.ts';
-import { anOldLog, anUnnotedVoter, CLEAN_LOG, OLD_LOG, OLD_LOG_CASES, selfOf } from './old-log-cases.ts';
+import { anOldLog, anUnmarkedVoter, CLEAN_LOG, OLD_LOG, OLD_LOG_CASES, selfOf } from './old-log-cases.ts';
 
 describeCases('with a log that an older etcd wrote,', OLD_LOG_CASES);
 
@@ -58,8 +58,8 @@ describe('a wait with a log that is too old', () => {
 
 describe('marking the log as clean', () => {
   it('changes no other field of the marker', () => {
-    const decision = decide(anUnnotedVoter(6, { log: CLEAN_LOG, clusterMinor: 6 }));
-    const { volumeId: _name, ...before } = markerIn(anUnnotedVoter(6));
+    const decision = decide(anUnmarkedVoter(6, { log: CLEAN_LOG, clusterMinor: 6 }));
+    const { volumeId: _name, ...before } = markerIn(anUnmarkedVoter(6));
     assert.deepEqual(decision.kind === 'write-marker' && decision.marker, { ...before, logCleanFor: 6 });
   });
 
@@ -73,7 +73,7 @@ describe('marking the log as clean', () => {
 
 describe('the log is scanned at the gate', () => {
   const inQuestion = (minor: number, fields: Partial<MemberView> = {}): boolean =>
-    isLogInQuestion(aMemberView({ self: selfOf(minor), volume: dataVolume(), ...fields }));
+    needsLogScan(aMemberView({ self: selfOf(minor), volume: dataVolume(), ...fields }));
 
   it('by 3.6 and later, until it is marked clean for that minor version', () => {
     assert.deepEqual(
@@ -105,7 +105,7 @@ describe('the log is scanned at the gate', () => {
 describe('the log is scanned again while etcd runs', () => {
   it('by a started 3.6 voter that has not marked it clean', () => {
     assert.deepEqual(
-      [5, 6, 7].map((minor) => isLogToBeNoted(anUnnotedVoter(minor))),
+      [5, 6, 7].map((minor) => needsCleanLogMark(anUnmarkedVoter(minor))),
       [false, true, false],
     );
     const not: readonly Partial<MemberView>[] = [
@@ -116,7 +116,7 @@ describe('the log is scanned again while etcd runs', () => {
       { etcd: { kind: 'absent' } },
     ];
     assert.deepEqual(
-      not.map((fields) => isLogToBeNoted(anUnnotedVoter(6, fields))),
+      not.map((fields) => needsCleanLogMark(anUnmarkedVoter(6, fields))),
       not.map(() => false),
     );
   });

@@ -7,7 +7,7 @@ import {
 } from '../../../../src/agent/decide/leave/decide-leave.ts';
 import { LEAVE_TURN_MAX_MS } from '../../../../src/agent/decide/leave/departure.ts';
 import type { LeaveVerdict, LeaveView } from '../../../../src/agent/decide/leave/leave-verdict.ts';
-import { PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
 import type { LocalEtcd } from '../../../../src/model/local-etcd.ts';
 import type { EtcdId } from '../../../../src/model/member.ts';
 import type { Volume } from '../../../../src/model/volume.ts';
@@ -49,7 +49,7 @@ describe('a removal', () => {
   });
 
   it('is sent to the remaining voters if the leader does not accept it in time (etcd-io/etcd#14523)', () => {
-    const { leaderAgrees, voterAgrees } = PATIENCE_MS;
+    const { leaderAgrees, voterAgrees } = TIMEOUTS_MS;
     const late = (turn: number): string => {
       const leavingSinceMs = NOW_MS - leaderAgrees - turn * voterAgrees;
       const self = { self: aSelf({ ordinal: 3 }), etcd: running({ memberId: memberId(3) }) };

@@ -1,4 +1,4 @@
-import { PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
 import type { EtcdStatus } from '../../../../src/model/local-etcd.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import { peerUrlOf } from '../../../../src/model/naming.ts';
@@ -159,12 +159,12 @@ export const PEER_URL_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'a joining member waits for a voter of this StatefulSet that is listed with another URL',
-    view: joiningWithVoter({ peerUrls: [PLAIN_URL] }, PATIENCE_MS.peerUrl - 1),
+    view: joiningWithVoter({ peerUrls: [PLAIN_URL] }, TIMEOUTS_MS.peerUrl - 1),
     expected: 'wait PeerUrlDiffers',
   },
   {
     behaviour: 'a joining member continues if the URL is not corrected in time',
-    view: joiningWithVoter({ peerUrls: [PLAIN_URL] }, PATIENCE_MS.peerUrl),
+    view: joiningWithVoter({ peerUrls: [PLAIN_URL] }, TIMEOUTS_MS.peerUrl),
     expected: 'join-as-learner NotListed',
   },
   {
@@ -179,14 +179,14 @@ export const PEER_URL_CASES: readonly DecisionCase[] = [
         aMember(0),
         aMember(1, { peerUrls: ['http://old-1:2380'], contact: { kind: 'unresolved' } }),
       ]),
-      history: aHistory('joining', PATIENCE_MS.peerUrl),
+      history: aHistory('joining', TIMEOUTS_MS.peerUrl),
     }),
     expected: 'join-as-learner NotListed',
   },
 ];
 
 /** Returns a leader that sees `member` beyond the desired size, or as a learner that never started. */
-export function aLeaderBeside(member: ContactedMember): MemberView {
+export function aLeaderWithMember(member: ContactedMember): MemberView {
   return aLeadingView({
     intent: anIntent({ replicas: 2 }),
     voters: aQuorum([aMember(1), aMember(0), member]),
@@ -196,7 +196,7 @@ export function aLeaderBeside(member: ContactedMember): MemberView {
     ],
     history: aHistory('serving', 0, {
       hashCheck: { ...COMPARED, membershipKey: 'a0,a1' },
-      idleSinceMs: new Map([[memberId(2), -PATIENCE_MS.unstartedWithPod]]),
+      idleSinceMs: new Map([[memberId(2), -TIMEOUTS_MS.unstartedWithPod]]),
     }),
   });
 }

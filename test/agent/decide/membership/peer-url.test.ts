@@ -14,8 +14,8 @@ import {
   memberId,
   NAMES,
 } from '../../../support/a-member-view.ts';
-import { describeCases, wordsOf } from '../decision-case.ts';
-import { aLeaderBeside, aMislistedVoter, PEER_URL_CASES, PLAIN_URL } from './peer-url-cases.ts';
+import { describeCases, kindAndReasonOf } from '../decision-case.ts';
+import { aLeaderWithMember, aMislistedVoter, PEER_URL_CASES, PLAIN_URL } from './peer-url-cases.ts';
 import { aLearner } from './promotion-cases.ts';
 
 describeCases('a peer URL that is not the member’s own', PEER_URL_CASES);
@@ -51,7 +51,7 @@ describe('a member whose URL does not belong to this cluster', () => {
     for (const name of ['demo-2', 'default', '']) {
       const voter = aMember(2, { name, peerUrls: [PLAIN_URL], contact: { kind: 'unresolved' } });
       for (const member of [voter, { ...voter, isLearner: true }]) {
-        assert.notEqual(decide(aLeaderBeside(member)).kind, 'remove-orphan', JSON.stringify(member));
+        assert.notEqual(decide(aLeaderWithMember(member)).kind, 'remove-orphan', JSON.stringify(member));
       }
     }
   });
@@ -61,7 +61,7 @@ describe('a member whose URL does not belong to this cluster', () => {
     assert.ok(voters.kind === 'linearizable');
     const members = [aMember(0, { peerUrls: [PLAIN_URL] }), aMember(1, { isLearner: true })];
     const view = aLearner({ intent: anIntent({ replicas: 2 }), voters: { ...voters, members } });
-    assert.equal(wordsOf(decide(view)), 'promote-self CaughtUp');
+    assert.equal(kindAndReasonOf(decide(view)), 'promote-self CaughtUp');
   });
 
   it('does not make a learner delay its promotion', () => {
@@ -70,7 +70,7 @@ describe('a member whose URL does not belong to this cluster', () => {
     const members = [aMember(0), aMember(1, { isLearner: true }), aMember(2, { peerUrls: [PLAIN_URL] })];
     const siblings = [aSibling(0, { agent: anAnsweringAgent() }), aSibling(2)];
     const view = aLearner({ siblings, voters: { ...voters, members } });
-    assert.equal(wordsOf(decide(view)), 'promote-self CaughtUp');
+    assert.equal(kindAndReasonOf(decide(view)), 'promote-self CaughtUp');
   });
 
   it('leaves in the order of its Pod, and does not become leader if a scale-down removes it', () => {

@@ -1,4 +1,4 @@
-import { PATIENCE_MS, PROMOTION_LAG_MAX } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS, PROMOTION_LAG_MAX } from '../../../../src/agent/decide/patience.ts';
 import { known, unknown } from '../../../../src/model/known.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import { peerUrlOf } from '../../../../src/model/naming.ts';
@@ -123,12 +123,12 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'delays its promotion for a sibling that has not registered',
-    view: withUnregisteredSibling({}, PATIENCE_MS.promotionDelay - 1),
+    view: withUnregisteredSibling({}, TIMEOUTS_MS.promotionDelay - 1),
     expected: 'wait HoldingDoor',
   },
   {
     behaviour: 'stops delaying its promotion after the timeout',
-    view: withUnregisteredSibling({}, PATIENCE_MS.promotionDelay),
+    view: withUnregisteredSibling({}, TIMEOUTS_MS.promotionDelay),
     expected: 'promote-self CaughtUp',
   },
   {
@@ -178,12 +178,12 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'lets a lower learner be promoted first',
-    view: inTurn(PATIENCE_MS.promotionTurn - 1),
+    view: inTurn(TIMEOUTS_MS.promotionTurn - 1),
     expected: 'wait PromotionTurn',
   },
   {
     behaviour: 'stops waiting for a lower learner after the timeout',
-    view: inTurn(PATIENCE_MS.promotionTurn),
+    view: inTurn(TIMEOUTS_MS.promotionTurn),
     expected: 'promote-self CaughtUp',
   },
   {

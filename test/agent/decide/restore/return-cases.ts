@@ -61,7 +61,7 @@ export function holding(
 
 export const AT_THE_GATE = [0, 2].map((ordinal) => aSibling(ordinal, { agent: anAnsweringAgent() }));
 /** Returns ordinal 1 after a rollback, before any other member serves. */
-export function aReturn(volume: Volume, fields: Partial<MemberView> = {}): MemberView {
+export function aRolledBackView(volume: Volume, fields: Partial<MemberView> = {}): MemberView {
   return aMemberView({ record: ROLLED_BACK, voters: SILENT, volume, siblings: AT_THE_GATE, ...fields });
 }
 
@@ -74,20 +74,20 @@ function restoring(record: FormationRecord): MemberView['record'] {
   return recorded({ ...record, generation: 2 }, { ...RESTORE, generation: 2 });
 }
 
-export const RETURN_CASES: readonly DecisionCase[] = [
+export const RESTORE_ROLLBACK_CASES: readonly DecisionCase[] = [
   {
     behaviour: 'data that was never quarantined first gets a marker for the current generation',
-    view: aReturn(dataVolume()),
+    view: aRolledBackView(dataVolume()),
     expected: 'write-marker DataTakenBack',
   },
   {
     behaviour: 'data that was never quarantined starts after the marker is updated',
-    view: aReturn(dataVolume({ generation: 3 })),
+    view: aRolledBackView(dataVolume({ generation: 3 })),
     expected: 'resume OwnData',
   },
   {
     behaviour: 'data whose marker missed an earlier rollback is also own data',
-    view: aReturn(dataVolume(), {
+    view: aRolledBackView(dataVolume(), {
       record: known(
         {
           record: formed({ generation: 5 }),
@@ -101,17 +101,17 @@ export const RETURN_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'data that was never quarantined is still checked for a removed member',
-    view: aReturn(dataVolume(), { voters: NOT_LISTED }),
+    view: aRolledBackView(dataVolume(), { voters: NOT_LISTED }),
     expected: 'set-data-aside RemovedData',
   },
   {
     behaviour: 'without a rollback entry, data of an earlier generation is foreign',
-    view: aReturn(dataVolume(), { record: recorded(formed({ generation: 3 })) }),
+    view: aRolledBackView(dataVolume(), { record: recorded(formed({ generation: 3 })) }),
     expected: 'set-data-aside ForeignData',
   },
   {
     behaviour: 'a rollback entry of another generation is ignored',
-    view: aReturn(dataVolume(), {
+    view: aRolledBackView(dataVolume(), {
       record: known(
         {
           record: formed({ generation: 4 }),
@@ -125,7 +125,7 @@ export const RETURN_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'the restored data is quarantined first',
-    view: aReturn(
+    view: aRolledBackView(
       holding({}, [aCopy()], {
         kind: 'readable',
         marker: { kind: 'present', marker: aMarker(RESTORE_MARKER) },
@@ -137,7 +137,7 @@ export const RETURN_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'unreadable restored data is also quarantined, because it is not the last copy of valid data',
-    view: aReturn(
+    view: aRolledBackView(
       holding({}, [aCopy()], {
         kind: 'readable',
         marker: { kind: 'present', marker: aMarker(RESTORE_MARKER) },
@@ -149,7 +149,7 @@ export const RETURN_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'unreadable data from before the restore stays in place',
-    view: aReturn(
+    view: aRolledBackView(
       holding({}, [], {
         kind: 'readable',
         marker: { kind: 'present', marker: aMarker({ released: true }) },
@@ -161,17 +161,17 @@ export const RETURN_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'the marker is updated before the previous data is moved back',
-    view: aReturn(holding(RESTORE_MARKER)),
+    view: aRolledBackView(holding(RESTORE_MARKER)),
     expected: 'write-marker DataTakenBack',
   },
   {
     behaviour: 'the previous data is moved back after the marker is updated',
-    view: aReturn(holding(ROLLBACK_MARKER)),
+    view: aRolledBackView(holding(ROLLBACK_MARKER)),
     expected: 'take-back-data DataTakenBack',
   },
   {
     behaviour: 'a volume that has lost its marker also gets its previous data back',
-    view: aReturn(
+    view: aRolledBackView(
       holding({}, [aCopy()], {
         kind: 'readable',
         marker: { kind: 'none' },
@@ -183,23 +183,23 @@ export const RETURN_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'previous data is used even if its own marker was lost',
-    view: aReturn(holding(RESTORE_MARKER, [WITHOUT_MARKER])),
+    view: aRolledBackView(holding(RESTORE_MARKER, [WITHOUT_MARKER])),
     expected: 'write-marker DataTakenBack',
   },
   {
     behaviour: 'a member with previous data does not rejoin as a new member if there is already a quorum',
-    view: aReturn(holding(ROLLBACK_MARKER), { voters: LISTED }),
+    view: aRolledBackView(holding(ROLLBACK_MARKER), { voters: LISTED }),
     expected: 'take-back-data DataTakenBack',
   },
   {
     behaviour: 'a copy of another cluster is not moved back',
-    view: aReturn(holding(RESTORE_MARKER, [aCopy({ clusterId: FOREIGN_CLUSTER })])),
+    view: aRolledBackView(holding(RESTORE_MARKER, [aCopy({ clusterId: FOREIGN_CLUSTER })])),
     expected: 'wait PeersUnreachable',
   },
   {
     behaviour:
       'a copy from an earlier restore is moved back if the next restore started before that rollback finished',
-    view: aReturn(holding({ ...RESTORE_MARKER, generation: 4 }), {
+    view: aRolledBackView(holding({ ...RESTORE_MARKER, generation: 4 }), {
       record: known(
         {
           record: formed({ generation: 5 }),
@@ -213,44 +213,44 @@ export const RETURN_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'a copy that the current generation replaced is not moved back',
-    view: aReturn(holding(RESTORE_MARKER, [aCopy({ generation: 3 })])),
+    view: aRolledBackView(holding(RESTORE_MARKER, [aCopy({ generation: 3 })])),
     expected: 'wait PeersUnreachable',
   },
   {
     behaviour: 'without a rollback entry, nothing is moved back',
-    view: aReturn(holding(RESTORE_MARKER), { record: recorded(formed({ generation: 3 })) }),
+    view: aRolledBackView(holding(RESTORE_MARKER), { record: recorded(formed({ generation: 3 })) }),
     expected: 'wait PeersUnreachable',
   },
   {
     behaviour: 'a member that has started to rejoin does not return to its previous data',
-    view: aReturn(holding(JOINING)),
+    view: aRolledBackView(holding(JOINING)),
     expected: 'wait PeersUnreachable',
   },
   {
     behaviour: 'a member that has run since the rollback does not return to older data',
-    view: aReturn(holding({ ...ROLLBACK_MARKER, released: true })),
+    view: aRolledBackView(holding({ ...ROLLBACK_MARKER, released: true })),
     expected: 'wait PeersUnreachable',
   },
   {
     behaviour: 'a member without old data joins once a quorum serves',
-    view: aReturn(emptyVolume(JOINING), { voters: NOT_LISTED }),
+    view: aRolledBackView(emptyVolume(JOINING), { voters: NOT_LISTED }),
     expected: 'join-as-learner NotListed',
   },
   {
     behaviour: 'a member that returns during a restore discards its data like the other members',
-    view: aReturn(dataVolume(), { record: restoring(forming()) }),
+    view: aRolledBackView(dataVolume(), { record: restoring(forming()) }),
     expected: 'set-data-aside DataDiscarded',
   },
   {
     behaviour: 'a member that returns after the restored cluster is formed also discards its data',
-    view: aReturn(dataVolume({ clusterId: FOREIGN_CLUSTER }, FOREIGN_CLUSTER), {
+    view: aRolledBackView(dataVolume({ clusterId: FOREIGN_CLUSTER }, FOREIGN_CLUSTER), {
       record: restoring(formed()),
     }),
     expected: 'set-data-aside DataDiscarded',
   },
   {
     behaviour: 'late data without a marker is also kept for a rollback',
-    view: aReturn(
+    view: aRolledBackView(
       holding({}, [], {
         kind: 'readable',
         marker: { kind: 'invalid', why: 'no JSON' },
@@ -263,12 +263,12 @@ export const RETURN_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'data that did not belong to this cluster before the restore is foreign',
-    view: aReturn(dataVolume({ clusterUid: 'uid-0' }), { record: restoring(forming()) }),
+    view: aRolledBackView(dataVolume({ clusterUid: 'uid-0' }), { record: restoring(forming()) }),
     expected: 'set-data-aside ForeignData',
   },
   {
     behaviour: 'nothing is moved back while the restored cluster forms',
-    view: aReturn(holding({}), { record: restoring(discarding()) }),
+    view: aRolledBackView(holding({}), { record: restoring(discarding()) }),
     expected: 'wait SeedElsewhere',
   },
 ];

@@ -12,17 +12,17 @@ import {
   UID,
 } from '../../../support/a-member-view.ts';
 import { describeCases } from '../decision-case.ts';
-import { aCopy, aReturn, RETURN_CASES } from './return-cases.ts';
+import { aCopy, aRolledBackView, RESTORE_ROLLBACK_CASES } from './return-cases.ts';
 import { ROLLBACK_PEERS_CASES } from './rollback-peers-cases.ts';
 
-describeCases('after a restore was rolled back', RETURN_CASES);
+describeCases('after a restore was rolled back', RESTORE_ROLLBACK_CASES);
 describeCases('after a restore was rolled back, depending on the other members', ROLLBACK_PEERS_CASES);
 
 describe('the marker after a rollback', () => {
   it('is the marker of the quarantined copy, with the current generation, and not released', () => {
     const volume = emptyVolume({ generation: 2, clusterId: FOREIGN_CLUSTER, released: true });
     assert.ok(volume.kind === 'readable');
-    const decision = decide(aReturn({ ...volume, discarded: [aCopy()] }));
+    const decision = decide(aRolledBackView({ ...volume, discarded: [aCopy()] }));
     assert.deepEqual(decision.kind === 'write-marker' && decision.marker, {
       clusterUid: UID,
       generation: 3,
@@ -36,7 +36,7 @@ describe('the marker after a rollback', () => {
 
   it('keeps all other fields if the data was never moved', () => {
     const intent = { kind: 'join', memberId: memberId(1) } as const;
-    const decision = decide(aReturn(dataVolume({ intent, logCleanFor: 6 })));
+    const decision = decide(aRolledBackView(dataVolume({ intent, logCleanFor: 6 })));
     assert.partialDeepStrictEqual(decision.kind === 'write-marker' && decision.marker, {
       generation: 3,
       intent,
@@ -48,7 +48,9 @@ describe('the marker after a rollback', () => {
 
 describe('data that a restore replaces', () => {
   it('is quarantined with the generation that replaces it', () => {
-    const decision = decide(aReturn(dataVolume(), { record: recorded({ ...discarding(), generation: 2 }) }));
+    const decision = decide(
+      aRolledBackView(dataVolume(), { record: recorded({ ...discarding(), generation: 2 }) }),
+    );
     assert.ok(decision.kind === 'set-data-aside');
     assert.equal(decision.generation, 2);
   });

@@ -1,4 +1,4 @@
-import { PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
 import { clientUrlOf } from '../../../../src/model/naming.ts';
 import { aSelf, NAMES, NOW_MS } from '../../../support/a-member-view.ts';
 import type { DecisionCase } from '../decision-case.ts';
@@ -52,14 +52,14 @@ export const HASH_COMPARISON_CASES: readonly DecisionCase[] = [
       {},
       {
         verdict: 'unknown',
-        checkedAtMs: NOW_MS - PATIENCE_MS.hashRetry + 1,
+        checkedAtMs: NOW_MS - TIMEOUTS_MS.hashRetry + 1,
       },
     ),
     expected: 'settled Serving',
   },
   {
     behaviour: 'retries a failed hash comparison',
-    view: aLeadingView({}, {}, { verdict: 'unknown', checkedAtMs: NOW_MS - PATIENCE_MS.hashRetry }),
+    view: aLeadingView({}, {}, { verdict: 'unknown', checkedAtMs: NOW_MS - TIMEOUTS_MS.hashRetry }),
     expected: 'compare-hashes HashesUnverified',
   },
 ];

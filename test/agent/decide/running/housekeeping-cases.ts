@@ -1,4 +1,4 @@
-import { PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
 import { known, unknown } from '../../../../src/model/known.ts';
 import type { EtcdStatus } from '../../../../src/model/local-etcd.ts';
 import type { HashCheck, MemberView } from '../../../../src/model/member-view.ts';
@@ -83,7 +83,7 @@ const SILENT_LEARNER: Partial<ContactedMember> = { isLearner: true, ...DOWN };
 
 /** Returns the leading view in which ordinal 2 is a started learner that has long been unresponsive. */
 function withUnresponsiveLearner(maxLearners: number, fields: Partial<MemberView> = {}): MemberView {
-  const idleSinceMs = new Map([[memberId(2), NOW_MS - PATIENCE_MS.silentLearner]]);
+  const idleSinceMs = new Map([[memberId(2), NOW_MS - TIMEOUTS_MS.silentLearner]]);
   return aLeadingView({
     intent: anIntent({ replicas: 4 }),
     record: recorded(formed({ maxLearners })),
@@ -167,27 +167,27 @@ export const HOUSEKEEPING_CASES: readonly DecisionCase[] = [
   // Learners that never started
   {
     behaviour: 'waits for a registered learner that has a Pod',
-    view: withUnstartedLearner(PATIENCE_MS.unstartedWithPod - 1, {}),
+    view: withUnstartedLearner(TIMEOUTS_MS.unstartedWithPod - 1, {}),
     expected: 'wait AwaitingLearner',
   },
   {
     behaviour: 'frees the slot of a learner that never started though it has a Pod',
-    view: withUnstartedLearner(PATIENCE_MS.unstartedWithPod, {}),
+    view: withUnstartedLearner(TIMEOUTS_MS.unstartedWithPod, {}),
     expected: 'remove-orphan LearnerNeverStarted',
   },
   {
     behaviour: 'gives a registered learner without a Pod less time',
-    view: withUnstartedLearner(PATIENCE_MS.unstartedWithoutPod - 1, NO_POD),
+    view: withUnstartedLearner(TIMEOUTS_MS.unstartedWithoutPod - 1, NO_POD),
     expected: 'wait AwaitingLearner',
   },
   {
     behaviour: 'frees the slot of a learner that never started and has no Pod',
-    view: withUnstartedLearner(PATIENCE_MS.unstartedWithoutPod, NO_POD),
+    view: withUnstartedLearner(TIMEOUTS_MS.unstartedWithoutPod, NO_POD),
     expected: 'remove-orphan LearnerNeverStarted',
   },
   {
     behaviour: 'gives a learner whose Pod is unknown the longer time',
-    view: withUnstartedLearner(PATIENCE_MS.unstartedWithPod - 1, UNKNOWN_POD),
+    view: withUnstartedLearner(TIMEOUTS_MS.unstartedWithPod - 1, UNKNOWN_POD),
     expected: 'wait AwaitingLearner',
   },
   {
@@ -198,7 +198,7 @@ export const HOUSEKEEPING_CASES: readonly DecisionCase[] = [
   {
     behaviour: 'keeps a learner that answers, though its name is not published yet',
     view: withUnstartedLearner(
-      PATIENCE_MS.unstartedWithPod,
+      TIMEOUTS_MS.unstartedWithPod,
       {},
       {
         contact: { kind: 'answers', etcdVersion: '3.6.16' },
@@ -213,12 +213,12 @@ export const HOUSEKEEPING_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'keeps a learner that has no ordinal in this StatefulSet',
-    view: withUnstartedLearner(PATIENCE_MS.unstartedWithPod, {}, { peerUrls: [] }),
+    view: withUnstartedLearner(TIMEOUTS_MS.unstartedWithPod, {}, { peerUrls: [] }),
     expected: 'wait AwaitingLearner',
   },
   {
     behaviour: 'frees the slot of a learner whose new Pod is not scheduled',
-    view: withUnstartedLearner(PATIENCE_MS.unstartedWithoutPod, UNPLACED_POD),
+    view: withUnstartedLearner(TIMEOUTS_MS.unstartedWithoutPod, UNPLACED_POD),
     expected: 'remove-orphan LearnerNeverStarted',
   },
   // Learners that have run

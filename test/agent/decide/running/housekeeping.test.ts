@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { membershipKeyOf } from '../../../../src/agent/decide/data/differing-data.ts';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { isComparisonOfUse } from '../../../../src/agent/decide/running/housekeeping.ts';
+import { shouldKeepComparing } from '../../../../src/agent/decide/running/housekeeping.ts';
 import { known } from '../../../../src/model/known.ts';
 import type { Sibling } from '../../../../src/model/sibling.ts';
 import {
@@ -62,14 +62,14 @@ describe('housekeeping', () => {
   });
 
   it('continues a hash comparison as long as this member is the leader', () => {
-    assert.equal(isComparisonOfUse(aLeadingView()), true);
-    assert.equal(isComparisonOfUse(aLeadingView({}, { leaderId: memberId(0) })), false);
-    assert.equal(isComparisonOfUse(aLeadingView({}, { leaderId: null })), false);
-    assert.equal(isComparisonOfUse(aLeadingView({ etcd: { kind: 'absent' } })), false);
+    assert.equal(shouldKeepComparing(aLeadingView()), true);
+    assert.equal(shouldKeepComparing(aLeadingView({}, { leaderId: memberId(0) })), false);
+    assert.equal(shouldKeepComparing(aLeadingView({}, { leaderId: null })), false);
+    assert.equal(shouldKeepComparing(aLeadingView({ etcd: { kind: 'absent' } })), false);
   });
 
   it('continues a comparison while etcd is unresponsive, which happens when it hashes a large database', () => {
-    assert.equal(isComparisonOfUse(aLeadingView({ etcd: { kind: 'unresponsive' } })), true);
+    assert.equal(shouldKeepComparing(aLeadingView({ etcd: { kind: 'unresponsive' } })), true);
   });
 });
 

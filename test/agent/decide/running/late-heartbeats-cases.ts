@@ -1,11 +1,11 @@
-import { PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import { aHistory, memberId, NOW_MS, running } from '../../../support/a-member-view.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import { COMPARED } from './housekeeping-cases.ts';
 import { aViewWithDisks } from './slow-disk-cases.ts';
 
-const LONG_MS: number = PATIENCE_MS.leadership;
+const LONG_MS: number = TIMEOUTS_MS.leadership;
 
 /** Returns ordinal 1, which has led two followers for `ledMs` and sent `late` late heartbeats within 10 s. */
 export function aViewWithHeartbeats(late: number, ledMs = LONG_MS): MemberView {

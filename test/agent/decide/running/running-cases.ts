@@ -1,4 +1,4 @@
-import { PATIENCE_MS, QUARANTINE_KEEP } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS, QUARANTINE_KEEP } from '../../../../src/agent/decide/patience.ts';
 import { known, unknown } from '../../../../src/model/known.ts';
 import type { EtcdStatus, LocalEtcd } from '../../../../src/model/local-etcd.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
@@ -131,7 +131,7 @@ export const RUNNING_CASES: readonly DecisionCase[] = [
     behaviour: 'a healthy voter deletes old quarantined copies',
     view: aVoter({
       volume: withQuarantinedCopies(QUARANTINE_KEEP + 1),
-      etcd: servedFor(PATIENCE_MS.healthyBeforePruning),
+      etcd: servedFor(TIMEOUTS_MS.healthyBeforePruning),
     }),
     expected: 'prune-quarantine QuarantineFull',
   },
@@ -139,7 +139,7 @@ export const RUNNING_CASES: readonly DecisionCase[] = [
     behaviour: 'a voter keeps the newest quarantined copies',
     view: aVoter({
       volume: withQuarantinedCopies(QUARANTINE_KEEP),
-      etcd: servedFor(PATIENCE_MS.healthyBeforePruning),
+      etcd: servedFor(TIMEOUTS_MS.healthyBeforePruning),
     }),
     expected: 'settled Serving',
   },
@@ -147,7 +147,7 @@ export const RUNNING_CASES: readonly DecisionCase[] = [
     behaviour: 'a voter that has not served for long keeps every copy',
     view: aVoter({
       volume: withQuarantinedCopies(QUARANTINE_KEEP + 1),
-      etcd: servedFor(PATIENCE_MS.healthyBeforePruning - 1),
+      etcd: servedFor(TIMEOUTS_MS.healthyBeforePruning - 1),
     }),
     expected: 'settled Serving',
   },
@@ -155,7 +155,7 @@ export const RUNNING_CASES: readonly DecisionCase[] = [
     behaviour: 'a voter without a leader keeps every copy',
     view: aVoter({
       volume: withQuarantinedCopies(QUARANTINE_KEEP + 1),
-      etcd: servedFor(PATIENCE_MS.healthyBeforePruning, { leaderId: null }),
+      etcd: servedFor(TIMEOUTS_MS.healthyBeforePruning, { leaderId: null }),
     }),
     expected: 'wait QuorumLost',
   },
@@ -163,7 +163,7 @@ export const RUNNING_CASES: readonly DecisionCase[] = [
     behaviour: 'a learner keeps every copy',
     view: aVoter({
       volume: withQuarantinedCopies(QUARANTINE_KEEP + 1),
-      etcd: servedFor(PATIENCE_MS.healthyBeforePruning, { isLearner: true }),
+      etcd: servedFor(TIMEOUTS_MS.healthyBeforePruning, { isLearner: true }),
       voters: { kind: 'silent', why: 'no response' },
     }),
     expected: 'wait PeersUnreachable',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { budgetedSpace } from '../../../../src/agent/decide/space/budgeted-space.ts';
+import { quotaInputsOf } from '../../../../src/agent/decide/space/budgeted-space.ts';
 import type { EtcdStatus } from '../../../../src/model/local-etcd.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import type { Volume } from '../../../../src/model/volume.ts';
@@ -45,21 +45,21 @@ function joining(...quotas: readonly (number | undefined)[]): MemberView {
 describe('the database that a volume must hold', () => {
   it('is the local database, with its previous quota', () => {
     const volume = sized(dataVolume({ quotaBytes: 35_000_000 }), 36_000_000);
-    const { databaseBytes, quotaBytes } = budgetedSpace(aMemberView({ volume })) ?? {};
+    const { databaseBytes, quotaBytes } = quotaInputsOf(aMemberView({ volume })) ?? {};
     assert.deepEqual([databaseBytes, quotaBytes], [36_000_000, 35_000_000]);
   });
 
   it('is the largest database of the voters for a joining member, with their largest quota', () => {
-    const { databaseBytes, quotaBytes } = budgetedSpace(joining(35_000_000, 45_000_000)) ?? {};
+    const { databaseBytes, quotaBytes } = quotaInputsOf(joining(35_000_000, 45_000_000)) ?? {};
     assert.deepEqual([databaseBytes, quotaBytes], [50_000_000, 45_000_000]);
   });
 
   it('has no quota limit if one of the voters has the desired quota', () => {
-    assert.equal(budgetedSpace(joining(35_000_000, undefined))?.quotaBytes, Number.POSITIVE_INFINITY);
-    assert.equal(budgetedSpace(joining())?.quotaBytes, undefined);
+    assert.equal(quotaInputsOf(joining(35_000_000, undefined))?.quotaBytes, Number.POSITIVE_INFINITY);
+    assert.equal(quotaInputsOf(joining())?.quotaBytes, undefined);
   });
 
   it('is unknown if the file system does not report its size', () => {
-    assert.equal(budgetedSpace(aMemberView()), undefined);
+    assert.equal(quotaInputsOf(aMemberView()), undefined);
   });
 });

@@ -1,4 +1,4 @@
-import { PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
 import type { EtcdStatus } from '../../../../src/model/local-etcd.ts';
 import type { EtcdId } from '../../../../src/model/member.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
@@ -30,7 +30,11 @@ const AMPLE_BYTES = 1_000_000_000;
 type Left = number | 'silent' | 'old';
 
 /** Returns ordinal 1 as the leader of two others, with this much free space. etcd reports `errors`. */
-export function aViewWithRoom(own: number, [first, last]: readonly [Left, Left], errors = ''): MemberView {
+export function aViewWithFreeSpace(
+  own: number,
+  [first, last]: readonly [Left, Left],
+  errors = '',
+): MemberView {
   const status = { leaderId: memberId(1), errors: errors === '' ? [] : [errors] };
   const statuses = [0, 1, 2].flatMap((ordinal): [EtcdId, EtcdStatus][] => {
     const etcd = running({ memberId: memberId(ordinal) });
@@ -62,77 +66,77 @@ function siblingWith(ordinal: number, left: Left): Sibling {
 
 const NOSPACE = 'memberID:161 alarm:NOSPACE ';
 
-export const ROOM_CASES: readonly DecisionCase[] = [
+export const FREE_SPACE_CASES: readonly DecisionCase[] = [
   {
     behaviour: 'raises the alarm before the volumes are full',
-    view: aViewWithRoom(SHORT_BYTES, [SHORT_BYTES, SHORT_BYTES]),
+    view: aViewWithFreeSpace(SHORT_BYTES, [SHORT_BYTES, SHORT_BYTES]),
     expected: 'raise-space-alarm VolumeFilling',
   },
   {
     behaviour:
       'raises no alarm while a quorum has free space, because the cluster tolerates one failed member',
-    view: aViewWithRoom(SHORT_BYTES, [AMPLE_BYTES, AMPLE_BYTES]),
+    view: aViewWithFreeSpace(SHORT_BYTES, [AMPLE_BYTES, AMPLE_BYTES]),
     expected: 'settled Serving',
   },
   {
     behaviour: 'raises no alarm for other members, because each agent checks its own volume',
-    view: aViewWithRoom(AMPLE_BYTES, [SHORT_BYTES, SHORT_BYTES]),
+    view: aViewWithFreeSpace(AMPLE_BYTES, [SHORT_BYTES, SHORT_BYTES]),
     expected: 'settled Serving',
   },
   {
     behaviour: 'does not assume that an unresponsive member has free space',
-    view: aViewWithRoom(SHORT_BYTES, [AMPLE_BYTES, 'silent']),
+    view: aViewWithFreeSpace(SHORT_BYTES, [AMPLE_BYTES, 'silent']),
     expected: 'raise-space-alarm VolumeFilling',
   },
   {
     behaviour: 'assumes that an older agent, which does not report it, has free space',
-    view: aViewWithRoom(SHORT_BYTES, ['old', 'old']),
+    view: aViewWithFreeSpace(SHORT_BYTES, ['old', 'old']),
     expected: 'settled Serving',
   },
   {
     behaviour: 'raises the alarm if it is the only voter',
-    view: { ...aViewWithRoom(SHORT_BYTES, ['silent', 'silent']), voters: aQuorum([aMember(1)]) },
+    view: { ...aViewWithFreeSpace(SHORT_BYTES, ['silent', 'silent']), voters: aQuorum([aMember(1)]) },
     expected: 'raise-space-alarm VolumeFilling',
   },
   {
     behaviour: 'also raises the alarm as a follower',
     view: {
-      ...aViewWithRoom(SHORT_BYTES, [SHORT_BYTES, AMPLE_BYTES]),
+      ...aViewWithFreeSpace(SHORT_BYTES, [SHORT_BYTES, AMPLE_BYTES]),
       etcd: running({ leaderId: memberId(0) }),
     },
     expected: 'raise-space-alarm VolumeFilling',
   },
   {
     behaviour: 'reports what it waits for while the volumes are low on space',
-    view: aViewWithRoom(SHORT_BYTES, [SHORT_BYTES, SHORT_BYTES], NOSPACE),
+    view: aViewWithFreeSpace(SHORT_BYTES, [SHORT_BYTES, SHORT_BYTES], NOSPACE),
     expected: 'wait VolumeFilling',
   },
   {
     behaviour: 'does not disarm the alarm just above the threshold for raising it',
-    view: aViewWithRoom(TIGHT_BYTES, [TIGHT_BYTES, TIGHT_BYTES], NOSPACE),
+    view: aViewWithFreeSpace(TIGHT_BYTES, [TIGHT_BYTES, TIGHT_BYTES], NOSPACE),
     expected: 'wait VolumeFilling',
   },
   {
     behaviour: 'disarms the alarm when a quorum has free space again',
-    view: aViewWithRoom(AMPLE_BYTES, [SHORT_BYTES, AMPLE_BYTES], NOSPACE),
+    view: aViewWithFreeSpace(AMPLE_BYTES, [SHORT_BYTES, AMPLE_BYTES], NOSPACE),
     expected: 'disarm-space-alarm SpaceReclaimed',
   },
   {
     behaviour: 'disarms the alarm even if the other agents do not respond',
-    view: aViewWithRoom(AMPLE_BYTES, ['silent', 'silent'], NOSPACE),
+    view: aViewWithFreeSpace(AMPLE_BYTES, ['silent', 'silent'], NOSPACE),
     expected: 'disarm-space-alarm SpaceReclaimed',
   },
   {
     behaviour: 'keeps an alarm that it raised while the other agents do not respond',
-    view: aViewWithRoom(SHORT_BYTES, ['silent', 'silent'], NOSPACE),
+    view: aViewWithFreeSpace(SHORT_BYTES, ['silent', 'silent'], NOSPACE),
     expected: 'wait VolumeFilling',
   },
   {
     behaviour: 'deletes all quarantined copies before it raises the alarm',
     view: {
-      ...aViewWithRoom(SHORT_BYTES, [SHORT_BYTES, SHORT_BYTES]),
+      ...aViewWithFreeSpace(SHORT_BYTES, [SHORT_BYTES, SHORT_BYTES]),
       volume: volumeWith(SHORT_BYTES, 1),
-      etcd: servedFor(PATIENCE_MS.healthyBeforePruningInNeed),
+      etcd: servedFor(TIMEOUTS_MS.healthyBeforePruningInNeed),
     },
     expected: 'prune-quarantine QuarantineFull',
   },

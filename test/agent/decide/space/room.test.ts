@@ -4,14 +4,17 @@ import { decide } from '../../../../src/agent/decide/decide.ts';
 import { planObservation } from '../../../../src/agent/decide/wants.ts';
 import fc from '../../../support/fast-check.ts';
 import { describeCases } from '../decision-case.ts';
-import { aViewWithRoom, ROOM_CASES } from './room-cases.ts';
+import { aViewWithFreeSpace, FREE_SPACE_CASES } from './room-cases.ts';
 
-describeCases('the agent on a volume that fills up', ROOM_CASES);
+describeCases('the agent on a volume that fills up', FREE_SPACE_CASES);
 
 describe('the alarm for low disk space', () => {
   it('queries the other agents only while the local volume is low on space', () => {
-    assert.equal(planObservation(aViewWithRoom(10_000_000, ['silent', 'silent']), false).siblings, true);
-    assert.equal(planObservation(aViewWithRoom(1_000_000_000, ['silent', 'silent']), false).siblings, false);
+    assert.equal(planObservation(aViewWithFreeSpace(10_000_000, ['silent', 'silent']), false).siblings, true);
+    assert.equal(
+      planObservation(aViewWithFreeSpace(1_000_000_000, ['silent', 'silent']), false).siblings,
+      false,
+    );
   });
 
   it('is never both raised and disarmed in the same state', () => {
@@ -21,8 +24,9 @@ describe('the alarm for low disk space', () => {
     );
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 200_000_000 }), fc.tuple(left, left), (own, others) => {
-        const isRaised = decide(aViewWithRoom(own, others)).kind === 'raise-space-alarm';
-        const isDisarmed = decide(aViewWithRoom(own, others, 'alarm:NOSPACE')).kind === 'disarm-space-alarm';
+        const isRaised = decide(aViewWithFreeSpace(own, others)).kind === 'raise-space-alarm';
+        const isDisarmed =
+          decide(aViewWithFreeSpace(own, others, 'alarm:NOSPACE')).kind === 'disarm-space-alarm';
         assert.ok(!(isRaised && isDisarmed));
       }),
     );

@@ -19,7 +19,7 @@ const NOSPACE = { errors: ['memberID:161 alarm:NOSPACE '] } as const;
 /** The size of a database file, and the part that is in use. */
 type Fill = { readonly dbSizeBytes: number; readonly dbSizeInUseBytes: number };
 export const FULL: Fill = { dbSizeBytes: 1_000_000, dbSizeInUseBytes: 999_000 };
-export const WASTEFUL: Fill = { dbSizeBytes: 1_000_000, dbSizeInUseBytes: 300_000 };
+export const FRAGMENTED: Fill = { dbSizeBytes: 1_000_000, dbSizeInUseBytes: 300_000 };
 /** What etcd reports until the next write, although a compaction has freed nearly all of the database. */
 const UNCOUNTED: Fill = { dbSizeBytes: 1_000_000, dbSizeInUseBytes: 920_000 };
 const LARGE: Fill = { dbSizeBytes: 2_000_000_000, dbSizeInUseBytes: 1_900_000_000 };
@@ -56,12 +56,12 @@ function aFollower(fill: Fill): MemberView {
   return { ...anExhaustedView([LOW, LOW]), etcd: running({ leaderId: memberId(0), ...fill }) };
 }
 
-const ALONE = anExhaustedView([WASTEFUL, WASTEFUL]);
+const ALONE = anExhaustedView([FRAGMENTED, FRAGMENTED]);
 
 export const SPACE_CASES: readonly DecisionCase[] = [
   {
     behaviour: 'does not defragment without an alarm',
-    view: { ...anExhaustedView([WASTEFUL, WASTEFUL]), etcd: running({ leaderId: memberId(1) }) },
+    view: { ...anExhaustedView([FRAGMENTED, FRAGMENTED]), etcd: running({ leaderId: memberId(1) }) },
     expected: 'compare-hashes HashesUnverified',
   },
   {
@@ -78,12 +78,12 @@ export const SPACE_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'defragments a follower first',
-    view: anExhaustedView([FULL, WASTEFUL, WASTEFUL]),
+    view: anExhaustedView([FULL, FRAGMENTED, FRAGMENTED]),
     expected: 'defragment SpaceExhausted',
   },
   {
     behaviour: 'transfers leadership before its own database is defragmented',
-    view: anExhaustedView([LOW, WASTEFUL, LOW]),
+    view: anExhaustedView([LOW, FRAGMENTED, LOW]),
     expected: 'hand-over SpaceExhausted',
   },
   {
@@ -124,7 +124,7 @@ export const SPACE_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'does not defragment while a voter does not report its database size',
-    view: anExhaustedView([WASTEFUL, LOW, WASTEFUL], [2]),
+    view: anExhaustedView([FRAGMENTED, LOW, FRAGMENTED], [2]),
     expected: 'wait SpaceExhausted',
   },
 ];

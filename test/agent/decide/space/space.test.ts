@@ -5,19 +5,19 @@ import { planObservation } from '../../../../src/agent/decide/wants.ts';
 import { aMember, aQuorum, memberId, running } from '../../../support/a-member-view.ts';
 import { describeCases } from '../decision-case.ts';
 import { aLeadingView } from '../running/housekeeping-cases.ts';
-import { anExhaustedView, LOW, SPACE_CASES, WASTEFUL } from './space-cases.ts';
+import { anExhaustedView, LOW, SPACE_CASES, FRAGMENTED } from './space-cases.ts';
 
 describeCases('the agent of a leader with a NOSPACE alarm', SPACE_CASES);
 
 describe('the remedy for NOSPACE', () => {
   it('defragments one voter at a time', () => {
-    const decision = decide(anExhaustedView([WASTEFUL, WASTEFUL, WASTEFUL]));
+    const decision = decide(anExhaustedView([FRAGMENTED, FRAGMENTED, FRAGMENTED]));
     assert.ok(decision.kind === 'defragment');
     assert.equal(decision.clientUrl, aMember(0).clientUrls[0]);
   });
 
   it('transfers leadership to a voter that is already defragmented', () => {
-    const decision = decide(anExhaustedView([LOW, WASTEFUL, LOW]));
+    const decision = decide(anExhaustedView([LOW, FRAGMENTED, LOW]));
     assert.ok(decision.kind === 'hand-over');
     assert.equal(decision.target, memberId(0));
     assert.equal(decision.leaderUrl, 'http://leader:2379');
@@ -36,7 +36,7 @@ describe('the remedy for NOSPACE', () => {
   });
 
   it('touches nothing while this member is not listed itself', () => {
-    const view = { ...anExhaustedView([WASTEFUL, WASTEFUL]), voters: aQuorum([aMember(0)]) };
+    const view = { ...anExhaustedView([FRAGMENTED, FRAGMENTED]), voters: aQuorum([aMember(0)]) };
     assert.notEqual(decide(view).kind, 'hand-over');
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { emptyHistory, remember } from '../../../../src/agent/decide/remember.ts';
+import { emptyHistory, updateHistory } from '../../../../src/agent/decide/remember.ts';
 import type { Decision } from '../../../../src/model/decision.ts';
 import type { History, MemberView } from '../../../../src/model/member-view.ts';
 import { aMember, anIntent, aQuorum, dataVolume, memberId, NOW_MS } from '../../../support/a-member-view.ts';
@@ -26,7 +26,7 @@ function turnsOn(views: readonly MemberView[]): readonly { decision: Decision; h
   let history = emptyHistory(NOW_MS);
   return views.map((view) => {
     const decision = decide({ ...view, history });
-    history = remember({ ...view, history }, decision);
+    history = updateHistory({ ...view, history }, decision);
     return { decision, history };
   });
 }

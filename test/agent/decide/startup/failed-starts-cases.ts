@@ -1,5 +1,5 @@
-import { FAILED_STARTS_MAX, FREE_BYTES_MIN, PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
-import type { ContainerEnd } from '../../../../src/model/container-end.ts';
+import { FAILED_STARTS_MAX, FREE_BYTES_MIN, TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
+import type { ContainerTermination } from '../../../../src/model/container-end.ts';
 import type { LocalEtcd } from '../../../../src/model/local-etcd.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import type { Volume } from '../../../../src/model/volume.ts';
@@ -21,18 +21,18 @@ function afterFailedStarts(failedStarts: number): LocalEtcd {
   return { kind: 'at-gate', sinceMs: NOW_MS, failedStarts };
 }
 
-const DAMAGED: ContainerEnd = {
+const DAMAGED: ContainerTermination = {
   exitCode: 1,
   reason: 'Error',
   words: '{"level":"fatal","msg":"discovery failed","error":"walpb: crc mismatch"}',
 };
-const TOO_OLD: ContainerEnd = {
+const TOO_OLD: ContainerTermination = {
   exitCode: 1,
   reason: 'Error',
   words: '{"level":"fatal","msg":"discovery failed","error":"version \\"3.7.0\\" is not supported"}',
 };
 
-function endedWith(etcdEnd: ContainerEnd): MemberView['intent'] {
+function endedWith(etcdEnd: ContainerTermination): MemberView['intent'] {
   return anIntent({ ownPod: { uid: 'pod-1', deleting: false, etcdEnd } });
 }
 
@@ -97,7 +97,7 @@ export const FAILED_STARTS_CASES: readonly DecisionCase[] = [
     behaviour: 'retries later if the failure was not caused by the data',
     view: aRestart({
       etcd: afterFailedStarts(100),
-      nowMs: NOW_MS + PATIENCE_MS.failedStart,
+      nowMs: NOW_MS + TIMEOUTS_MS.failedStart,
     }),
     expected: 'resume OwnData',
   },

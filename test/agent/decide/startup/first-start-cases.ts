@@ -1,4 +1,4 @@
-import { PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import type { Sibling } from '../../../../src/model/sibling.ts';
 import type { ContactedMember, PeerContact } from '../../../../src/model/voters-report.ts';
@@ -97,22 +97,22 @@ export const FIRST_START_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'waits for a peer that accepts connections but does not respond',
-    view: aRegistered([aMember(0), aMember(1, { contact: SILENT })], PATIENCE_MS.peerNotAnswering - 1),
+    view: aRegistered([aMember(0), aMember(1, { contact: SILENT })], TIMEOUTS_MS.peerNotAnswering - 1),
     expected: 'wait PeerNotAnswering',
   },
   {
     behaviour: 'waits for a peer whose name does not resolve',
-    view: aRegistered([aMember(0), aMember(1, { contact: UNRESOLVED })], PATIENCE_MS.peerNotAnswering - 1),
+    view: aRegistered([aMember(0), aMember(1, { contact: UNRESOLVED })], TIMEOUTS_MS.peerNotAnswering - 1),
     expected: 'wait PeerNotAnswering',
   },
   {
     behaviour: 'on 3.6, starts despite an unresponsive peer when waiting costs more than starting',
-    view: aRegistered([aMember(0), aMember(1, { contact: SILENT })], PATIENCE_MS.peerNotAnswering),
+    view: aRegistered([aMember(0), aMember(1, { contact: SILENT })], TIMEOUTS_MS.peerNotAnswering),
     expected: 'start-joined Registered',
   },
   {
     behaviour: 'on 3.6, starts despite an unresolved peer when waiting costs more than starting',
-    view: aRegistered([aMember(0), aMember(1, { contact: UNRESOLVED })], PATIENCE_MS.peerNotAnswering),
+    view: aRegistered([aMember(0), aMember(1, { contact: UNRESOLVED })], TIMEOUTS_MS.peerNotAnswering),
     expected: 'start-joined Registered',
   },
   {
@@ -124,19 +124,19 @@ export const FIRST_START_CASES: readonly DecisionCase[] = [
     behaviour: 'on 3.5, starts despite an unresolved peer when waiting costs more than starting',
     view: aRegistered(
       [aMember(0), aMember(1, { contact: UNRESOLVED })],
-      PATIENCE_MS.peerNotAnswering,
+      TIMEOUTS_MS.peerNotAnswering,
       ON_3_5,
     ),
     expected: 'start-joined Registered',
   },
   {
     behaviour: 'lets a lower learner whose agent is up start first',
-    view: beforeMe('answers', PATIENCE_MS.startTurn - 1),
+    view: beforeMe('answers', TIMEOUTS_MS.startTurn - 1),
     expected: 'wait StartTurn',
   },
   {
     behaviour: 'stops waiting for a lower learner after the timeout',
-    view: beforeMe('answers', PATIENCE_MS.startTurn),
+    view: beforeMe('answers', TIMEOUTS_MS.startTurn),
     expected: 'start-joined Registered',
   },
   {
@@ -163,12 +163,12 @@ export const FIRST_START_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'lets a sibling register first, because that would change the member list during the start',
-    view: withUnlistedSibling('joining', PATIENCE_MS.change - 1),
+    view: withUnlistedSibling('joining', TIMEOUTS_MS.change - 1),
     expected: 'wait StartTurn',
   },
   {
     behaviour: 'stops waiting for a registration after the timeout',
-    view: withUnlistedSibling('joining', PATIENCE_MS.change),
+    view: withUnlistedSibling('joining', TIMEOUTS_MS.change),
     expected: 'start-joined Registered',
   },
   {
@@ -178,12 +178,12 @@ export const FIRST_START_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'waits briefly for a sibling whose agent times out (F25)',
-    view: withLateAgent(PATIENCE_MS.lateAgent - 1),
+    view: withLateAgent(TIMEOUTS_MS.lateAgent - 1),
     expected: 'wait StartTurn',
   },
   {
     behaviour: 'stops waiting for a sibling that never answers in time',
-    view: withLateAgent(PATIENCE_MS.lateAgent),
+    view: withLateAgent(TIMEOUTS_MS.lateAgent),
     expected: 'start-joined Registered',
   },
   {

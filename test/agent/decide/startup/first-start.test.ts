@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
 import { tokenOf } from '../../../../src/model/formation-record.ts';
 import { peerUrlOf } from '../../../../src/model/naming.ts';
 import {
@@ -15,7 +15,7 @@ import {
   memberId,
   NAMES,
 } from '../../../support/a-member-view.ts';
-import { describeCases, wordsOf } from '../decision-case.ts';
+import { describeCases, kindAndReasonOf } from '../decision-case.ts';
 import { aRegistered, FIRST_START_CASES } from './first-start-cases.ts';
 
 describeCases('a registered learner', FIRST_START_CASES);
@@ -72,7 +72,7 @@ describe('a first start', () => {
       aRegistered([aMember(3), anUnstartedLearner(0), anUnstartedLearner(1)], waitedMs, {
         siblings: [aSibling(0, { agent: up }), aSibling(1, { agent: up })],
       });
-    assert.equal(wordsOf(decide(view(2 * PATIENCE_MS.startTurn - 1))), 'wait StartTurn');
-    assert.equal(wordsOf(decide(view(2 * PATIENCE_MS.startTurn))), 'start-joined Registered');
+    assert.equal(kindAndReasonOf(decide(view(2 * TIMEOUTS_MS.startTurn - 1))), 'wait StartTurn');
+    assert.equal(kindAndReasonOf(decide(view(2 * TIMEOUTS_MS.startTurn))), 'start-joined Registered');
   });
 });

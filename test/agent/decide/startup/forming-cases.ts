@@ -1,4 +1,4 @@
-import { PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
 import type { FormationRecord } from '../../../../src/model/formation-record.ts';
 import { known, unknown } from '../../../../src/model/known.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
@@ -166,22 +166,22 @@ export const FORMING_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'ordinal 1 waits until the timeout for an ordinal 0 whose etcd does not start',
-    view: anUnformedView(1, [HALF_UP], PATIENCE_MS.seedPerOrdinal - 1),
+    view: anUnformedView(1, [HALF_UP], TIMEOUTS_MS.seedPerOrdinal - 1),
     expected: 'wait SeedTurn',
   },
   {
     behaviour: 'ordinal 1 seeds in the place of an ordinal 0 whose etcd does not come up',
-    view: anUnformedView(1, [HALF_UP], PATIENCE_MS.seedPerOrdinal),
+    view: anUnformedView(1, [HALF_UP], TIMEOUTS_MS.seedPerOrdinal),
     expected: 'claim-seed Unformed',
   },
   {
     behaviour: 'ordinal 2 waits longer than ordinal 1',
-    view: anUnformedView(2, [HALF_UP], 2 * PATIENCE_MS.seedPerOrdinal - 1),
+    view: anUnformedView(2, [HALF_UP], 2 * TIMEOUTS_MS.seedPerOrdinal - 1),
     expected: 'wait SeedTurn',
   },
   {
     behaviour: 'ordinal 2 seeds after the timeouts for ordinals 0 and 1',
-    view: anUnformedView(2, [HALF_UP], 2 * PATIENCE_MS.seedPerOrdinal),
+    view: anUnformedView(2, [HALF_UP], 2 * TIMEOUTS_MS.seedPerOrdinal),
     expected: 'claim-seed Unformed',
   },
   {

@@ -1,4 +1,4 @@
-import { PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
 import { known, unknown } from '../../../../src/model/known.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import type { Sibling } from '../../../../src/model/sibling.ts';
@@ -80,7 +80,7 @@ export const REGISTRATION_CASES: readonly DecisionCase[] = [
   {
     behaviour: 'also tries other voters if the leader does not accept it in time (etcd-io/etcd#14523)',
     view: aNewcomer({
-      history: aHistory('joining', 0, { registeringSinceMs: NOW_MS - PATIENCE_MS.leaderAgrees }),
+      history: aHistory('joining', 0, { registeringSinceMs: NOW_MS - TIMEOUTS_MS.leaderAgrees }),
     }),
     expected: 'join-as-learner LeaderDisagrees',
   },
@@ -101,12 +101,12 @@ export const REGISTRATION_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'lets a lower sibling register first',
-    view: behindASibling('joining', PATIENCE_MS.joinTurn - 1),
+    view: behindASibling('joining', TIMEOUTS_MS.joinTurn - 1),
     expected: 'wait JoinTurn',
   },
   {
     behaviour: 'stops waiting for a lower sibling after the timeout',
-    view: behindASibling('joining', PATIENCE_MS.joinTurn),
+    view: behindASibling('joining', TIMEOUTS_MS.joinTurn),
     expected: 'join-as-learner NotListed',
   },
   {
@@ -134,12 +134,12 @@ export const REGISTRATION_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'waits for a starting sibling, because a change of the member list would fail that start',
-    view: withStartingLearner('starting', PATIENCE_MS.start - 1),
+    view: withStartingLearner('starting', TIMEOUTS_MS.start - 1),
     expected: 'wait JoinTurn',
   },
   {
     behaviour: 'stops waiting for a start after the timeout',
-    view: withStartingLearner('starting', PATIENCE_MS.start),
+    view: withStartingLearner('starting', TIMEOUTS_MS.start),
     expected: 'join-as-learner NotListed',
   },
   {
@@ -154,12 +154,12 @@ export const REGISTRATION_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'waits briefly for a learner whose agent times out (F25)',
-    view: lostWithLearner({ kind: 'silent', late: true }, PATIENCE_MS.lateAgent - 1),
+    view: lostWithLearner({ kind: 'silent', late: true }, TIMEOUTS_MS.lateAgent - 1),
     expected: 'wait JoinTurn',
   },
   {
     behaviour: 'stops waiting for a learner whose agent never answers in time',
-    view: lostWithLearner({ kind: 'silent', late: true }, PATIENCE_MS.lateAgent),
+    view: lostWithLearner({ kind: 'silent', late: true }, TIMEOUTS_MS.lateAgent),
     expected: 'remove-lost-identity LostIdentity',
   },
   {

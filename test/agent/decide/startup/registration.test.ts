@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { PATIENCE_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
 import type { History } from '../../../../src/model/member-view.ts';
 import { peerUrlOf } from '../../../../src/model/naming.ts';
 import {
@@ -19,7 +19,7 @@ import {
   NAMES,
   NOW_MS,
 } from '../../../support/a-member-view.ts';
-import { describeCases, wordsOf } from '../decision-case.ts';
+import { describeCases, kindAndReasonOf } from '../decision-case.ts';
 import { LEARNER_LIMIT_CASES } from './learner-limit-cases.ts';
 import { aNewcomer, REGISTRATION_CASES } from './registration-cases.ts';
 
@@ -55,7 +55,7 @@ describe('a registration', () => {
       assert.ok(decision.kind === 'join-as-learner');
       return `${decision.reason} ${decision.voterUrl}`;
     };
-    const { leaderAgrees, voterAgrees } = PATIENCE_MS;
+    const { leaderAgrees, voterAgrees } = TIMEOUTS_MS;
     const urlOf = (ordinal: number): string => aMember(ordinal).clientUrls[0] ?? '';
     assert.equal(asked(leaderAgrees - 1), `NotListed ${urlOf(0)}`);
     assert.deepEqual(
@@ -67,7 +67,7 @@ describe('a registration', () => {
   it('is always sent to the leader if no other voter responds', () => {
     const voters = aQuorum([aMember(0), aMember(2, { contact: { kind: 'refuses' } })]);
     const decision = decide(
-      aNewcomer({ voters, history: registeringFor(PATIENCE_MS.leaderAgrees + PATIENCE_MS.voterAgrees) }),
+      aNewcomer({ voters, history: registeringFor(TIMEOUTS_MS.leaderAgrees + TIMEOUTS_MS.voterAgrees) }),
     );
     assert.ok(decision.kind === 'join-as-learner');
     assert.equal(decision.voterUrl, aMember(0).clientUrls[0]);
@@ -86,14 +86,14 @@ describe('a registration', () => {
         ],
         history: aHistory('joining', waitedMs),
       });
-    assert.equal(wordsOf(decide(view(2 * PATIENCE_MS.joinTurn - 1))), 'wait JoinTurn');
-    assert.equal(wordsOf(decide(view(2 * PATIENCE_MS.joinTurn))), 'join-as-learner NotListed');
+    assert.equal(kindAndReasonOf(decide(view(2 * TIMEOUTS_MS.joinTurn - 1))), 'wait JoinTurn');
+    assert.equal(kindAndReasonOf(decide(view(2 * TIMEOUTS_MS.joinTurn))), 'join-as-learner NotListed');
   });
 
   it('restarts its timeout if the stage was left in between', () => {
     const siblings = [aSibling(0, { agent: anAnsweringAgent({ stage: 'joining' }) })];
     const view = aNewcomer({ voters: aQuorum([aMember(2)]), siblings, history: aHistory('gated', 60_000) });
-    assert.equal(wordsOf(decide(view)), 'wait JoinTurn');
+    assert.equal(kindAndReasonOf(decide(view)), 'wait JoinTurn');
   });
 
   it('is recorded in the marker when it appears in the member list', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { emptyHistory, remember } from '../../../../src/agent/decide/remember.ts';
+import { emptyHistory, updateHistory } from '../../../../src/agent/decide/remember.ts';
 import type { Decision } from '../../../../src/model/decision.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import {
@@ -38,7 +38,7 @@ function lastDecision(...views: readonly MemberView[]): Decision | undefined {
   return views
     .map((view) => {
       const decision = decide({ ...view, history });
-      history = remember({ ...view, history }, decision);
+      history = updateHistory({ ...view, history }, decision);
       return decision;
     })
     .at(-1);

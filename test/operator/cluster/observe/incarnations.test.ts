@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { Incarnations } from '../../../../src/operator/cluster/observe/incarnations.ts';
+import { ClusterUidTracker } from '../../../../src/operator/cluster/observe/incarnations.ts';
 
 describe('an observed cluster', () => {
   it('counts as re-created each time its name has a different UID', () => {
-    const incarnations = new Incarnations();
+    const incarnations = new ClusterUidTracker();
     const answers = ['a', 'a', 'b', 'b', 'c', 'a'].map((uid) => incarnations.wasRecreated('shop/demo', uid));
     assert.deepEqual(answers, [false, false, true, false, true, true]);
     assert.equal(
@@ -15,7 +15,7 @@ describe('an observed cluster', () => {
   });
 
   it('does not count as re-created if the deletion of the previous cluster was observed', () => {
-    const incarnations = new Incarnations();
+    const incarnations = new ClusterUidTracker();
     incarnations.wasRecreated('shop/demo', 'a');
     incarnations.forget('shop/demo');
     assert.equal(incarnations.wasRecreated('shop/demo', 'b'), false);

@@ -5,12 +5,12 @@ import { OwnWrites } from '../../../../src/operator/cluster/observe/own-writes.t
 import { CONFIG_MAP } from '../../../../src/resources/kinds.ts';
 import { ownerReferenceOf } from '../../../../src/resources/object-metadata.ts';
 import { aManualClock } from '../../../support/a-clock.ts';
-import { aWorld, viewsOf, type World } from '../../any-world.ts';
+import { aClusterObjectSet, viewsOf, type ClusterObjectSet } from '../../any-world.ts';
 
 /** Returns how the formation record is observed if its owner has this UID. */
 function recordOf(ownerUid: string | undefined): unknown {
-  const world = aWorld();
-  const children: World['children'] = world.children.map(([type, child]) =>
+  const world = aClusterObjectSet();
+  const children: ClusterObjectSet['children'] = world.children.map(([type, child]) =>
     type !== CONFIG_MAP || ownerUid === undefined
       ? [type, child]
       : [

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { suspectsOf } from '../../../../src/operator/cluster/observe/suspects.ts';
+import { findStuckObjects } from '../../../../src/operator/cluster/observe/suspects.ts';
 import { type AnObservedCluster, anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
 
 function named(cluster: AnObservedCluster): readonly string[] {
-  return suspectsOf(cluster.observed).stuck.map(({ name }) => name);
+  return findStuckObjects(cluster.observed).stuck.map(({ name }) => name);
 }
 
 describe('stuck objects, whose Events are read,', () => {
@@ -21,8 +21,8 @@ describe('stuck objects, whose Events are read,', () => {
 
   it('are checked again when the newest Pod should have started, and not at all if every Pod is running', () => {
     const young = anObservedCluster(3).pod(1, { etcdRuns: false, ready: false, createdAtMs: NOW_MS - 1_000 });
-    assert.equal(suspectsOf(young.observed).nextAtMs, NOW_MS + 4_001);
-    assert.equal(suspectsOf(anObservedCluster(3).observed).nextAtMs, undefined);
+    assert.equal(findStuckObjects(young.observed).nextAtMs, NOW_MS + 4_001);
+    assert.equal(findStuckObjects(anObservedCluster(3).observed).nextAtMs, undefined);
   });
 
   it('include Pods with a warning until they start, or else each lookup would clear the previous result', () => {

@@ -42,7 +42,7 @@ function urlOf(ordinal: number, domain = 'cluster.local'): string {
 }
 
 /** A minimal simulation of Kubernetes and the agents, for a cluster of three whose template is edited. */
-export class ACorrectedWorld {
+export class TemplateEditSimulation {
   #template: Template;
   #last: AnObservedCluster | undefined;
   #ticks = 0;

@@ -33,7 +33,7 @@ const TICK_MS = 1_000;
  * A minimal, fault-free simulation of Kubernetes and the agents. It is sufficient to check that successive plans bring
  * a cluster to its desired state, and that they do not put the cluster at risk on the way.
  */
-export class ASmallWorld {
+export class ScaleUpgradeSimulation {
   /** The images that exist. */
   readonly #images: ReadonlySet<string>;
   #edit: Edit;

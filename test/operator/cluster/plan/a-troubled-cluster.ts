@@ -27,7 +27,7 @@ const aState = fc.oneof(
 const aMemberState = fc.record({ state: aState, isOutdated: fc.boolean(), isOld: fc.boolean() });
 
 /** Generates a formed cluster of 1 to 7 members in any state, with any desired size. */
-export function aTroubledCluster(): fc.Arbitrary<AnObservedCluster> {
+export function anyFormedCluster(): fc.Arbitrary<AnObservedCluster> {
   return fc
     .record({
       members: fc.array(aMemberState, { minLength: 1, maxLength: 7 }),

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { AppliedNote } from '../../../../src/model/applied-note.ts';
-import { NOTE_MS_MIN, planAppliedNote } from '../../../../src/operator/cluster/plan/applied-indexes.ts';
-import { quorumLost } from '../../../../src/operator/cluster/status/conditions/quorum-loss.ts';
+import type { AppliedIndexRecord } from '../../../../src/model/applied-note.ts';
+import {
+  APPLIED_INDEX_INTERVAL_MS_MIN,
+  planAppliedIndexes,
+} from '../../../../src/operator/cluster/plan/applied-indexes.ts';
+import { quorumLostCondition } from '../../../../src/operator/cluster/status/conditions/quorum-loss.ts';
 import { CLUSTER, FOREIGN_CLUSTER, formed, memberId, unformed } from '../../../support/a-member-view.ts';
 import {
   type AnObservedCluster,
@@ -14,7 +17,11 @@ import {
 const RECORDED = { a0: '800', a1: '800', a2: '800' };
 
 /** A cluster whose members have applied index 900, with a record of index 800 that is `ageMs` old. */
-function withRecordedIndexes(ageMs = 0, fields: Partial<AppliedNote> = {}, size = 3): AnObservedCluster {
+function withRecordedIndexes(
+  ageMs = 0,
+  fields: Partial<AppliedIndexRecord> = {},
+  size = 3,
+): AnObservedCluster {
   const applied = {
     clusterId: CLUSTER,
     notedAt: new Date(NOW_MS - ageMs).toISOString(),
@@ -39,7 +46,7 @@ function ending(...ends: readonly number[]): AnObservedCluster {
 }
 
 function planOf({ observed }: AnObservedCluster) {
-  const plan = planAppliedNote(observed);
+  const plan = planAppliedIndexes(observed);
   return plan.kind === 'none' ? 'none' : { [plan.kind]: plan.note.indexes };
 }
 
@@ -47,9 +54,9 @@ describe('the applied indexes of the voters are recorded', () => {
   const all = { record: { a0: '900', a1: '900', a2: '900' } };
 
   it('periodically while all members serve, and only if they have changed', () => {
-    assert.equal(planOf(withRecordedIndexes(NOTE_MS_MIN - 1_000)), 'none');
-    assert.deepEqual(planOf(withRecordedIndexes(NOTE_MS_MIN)), all);
-    assert.equal(planOf(withRecordedIndexes(NOTE_MS_MIN, { indexes: all.record })), 'none');
+    assert.equal(planOf(withRecordedIndexes(APPLIED_INDEX_INTERVAL_MS_MIN - 1_000)), 'none');
+    assert.deepEqual(planOf(withRecordedIndexes(APPLIED_INDEX_INTERVAL_MS_MIN)), all);
+    assert.equal(planOf(withRecordedIndexes(APPLIED_INDEX_INTERVAL_MS_MIN, { indexes: all.record })), 'none');
   });
 
   it('immediately when a member stops serving, from its last report', () => {
@@ -59,26 +66,31 @@ describe('the applied indexes of the voters are recorded', () => {
 
   it('unchanged for a member that has no Pod or is waiting, and dropped for a removed member', () => {
     const unchanged = { record: { ...all.record, a1: '800' } };
-    assert.deepEqual(planOf(withRecordedIndexes(NOTE_MS_MIN).withoutPod(1)), unchanged);
-    assert.deepEqual(planOf(withRecordedIndexes(NOTE_MS_MIN).gated(1, 'QuorumLost')), unchanged);
-    assert.deepEqual(planOf(withRecordedIndexes(NOTE_MS_MIN).listing(aRow(0), aRow(2))), {
+    assert.deepEqual(planOf(withRecordedIndexes(APPLIED_INDEX_INTERVAL_MS_MIN).withoutPod(1)), unchanged);
+    assert.deepEqual(
+      planOf(withRecordedIndexes(APPLIED_INDEX_INTERVAL_MS_MIN).gated(1, 'QuorumLost')),
+      unchanged,
+    );
+    assert.deepEqual(planOf(withRecordedIndexes(APPLIED_INDEX_INTERVAL_MS_MIN).listing(aRow(0), aRow(2))), {
       record: { a0: '900', a2: '900' },
     });
   });
 
   it('only for the formed cluster', () => {
-    assert.equal(planOf(withRecordedIndexes(NOTE_MS_MIN).recorded(unformed())), 'none');
-    const earlier = withRecordedIndexes(NOTE_MS_MIN, { clusterId: FOREIGN_CLUSTER }).withoutPod(1);
+    assert.equal(planOf(withRecordedIndexes(APPLIED_INDEX_INTERVAL_MS_MIN).recorded(unformed())), 'none');
+    const earlier = withRecordedIndexes(APPLIED_INDEX_INTERVAL_MS_MIN, {
+      clusterId: FOREIGN_CLUSTER,
+    }).withoutPod(1);
     assert.deepEqual(planOf(earlier), { record: { a0: '900', a2: '900' } });
     const stranger = { clusterId: FOREIGN_CLUSTER, memberId: memberId(1), generation: 1, maxLearners: 8 };
-    assert.deepEqual(planOf(withRecordedIndexes(NOTE_MS_MIN).word(1, { data: stranger })), {
+    assert.deepEqual(planOf(withRecordedIndexes(APPLIED_INDEX_INTERVAL_MS_MIN).word(1, { data: stranger })), {
       record: { ...all.record, a1: '800' },
     });
   });
 
   it('not for a single voter', () => {
     assert.deepEqual(planOf(withRecordedIndexes(0, {}, 1)), { record: {} });
-    assert.equal(planOf(withRecordedIndexes(NOTE_MS_MIN, { indexes: {} }, 1)), 'none');
+    assert.equal(planOf(withRecordedIndexes(APPLIED_INDEX_INTERVAL_MS_MIN, { indexes: {} }, 1)), 'none');
   });
 });
 
@@ -100,7 +112,7 @@ describe('volumes that were rolled back', () => {
       ending(70, 71, 812).later(40_000),
     );
     assert.match(
-      quorumLost(waiting.observed).message,
+      quorumLostCondition(waiting.observed).message,
       /demo-0 \([^)]*\b70\b[^)]*rolled back[^)]*\b800\)[^.]*demo-2 \([^)]*\b812\)/,
     );
   });

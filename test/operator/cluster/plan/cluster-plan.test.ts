@@ -8,7 +8,7 @@ import {
   version,
 } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
-import { aTroubledCluster } from './a-troubled-cluster.ts';
+import { anyFormedCluster } from './a-troubled-cluster.ts';
 
 /** A cluster whose size, version and template all differ from the spec. */
 const edited = anObservedCluster(5).wanting({ size: 3, version: '3.6.17' }).set({ updateRevision: 'r2' });
@@ -71,7 +71,7 @@ describe('the plan of a cluster', () => {
 
   it('never lets the size and the version wait for each other', () => {
     fc.assert(
-      fc.property(aTroubledCluster(), ({ plan }) => {
+      fc.property(anyFormedCluster(), ({ plan }) => {
         assert.ok(
           plan.size.blocked?.reason !== 'UpgradeUnderWay' ||
             plan.version.blocked?.reason !== 'ScalingUnderWay',

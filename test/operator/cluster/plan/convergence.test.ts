@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from '../../../support/fast-check.ts';
-import { ASmallWorld, type Edit } from './a-small-world.ts';
+import { ScaleUpgradeSimulation, type Edit } from './a-small-world.ts';
 
 const IMAGES = ['3.5.35', '3.6.15', '3.6.16', '3.7.3'];
 const TICKS_MAX = 80;
@@ -21,7 +21,7 @@ describe('successive plans', () => {
   it('bring a cluster to its desired state after any series of edits, without ever losing quorum', () => {
     fc.assert(
       fc.property(anEdit, anEditSeries, fc.constantFrom(1, 3, 5, 7), (first, edits, size) => {
-        const world = new ASmallWorld(first, IMAGES);
+        const world = new ScaleUpgradeSimulation(first, IMAGES);
         for (const { edit, ticks } of edits) {
           run(world, ticks);
           world.edit(edit);
@@ -49,7 +49,7 @@ describe('successive plans', () => {
         anEditSeries,
         fc.array(aPodDeletion, { maxLength: 6 }),
         (first, edits, deletions) => {
-          const world = new ASmallWorld(first, IMAGES);
+          const world = new ScaleUpgradeSimulation(first, IMAGES);
           for (const { edit, ticks } of edits) {
             run(world, ticks);
             world.edit(edit);
@@ -69,7 +69,7 @@ describe('successive plans', () => {
   it('hibernate a cluster from any state', () => {
     fc.assert(
       fc.property(anEdit, anEditSeries, (first, edits) => {
-        const world = new ASmallWorld(first, IMAGES);
+        const world = new ScaleUpgradeSimulation(first, IMAGES);
         for (const { edit, ticks } of edits) {
           world.edit(edit);
           run(world, ticks);
@@ -83,7 +83,7 @@ describe('successive plans', () => {
   });
 
   it('record few Events over the lifecycle of a cluster', () => {
-    const world = new ASmallWorld({ size: 1, version: '3.6.16' }, IMAGES);
+    const world = new ScaleUpgradeSimulation({ size: 1, version: '3.6.16' }, IMAGES);
     world.settle(TICKS_MAX);
     for (const edit of [
       { size: 3, version: '3.6.16' },
@@ -123,12 +123,12 @@ const LIFECYCLE_EVENTS = [
   ...['MemberPromoted', 'MemberPromoted', 'ScalingFinished'],
 ];
 
-function run(world: ASmallWorld, ticks: number): void {
+function run(world: ScaleUpgradeSimulation, ticks: number): void {
   for (let tick = 0; tick < ticks; tick++) {
     world.tick();
   }
 }
 
-function isOfMinor5({ versions, status }: ASmallWorld): boolean {
+function isOfMinor5({ versions, status }: ScaleUpgradeSimulation): boolean {
   return [...versions, status?.version ?? ''].some((text) => /^v?3\.5\./.test(text));
 }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ACorrectedWorld, DEFECTS, type Defect } from './a-corrected-world.ts';
+import { TemplateEditSimulation, DEFECTS, type Defect } from './a-corrected-world.ts';
 
 /** Far more than any rollout of three members takes. */
 const TICKS = 30;
 
-function run(world: ACorrectedWorld, onTick: () => void = () => {}): void {
+function run(world: TemplateEditSimulation, onTick: () => void = () => {}): void {
   for (let tick = 0; tick < TICKS; tick++) {
     world.tick();
     onTick();
@@ -15,7 +15,7 @@ function run(world: ACorrectedWorld, onTick: () => void = () => {}): void {
 describe('a broken template that is then corrected', () => {
   for (const defect of Object.keys(DEFECTS) as readonly Defect[]) {
     it(`lets a new cluster become healthy (etcd ${defect})`, () => {
-      const world = new ACorrectedWorld(defect);
+      const world = new TemplateEditSimulation(defect);
       run(world);
       assert.equal(world.isRight, false);
       world.edit('is right');
@@ -24,7 +24,7 @@ describe('a broken template that is then corrected', () => {
     });
 
     it(`takes down at most one member of a healthy cluster, and then restores it (etcd ${defect})`, () => {
-      const world = new ACorrectedWorld('is right');
+      const world = new TemplateEditSimulation('is right');
       run(world);
       assert.equal(world.isRight, true);
       world.edit(defect);
@@ -37,7 +37,7 @@ describe('a broken template that is then corrected', () => {
     });
 
     it(`is not applied to a second member that is only restarting (etcd ${defect})`, () => {
-      const world = new ACorrectedWorld('is right');
+      const world = new TemplateEditSimulation('is right');
       run(world);
       world.edit(defect);
       let tick = 0;
@@ -53,7 +53,7 @@ describe('a broken template that is then corrected', () => {
 
     for (const next of Object.keys(DEFECTS) as readonly Defect[]) {
       it(`takes down no second member if the first correction is also broken: ${defect}, then ${next}`, () => {
-        const world = new ACorrectedWorld('is right');
+        const world = new TemplateEditSimulation('is right');
         run(world);
         for (const template of [defect, next, 'is right'] as const) {
           world.edit(template);

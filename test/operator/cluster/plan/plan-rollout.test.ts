@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isHealthyVoter } from '../../../../src/operator/cluster/members/member-health.ts';
-import { gapsOf } from '../../../../src/operator/cluster/members/wholeness.ts';
+import { healthGapsOf } from '../../../../src/operator/cluster/members/wholeness.ts';
 import {
   isRollingOut,
   planRollout,
@@ -9,7 +9,7 @@ import {
 } from '../../../../src/operator/cluster/plan/plan-rollout.ts';
 import { anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
-import { aTroubledCluster } from './a-troubled-cluster.ts';
+import { anyFormedCluster } from './a-troubled-cluster.ts';
 import { CASES, edited, leaderless } from './plan-rollout-cases.ts';
 
 describe('a rollout', () => {
@@ -28,7 +28,7 @@ describe('a rollout', () => {
 
   it('never stops a serving voter while anything else is unhealthy', () => {
     fc.assert(
-      fc.property(aTroubledCluster(), ({ observed }) => {
+      fc.property(anyFormedCluster(), ({ observed }) => {
         const plan = planRollout(observed);
         if (plan.kind !== 'replace') {
           return;
@@ -36,7 +36,7 @@ describe('a rollout', () => {
         const { pod } = plan;
         assert.ok(!pod.deleting, 'a Pod that is being deleted is not deleted again');
         assert.notEqual(pod.revision, observed.statefulSet?.updateRevision);
-        const others = gapsOf(observed).filter((gap) => gap.pod !== pod);
+        const others = healthGapsOf(observed).filter((gap) => gap.pod !== pod);
         const stopsVoter = pod.ready || isHealthyVoter(observed, pod);
         assert.ok(!stopsVoter || others.length === 0, others.map(({ name }) => name).join());
       }),
@@ -57,7 +57,7 @@ describe('a rollout', () => {
 
   it('replaces the leader only when all other Pods have the current template', () => {
     fc.assert(
-      fc.property(aTroubledCluster(), ({ observed }) => {
+      fc.property(anyFormedCluster(), ({ observed }) => {
         const plan = planRollout(observed);
         if (plan.kind === 'replace' && plan.pod.ordinal === 0 && isHealthyVoter(observed, plan.pod)) {
           const outdated = observed.pods.filter(({ revision }) => revision !== 'r2');

@@ -4,7 +4,7 @@ import { isHealthyVoter } from '../../../../src/operator/cluster/members/member-
 import { planSize } from '../../../../src/operator/cluster/plan/plan-size.ts';
 import fc from '../../../support/fast-check.ts';
 import { assertFacts } from '../message-facts.ts';
-import { aTroubledCluster } from './a-troubled-cluster.ts';
+import { anyFormedCluster } from './a-troubled-cluster.ts';
 import { CASES } from './plan-size-cases.ts';
 
 describe('the replica count', () => {
@@ -20,7 +20,7 @@ describe('the replica count', () => {
 
   it('never drops below a healthy majority of the members that could still vote', () => {
     fc.assert(
-      fc.property(aTroubledCluster(), fc.boolean(), ({ observed }, isVersionRolling) => {
+      fc.property(anyFormedCluster(), fc.boolean(), ({ observed }, isVersionRolling) => {
         const { replicas } = planSize(observed, isVersionRolling);
         const before = observed.statefulSet?.replicas ?? 0;
         if (replicas === 0 || replicas >= before) {
@@ -41,7 +41,7 @@ describe('the replica count', () => {
 
   it('is the desired size, the current size, the previous size or an intermediate step', () => {
     fc.assert(
-      fc.property(aTroubledCluster(), fc.boolean(), ({ observed }, isVersionRolling) => {
+      fc.property(anyFormedCluster(), fc.boolean(), ({ observed }, isVersionRolling) => {
         const { replicas, blocked } = planSize(observed, isVersionRolling);
         const { size } = observed.cluster.spec;
         assert.ok(replicas === size || blocked !== undefined);

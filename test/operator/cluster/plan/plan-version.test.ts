@@ -12,7 +12,7 @@ import {
   version,
 } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
-import { aTroubledCluster } from './a-troubled-cluster.ts';
+import { anyFormedCluster } from './a-troubled-cluster.ts';
 
 type Case = readonly [behavior: string, observed: AnObservedCluster, expected: string];
 
@@ -223,7 +223,7 @@ describe('the version of the template', () => {
 
   it('never changes by a step that etcd does not support', () => {
     fc.assert(
-      fc.property(aTroubledCluster(), ({ observed }) => {
+      fc.property(anyFormedCluster(), ({ observed }) => {
         const { version: next, running } = planVersion(observed);
         const template = observed.statefulSet?.templateVersion;
         const isChange = template !== undefined && formatEtcdVersion(template) !== formatEtcdVersion(next);

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { KubeObject, LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
 import type { Outcome } from '../../../../src/adapters/kube/outcome.ts';
 import { AppliedObjects } from '../../../../src/operator/objects/applied-objects.ts';
-import { markOf } from '../../../../src/operator/objects/live-mark.ts';
+import { versionMarkOf } from '../../../../src/operator/objects/live-mark.ts';
 import type { AppliedObject } from '../../../../src/resources/applied-object.ts';
 
 const KEY = 'ns/demo';
@@ -124,7 +124,7 @@ describe('a cached object that is older than the applied one', () => {
 describe('the version marker of an object', () => {
   it('is its generation, or else its resourceVersion', () => {
     const metadata = { name: 'a', uid: 'u', resourceVersion: '7' };
-    assert.deepEqual(markOf({ metadata: { ...metadata, generation: 3 } }), { uid: 'u', mark: '3' });
-    assert.deepEqual(markOf({ metadata }), { uid: 'u', mark: '7' });
+    assert.deepEqual(versionMarkOf({ metadata: { ...metadata, generation: 3 } }), { uid: 'u', mark: '3' });
+    assert.deepEqual(versionMarkOf({ metadata }), { uid: 'u', mark: '7' });
   });
 });

@@ -3,7 +3,7 @@ import { describe, it, type TestContext } from 'node:test';
 import type { KubeObject } from '../../../../src/adapters/kube/kube-object.ts';
 import type { RecoverySpec } from '../../../../src/api/types/etcd-cluster.ts';
 import { RESTORE_RULES } from '../../../../src/api/validation/restore-rules.ts';
-import { brokenRule } from '../../../../src/api/validation/rule.ts';
+import { findViolatedRule } from '../../../../src/api/validation/rule.ts';
 import { beginRecovery } from '../../../../src/operator/cluster/reconcile/begin-recovery.ts';
 import type { ReconcileContext } from '../../../../src/operator/cluster/reconcile/reconcile-step.ts';
 import { anObservedCluster } from '../../../support/an-observed-cluster.ts';
@@ -52,7 +52,7 @@ describe('a recovery in the spec', () => {
       survivor: 'Newest',
     } as const;
     assert.deepEqual(object['spec'], spec);
-    assert.equal(brokenRule(RESTORE_RULES, { metadata: object.metadata, spec }), undefined);
+    assert.equal(findViolatedRule(RESTORE_RULES, { metadata: object.metadata, spec }), undefined);
   });
 
   it('uses the backup schedule, or reports that there is none', async (t) => {

@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
 import { deleteScaledVolumes } from '../../../../src/operator/cluster/reconcile/delete-volumes.ts';
-import type { StepEnd } from '../../../../src/operator/cluster/reconcile/step.ts';
+import type { ReconcileStepResult } from '../../../../src/operator/cluster/reconcile/step.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../../../src/resources/volumes-to-delete.ts';
 import { anObservedCluster } from '../../../support/an-observed-cluster.ts';
 
 /** Runs the step after member 2 has left and its volume is marked, while the live StatefulSet has `replicas` Pods. */
-async function deleteWith(t: TestContext, replicas: number): Promise<readonly [StepEnd, readonly unknown[]]> {
+async function deleteWith(
+  t: TestContext,
+  replicas: number,
+): Promise<readonly [ReconcileStepResult, readonly unknown[]]> {
   const { observed } = anObservedCluster(2)
     .wanting({ storage: { retentionPolicy: { whenScaled: 'Delete' } } })
     .claiming(0, 1, 2)

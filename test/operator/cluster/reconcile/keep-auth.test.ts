@@ -5,9 +5,12 @@ import { issueCa, issueLeaf } from '../../../../src/adapters/pki/x509-issuer.ts'
 import type { EtcdClusterStatus } from '../../../../src/api/types/cluster-status.ts';
 import type { AgentStatusMember } from '../../../../src/model/agent-status.ts';
 import { ROOT } from '../../../../src/model/etcd-auth.ts';
-import { AuthKeeper, type AuthMember } from '../../../../src/operator/auth/auth-keeper.ts';
+import { AuthReconciler, type AuthMember } from '../../../../src/operator/auth/auth-keeper.ts';
 import type { ClusterObservation } from '../../../../src/operator/cluster/observe/observe-cluster.ts';
-import { type KeepAuthDeps, keepAuth } from '../../../../src/operator/cluster/reconcile/keep-auth.ts';
+import {
+  type ReconcileAuthDeps,
+  reconcileClusterAuth,
+} from '../../../../src/operator/cluster/reconcile/keep-auth.ts';
 import { clusterStatus } from '../../../../src/operator/cluster/status/cluster-status.ts';
 import { findingsOf } from '../../../../src/operator/cluster/status/conditions/findings.ts';
 import { authEvents } from '../../../../src/operator/cluster/status/events/auth-events.ts';
@@ -51,7 +54,7 @@ async function anOperator(t: TestContext) {
   const nothing = { next: undefined, previous: undefined, provided: undefined };
   const ca = { ...nothing, current, sinceMs: 0, answered: '' };
   await identities.setAuthority(KEY, { ca, agent: undefined });
-  const authReconciler = new AuthKeeper({
+  const authReconciler = new AuthReconciler({
     secrets: records,
     nowMs,
     open: async (members, { certificate }) => {
@@ -60,7 +63,7 @@ async function anOperator(t: TestContext) {
       return { api: etcd, close: () => {} };
     },
   });
-  const deps: KeepAuthDeps = {
+  const deps: ReconcileAuthDeps = {
     reconciler: authReconciler,
     encryption: { identities, clusterDomain: 'cluster.local', secretsAccess: undefined },
   };
@@ -82,7 +85,7 @@ async function anOperator(t: TestContext) {
       markOf: () => undefined,
       hasPodLeft: () => false,
     };
-    const { result, changes, againAtMs } = await keepAuth(deps, observation, VERSION, t.signal);
+    const { result, changes, againAtMs } = await reconcileClusterAuth(deps, observation, VERSION, t.signal);
     events.push(...authEvents(changes).map(({ type, reason }) => `${type} ${reason}`));
     const plan = { ...anObservedCluster(3).plan, ...(result === undefined ? {} : { auth: result }) };
     const status = clusterStatus(observed, plan, findingsOf(observed, plan), SETTINGS);

@@ -5,11 +5,11 @@ import { describe, it, type TestContext } from 'node:test';
 import { issueCa, issueLeaf } from '../../../../src/adapters/pki/x509-issuer.ts';
 import type { EtcdClusterSpec } from '../../../../src/api/types/etcd-cluster.ts';
 import {
-  keepCertificates,
+  reconcileClusterCertificates,
   renewCertificates,
 } from '../../../../src/operator/cluster/reconcile/keep-certificates.ts';
 import { findingsOf } from '../../../../src/operator/cluster/status/conditions/findings.ts';
-import { CertificateKeeper } from '../../../../src/operator/tls/certificate-keeper.ts';
+import { CertificateReconciler } from '../../../../src/operator/tls/certificate-keeper.ts';
 import { OperatorIdentities } from '../../../../src/operator/tls/operator-identities.ts';
 import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
 import { anObservedCluster, version } from '../../../support/an-observed-cluster.ts';
@@ -29,7 +29,7 @@ async function anOperator(t: TestContext) {
   const common = { secrets: records, issuer: { ca: issueCa, leaf: issueLeaf }, nowMs: () => nowMs };
   const writer = { apply: async () => ({ kind: 'not-found', message: 'no such kind' }) as const };
   const deps = {
-    certificates: new CertificateKeeper({ ...common, writer, random: seededRandom }),
+    certificates: new CertificateReconciler({ ...common, writer, random: seededRandom }),
     identities: new OperatorIdentities(common),
     clusterDomain: 'cluster.local',
     secretsAccess: undefined,
@@ -42,7 +42,7 @@ async function anOperator(t: TestContext) {
     markOf: () => undefined,
     hasPodLeft: () => false,
   };
-  await keepCertificates(deps, { ...around, ...start.observed, ...unused }, VERSION, t.signal);
+  await reconcileClusterCertificates(deps, { ...around, ...start.observed, ...unused }, VERSION, t.signal);
   return {
     records,
     /**

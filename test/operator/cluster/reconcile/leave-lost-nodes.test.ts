@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { leaveLostNode } from '../../../../src/operator/cluster/reconcile/leave-lost-nodes.ts';
+import { replaceLostVolume } from '../../../../src/operator/cluster/reconcile/leave-lost-nodes.ts';
 import { anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
 
 const HOSTNAME = 'kubernetes.io/hostname';
@@ -39,7 +39,7 @@ async function removedWith(
   );
   const removed: string[] = [];
   const announced: string[] = [];
-  const end = await leaveLostNode(
+  const end = await replaceLostVolume(
     {
       observed: { ...observed, namespace: 'shop' },
       announce: (reason) => announced.push(reason),

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import {
-  type ClusterFigures,
-  clusterFigures,
+  type ClusterStats,
+  computeClusterStats,
 } from '../../../../src/operator/cluster/status/cluster-figures.ts';
 import { type AnObservedCluster, anObservedCluster, aRow } from '../../../support/an-observed-cluster.ts';
 
-const statsOf = ({ observed, plan, status }: AnObservedCluster): ClusterFigures =>
-  clusterFigures(observed, plan, status);
+const statsOf = ({ observed, plan, status }: AnObservedCluster): ClusterStats =>
+  computeClusterStats(observed, plan, status);
 
 /** Formats the counts as `desired/listed/voting/serving`, followed by the number of spare voters. */
 const countsOf = (cluster: AnObservedCluster): string => {

@@ -9,7 +9,7 @@ import {
 } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
 import { assertFacts } from '../message-facts.ts';
-import { aTroubledCluster } from '../plan/a-troubled-cluster.ts';
+import { anyFormedCluster } from '../plan/a-troubled-cluster.ts';
 import { CASES, healthy, twoVolumesLost } from './cluster-status-cases.ts';
 
 describe('the phase of a cluster', () => {
@@ -33,7 +33,7 @@ describe('the phase of a cluster', () => {
 
   it('is defined for every possible cluster', () => {
     fc.assert(
-      fc.property(aTroubledCluster(), ({ status }) => {
+      fc.property(anyFormedCluster(), ({ status }) => {
         assert.ok(
           ['Running', 'Scaling', 'Upgrading', 'Recovering', 'Failed', 'Stopped'].includes(status.phase ?? ''),
         );
@@ -80,7 +80,7 @@ describe('the status fields of a cluster', () => {
 
   it('never count more serving members than Pods', () => {
     fc.assert(
-      fc.property(aTroubledCluster(), ({ status, observed }) => {
+      fc.property(anyFormedCluster(), ({ status, observed }) => {
         const deleting = observed.pods.filter((pod) => pod.deleting).length;
         assert.ok((status.readyReplicas ?? 0) <= (status.currentReplicas ?? 0) - deleting);
         const ready = status.members?.filter((row) => row.ready === true).length;

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdClusterStatus, MemberStatus } from '../../../../src/api/types/cluster-status.ts';
 import {
-  FIGURES_MS_MIN,
-  ROWS_MS_MIN,
+  COUNTERS_WRITE_MS_MIN,
+  MEMBERS_WRITE_MS_MIN,
   statusChange,
-  TEXT_MS_MIN,
+  MESSAGES_WRITE_MS_MIN,
 } from '../../../../src/operator/cluster/status/status-change.ts';
 import { anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
-import { aTroubledCluster } from '../plan/a-troubled-cluster.ts';
+import { anyFormedCluster } from '../plan/a-troubled-cluster.ts';
 
 const fresh = anObservedCluster().status;
 const written: EtcdClusterStatus = { ...fresh, lastUpdateTime: '2026-01-02T03:04:05Z' };
@@ -33,7 +33,7 @@ describe('a status', () => {
 
   it('is not written again while nothing changes', () => {
     assert.equal(changeAfter(0, fresh), 'none');
-    assert.equal(changeAfter(10 * FIGURES_MS_MIN, fresh), 'none');
+    assert.equal(changeAfter(10 * COUNTERS_WRITE_MS_MIN, fresh), 'none');
   });
 
   it('is written immediately when a field that users wait for changes', () => {
@@ -57,8 +57,8 @@ describe('a status', () => {
       { ...fresh, members: fresh.members?.slice(1) ?? [] },
       leaderless,
     ]) {
-      assert.equal(changeAfter(100, after), `later ${ROWS_MS_MIN - 100}`);
-      assert.equal(changeAfter(ROWS_MS_MIN, after), 'write');
+      assert.equal(changeAfter(100, after), `later ${MEMBERS_WRITE_MS_MIN - 100}`);
+      assert.equal(changeAfter(MEMBERS_WRITE_MS_MIN, after), 'write');
     }
   });
 
@@ -66,7 +66,7 @@ describe('a status', () => {
     const after = { ...fresh, readyReplicas: 2 };
     assert.deepEqual(statusChange(written, after, NOW_MS + 900, NOW_MS + 800), {
       kind: 'later',
-      afterMs: ROWS_MS_MIN - 100,
+      afterMs: MEMBERS_WRITE_MS_MIN - 100,
     });
   });
 
@@ -76,21 +76,21 @@ describe('a status', () => {
       withMember({ message: '17 entries behind.' }),
       { ...fresh, conditions: fresh.conditions?.map((each) => ({ ...each, message: 'Other.' })) ?? [] },
     ]) {
-      assert.equal(changeAfter(500, after), `later ${TEXT_MS_MIN - 500}`);
-      assert.equal(changeAfter(TEXT_MS_MIN, after), 'write');
+      assert.equal(changeAfter(500, after), `later ${MESSAGES_WRITE_MS_MIN - 500}`);
+      assert.equal(changeAfter(MESSAGES_WRITE_MS_MIN, after), 'write');
     }
   });
 
   it('is deferred for minutes if only counters change', () => {
     for (const after of [withMember({ raftIndex: '1' }), withMember({ dbSizeBytes: 1 })]) {
-      assert.equal(changeAfter(1_000, after), `later ${FIGURES_MS_MIN - 1_000}`);
-      assert.equal(changeAfter(FIGURES_MS_MIN, after), 'write');
+      assert.equal(changeAfter(1_000, after), `later ${COUNTERS_WRITE_MS_MIN - 1_000}`);
+      assert.equal(changeAfter(COUNTERS_WRITE_MS_MIN, after), 'write');
     }
   });
 
   it('is never written only because of a new report time or lag', () => {
     const after = withMember({ observedAt: '2026-01-02T04:00:00Z', lagEntries: 7 });
-    assert.equal(changeAfter(10 * FIGURES_MS_MIN, after), 'none');
+    assert.equal(changeAfter(10 * COUNTERS_WRITE_MS_MIN, after), 'none');
   });
 
   it('includes the current counters whenever it is written', () => {
@@ -123,7 +123,7 @@ describe('a status', () => {
   it('counts as old without a timestamp, and as new with a timestamp in the future', () => {
     const after = withMember({ raftIndex: '1' });
     assert.equal(changeAfter(0, after, fresh), 'write');
-    assert.equal(changeAfter(-60_000, after), `later ${FIGURES_MS_MIN}`);
+    assert.equal(changeAfter(-60_000, after), `later ${COUNTERS_WRITE_MS_MIN}`);
   });
 
   it('is written if the previous status is incomplete', () => {
@@ -133,7 +133,7 @@ describe('a status', () => {
 
   it('is equal to itself for every possible cluster', () => {
     fc.assert(
-      fc.property(aTroubledCluster(), (cluster) => {
+      fc.property(anyFormedCluster(), (cluster) => {
         const before = cluster.written();
         assert.equal(changeAfter(0, before.status, before.observed.cluster.status), 'none');
       }),

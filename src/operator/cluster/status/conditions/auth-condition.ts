@@ -2,7 +2,7 @@
 
 import type { ConditionReason } from '../../../../api/condition-reasons.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
-import { isAuthWanted, lastAuthCondition, mayAuthBeOn } from '../../plan/auth-intent.ts';
+import { isAuthDesired, lastAuthCondition, mayAuthBeOn } from '../../plan/auth-intent.ts';
 import type { AuthResult } from '../../plan/reconcile-result.ts';
 import type { Verdict } from './conditions.ts';
 
@@ -75,7 +75,7 @@ function onVerdict({ problems, rootHasNoPassword }: Extract<AuthResult, { kind: 
 }
 
 function delayedText(why: string, observed: ObservedCluster): string {
-  return isAuthWanted(observed)
+  return isAuthDesired(observed)
     ? `Failed to read or update the etcd users and roles (${why}). The operator keeps retrying.`
     : `Failed to disable authentication (${why}). The operator keeps retrying, and TLS stays enabled until authentication is disabled.`;
 }
@@ -85,7 +85,7 @@ function inProgress(message: string): Verdict {
 }
 
 function verdictWithoutResult(observed: ObservedCluster): AuthVerdict {
-  const isDesired = isAuthWanted(observed);
+  const isDesired = isAuthDesired(observed);
   if (!isDesired && !mayAuthBeOn(observed)) {
     return { ...DISABLED, matchesSpec: true };
   }

@@ -1,6 +1,6 @@
 /** The conditions of a cluster. Each message describes what was observed and what to do about it. */
 
-import type { ConditionReason, QuotedReason } from '../../../../api/condition-reasons.ts';
+import type { ConditionReason, ExternalReason } from '../../../../api/condition-reasons.ts';
 import { transitionTime } from '../../../../api/transition-time.ts';
 import type { ClusterConditionType } from '../../../../api/types/cluster-status.ts';
 import type { Condition } from '../../../../api/types/kubernetes.ts';
@@ -10,7 +10,7 @@ import type { ObservedCluster } from '../../../../resources/read/observed-cluste
 import { timestampOf } from '../../../../runtime/timestamp.ts';
 
 /** The status, reason and message of a condition, without its transition time. */
-export type Verdict = Problem<ConditionReason | QuotedReason> & { readonly status: Condition['status'] };
+export type Verdict = Problem<ConditionReason | ExternalReason> & { readonly status: Condition['status'] };
 
 export type Finding = Verdict & { readonly type: ClusterConditionType };
 

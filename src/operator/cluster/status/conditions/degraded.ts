@@ -1,18 +1,18 @@
-import { quoted } from '../../../../api/condition-reasons.ts';
-import { needsHuman, saysDataDiffers } from '../../../../resources/diagnosis/attention.ts';
+import { asExternalReason } from '../../../../api/condition-reasons.ts';
+import { needsManualIntervention, isDataMismatchReason } from '../../../../resources/diagnosis/attention.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
 import { formationOf } from '../../members/formation.ts';
 import {
   freshStatus,
-  isSilent,
-  saysItServes,
+  isAgentUnresponsive,
+  reportsServing,
   servesClients,
   whyUnhealthy,
 } from '../../members/member-health.ts';
 import { mayVote, membershipOf } from '../../members/membership.ts';
 import { whyPodsAreMissing } from '../../members/missing-pods.ts';
 import { podReport } from '../../members/pod-report.ts';
-import { wantedSize } from '../../plan/plan-size.ts';
+import { desiredSizeOf } from '../../plan/plan-size.ts';
 import type { Finding } from './conditions.ts';
 import { recordRemedy } from './failure.ts';
 
@@ -22,18 +22,18 @@ type Part = Pick<Finding, 'reason' | 'message'>;
  * Returns the Degraded condition: whether any part of a formed cluster is missing or broken. The reason is that of the
  * most severe problem, and the message lists all problems.
  */
-export function degraded(observed: ObservedCluster): Finding {
-  if (formationOf(observed) !== 'Formed' || wantedSize(observed) === 0) {
+export function degradedCondition(observed: ObservedCluster): Finding {
+  if (formationOf(observed) !== 'Formed' || desiredSizeOf(observed) === 0) {
     return toFinding('False', {
       reason: 'NotRunning',
       message: 'No members are expected to be serving, because the cluster is hibernated or not formed yet.',
     });
   }
   const parts = [
-    ...agentProblems(observed, saysDataDiffers),
+    ...agentProblems(observed, isDataMismatchReason),
     ...recordProblems(observed),
     ...votersUnhealthy(observed),
-    ...agentProblems(observed, (reason) => needsHuman(reason) && !saysDataDiffers(reason)),
+    ...agentProblems(observed, (reason) => needsManualIntervention(reason) && !isDataMismatchReason(reason)),
     ...unresponsiveAgents(observed),
   ];
   const [worst] = parts;
@@ -58,7 +58,7 @@ function agentProblems(observed: ObservedCluster, matters: (reason: string) => b
     const reason = freshStatus(observed, pod)?.decision.reason;
     const message = podReport(observed, pod);
     return reason !== undefined && message !== undefined && matters(reason)
-      ? [{ reason: quoted(reason), message }]
+      ? [{ reason: asExternalReason(reason), message }]
       : [];
   });
 }
@@ -78,7 +78,7 @@ function recordProblems(observed: ObservedCluster): readonly Part[] {
  * may report a problem: it detects failures sooner, and detects network partitions that no kubelet sees.
  */
 function votersUnhealthy(observed: ObservedCluster): readonly Part[] {
-  const size = wantedSize(observed);
+  const size = desiredSizeOf(observed);
   const voters = membershipOf(observed).members.filter(
     (member) => mayVote(member) && (member.ordinal ?? 0) < size,
   );
@@ -113,7 +113,8 @@ function causeOf(observed: ObservedCluster): string {
 function serves(observed: ObservedCluster, pod: ObservedPod): boolean {
   const status = freshStatus(observed, pod);
   return (
-    servesClients(observed, pod) || (!pod.deleting && status !== undefined && saysItServes(observed, status))
+    servesClients(observed, pod) ||
+    (!pod.deleting && status !== undefined && reportsServing(observed, status))
   );
 }
 
@@ -124,7 +125,7 @@ function whyDown(observed: ObservedCluster, name: string, pod: ObservedPod | und
 /** Reports agents that are not responding. etcd keeps serving without its agent, but cannot restart, join or leave. */
 function unresponsiveAgents(observed: ObservedCluster): readonly Part[] {
   const names = observed.pods
-    .filter((pod) => servesClients(observed, pod) && isSilent(observed, pod))
+    .filter((pod) => servesClients(observed, pod) && isAgentUnresponsive(observed, pod))
     .map(({ name }) => name);
   return names.length === 0
     ? []

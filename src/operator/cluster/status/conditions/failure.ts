@@ -6,10 +6,10 @@ import type { Problem } from '../../../../model/problem.ts';
 import { restoreInEffect } from '../../../../resources/read/active-restore.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
 import { formationOf } from '../../members/formation.ts';
-import { anybodyServes, freshStatus, mayServe, waitsWithoutData } from '../../members/member-health.ts';
+import { isAnyMemberServing, freshStatus, mayServe, waitsWithoutData } from '../../members/member-health.ts';
 import { mayHaveVoted, membershipOf } from '../../members/membership.ts';
 import { planOldData } from '../../plan/old-data.ts';
-import { wantedSize } from '../../plan/plan-size.ts';
+import { desiredSizeOf } from '../../plan/plan-size.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
 
 /** Reasons for a blocked plan that are not failures, because the user requested them. */
@@ -66,10 +66,10 @@ function blockedFormation(observed: ObservedCluster): Problem<ConditionReason> |
  */
 export function lossOfData(observed: ObservedCluster): Problem<ConditionReason> | undefined {
   const { pods } = observed;
-  if (formationOf(observed) !== 'Formed' || wantedSize(observed) === 0) {
+  if (formationOf(observed) !== 'Formed' || desiredSizeOf(observed) === 0) {
     return undefined;
   }
-  if (anybodyServes(observed, mayServe) || restoreInEffect(observed)?.cutover !== undefined) {
+  if (isAnyMemberServing(observed, mayServe) || restoreInEffect(observed)?.cutover !== undefined) {
     return undefined;
   }
   const empty = pods.filter((pod) => isEmpty(observed, pod)).map(({ name }) => name);
@@ -116,7 +116,7 @@ function lostRecord(observed: ObservedCluster): Problem<ConditionReason> | undef
   const isLost =
     record.kind === 'unreadable' ||
     (record.kind === 'absent' && pods.length > 0 && formationOf(observed) === 'unknown');
-  return isLost && wantedSize(observed) > 0 && !pods.some((pod) => mayServe(observed, pod))
+  return isLost && desiredSizeOf(observed) > 0 && !pods.some((pod) => mayServe(observed, pod))
     ? { reason: 'FormationUnknown', message: recordRemedy(observed) }
     : undefined;
 }

@@ -6,18 +6,18 @@ import { servesClients } from '../../members/member-health.ts';
 import { mayVote, membershipOf } from '../../members/membership.ts';
 import { whyPodsAreMissing } from '../../members/missing-pods.ts';
 import { firstReport } from '../../members/pod-report.ts';
-import { wantedSize } from '../../plan/plan-size.ts';
+import { desiredSizeOf } from '../../plan/plan-size.ts';
 import { isSameVersion } from '../../plan/plan-version.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { authVerdict } from './auth-condition.ts';
 import { backupVerdict, predecessorVerdict } from './backup-condition.ts';
 import type { Finding } from './conditions.ts';
-import { degraded } from './degraded.ts';
+import { degradedCondition } from './degraded.ts';
 import { failureOf, lossOfData } from './failure.ts';
 import { featuresOf, knownBugsOf } from './known-bugs.ts';
-import { progressing } from './progressing.ts';
-import { quorumLost } from './quorum-loss.ts';
-import { refusedWrites } from './refused-writes.ts';
+import { progressingCondition } from './progressing.ts';
+import { quorumLostCondition } from './quorum-loss.ts';
+import { whyWritesAreRejected } from './refused-writes.ts';
 import { tlsVerdict } from './tls-condition.ts';
 
 /** Returns one finding for each condition, in any state of the cluster and its spec. */
@@ -28,9 +28,9 @@ export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonl
   return [
     available(observed, plan),
     ready(observed, plan),
-    progressing(observed, plan),
-    degraded(observed),
-    quorumLost(observed),
+    progressingCondition(observed, plan),
+    degradedCondition(observed),
+    quorumLostCondition(observed),
     dataLost(observed),
     upgradeBlocked(observed, plan),
     { type: 'TLSReady', ...tlsVerdict(observed, plan) },
@@ -60,7 +60,7 @@ function available(observed: ObservedCluster, plan: Reconciled): Finding {
   if (failure !== undefined) {
     return toFinding('Available', 'False', failure.reason, failure.message);
   }
-  if (wantedSize(observed) === 0) {
+  if (desiredSizeOf(observed) === 0) {
     return toFinding(
       'Available',
       'False',
@@ -80,7 +80,7 @@ function ready(observed: ObservedCluster, plan: Reconciled): Finding {
   if (failure !== undefined) {
     return toFinding('Ready', 'False', failure.reason, failure.message);
   }
-  const size = wantedSize(observed);
+  const size = desiredSizeOf(observed);
   const serving = servingPods(observed).length;
   if (size === 0) {
     const { length } = observed.pods;
@@ -108,7 +108,7 @@ function ready(observed: ObservedCluster, plan: Reconciled): Finding {
       `${serving} of ${size} desired members are serving; ${listed}.`,
     );
   }
-  const rejected = refusedWrites(observed);
+  const rejected = whyWritesAreRejected(observed);
   if (rejected !== undefined) {
     return toFinding('Ready', 'False', 'WritesRefused', rejected);
   }

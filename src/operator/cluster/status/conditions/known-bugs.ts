@@ -3,7 +3,7 @@ import { EXTRA_ARGS } from '../../../../model/etcd-extra-args.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../../../model/etcd-version.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { isPlain, PLAIN } from '../../../../resources/tls-mode.ts';
-import { isAuthAnnounced, isAuthWanted } from '../../plan/auth-intent.ts';
+import { isAuthAnnounced, isAuthDesired } from '../../plan/auth-intent.ts';
 import { tlsGoalOf } from '../../plan/plan-tls.ts';
 
 /** A feature that a cluster must use to be affected by a bug. */
@@ -114,7 +114,7 @@ export function featuresOf(observed: ObservedCluster): ReadonlySet<Feature> {
   const modes = [observed.statefulSet?.tls ?? PLAIN, tlsGoalOf(observed.cluster.spec.security)];
   return new Set([
     ...(modes.every(isPlain) ? [] : ['TLS' as const]),
-    ...(isAuthWanted(observed) || isAuthAnnounced(observed) ? ['authentication' as const] : []),
+    ...(isAuthDesired(observed) || isAuthAnnounced(observed) ? ['authentication' as const] : []),
     ...Object.keys(observed.cluster.spec.etcd?.extraArgs ?? {}).map((name) => `extraArgs: ${name}` as const),
   ]);
 }

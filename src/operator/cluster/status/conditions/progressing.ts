@@ -1,20 +1,20 @@
-import { quoted } from '../../../../api/condition-reasons.ts';
+import { asExternalReason } from '../../../../api/condition-reasons.ts';
 import { SETTLED } from '../../../../api/worst-condition.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
 import { formationOf } from '../../members/formation.ts';
 import { servesClients } from '../../members/member-health.ts';
 import { whyPodsAreMissing } from '../../members/missing-pods.ts';
 import { firstReport, isStuck } from '../../members/pod-report.ts';
-import { gapsOf, nameGaps } from '../../members/wholeness.ts';
+import { healthGapsOf, formatHealthGaps } from '../../members/wholeness.ts';
 import type { ClusterPlan } from '../../plan/cluster-plan.ts';
-import { wantedSize } from '../../plan/plan-size.ts';
+import { desiredSizeOf } from '../../plan/plan-size.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { volumesGrowing } from '../../plan/volume-growth.ts';
 import type { Finding } from './conditions.ts';
 import { failureOf } from './failure.ts';
 
 /** Returns the Progressing condition: the change that is in progress, or what blocks it. */
-export function progressing(observed: ObservedCluster, plan: Reconciled): Finding {
+export function progressingCondition(observed: ObservedCluster, plan: Reconciled): Finding {
   const { blocked, problem, awaited } = plan;
   const failure = failureOf(observed, plan);
   if (failure !== undefined) {
@@ -54,13 +54,13 @@ function versionBlocked({ version: { blocked } }: ClusterPlan): Finding | undefi
 }
 
 function scaling(observed: ObservedCluster): Finding | undefined {
-  const size = wantedSize(observed);
+  const size = desiredSizeOf(observed);
   const { pods, statefulSet } = observed;
   const isCreating = size > 0 && formationOf(observed) !== 'Formed';
   const isScaling = size !== statefulSet?.replicas || pods.some(({ ordinal }) => ordinal >= size);
   const missing = whyPodsAreMissing(observed);
   if (missing !== undefined) {
-    return toFinding('False', quoted(missing.reason), missing.message);
+    return toFinding('False', asExternalReason(missing.reason), missing.message);
   }
   return isCreating || isScaling
     ? toFinding(
@@ -92,8 +92,11 @@ function wrongClusterDomain({ advice }: ObservedCluster): Finding | undefined {
 function busy(observed: ObservedCluster): Finding | undefined {
   const pods = busyPods(observed);
   if (pods.length === 0) {
-    const gaps = wantedSize(observed) === 0 ? [] : gapsOf(observed).filter(({ pod }) => pod === undefined);
-    return gaps.length === 0 ? undefined : toFinding('True', 'MembersBusy', `Waiting for ${nameGaps(gaps)}.`);
+    const gaps =
+      desiredSizeOf(observed) === 0 ? [] : healthGapsOf(observed).filter(({ pod }) => pod === undefined);
+    return gaps.length === 0
+      ? undefined
+      : toFinding('True', 'MembersBusy', `Waiting for ${formatHealthGaps(gaps)}.`);
   }
   const detail =
     firstReport(observed, pods) ??

@@ -1,14 +1,14 @@
-import { quoted } from '../../../../api/condition-reasons.ts';
-import { lossSentences } from '../../../../api/quorum-loss-text.ts';
+import { asExternalReason } from '../../../../api/condition-reasons.ts';
+import { describeQuorumLoss } from '../../../../api/quorum-loss-text.ts';
 import type { QuorumLossStatus } from '../../../../api/types/cluster-status.ts';
 import { missingText } from '../../../../model/missing-voters.ts';
 import { restoreInEffect } from '../../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
 import { formationOf } from '../../members/formation.ts';
-import { anybodyServes, servesClients } from '../../members/member-health.ts';
-import { currentReports, quorumComplaint } from '../../members/quorum-state.ts';
-import { wantedSize } from '../../plan/plan-size.ts';
+import { isAnyMemberServing, servesClients } from '../../members/member-health.ts';
+import { currentReports, findQuorumLossReport } from '../../members/quorum-state.ts';
+import { desiredSizeOf } from '../../plan/plan-size.ts';
 import { quorumLossOf, votersScaledDown } from '../quorum-loss-status.ts';
 import type { Finding } from './conditions.ts';
 
@@ -16,16 +16,16 @@ import type { Finding } from './conditions.ts';
  * Returns the QuorumLost condition: whether a formed cluster has lost quorum. A short election or a startup is not a
  * loss.
  */
-export function quorumLost(observed: ObservedCluster): Finding {
+export function quorumLostCondition(observed: ObservedCluster): Finding {
   const isDeleting = observed.cluster.metadata.deletionTimestamp !== undefined;
-  if (formationOf(observed) !== 'Formed' || wantedSize(observed) === 0 || isDeleting) {
+  if (formationOf(observed) !== 'Formed' || desiredSizeOf(observed) === 0 || isDeleting) {
     return toFinding(
       'False',
       'NoQuorumWanted',
       'Quorum is not required, because the cluster is hibernated, being deleted or not formed yet.',
     );
   }
-  if (anybodyServes(observed, servesClients)) {
+  if (isAnyMemberServing(observed, servesClients)) {
     return toFinding('False', 'QuorumServes', 'A quorum of the voting members is responding.');
   }
   const restore = restoreInEffect(observed);
@@ -36,10 +36,10 @@ export function quorumLost(observed: ObservedCluster): Finding {
       ? toFinding('True', 'RestoreUnderWay', `The cluster has lost quorum. ${remedyOf(observed)}`)
       : toFinding('False', 'RestoreUnderWay', `The members are restarting for EtcdRestore ${restore.name}.`);
   }
-  const report = quorumComplaint(observed);
+  const report = findQuorumLossReport(observed);
   if (report !== undefined) {
     const { reason, message } = report.decision;
-    return toFinding('True', quoted(reason), `${message} ${remedyOf(observed)}`);
+    return toFinding('True', asExternalReason(reason), `${message} ${remedyOf(observed)}`);
   }
   return currentReports(observed).length === 0
     ? toFinding(
@@ -68,7 +68,7 @@ function remedyOf(observed: ObservedCluster): string {
     return `To make this copy an independent cluster, which does not affect the original, run ${command}.`;
   }
   return [
-    ...lossSentences(loss),
+    ...describeQuorumLoss(loss),
     'The operator does not recover automatically. If you can bring back the missing Pods and volumes, no data is lost.',
     ...survivorAdvice(loss, command),
     backupAdvice(observed),

@@ -9,7 +9,7 @@ const WRITE_BLOCKING_ALARM = /alarm:(NOSPACE|CORRUPT)/;
  * Returns why etcd rejects writes although its members are serving, and what the leader's agent is doing about it.
  * Returns undefined if there is no such alarm.
  */
-export function refusedWrites(observed: ObservedCluster): string | undefined {
+export function whyWritesAreRejected(observed: ObservedCluster): string | undefined {
   const errors = observed.pods.flatMap((pod) => freshStatus(observed, pod)?.etcd.errors ?? []);
   const alarm = errors
     .map((error) => WRITE_BLOCKING_ALARM.exec(error)?.[1])

@@ -4,7 +4,11 @@ import type {
   MemberStatus,
 } from '../../../../api/types/cluster-status.ts';
 import type { Condition } from '../../../../api/types/kubernetes.ts';
-import { givesUp, needsHuman, warns } from '../../../../resources/diagnosis/attention.ts';
+import {
+  isDestructiveReason,
+  needsManualIntervention,
+  isAgentWarningReason,
+} from '../../../../resources/diagnosis/attention.ts';
 import { EVENT_REASONS, type EventReason } from './event-reasons.ts';
 
 /** An Event to record about the cluster. */
@@ -120,9 +124,9 @@ function memberEvents(before: readonly MemberStatus[], row: MemberStatus): reado
     ...(isLearning(last) && isVoting(row)
       ? [event('MemberPromoted', `Member ${id} (${name}) was promoted to a voting member.`)]
       : []),
-    ...(isChanged && needsHuman(reason) ? [event('MemberNeedsHuman', detail)] : []),
-    ...(isChanged && givesUp(reason) ? [event('MemberGivesUp', detail)] : []),
-    ...(isChanged && warns(reason) ? [event('MemberWarns', detail)] : []),
+    ...(isChanged && needsManualIntervention(reason) ? [event('MemberNeedsHuman', detail)] : []),
+    ...(isChanged && isDestructiveReason(reason) ? [event('MemberGivesUp', detail)] : []),
+    ...(isChanged && isAgentWarningReason(reason) ? [event('MemberWarns', detail)] : []),
   ];
 }
 

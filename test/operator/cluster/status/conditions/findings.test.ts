@@ -8,7 +8,7 @@ import {
   NOW_MS,
 } from '../../../../support/an-observed-cluster.ts';
 import fc from '../../../../support/fast-check.ts';
-import { aTroubledCluster } from '../../plan/a-troubled-cluster.ts';
+import { anyFormedCluster } from '../../plan/a-troubled-cluster.ts';
 import { TABLE } from './findings-cases.ts';
 
 const healthy = anObservedCluster(3);
@@ -45,7 +45,7 @@ describe('a new cluster that requests TLS', () => {
 describe('every condition', () => {
   it('appears once, with a reason and a full sentence', () => {
     fc.assert(
-      fc.property(aTroubledCluster(), ({ status }) => {
+      fc.property(anyFormedCluster(), ({ status }) => {
         const types = status.conditions?.map(({ type }) => type);
         assert.deepEqual(types?.toSorted(), Object.keys(TABLE).toSorted());
         for (const { reason, message, type } of status.conditions ?? []) {
@@ -58,7 +58,7 @@ describe('every condition', () => {
 
   it('changes its transition time only when its status changes', () => {
     fc.assert(
-      fc.property(aTroubledCluster(), aTroubledCluster(), (first, second) => {
+      fc.property(anyFormedCluster(), anyFormedCluster(), (first, second) => {
         const before = first.written();
         const after = second.after(before.status).later(1_000);
         const old = before.observed.cluster.status?.conditions ?? [];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { startOverAtMs } from '../../../../../src/operator/cluster/members/quorum-state.ts';
-import { quorumLost } from '../../../../../src/operator/cluster/status/conditions/quorum-loss.ts';
+import { quorumStartupDeadlineMs } from '../../../../../src/operator/cluster/members/quorum-state.ts';
+import { quorumLostCondition } from '../../../../../src/operator/cluster/status/conditions/quorum-loss.ts';
 import { clusterFactsOf } from '../../../../../src/operator/restore/cluster-facts.ts';
 import { anObservedCluster, NOW_MS } from '../../../../support/an-observed-cluster.ts';
 
@@ -15,14 +15,14 @@ it('reports the survivors of a lost quorum, the recovery command, and how to fol
       etcd: { leaderId: null },
       lastEntry: { term: '4', index: '812' },
     });
-  const { status, message } = quorumLost(lost.observed);
+  const { status, message } = quorumLostCondition(lost.observed);
   assert.equal(status, 'True');
   assert.match(message, /demo-2 \([^)]*\b4\b[^)]*\b812\)/);
   const [, patch = ''] =
     /`kubectl .* patch etcdcluster demo --type=merge --patch '(.*?)'`/.exec(message) ?? [];
   const spec = { recovery: { generation: 2, from: 'Survivor' } } as const;
   assert.deepEqual(JSON.parse(patch), { spec });
-  assert.match(quorumLost(lost.wanting(spec).observed).message, /get etcdrestore demo-recovery-g2 /);
+  assert.match(quorumLostCondition(lost.wanting(spec).observed).message, /get etcdrestore demo-recovery-g2 /);
 });
 
 it('reports a lost quorum as soon as starting members exceed the timeout, and returns that deadline', () => {
@@ -34,11 +34,12 @@ it('reports a lost quorum as soon as starting members exceed the timeout, and re
         .word(ordinal, { decision: { since: new Date(NOW_MS).toISOString() } }),
     healthy,
   );
-  const waitMs = (startOverAtMs(starting.observed) ?? assert.fail('no deadline is returned')) - NOW_MS;
+  const waitMs =
+    (quorumStartupDeadlineMs(starting.observed) ?? assert.fail('no deadline is returned')) - NOW_MS;
   assert.equal(starting.later(waitMs - 1).condition('QuorumLost'), 'False MembersStarting');
   assert.equal(starting.later(waitMs).condition('QuorumLost'), 'True QuorumLost');
-  assert.equal(startOverAtMs(starting.later(waitMs).observed), undefined);
-  assert.equal(startOverAtMs(healthy.observed), undefined);
+  assert.equal(quorumStartupDeadlineMs(starting.later(waitMs).observed), undefined);
+  assert.equal(quorumStartupDeadlineMs(healthy.observed), undefined);
 });
 
 describe('Pods that Kubernetes still reports as ready, but whose agents have stopped responding,', () => {
@@ -53,7 +54,7 @@ describe('Pods that Kubernetes still reports as ready, but whose agents have sto
     assert.equal(lost.condition('QuorumLost'), 'True QuorumLost');
     assert.equal(lost.condition('Available'), 'False NoMemberServes');
     assert.match(
-      quorumLost(lost.observed).message,
+      quorumLostCondition(lost.observed).message,
       /demo-0 \(agent is not responding, .*Kubernetes .* ready.*demo-1 \([^)]*\)\. [^.]*demo-2/,
     );
   });

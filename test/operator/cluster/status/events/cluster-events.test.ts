@@ -15,7 +15,7 @@ import {
 } from '../../../../support/an-observed-cluster.ts';
 import fc from '../../../../support/fast-check.ts';
 import { assertFacts } from '../../message-facts.ts';
-import { aTroubledCluster } from '../../plan/a-troubled-cluster.ts';
+import { anyFormedCluster } from '../../plan/a-troubled-cluster.ts';
 
 const healthy = anObservedCluster(3);
 const leaderless = {
@@ -247,7 +247,7 @@ describe('Events', () => {
 
   it('occur only along with a status write, so that none is recorded twice', () => {
     fc.assert(
-      fc.property(aTroubledCluster(), aTroubledCluster(), (first, second) => {
+      fc.property(anyFormedCluster(), anyFormedCluster(), (first, second) => {
         const before = first.written().observed.cluster.status;
         const after = second.after(before ?? {}).status;
         const events = clusterEvents(before, after);
